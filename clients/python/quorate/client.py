@@ -13,8 +13,10 @@ from urllib.parse import quote
 from uuid import uuid4
 
 from . import api
-from .connection import Connection, OutageLog, QuorateError, log, segment
+from .blobs import Blobs
+from .connection import OutageLog, QuorateError, log, segment
 from .deferred import is_deferred_function, is_deferred_result, scope
+from .documents import Documents
 from .lease import Grant, Lease, Lock
 
 TTL = 30.0
@@ -25,9 +27,7 @@ GIVE_BACK = 2.0
 NOT_ASYNC = "The handler must not be async or a generator: its messages would be acked before it has run."
 
 
-class WatchEvent(NamedTuple):
-    """A snapshot's `items`, of `total`, replace all that was known; any other event has `changes`."""
-
+class _WatchFields(NamedTuple):
     snapshot: bool
     version: int
     items: list[api.KeyView]
@@ -35,17 +35,19 @@ class WatchEvent(NamedTuple):
     changes: list[api.KvWatchChange]
 
 
-class Quorate(Connection):
+class WatchEvent(_WatchFields):
+    """A snapshot's `items`, of `total`, replace all that was known; any other event has `changes`."""
+
+    #: Identifies the version and its cluster. It is not a field, because programs unpack the five fields.
+    position: str = ""
+
+
+class Quorate(Documents, Blobs):
     """A client that threads may share. Durations are in seconds."""
 
     def get(self, key: str) -> api.KeyView | None:
         """None when there is no such key."""
-        try:
-            return cast(api.KeyView, self.request("GET", f"kv/{segment(key)}"))
-        except QuorateError as error:
-            if error.code != "key_not_found":
-                raise
-            return None
+        return cast(api.KeyView | None, self._find(f"kv/{segment(key)}", "key_not_found"))
 
     def put(self, key: str, value: object, *, ttl: float | None = None, headers: Mapping[str, str] | None = None) -> api.PutKeyResponse:
         body = api.PutKeyRequest(value=value, ttlMs=None if ttl is None else ms(ttl))
@@ -184,11 +186,18 @@ class Quorate(Connection):
                         raise
                     log.exception("Message %d of %r was not acked", message["id"], queue)
 
-    def watch(self, prefix: str, *, after: int | None = None) -> Iterator[WatchEvent]:
-        """The keys with a prefix, then every change of them. `after` is the `version` of an event to go on from."""
-        for message in self._stream(f"kv:watch?prefix={quote(prefix)}", after):
+    def watch(self, prefix: str, *, after: int | str | None = None) -> Iterator[WatchEvent]:
+        """The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`."""
+        position = None if after is None else str(after)
+        message: api.LiveMessage
+        for message in self._stream(f"kv:watch?prefix={quote(prefix)}", lambda: resume_headers(position)):
+            if message["kind"] == "missed":  # A snapshot follows.
+                continue
+            cluster = message.get("cluster")
+            position = str(message["version"]) if cluster is None else f"{message['version']}@{cluster}"
             payload: api.KvWatchPayload = message["payload"]
             event = WatchEvent(message["kind"] == "snapshot", message["version"], payload["items"], payload["total"], payload["changes"])
+            event.position = position
             if event.snapshot or event.changes:
                 yield event
 
@@ -199,6 +208,13 @@ class Quorate(Connection):
     def _give_back(self, path: str, body: object) -> None:
         with suppress(QuorateError):  # What cannot be given back ends by itself.
             self.request("POST", path, body, once=False, timeout=GIVE_BACK, retry=GIVE_BACK)
+
+
+def resume_headers(position: str | None) -> dict[str, str]:
+    """The cluster has a header of its own, which earlier gateways ignore."""
+    if position is None:
+        return {}
+    return dict(zip(("Last-Event-ID", "Last-Event-Cluster"), position.split("@", 1)))
 
 
 def identity() -> str:

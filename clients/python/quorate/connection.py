@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from http.client import HTTPException, HTTPResponse
 from typing import Any, TypeVar, cast
 from urllib.error import HTTPError
-from urllib.parse import quote, urljoin
+from urllib.parse import quote, urlencode, urljoin
 from urllib.request import Request
 from uuid import uuid4
 
@@ -93,7 +93,7 @@ class Connection:
     def _send(
         self, method: str, path: str, data: bytes | None, read: Callable[[HTTPResponse], Result], *,
         headers: Mapping[str, str] | None = None, timeout: float | None = None, retry: float | None = None, once: bool = True,
-        report: OutageLog | None = None,
+        report: Callable[[QuorateError], object] | None = None,
     ) -> Result:
         key = {"Idempotency-Key": str(uuid4())} if once and method != "GET" else {}
         end, pauses, untried = math.inf, back_off(), len(self._urls)
@@ -111,28 +111,35 @@ class Connection:
                 untried -= 1  # Retry-After speaks for one gateway: the others are asked first.
                 time.sleep(min(end - now, max(next(pauses), 0 if untried > 0 else error.retry_after)))
 
-    def _stream(self, path: str, after: int | None) -> Iterator[api.LiveMessage]:
-        """Server-sent events, resumed after every cut."""
+    def _stream(self, path: str, resume: Callable[[], dict[str, str]]) -> Iterator[Any]:
+        """The data of server-sent events. Each connection sends the headers that `resume` returns."""
         pauses, report = back_off(), OutageLog(f"Watching {path}")
         while True:
             pid = os.getpid()
             try:
-                with self._open("GET", path, None, {} if after is None else {"Last-Event-ID": str(after)}, SILENCE) as response:
+                with self._open("GET", path, None, resume(), SILENCE) as response:
                     if response.headers.get_content_type() != "text/event-stream":
                         raise QuorateError(f"{response.geturl()} did not return an event stream.")
                     for line in response:
                         if line.startswith(b"data:"):
-                            message: api.LiveMessage = json.loads(line.removeprefix(b"data:"))
-                            if message["kind"] != "missed":  # A snapshot follows.
-                                after, pauses = message["version"], back_off()
-                                yield message
-                                if os.getpid() != pid:  # A forked child reconnects: reading this socket would take events from its parent.
-                                    break
+                            pauses = back_off()
+                            yield json.loads(line.removeprefix(b"data:"))
+                            if os.getpid() != pid:  # A forked child reconnects: reading this socket would take events from its parent.
+                                break
             except QuorateError as error:
                 if not error.transient:
                     raise
                 report(error)
             time.sleep(next(pauses))
+
+    def _find(self, path: str, missing: str) -> Any:
+        """Reads an object. Returns None for the error code `missing`."""
+        try:
+            return self.request("GET", path)
+        except QuorateError as error:
+            if error.code != missing:
+                raise
+            return None
 
     @contextmanager
     def _open(self, method: str, path: str, data: bytes | None, headers: dict[str, str], timeout: float) -> Iterator[HTTPResponse]:
@@ -140,7 +147,7 @@ class Connection:
         current = self._current
         url = self._urls[current]
         request = Request(f"{url}/api/v1/{encode_path(path)}", data, encode_headers(headers), method=method)
-        if data is not None:
+        if data is not None and not request.has_header("Content-type"):
             request.add_header("Content-Type", "application/json")
         if self._token:
             request.add_unredirected_header("Authorization", encode_header("Authorization", f"Bearer {self._token}"))
@@ -222,3 +229,9 @@ def segment(name: str) -> str:
     if name in ("", ".", ".."):
         raise ValueError(f"{name!r} is not a valid name, because a URL path cannot contain it.")
     return quote(name, safe="")
+
+
+def with_query(path: str, **parameters: str | int | None) -> str:
+    """Omits the parameters that are None."""
+    query = urlencode({name: value for name, value in parameters.items() if value is not None}, quote_via=quote)
+    return f"{path}?{query}" if query else path

@@ -1,8 +1,10 @@
 import { processName, randomUUID } from "#platform";
 import type * as api from "./api.js";
-import { Connection, hasCode, isTransient, type LoopOptions, type RequestOptions } from "./connection.js";
+import { Blobs } from "./blobs.js";
+import { hasCode, isTransient, positionOf, type LoopOptions, type RequestOptions } from "./connection.js";
 import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
 import { hold } from "./lease.js";
+import { segment } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { pause } from "./signals.js";
 
@@ -63,10 +65,10 @@ export interface WatchEvent extends api.KvWatchPayload, Pick<api.LiveMessage, "v
   snapshot: boolean;
 }
 
-export class Quorate extends Connection {
+export class Quorate extends Blobs {
   /** Undefined when there is no such key. */
   async get(key: string, options?: RequestOptions): Promise<api.KeyView | undefined> {
-    return this.request<api.KeyView>("GET", `kv/${segment(key)}`, undefined, options).catch(error => (hasCode(error, "key_not_found") ? undefined : Promise.reject(error)));
+    return this.find(`kv/${segment(key)}`, "key_not_found", options);
   }
 
   async put(key: string, value: unknown, options: RequestOptions & Pick<api.PutKeyRequest, "ttlMs"> = {}): Promise<api.PutKeyResponse> {
@@ -200,10 +202,10 @@ export class Quorate extends Connection {
     }
   }
 
-  /** The keys with a prefix, then every change of them. `after` is the `version` of an event to go on from. */
-  async *watch(prefix: string, { after, ...options }: LoopOptions & { after?: number } = {}): AsyncGenerator<WatchEvent> {
-    for await (const { kind, version, payload } of this.stream(`kv:watch?prefix=${encodeURIComponent(prefix)}`, after, options)) {
-      const event = { ...(payload as api.KvWatchPayload), version, snapshot: kind === "snapshot" };
+  /** The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`. */
+  async *watch(prefix: string, { after, ...options }: LoopOptions & { after?: number | string } = {}): AsyncGenerator<WatchEvent & { position: string }> {
+    for await (const message of this.stream(`kv:watch?prefix=${encodeURIComponent(prefix)}`, after, options)) {
+      const event = { ...(message.payload as api.KvWatchPayload), version: message.version, position: positionOf(message), snapshot: message.kind === "snapshot" };
       if (event.snapshot || event.changes.length > 0) yield event;
     }
   }
@@ -227,8 +229,3 @@ const fenceOf = (name: string, token: number) => ({ "X-Fencing": `${segment(name
 /** Whether an error only reports that the signal was aborted. */
 const isCausedBy = (signal: AbortSignal | undefined, error: unknown) =>
   signal?.aborted && (error === signal.reason || (error as Error | undefined)?.name === "AbortError");
-
-function segment(name: string) {
-  if (["", ".", ".."].includes(name)) throw new TypeError(`'${name}' is not a valid name, because a URL path cannot contain it.`);
-  return encodeURIComponent(name);
-}

@@ -53,7 +53,7 @@ export interface Exchange<T> extends RequestOptions {
 /** What a gateway refused, or, with the code `unreachable`, that none answered. */
 export class QuorateError extends Error {
   override readonly name = "QuorateError";
-  readonly code: api.Problem["code"] | "unreachable" | "approval_needed" | "not_json";
+  readonly code: api.Problem["code"] | "unreachable" | "approval_needed" | "not_json" | "encoded_blob";
 
   /**
    * @param status 0 when there was no answer.
@@ -74,6 +74,15 @@ export const hasCode = (error: unknown, ...codes: QuorateError["code"][]) => err
 export const isTransient = (error: unknown) => error instanceof QuorateError && ([0, 408, 502, 503, 504].includes(error.status) || error.code === "overloaded");
 
 const backOff = (failures: number) => Math.min(FIRST_PAUSE_MS * 2 ** failures, LONGEST_PAUSE_MS) * (1 - Math.random() / 2);
+
+export const positionOf = ({ version, cluster }: api.LiveMessage): string => (cluster == null ? `${version}` : `${version}@${cluster}`);
+
+/** The cluster has a header of its own, which earlier gateways ignore. */
+function resumeHeaders(position: number | string | undefined): Record<string, string> {
+  if (position === undefined) return {};
+  const [version, cluster] = `${position}`.split("@");
+  return { "Last-Event-ID": version, ...(cluster && { "Last-Event-Cluster": cluster }) };
+}
 
 /** Talks to one gateway until it fails, then to the next. */
 export class Connection {
@@ -140,12 +149,17 @@ export class Connection {
     }
   }
 
-  /** Server-sent events, resumed after every cut. */
-  protected async *stream(path: string, after: number | undefined, { signal, onError = this.onError }: LoopOptions): AsyncGenerator<api.LiveMessage> {
+  /** Reads an object. Returns undefined for the error code `missing`. */
+  protected find<T>(path: string, missing: QuorateError["code"], options: RequestOptions | undefined): Promise<T | undefined> {
+    return this.request<T>("GET", path, undefined, options).catch(error => (hasCode(error, missing) ? undefined : Promise.reject(error)));
+  }
+
+  /** The data of server-sent events. Each connection sends the headers that `resume` returns. */
+  protected async *events<T>(path: string, resume: () => Record<string, string>, { signal, onError = this.onError }: LoopOptions): AsyncGenerator<T> {
     const report = reporter(`Watching ${path}`, onError);
     for (let failures = 0; !signal?.aborted; await pause(backOff(failures++), signal)) {
       const [url] = this.#urls;
-      const headers = this.#headers(after === undefined ? {} : { "Last-Event-ID": `${after}` });
+      const headers = this.#headers(resume());
       const attempt = new Deadline(signal).in(SILENCE_MS);
       try {
         const response = await send(url, path, { headers, signal: attempt.signal }, this.#alwaysBigInt);
@@ -156,10 +170,8 @@ export class Connection {
           const lines = (rest + text).split("\n");
           rest = lines.pop()!;
           for (const line of lines.filter(each => each.startsWith("data:"))) {
-            const message = parse(line.slice("data:".length), this.#alwaysBigInt) as api.LiveMessage;
-            if (message.kind === "missed") continue; // A snapshot follows.
-            [after, failures] = [message.version, 0];
-            yield message;
+            failures = 0;
+            yield parse(line.slice("data:".length), this.#alwaysBigInt) as T;
           }
           attempt.in(SILENCE_MS);
         }
@@ -168,6 +180,15 @@ export class Connection {
       } finally {
         attempt.abort();
       }
+    }
+  }
+
+  /** The messages of a topic, resumed after every cut. `after` is a position or a version. */
+  protected async *stream(path: string, after: number | string | undefined, options: LoopOptions): AsyncGenerator<api.LiveMessage> {
+    for await (const message of this.events<api.LiveMessage>(path, () => resumeHeaders(after), options)) {
+      if (message.kind === "missed") continue; // A snapshot follows.
+      after = positionOf(message);
+      yield message;
     }
   }
 
@@ -195,7 +216,7 @@ function notJson({ url, status, headers }: Response, error: unknown): QuorateErr
 }
 
 /** Throws for the two responses that have a success status although the request was not executed. */
-async function resultOf(response: Response, alwaysBigInt: boolean): Promise<unknown> {
+export async function resultOf(response: Response, alwaysBigInt: boolean): Promise<unknown> {
   const result = parse((await response.text()) || "null", alwaysBigInt);
   const approval = response.headers.get("Quorate-Approval");
   if (approval) {

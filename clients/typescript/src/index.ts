@@ -1,4 +1,6 @@
 export type * from "./api.js";
+export type { BlobConditions, BlobContent, DownloadedBlob, UploadOptions } from "./blobs.js";
 export * from "./client.js";
 export { QuorateError, type LoopOptions, type Options, type RequestOptions } from "./connection.js";
+export type { PageOptions } from "./documents.js";
 export { LeaseLostError } from "./lease.js";

@@ -11,7 +11,7 @@ const { outputFiles } = await build({
   stdin: { contents: 'export * from "quorate";', resolveDir: "." }, bundle: true, platform: "browser", globalName: "bundle", write: false,
 });
 const page = {
-  AbortController, Blob, Headers, TextDecoderStream, TextEncoder, URL, URLSearchParams, clearTimeout, console, fetch, performance, setTimeout,
+  AbortController, Blob, Headers, TextDecoderStream, TextEncoder, URL, clearTimeout, console, fetch, performance, setTimeout,
   crypto: { getRandomValues: array => webcrypto.getRandomValues(array) },
 };
 const { Quorate } = runInNewContext(`${outputFiles[0].text}; bundle`, page);
@@ -23,6 +23,12 @@ it("the bundle locks, writes and watches", async () => {
   const events = client.watch(name);
   deepEqual([...(await events.next()).value.items].map(item => item.value), [2n ** 63n + 1n]);
   await events.return();
+});
+
+it("the bundle uploads and verifies a blob", async () => {
+  const id = randomUUID();
+  await client.uploadBlob(id, new Blob(["ü"]));
+  equal(Buffer.from((await client.downloadBlob(id)).content).toString(), "ü");
 });
 
 it("the bundle has defaults without an environment", () => void new Quorate());

@@ -1,0 +1,188 @@
+"""Blobs. Both directions transfer parts, so that a failed gateway costs only one part, and both verify the SHA-256 of the whole."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from hashlib import sha256
+from http.client import HTTPResponse
+from os import PathLike
+from typing import Any, BinaryIO, NamedTuple, cast
+
+from . import api
+from .connection import Connection, QuorateError, result_of, segment, with_query
+
+PART_BYTES = 8 << 20  # The gateway requires a multiple of 1 MiB.
+SLOWEST_BYTES_PER_SECOND = 64 << 10  # Extends the timeout of a part.
+
+Content = bytes | bytearray | memoryview | PathLike[str] | BinaryIO | Iterable[bytes]
+
+
+class Blob(NamedTuple):
+    content: bytes
+    sha256: str
+    content_type: str
+
+
+class _Part(NamedTuple):
+    """A range of a download, with the checksum, type and size of the whole blob."""
+
+    blob: Blob
+    size: int
+
+
+class Blobs(Connection):
+    """`if_match` and `if_none_match` take a blob's `sha256`, or "*" for any blob. A condition that fails raises `blob_changed`."""
+
+    def upload_blob(
+        self, blob_id: str, content: Content, *, content_type: str = "application/octet-stream",
+        if_match: str | None = None, if_none_match: str | None = None, headers: Mapping[str, str] | None = None,
+    ) -> api.PutBlobResponse:
+        """Uploads bytes, a Path, a binary file or an iterable of bytes. Raises `upload_replaced` if another upload of the blob begins meanwhile."""
+        common = {"Content-Type": content_type, **conditions(if_match, if_none_match), **(headers or {})}
+        whole = sha256()
+        offset = 0
+        upload: dict[str, str] = {}
+        parts = parts_of(content)
+        try:
+            while True:
+                part, is_last = next(parts)
+                whole.update(part)
+                if is_last:
+                    return self._finish_upload(blob_id, offset, part, whole.hexdigest(), {**common, **upload})
+                progress: api.BlobUploadView = self._put_part(blob_id, offset, part, None, {**common, **upload}, [])
+                upload = upload or {"Upload-Id": str(progress["upload"])}
+                offset += len(part)
+        except Exception:
+            if upload:
+                with suppress(QuorateError):  # An upload that cannot be aborted expires.
+                    self.request("DELETE", f"{blob_path(blob_id)}/upload", headers=upload, retry=0)
+            raise
+
+    def download_blob(self, blob_id: str, *, if_match: str | None = None, if_none_match: str | None = None) -> Blob | None:
+        """Returns the verified content, or None if the blob matches `if_none_match`. Raises `blob_not_found` if there is no such blob."""
+        try:
+            parts = list(self._download(blob_id, conditions(if_match, if_none_match)))
+        except QuorateError as error:
+            if error.status != 304:
+                raise
+            return None
+        return parts[0]._replace(content=b"".join(part.content for part in parts))
+
+    def stream_blob(self, blob_id: str, *, if_match: str | None = None) -> Iterator[bytes]:
+        """Yields the content in parts. The last part is yielded only if the checksum of the whole is correct."""
+        for part in self._download(blob_id, conditions(if_match, None)):
+            yield part.content
+
+    def get_blob_info(self, blob_id: str) -> api.BlobView | None:
+        """The size, checksum and type; None if there is no such blob."""
+        page: api.PageOfBlobView = self.request("GET", with_query("blobs", prefix=blob_id, limit=1))
+        return next((blob for blob in page["items"] if blob["id"] == blob_id), None)
+
+    def delete_blob(
+        self, blob_id: str, *, if_match: str | None = None, if_none_match: str | None = None, headers: Mapping[str, str] | None = None,
+    ) -> api.DeleteBlobResponse:
+        return cast(api.DeleteBlobResponse, self.request("DELETE", blob_path(blob_id), headers={**conditions(if_match, if_none_match), **(headers or {})}))
+
+    def _finish_upload(self, blob_id: str, offset: int, part: bytes, checksum: str, headers: dict[str, str]) -> api.PutBlobResponse:
+        failures: list[QuorateError] = []
+        try:
+            return cast(api.PutBlobResponse, self._put_part(blob_id, offset, part, offset + len(part), {**headers, "X-Content-Sha256": checksum}, failures))
+        except QuorateError as error:
+            # An attempt whose response was lost may have stored the blob. Its upload has then ended, and its condition no longer holds.
+            if not failures or error.code not in ("blob_changed", "upload_not_found", "upload_replaced"):
+                raise
+            blob = self.get_blob_info(blob_id)
+            if blob is None or blob["sha256"] != checksum:
+                raise
+            created = blob["createdAt"] == blob["modifiedAt"]
+            return api.PutBlobResponse(id=blob_id, size=blob["size"], sha256=checksum, chunks=blob["chunks"], index=blob["index"], created=created)
+
+    def _put_part(self, blob_id: str, offset: int, part: bytes, total: int | None, headers: dict[str, str], failures: list[QuorateError]) -> Any:
+        """Sends a part, which is the last if `total` is given. Returns None if an earlier attempt has already delivered a part that is not the last."""
+        while True:
+            part_headers = {**headers, **describe_part(offset, part, total)}
+            timeout = self._timeout + len(part) / SLOWEST_BYTES_PER_SECOND
+            try:
+                return self._send("PUT", blob_path(blob_id), part, result_of, headers=part_headers, timeout=timeout, once=False, report=failures.append)
+            except QuorateError as error:
+                # An attempt whose response was lost has delivered some of the part, or all of it.
+                delivered = cast(dict[str, Any], error.problem)["received"] - offset if error.code == "upload_mismatch" else 0
+                if not 0 < delivered <= len(part):
+                    raise
+            offset += delivered
+            part = part[delivered:]
+            if not part and total is None:
+                return None
+
+    def _download(self, blob_id: str, headers: dict[str, str]) -> Iterator[Blob]:
+        whole = sha256()
+        offset = 0
+        while True:
+            blob, size = self._get_part(blob_id, offset, headers)
+            whole.update(blob.content)
+            offset += len(blob.content)
+            is_last = offset >= size or not blob.content
+            if is_last and whole.hexdigest() != blob.sha256:
+                raise QuorateError(f"The blob {blob_id!r} arrived with the SHA-256 {whole.hexdigest()}, but has {blob.sha256}.", 200, code="wrong_checksum")
+            yield blob
+            if is_last:
+                return
+            headers = conditions(blob.sha256, None)
+
+    def _get_part(self, blob_id: str, offset: int, headers: dict[str, str]) -> _Part:
+        try:
+            return self._send("GET", blob_path(blob_id), None, read_part, headers={**headers, "Range": f"bytes={offset}-{offset + PART_BYTES - 1}"})
+        except QuorateError as error:
+            if error.status != 416 or offset > 0:
+                raise
+            return self._send("GET", blob_path(blob_id), None, read_part, headers=headers)  # An empty blob has no range.
+
+
+def blob_path(blob_id: str) -> str:
+    return f"blobs/{segment(blob_id)}"
+
+
+def conditions(if_match: str | None, if_none_match: str | None) -> dict[str, str]:
+    given = {"If-Match": if_match, "If-None-Match": if_none_match}
+    return {name: tag if tag == "*" else '"' + tag.strip('"') + '"' for name, tag in given.items() if tag is not None}
+
+
+def describe_part(offset: int, part: bytes, total: int | None) -> dict[str, str]:
+    """A part has no checksum of its own, because the last one carries that of the whole."""
+    if offset == 0 and total is not None:
+        return {}
+    span = f"{offset}-{offset + len(part) - 1}" if part else "*"
+    return {"Content-Range": f"bytes {span}/{total or '*'}"}
+
+
+def read_part(response: HTTPResponse) -> _Part:
+    content = response.read()
+    checksum = response.headers.get("ETag", "").removeprefix("W/").strip('"')
+    size = response.headers.get("Content-Range", f"/{len(content)}").rpartition("/")[2]
+    return _Part(Blob(content, checksum, response.headers.get("Content-Type", "")), int(size))
+
+
+def parts_of(content: Content) -> Iterator[tuple[bytes, bool]]:
+    """Yields each part, and whether it is the last. Only the last can be shorter than PART_BYTES."""
+    pending = bytearray()
+    for piece in pieces_of(content):
+        pending += piece
+        while len(pending) > PART_BYTES:
+            yield bytes(pending[:PART_BYTES]), False
+            del pending[:PART_BYTES]
+    yield bytes(pending), True
+
+
+def pieces_of(content: Content) -> Iterator[bytes | memoryview]:
+    if isinstance(content, str):
+        raise TypeError("content must not be a string. Pass a Path for a file, or encode the text.")
+    if isinstance(content, bytes | bytearray | memoryview):
+        view = memoryview(content).cast("B")
+        yield from (view[start:start + PART_BYTES] for start in range(0, len(view), PART_BYTES))
+    elif isinstance(content, PathLike):
+        with open(content, "rb") as file:
+            yield from pieces_of(file)
+    elif hasattr(content, "read"):
+        # A non-blocking file returns None, which must fail and not end the content.
+        yield from iter(lambda: cast(BinaryIO, content).read(PART_BYTES), b"")
+    else:
+        yield from content
