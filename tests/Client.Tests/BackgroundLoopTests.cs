@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -54,6 +56,20 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
 
         await Eventually.HoldsAsync(() => _errors.Count >= 2);
         Assert.Equal(ErrorCodes.Unauthorized, Assert.IsType<QuorateException>(_errors.First().GetBaseException()).Code);
+    }
+
+    [Fact]
+    public async Task Elector_WhoseFirstGatewayIsFrozen_LeadsThroughTheSecond()
+    {
+        using var frozen = new TcpListener(IPAddress.Loopback, 0);
+        frozen.Start();
+        await using var backend = ClusterSyncBackend.Connect($"http://{frozen.LocalEndpoint},{Gateway.Address};token={Gateway.Token}");
+        await using var elector = new LeaderElector(backend, Name, new() { Ttl = Hour, RetryInterval = Soon });
+
+        elector.Start();
+
+        var term = await elector.WaitAsync().WaitAsync(Eventually.Deadline);
+        Assert.Equal(term.Fence.Token, (await Client.GetLockAsync(Name)).FencingToken);
     }
 
     [Fact]
