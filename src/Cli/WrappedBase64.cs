@@ -9,39 +9,61 @@ internal static class WrappedBase64
     /// <summary>The widths of GNU coreutils and MIME, of OpenSSL, and of Ruby.</summary>
     private static readonly int[] Widths = [76, 64, 60];
 
-    /// <summary>Returns the lines. It holds the first ones back while the whole input can still be one wrapped value.</summary>
-    /// <exception cref="ExitException">The input has the shape of one wrapped value. No line was returned.</exception>
+    /// <summary>An encoder writes its whole output at once. Input that takes longer is a live pipe.</summary>
+    private static readonly TimeSpan MaxLookAhead = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Returns the lines. Lines of equal length are records, such as digests, and cause only a warning.</summary>
+    /// <exception cref="ExitException">The input is complete, and only its last line is shorter. No line was returned.</exception>
     public static IEnumerable<string> Reject(IEnumerable<string> lines)
     {
-        List<string>? held = [];
-        foreach (var line in lines)
+        var reader = lines.GetEnumerator();
+        List<string> held = [];
+        var next = Task.Run(reader.MoveNext);
+        var hasMore = next.GetAwaiter().GetResult();
+        var deadline = Task.Delay(MaxLookAhead);
+        while (hasMore && Continues(held, reader.Current))
         {
-            if (held is not null && Continues(held, line))
+            held.Add(reader.Current);
+            next = Task.Run(reader.MoveNext);
+            if (Task.WaitAny(deadline, next) == 0)
             {
-                held.Add(line);
-                continue;
+                Warn(held[0].Length);
+                break;
             }
 
-            foreach (var earlier in held ?? [])
-            {
-                yield return earlier;
-            }
+            hasMore = next.GetAwaiter().GetResult();
+        }
 
-            held = null;
+        if (!hasMore && held.Count > 1)
+        {
+            RequireEqualLengths(held);
+        }
+
+        foreach (var line in held)
+        {
             yield return line;
         }
 
-        if (held is { Count: > 1 })
+        for (hasMore = next.GetAwaiter().GetResult(); hasMore; hasMore = reader.MoveNext())
         {
-            throw new ExitException(Exit.Usage, $"The input looks like one value that is wrapped at {held[0].Length} characters. "
+            yield return reader.Current;
+        }
+    }
+
+    private static void RequireEqualLengths(List<string> lines)
+    {
+        var width = lines[0].Length;
+        if (lines[^1].Length < width)
+        {
+            throw new ExitException(Exit.Usage, $"The input looks like one value that is wrapped at {width} characters. "
                 + "Encode it with 'base64 -w0', or pass --lines if each line is a record.");
         }
 
-        if (held is [var only])
-        {
-            yield return only;
-        }
+        Warn(width);
     }
+
+    private static void Warn(int width) => Call.Complain(
+        $"Each line of {width} characters becomes a record. For one value, use 'base64 -w0'. --lines omits this warning.");
 
     private static bool Continues(List<string> held, string line)
     {

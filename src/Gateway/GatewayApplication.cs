@@ -18,7 +18,7 @@ internal static class GatewayApplication
         var address = builder.AddOwnAddress();
         builder.AddCluster();
         builder.AddFeatures();
-        builder.AddAccess();
+        builder.AddAccess().AddSharedKeys();
         builder.AddAudit();
         builder.AddApprovals();
         builder.AddLive();

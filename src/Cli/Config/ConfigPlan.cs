@@ -7,6 +7,9 @@ namespace Quorate.Cli.Config;
 /// <summary>Compares a file with a gateway. It sends only reads and dry runs.</summary>
 internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConfig gateway)
 {
+    /// <summary>The parameter of a dry run that does not connect. A gateway of version 0.4.0 rejects it.</summary>
+    public const string ValidateOnly = "validateOnly";
+
     public ConfigFile File => file;
 
     public GatewayConfig Gateway => gateway;
@@ -35,11 +38,13 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
     }
 
     /// <summary>Has the gateway validate a <c>PUT</c> without executing it.</summary>
-    public async Task<JsonElement> DryRunAsync(ObjectId id, JsonObject body)
+    /// <param name="connects">Whether the gateway also tests the connection to a system.</param>
+    public async Task<JsonElement> DryRunAsync(ObjectId id, JsonObject body, bool connects = true)
     {
         try
         {
-            var path = $"{id.Section.Route(id.Name)}?dryRun=true";
+            var offline = id.Section == Systems && !connects ? $"&{ValidateOnly}=true" : "";
+            var path = $"{id.Section.Route(id.Name)}?dryRun=true{offline}";
             return await call.Client.SendJsonAsync(HttpMethod.Put, path, ConfigChange.ElementOf(body), call.Reason, call.Stop);
         }
         catch (QuorateException error) when (error.Problem.Field == "dryRun")
@@ -52,6 +57,9 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
 
     private static string Masked(ObjectId id, string secret) =>
         id.Section == Systems ? ConnectionText.MaskSecrets(secret) : SystemConnection.Mask;
+
+    private static bool IsSameConnection(JsonNode first, JsonNode second) =>
+        ConnectionText.Canonical((string)first!) == ConnectionText.Canonical((string)second!);
 
     [GeneratedRegex(@"(?:[<>]=?|[=!]=)[^<>=]*$")]
     private static partial Regex Comparison();
@@ -75,10 +83,15 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
             after[secretField] = Masked(id, file.Secrets[id]);
         }
 
+        if (id.Section == Systems && before?[secretField!] is { } stored && IsSameConnection(stored, after[secretField!]!))
+        {
+            after[secretField!] = stored.DeepClone();
+        }
+
         var fields = after.Where(field => !JsonNode.DeepEquals(field.Value, before?[field.Key]))
             .Select(field => new FieldChange(field.Key, ConfigChange.ElementOf(before?[field.Key]), Shown(field.Key))).ToList();
         if (secretField is not null && !fields.Exists(field => field.Field == secretField)
-            && await SecretDiffersAsync(id, before!))
+            && await SecretDiffersAsync(id, before!, connects: false))
         {
             fields.Add(
                 new(secretField, ConfigChange.ElementOf(before![secretField]), Shown(secretField)) { SecretDiffers = true });
@@ -146,7 +159,7 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
     }
 
     /// <summary>The gateway never returns a secret, but a dry run reports whether a request has the stored one.</summary>
-    private async Task<bool> SecretDiffersAsync(ObjectId id, JsonObject current)
+    private async Task<bool> SecretDiffersAsync(ObjectId id, JsonObject current, bool connects)
     {
         var field = id.Section.SecretField!;
         if (!((string)current[field]!).Contains(SystemConnection.Mask, StringComparison.Ordinal))
@@ -159,7 +172,12 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
         probe.Remove("view");
         try
         {
-            return !(await DryRunAsync(id, probe)).TryGetProperty("matchesStored", out _);
+            return !(await DryRunAsync(id, probe, connects)).TryGetProperty("matchesStored", out _);
+        }
+        catch (QuorateException error) when (error.Problem.Field == ValidateOnly && !connects)
+        {
+            // Version 0.4.0 can only compare by connecting. The address is the stored one.
+            return await SecretDiffersAsync(id, current, connects: true);
         }
         catch (QuorateException error) when (error.Problem.Field == field || error.Code == ErrorCodes.SystemUnavailable)
         {

@@ -13,17 +13,26 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
     private readonly HashSet<ObjectId> _deleted = [.. plan.Deletions.Where(_ => prunes).Select(change => change.Id)];
 
     /// <summary>
-    /// Validates for <c>diff</c>, which any reader may run. It connects to no attached system at a new address, because
-    /// that would send a secret to a host that nobody has reviewed yet.
+    /// Validates for <c>diff</c>, which any reader may run, so a missing permission is no error. It connects to no attached
+    /// system, because that would send a secret to a host that nobody has reviewed yet.
     /// </summary>
     /// <exception cref="ExitException">The file has errors.</exception>
     public async Task CheckForDiffAsync()
     {
         CheckReferences();
-        _errors.ThrowIfAny();
-        foreach (var change in plan.Writes.Where(change => plan.Gateway.IsAdministrator && change.Id.Section != Systems))
+        CheckLimits();
+        if (plan.Gateway.IsAdministrator)
         {
-            await DryRunAsync(change);
+            new CallerAccess(plan.File, plan.Gateway).Check();
+        }
+
+        _errors.ThrowIfAny();
+
+        // Each dry run of a mere reader would only add a denial to the audit log.
+        var mayWrite = plan.Gateway.Caller.Grants.Any(grant => grant.Level != AccessLevels.Read);
+        foreach (var change in mayWrite ? plan.Writes : [])
+        {
+            await DryRunAsync(change, isDiff: true);
         }
 
         _errors.ThrowIfAny();
@@ -39,7 +48,7 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
         _errors.ThrowIfAny();
         foreach (var change in plan.Writes)
         {
-            await DryRunAsync(change);
+            await DryRunAsync(change, isDiff: false);
         }
 
         foreach (var id in _deleted.Where(_ => !plan.Gateway.IsAdministrator))
@@ -106,7 +115,7 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
         }
     }
 
-    private async Task DryRunAsync(ConfigChange change)
+    private async Task DryRunAsync(ConfigChange change, bool isDiff)
     {
         var body = change.Body!.DeepClone().AsObject();
         if (change.Id.Section.Reference is var (field, section))
@@ -121,12 +130,17 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
 
         try
         {
-            await plan.DryRunAsync(change.Id, body);
+            await plan.DryRunAsync(change.Id, body, connects: !isDiff);
+        }
+        catch (QuorateException error) when (isDiff && error.Problem is { Status: 403 } or { Field: ConfigPlan.ValidateOnly })
+        {
+            // The account that applies the file, or a later gateway, has to check this change.
         }
         catch (QuorateException error) when (error.Code == ErrorCodes.SystemUnavailable)
         {
-            _errors.Add(
-                change.Id, Systems.SecretField, $"The gateway cannot use this system. {error.Problem.Detail}", Exit.Unavailable);
+            // A retry cannot help if the system denies the credentials.
+            var code = error.Problem.Detail.Contains(SystemGap.DeniedMark, StringComparison.Ordinal) ? Exit.Usage : Exit.Unavailable;
+            _errors.Add(change.Id, Systems.SecretField, $"The gateway cannot use this system. {error.Problem.Detail}", code);
         }
         catch (QuorateException error) when (error.Problem.Status is 400 or 403 or 404 or 409 or 413 or 414)
         {

@@ -8,9 +8,6 @@ internal static class JobWords
     private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private static readonly JsonSerializerOptions Indented = new(Compact) { WriteIndented = true };
 
-    private static readonly string[] OnJobs =
-        [SystemActions.RetryJobs, SystemActions.RunJobs, SystemActions.RerunJobs, SystemActions.DeleteJobs];
-
     public static bool IsLibrary(string type) =>
         type is JobLibraries.BullMq or JobLibraries.Bull or JobLibraries.Sidekiq or JobLibraries.Celery or JobLibraries.Rq or JobLibraries.Hangfire;
 
@@ -48,10 +45,11 @@ internal static class JobWords
 
     /// <summary>The buttons for jobs in a state: the supported actions, and those that a user expects there even if the library lacks them.</summary>
     public static IEnumerable<string> Offered(string state, IReadOnlyList<string> supported) =>
-        from action in OnJobs
-        where supported.Contains(action)
-            || (action, state) is (SystemActions.RetryJobs, JobStates.Failed) or (SystemActions.RunJobs, JobStates.Delayed) or (SystemActions.DeleteJobs, _)
-        select action;
+        from action in ActionInfo.All
+        where action.SelectsJobs
+        where supported.Contains(action.Name) || action.Declared.ExpectedIn == state || action.Declared.ExpectedIn == "*"
+        orderby action.IsDestructive
+        select action.Name;
 
     /// <returns>Why the queue cannot run an action, whatever the connection string allows; null if it can.</returns>
     public static string? Obstacle(JobQueueView jobs, string action, IReadOnlyList<string> supported, Text text) =>

@@ -50,6 +50,8 @@ public sealed class Text
     /// <summary>The words for a value of the contract; one that a newer gateway invented is shown as it is.</summary>
     public string Word(string group, string value) => _words.GetValueOrDefault($"{group}.{value}") ?? value;
 
+    internal bool Has(string key) => _words.ContainsKey(key);
+
     /// <summary>The translation of a text that the gateway or the client words in English; null in English, and if there is none.</summary>
     public string? Translation(string group, string code, params object?[] arguments) =>
         Language != English && _words.ContainsKey($"{group}.{code}") ? this[$"{group}.{code}", arguments] : null;

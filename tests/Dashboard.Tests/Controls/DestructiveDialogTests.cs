@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Quorate.Dashboard.Components.Systems;
 using Quorate.Dashboard.Tests.Hosting;
 
 namespace Quorate.Dashboard.Tests.Controls;
@@ -47,7 +46,7 @@ public partial class DestructiveDialogTests
             "ack-entries", "add-partitions", "delete-group", "delete-jobs", "delete-key", "delete-offsets", "edit-key", "expire-key",
             "failover", "release-lock", "replay", "reset-offsets", "set-retention",
         ],
-        SystemActions.All.Where(action => !SystemActionButton.Keeps(action)).Order(StringComparer.Ordinal));
+        SystemActions.All.Where(action => ActionInfo.Of(action).IsDestructive).Order(StringComparer.Ordinal));
 
     /// <summary>A tag ends after a quotation mark at the end of a line, which no lambda inside it does.</summary>
     [GeneratedRegex("""<ConfirmButton(?<attributes>.*?")(\s*/>\n|>\n.*?</ConfirmButton>)""", RegexOptions.Singleline)]

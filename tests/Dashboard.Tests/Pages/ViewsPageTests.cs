@@ -23,6 +23,7 @@ public class ViewsPageTests : ConsoleContext
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Body?.Contains("\"view\":\"orders\"") == true));
+        Assert.Contains(Gateway.Requests, request => request.Body?.Contains("\"errorTexts\":false") == true);
     }
 
     [Fact]

@@ -39,10 +39,14 @@ public sealed class IncidentRecordTests : IDisposable
             _time.Register,
             "--Auth:Mode=Tokens",
             "--Cluster:Embedded:Nodes=1",
-            $"--Systems:shop=redis://{redis.Address}?allow=retry-jobs&payloads={payloads}",
-            $"--Alerts:Channels=chat chat {_receiver.Address}chat\npager pagerduty {_pager.Address()}");
+            $"--Alerts:Channels=chat chat {_receiver.Address}chat\npager pagerduty {_pager.Address()}\n"
+            + $"file chat {_receiver.Address}file errorTexts=false");
         _http.BaseAddress = cluster.Address;
         var admin = new QuorateClient(_http, cluster.Token);
+        await admin.PutSystemAsync("shop", $"redis://{redis.Address}?allow=retry-jobs&payloads={payloads}");
+        var quiet = new PutAlertChannelRequest(AlertChannelKinds.Webhook, $"{_receiver.Address}quiet");
+        await admin.PutAlertChannelAsync("quiet", quiet with { ErrorTexts = false });
+        await admin.PutAlertChannelAsync("quiet", quiet);
         await admin.PutAccountAsync("vera", ["viewer"]);
         var viewer = new QuorateClient(_http, (await admin.IssueTokenAsync("vera")).Token);
         var id = "";
@@ -80,6 +84,12 @@ public sealed class IncidentRecordTests : IDisposable
         Assert.DoesNotContain("private reason", message);
         Assert.Equal(isOpen, message.Contains(Error, StringComparison.Ordinal));
 
+        foreach (var path in (string[])["/file", "/quiet"])
+        {
+            await _time.UntilAsync(() => _receiver.Bodies(path).Exists(body => body.Contains("had 5 failed jobs", StringComparison.Ordinal)));
+            Assert.DoesNotContain(Error, string.Concat(_receiver.Bodies(path)));
+        }
+
         var limited = await viewer.GetIncidentAsync(id);
         Assert.Equal((isOpen, isOpen ? null : payloads, 0),
             (limited.Alerts[0].Errors is not null, limited.Alerts[0].PayloadsHidden, limited.Repairs.Count));
@@ -96,6 +106,12 @@ public sealed class IncidentRecordTests : IDisposable
         Assert.Equal(details.Silences, (await admin.ListSilencesAsync()).Items);
         (await cluster.Api.PostAsync(Routes.Silences, JsonSerializer.Serialize(silence, ContractJson.Options)))
             .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "incidentId");
+
+        // The last policy applies after the removal, and not the policy at the time of the failure.
+        await admin.PutSystemAsync("shop", $"redis://{redis.Address}?payloads={(isOpen ? PayloadPolicies.None : PayloadPolicies.Open)}");
+        await admin.DeleteSystemAsync("shop");
+        Assert.Equal(isOpen ? PayloadPolicies.None : null, (await viewer.GetIncidentAsync(id)).Alerts[0].PayloadsHidden);
+        Assert.Equal(!isOpen, (await viewer.GetIncidentReportAsync(id)).Contains(Error, StringComparison.Ordinal));
 
         List<string> Paged() =>
             [.. _pager.Events.Where(each => $"{each["dedup_key"]}" == $"quorate-{id}").Select(each => $"{each["event_action"]}")];

@@ -1,4 +1,5 @@
 using Quorate.Client;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Systems;
 
@@ -71,6 +72,10 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
 
     public Task<SystemEntries> LookAsync(string what, string target, string? position = null, DateTimeOffset? from = null, string? text = null, int? limit = null) =>
         Client.InspectSystemAsync(Name, what, target, position, from, text, limit);
+
+    /// <summary>Plans an action on a key without applying it.</summary>
+    public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) =>
+        Watch.Attached.Get<ISystemActions>().PlanAsync(ActionInfo.Of(action), target, request, null!, null!);
 
     /// <summary>Expects the preview to fail.</summary>
     /// <returns>The error message.</returns>

@@ -1,4 +1,3 @@
-using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Api.Problems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
@@ -53,7 +52,7 @@ public sealed class KeyActionTests(GuardedFixture gateways)
         await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.DeleteKey, "s", between: () => redis.SayAsync("SET s six")));
 
         // A change between the plan and its script can only be placed by calling the plan directly.
-        var plan = await system.Watch.Attached.Get<IKeyActions>().PlanAsync(SystemActions.EditKey, "s", new(Value: "mine"));
+        var plan = await system.PlanAsync(SystemActions.EditKey, "s", new(Value: "mine"));
         await redis.SayAsync("SET s ten");
         await Assert.ThrowsAsync<RefusedRequestException>(plan.Apply);
         Assert.Equal("ten", (await redis.SayAsync("GET s")).Trim());

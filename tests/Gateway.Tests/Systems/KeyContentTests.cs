@@ -30,7 +30,7 @@ public sealed class KeyContentTests(GuardedFixture gateways)
 
         await system.PreviewFailsAsync(ErrorCodes.ActionRefused, CreateKey, "hash", text);
         await system.PreviewFailsAsync(ErrorCodes.InvalidArgument, CreateKey, "new", text with { KeyType = null });
-        var plan = await system.Watch.Attached.Get<IKeyActions>().PlanAsync(CreateKey, "new", text);
+        var plan = await system.PlanAsync(CreateKey, "new", text);
         await redis.SayAsync("SET new theirs");
         await Assert.ThrowsAsync<RefusedRequestException>(plan.Apply);
         Assert.Equal("theirs", $"{await redis.ExecuteAsync("GET", "new")}");
@@ -45,7 +45,7 @@ public sealed class KeyContentTests(GuardedFixture gateways)
 
         await system.PreviewFailsAsync(ErrorCodes.ActionRefused, RenameKey, "a", new(To: "b"));
         await system.PreviewFailsAsync(ErrorCodes.ActionRefused, RenameKey, "a", new(To: "bull:mail:wait"));
-        var plan = await system.Watch.Attached.Get<IKeyActions>().PlanAsync(RenameKey, "a", new(To: "c"));
+        var plan = await system.PlanAsync(RenameKey, "a", new(To: "c"));
         await redis.SayAsync("SET c 3");
         await Assert.ThrowsAsync<RefusedRequestException>(plan.Apply);
         await system.ActAsync(RenameKey, "a", new(To: "d"));

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Systems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
@@ -91,8 +90,26 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
         Assert.Equal([system.Name], view.Systems);
     }
 
-    [Fact]
-    public void OperationGroups_OfferEachValueOfAllow_Once() => Assert.All(
-        gateways.Plain.Service<IEnumerable<IBackend>>(),
-        backend => Assert.Equal(backend.Allowable.Order(), OperationGroups.Of(backend.Kind).SelectMany(group => group.Operations).Order()));
+    [Theory]
+    [InlineData("redis", "repair-jobs:4 change-jobs:4 repair-streams:5 read-data:3 change-keys:5 release-locks:1 fail-over:1 serve-data:7")]
+    [InlineData("kafka", "repair-groups:2 delete-groups:2 change-topics:3 tail-records:1 serve-records:3")]
+    [InlineData("etcd", "browse-keys:1")]
+    public void OperationGroups_OfferEachValueOfAllow_Once(string kind, string groups)
+    {
+        Assert.Equal(groups, string.Join(' ', OperationGroups.Of(kind).Select(group => $"{group.Id}:{group.Operations.Count}")));
+        Assert.Distinct(OperationGroups.Allowable(kind));
+    }
+
+    [RedisFact]
+    public async Task WithoutSignIn_EveryGatewayWithTheSecret_UsesAStoredSystem()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("SET greeting hello");
+        await using var first = await ClusterFixture.StartAsync("--Auth:Mode=None", "--Cluster:Embedded:Nodes=1");
+        await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=None");
+
+        (await first.Api.PutAsync(Routes.OfSystem("s"), $$"""{"connectionString":"redis://{{redis.Address}}?allow=get"}""")).Ok();
+
+        await Eventually.HoldsAsync(async () => (await second.Api.GetAsync(Routes.OfSystem("s", "values", "greeting"))).Text.Contains("hello"));
+    }
 }

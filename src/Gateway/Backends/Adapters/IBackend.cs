@@ -8,9 +8,6 @@ internal interface IBackend
     /// <summary>The scheme of its connection strings.</summary>
     string Kind { get; }
 
-    /// <summary>The valid values of the option <c>allow</c>.</summary>
-    IReadOnlyList<string> Allowable { get; }
-
     /// <summary>Creates the capabilities without waiting for the system.</summary>
     AttachedSystem Open(ConnectionString address, Budget budget);
 }

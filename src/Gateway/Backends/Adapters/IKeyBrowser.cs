@@ -13,12 +13,6 @@ internal interface IKeyBrowser
     Task<SystemKeyContent?> ReadAsync(byte[] key, byte[]? element, int limit, string? cursor);
 }
 
-/// <summary>Plans the actions in <see cref="KeyRequests.Actions"/>.</summary>
-internal interface IKeyActions
-{
-    Task<Plan> PlanAsync(string action, string target, SystemActionRequest request);
-}
-
 /// <summary>Reads the consumer groups of a stream. Each method returns null if the stream or the group does not exist.</summary>
 internal interface IStreamBrowser
 {

@@ -1,34 +1,8 @@
-using static Quorate.Gateway.Adapters.ActionRequests;
-
 namespace Quorate.Gateway.Adapters;
 
-/// <summary>What the offset actions of Kafka and Redis share: their validation, and the words of their previews.</summary>
+/// <summary>What the offset actions of Kafka and Redis share: the check of the group, and the words of their previews.</summary>
 internal static class OffsetRequests
 {
-    public static readonly string[] Actions = [SystemActions.ResetOffsets, SystemActions.DeleteOffsets];
-
-    /// <exception cref="InvalidArgumentException">A member is missing, or does not apply to the action.</exception>
-    public static void Validate(string action, SystemActionRequest request)
-    {
-        var isReset = action == SystemActions.ResetOffsets;
-        Require(request.NewGroup != true || isReset, "newGroup", $"does not apply to the action {action}");
-        if (!Actions.Contains(action))
-        {
-            return;
-        }
-
-        Names.Require("topic", request.Topic);
-        if (isReset)
-        {
-            Names.Require("to", request.To);
-            Require(request.NewGroup != true || request.To != ResetTargets.Previous, "newGroup", "does not apply to an undo");
-            return;
-        }
-
-        var unused = GivenMembers(request).Except(["topic"]).FirstOrDefault();
-        Require(unused is null, unused!, $"does not apply to the action {action}");
-    }
-
     /// <returns>Null if the text is not a time.</returns>
     public static DateTimeOffset? TimeOf(string to) =>
         to.Contains('T') && DateTimeOffset.TryParse(to, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)

@@ -4,8 +4,7 @@ namespace Quorate.Gateway.Adapters;
 internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Apply)
 {
     public const int DefaultCount = 100;
-    public const int MaxCount = 1000;
-    public const string ReplaysAllPartitions = "does not apply to the action replay, which reads all partitions";
+    public const int MaxCount = ActionRequests.MaxCount;
 
     public static readonly ProblemKind Refused =
         new(ErrorCodes.ActionRefused, StatusCodes.Status409Conflict, "The action cannot be applied in the current state");
@@ -20,7 +19,7 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     public IReadOnlyList<SystemGap> Skipped { get; init; } = [];
 
     /// <summary>The topics or queues that the plan changes and the request does not name. Each needs a grant.</summary>
-    public IReadOnlyList<string> Objects { get; init; } = [];
+    public IReadOnlyList<RelatedObject> Objects { get; init; } = [];
 
     /// <summary>Replaces <see cref="Apply"/> for an action that continues after its request.</summary>
     public Func<PlanCaller, Task>? ApplyAs { get; init; }
@@ -35,4 +34,7 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     public Func<Action, JobOperation>? Follow { get; init; }
 
     public static RefusedRequestException Refuse(string why) => new(new ProblemResult(Refused, why));
+
+    /// <summary>A declared action that lacks its planner must not run as another action.</summary>
+    public static RefusedRequestException Unplanned(string action) => Refuse($"This system cannot plan the action {action}.");
 }

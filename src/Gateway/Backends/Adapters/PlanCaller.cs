@@ -13,17 +13,13 @@ internal sealed class PlanCaller(Rights rights, string system)
     /// <summary>Each enumeration returns the objects that have been admitted until then.</summary>
     public IEnumerable<string> Admitted => _admitted.Select(each => each.Key).Order(StringComparer.Ordinal);
 
-    /// <exception cref="RefusedRequestException">The caller may not change an object. The error does not name it.</exception>
-    public void Admit(IEnumerable<string> objects)
+    /// <exception cref="RefusedRequestException">The caller may not change an object.</exception>
+    public void Admit(IEnumerable<RelatedObject> objects)
     {
-        foreach (var name in objects)
+        foreach (var related in objects)
         {
-            if (!rights.AllowsIn(AccessLevels.Manage, system, name))
-            {
-                throw new RefusedRequestException(SystemRights.Forbidden(AccessLevels.Manage, system, SystemRights.Whole));
-            }
-
-            _admitted[name] = true;
+            related.Require(rights, AccessLevels.Manage, system);
+            _admitted[related.Name] = true;
         }
     }
 }

@@ -10,16 +10,13 @@ namespace Quorate.Gateway.Browsing;
 /// <summary>The routes that read the consumer groups of a Redis stream. They page through what the lag rows summarise, and need the same permission.</summary>
 internal static class StreamEndpoints
 {
-    private static readonly ProblemKind[] Problems =
-        [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, SystemProblems.NotFound, SystemProblems.Unavailable];
-
     public static void Map(IEndpointRouteBuilder routes)
     {
         var stream = routes.MapGroup(Routes.Systems + "/{name}/streams/{stream}").WithTags("Systems").NeedsObject("stream", AccessLevels.Read)
             .WithMetadata(new ActsOnRead());
-        stream.MapOperation(HttpMethods.Get, "", GetSystemStream, Problems);
-        stream.MapOperation(HttpMethods.Get, "/groups/{group}/consumers", ListStreamConsumers, Problems);
-        stream.MapOperation(HttpMethods.Get, "/groups/{group}/pending", ListPendingEntries, Problems)
+        stream.MapOperation(HttpMethods.Get, "", GetSystemStream, SystemProblems.OfReads);
+        stream.MapOperation(HttpMethods.Get, "/groups/{group}/consumers", ListStreamConsumers, SystemProblems.OfReads);
+        stream.MapOperation(HttpMethods.Get, "/groups/{group}/pending", ListPendingEntries, SystemProblems.OfReads)
             .WithMetadata(new ParameterDoc("consumer", ParameterLocation.Query, "Returns only the entries of this consumer."));
     }
 

@@ -8,8 +8,6 @@ internal sealed class EtcdBackend : IBackend
 {
     public string Kind => ConnectionString.Etcd;
 
-    public IReadOnlyList<string> Allowable => [SystemCapabilities.Keys];
-
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {
         var etcd = new EtcdConnection(address);

@@ -7,16 +7,17 @@ using Quorate.Gateway.Kafka.Worker;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>Plans the actions on a Kafka.</summary>
-internal sealed class KafkaActions(KafkaClient kafka, KafkaChecks checks, KafkaReplay replay, KafkaAdministration administration)
-    : ISystemActions
+internal sealed class KafkaActions(
+    KafkaClient kafka, KafkaChecks checks, KafkaReplay replay, KafkaAdministration administration, KafkaOffsets offsets) : ISystemActions
 {
-    public static readonly string[] Supported = [.. OffsetRequests.Actions, SystemActions.Replay, SystemActions.Publish];
-
-    public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints) => action switch
+    public Task<Plan> PlanAsync(
+        ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history) => action.Name switch
     {
         SystemActions.Replay => replay.PlanAsync(target, request, checkpoints),
         SystemActions.Publish => PlanPublishAsync(target, request),
-        _ => administration.PlanAsync(action, target, request),
+        SystemActions.ResetOffsets => offsets.PlanResetAsync(target, request, history),
+        SystemActions.DeleteOffsets => offsets.PlanDeleteAsync(target, request.Topic!, history),
+        _ => administration.PlanAsync(action.Name, target, request),
     };
 
     private async Task<Plan> PlanPublishAsync(string topic, SystemActionRequest request)

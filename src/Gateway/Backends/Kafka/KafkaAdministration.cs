@@ -5,11 +5,9 @@ using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka;
 
-/// <summary>Plans the actions that create and change topics, and that delete groups. <see cref="TopicRequests"/> has validated the request.</summary>
+/// <summary>Plans the actions that create and change topics, and that delete groups.</summary>
 internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRetention retention)
 {
-    public static readonly string[] Supported = [SystemActions.CreateTopic, SystemActions.AddPartitions, SystemActions.SetRetention, SystemActions.DeleteGroup];
-
     private const string BrokerDefault = "broker default";
 
     private const string OffsetsDeleted =
@@ -22,7 +20,8 @@ internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics,
         _ when target.StartsWith("__", StringComparison.Ordinal) => throw Plan.Refuse("Names that begin with '__' belong to Kafka's internal topics."),
         SystemActions.CreateTopic => PlanCreateAsync(target, request),
         SystemActions.AddPartitions => PlanAddPartitionsAsync(target, request.Partitions!.Value),
-        _ => PlanRetentionAsync(target, request),
+        SystemActions.SetRetention => PlanRetentionAsync(target, request),
+        _ => throw Plan.Unplanned(action),
     };
 
     private async Task<Plan> PlanCreateAsync(string topic, SystemActionRequest request)
@@ -95,7 +94,7 @@ internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics,
             .Select(each => new SystemChange($"{each.Key.Topic}:{each.Key.Partition.Value}", $"{each.Value}", null)).ToList();
         return new([new("group", group, null), .. commits], () => new DeleteGroup(group).RequireAsync(kafka, "DeleteGroups"))
         {
-            Objects = [.. committed.Keys.Select(partition => partition.Topic).Distinct()],
+            Objects = [.. committed.Keys.Select(partition => RelatedObject.TopicOf(group, partition.Topic)).Distinct()],
             Consequences = commits is [] ? doubts : [OffsetsDeleted, .. doubts],
         };
     }

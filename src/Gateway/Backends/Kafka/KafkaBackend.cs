@@ -10,8 +10,6 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
 {
     public string Kind => ConnectionString.Kafka;
 
-    public IReadOnlyList<string> Allowable => [.. KafkaActions.Supported, .. KafkaAdministration.Supported, .. KafkaRecordLog.Supported];
-
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {
         var kafka = new KafkaClient(address, budget, supervisor);
@@ -31,8 +29,8 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             decoder,
             new KafkaActions(
                 kafka, checks, new(kafka, budget, topics, groups, checks),
-                new(kafka, topics, groups, checks, new(topics, monitor, budget.Time))),
-            new KafkaOffsets(kafka, topics, groups, checks, log),
+                new(kafka, topics, groups, checks, new(topics, monitor, budget.Time)),
+                new(kafka, topics, groups, checks, log)),
             log,
             kafka);
     }

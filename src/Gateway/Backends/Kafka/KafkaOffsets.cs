@@ -9,11 +9,7 @@ namespace Quorate.Gateway.Kafka;
 
 /// <summary>Plans the reset, the undo and the deletion of a group's offsets in one topic.</summary>
 internal sealed class KafkaOffsets(KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog records)
-    : IOffsetActions
 {
-    public Task<Plan> PlanAsync(string action, string group, SystemActionRequest request, OffsetHistory history) =>
-        action == SystemActions.DeleteOffsets ? PlanDeleteAsync(group, request.Topic!, history) : PlanResetAsync(group, request, history);
-
     private static Dictionary<int, string> TextOf(IEnumerable<KeyValuePair<TopicPartition, long>> offsets) =>
         offsets.ToDictionary(each => each.Key.Partition.Value, each => each.Value.ToString(CultureInfo.InvariantCulture));
 
@@ -60,7 +56,7 @@ internal sealed class KafkaOffsets(KafkaClient kafka, KafkaTopics topics, KafkaG
     private static long Clamp(TopicRanges source, TopicPartition partition, long offset) =>
         Math.Clamp(offset, source.Ranges[partition].Low, source.Ranges[partition].High);
 
-    private async Task<Plan> PlanResetAsync(string group, SystemActionRequest request, OffsetHistory history)
+    public async Task<Plan> PlanResetAsync(string group, SystemActionRequest request, OffsetHistory history)
     {
         var topic = request.Topic!;
         var source = await checks.RequireSourceAsync(topic, request.Partition);
@@ -141,7 +137,7 @@ internal sealed class KafkaOffsets(KafkaClient kafka, KafkaTopics topics, KafkaG
         }
     }
 
-    private async Task<Plan> PlanDeleteAsync(string group, string topic, OffsetHistory history)
+    public async Task<Plan> PlanDeleteAsync(string group, string topic, OffsetHistory history)
     {
         if (kafka.IsOld)
         {

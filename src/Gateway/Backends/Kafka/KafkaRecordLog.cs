@@ -8,8 +8,6 @@ namespace Quorate.Gateway.Kafka;
 /// <summary>The data path of an attached Kafka. Its callers are bounded, so it does not use the request budget of monitoring.</summary>
 internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IRecordLog, IGroupOffsets
 {
-    public static readonly string[] Supported = [SystemCapabilities.Produce, SystemCapabilities.Consume, SystemCapabilities.Tail];
-
     /// <summary>Longer than the producer's <c>message.timeout.ms</c>, so that the producer has stopped retrying when a call fails.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
 

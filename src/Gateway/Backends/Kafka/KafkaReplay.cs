@@ -21,7 +21,8 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
         var destination = await checks.RequireDestinationAsync(to, null);
         var source = await checks.RequireSourceAsync(topic, null);
         ActionRequests.Require(
-            request.Partition is null || source.Ranges.Keys.All(each => each.Partition.Value == request.Partition), "partition", Plan.ReplaysAllPartitions);
+            request.Partition is null || source.Ranges.Keys.All(each => each.Partition.Value == request.Partition),
+            "partition", "does not apply to the action replay, which reads all partitions");
         List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
         var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic), skipped), new List<Slice>());
         await checks.RequireCommitAsync(Group, topic);

@@ -5,22 +5,20 @@ namespace Quorate.Gateway.Redis;
 
 /// <summary>Routes each action to its planner. A raw action must not corrupt the keys of a job library.</summary>
 internal sealed class RedisActions(
-    RedisLockRelease release, RedisQueueActions queues, RedisFailover failover, JobActions jobs, JobKeyGuard guard, JobQueues jobQueues)
-    : ISystemActions
+    RedisLockRelease release, RedisQueueActions queues, RedisFailover failover, JobActions jobs, JobKeyGuard guard, JobQueues jobQueues,
+    RedisKeyActions keys, RedisGroupReset reset) : ISystemActions
 {
-    public static readonly string[] Supported =
-    [
-        SystemActions.ReleaseLock, SystemActions.Replay, SystemActions.Publish, SystemActions.Failover,
-        .. JobRequests.Actions,
-    ];
-
-    public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints) => action switch
+    public Task<Plan> PlanAsync(
+        ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history) => action switch
     {
-        SystemActions.ReleaseLock => PlanReleaseAsync(target),
-        SystemActions.Replay => PlanReplayAsync(target, request),
-        SystemActions.Publish => PlanPublishAsync(target, request),
-        _ when JobRequests.Actions.Contains(action) => PlanJobsAsync(action, target, request),
-        _ => failover.PlanAsync(target),
+        { About: ActionObject.JobQueue } => PlanJobsAsync(action.Name, target, request),
+        { About: ActionObject.Key or ActionObject.PendingEntries } => keys.PlanAsync(action.Name, target, request),
+        { Name: SystemActions.ResetOffsets } => reset.PlanAsync(target, request, history),
+        { Name: SystemActions.ReleaseLock } => PlanReleaseAsync(target),
+        { Name: SystemActions.Replay } => PlanReplayAsync(target, request),
+        { Name: SystemActions.Publish } => PlanPublishAsync(target, request),
+        { Name: SystemActions.Failover } => failover.PlanAsync(target),
+        _ => throw Plan.Unplanned(action.Name),
     };
 
     private async Task<Plan> PlanReplayAsync(string key, SystemActionRequest request)

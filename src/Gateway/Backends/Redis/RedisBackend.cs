@@ -8,13 +8,6 @@ internal sealed class RedisBackend : IBackend
 {
     public string Kind => ConnectionString.Redis;
 
-    public IReadOnlyList<string> Allowable =>
-    [
-        .. RedisActions.Supported, .. KeyRequests.Actions, SystemActions.ResetOffsets,
-        SystemCapabilities.Keys, SystemCapabilities.Get, SystemCapabilities.Set, SystemCapabilities.Delete, SystemCapabilities.CompareAndSwap,
-        SystemCapabilities.PubSub, SystemCapabilities.Lock, .. RedisStreamLog.Supported,
-    ];
-
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {
         var redis = new RedisServers(address, budget);
@@ -37,9 +30,9 @@ internal sealed class RedisBackend : IBackend
             new RedisInspector(redis, topology),
             new RedisKeyBrowser(redis, topology, new(redis, topology, address.Path ?? "0")),
             new RedisStreamBrowser(redis, topology),
-            new RedisGroupReset(redis, topology, scripts, guard),
-            new RedisKeyActions(redis, topology, scripts, guard),
-            new RedisActions(new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology), jobActions, guard, jobs),
+            new RedisActions(
+                new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology), jobActions, guard, jobs,
+                new(redis, topology, scripts, guard), new(redis, topology, scripts, guard)),
             new RedisPrimaryCheck(redis, topology),
             new JobExport(catalog, writer, previews),
             writer,

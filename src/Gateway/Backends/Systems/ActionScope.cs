@@ -1,58 +1,35 @@
-using System.Text;
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Systems;
 
-/// <summary>The objects that an action reads or changes. They decide who may run it, and the audit log names them.</summary>
-internal static class ActionScope
+/// <summary>The objects that an action reads or changes. They decide who may run it.</summary>
+internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string target, SystemActionRequest request)
 {
     /// <summary>Half of the bulk actions on jobs that one account can run in a system.</summary>
     private const int MaxOperationsOfTeam = 2;
 
-    /// <summary>An action that is not listed here needs the whole system.</summary>
-    public static string[] ObjectsOf(SystemWatch watch, string action, string target, SystemActionRequest request) => action switch
-    {
-        _ when IsOnGroup(action) => TopicsOf(watch, action, target, request),
-        SystemActions.Replay => [target, request.To ?? target],
-        SystemActions.RenameKey => [target, Encoding.UTF8.GetString(EscapedNames.Unescape(request.To ?? target))],
-        SystemActions.Publish or SystemActions.ReleaseLock => [target],
+    private readonly ContentMove _move = new(action, target, request);
 
-        // A long key's name begins with the target.
-        _ when TopicRequests.ChangesTopic(action) || JobRequests.Actions.Contains(action) || KeyRequests.Actions.Contains(action) => [target],
-        _ => [SystemRights.Whole],
+    private string Level => request.Preview is null ? AccessLevels.Read : AccessLevels.Manage;
+
+    /// <summary>An action on a consumer group without a topic changes the offsets in all topics that the group reads.</summary>
+    private List<RelatedObject> Related => action.About == ActionObject.ConsumerGroup && Topic is null
+        ? watch.LagOf(target).ConvertAll(row => RelatedObject.TopicOf(target, row.Reads))
+        : [];
+
+    private string? Topic => action.Reads("topic") ? request.Topic : null;
+
+    /// <summary>The objects that the request names. A long key's name begins with the target.</summary>
+    private IEnumerable<string> Named => new[] { Subject, _move.Destination }.OfType<string>();
+
+    private string? Subject => action.About switch
+    {
+        ActionObject.System or ActionObject.Primary => SystemRights.Whole,
+        ActionObject.ConsumerGroup when Related is [_, ..] => null,
+        _ => Topic ?? target,
     };
-
-    /// <summary>Checks the request before the system is asked, because the errors of a plan describe the objects.</summary>
-    /// <exception cref="RefusedRequestException">The caller lacks the level for one of the objects.</exception>
-    public static void Require(SystemWatch watch, string action, string target, SystemActionRequest request, Rights rights)
-    {
-        var isNew = request.NewGroup == true && watch.LagOf(target) is [];
-        if (IsOnGroup(action) && !isNew)
-        {
-            watch.RequireGroup(target, rights);
-        }
-
-        Require(watch, ObjectsOf(watch, action, target, request), target, request, rights);
-    }
-
-    /// <exception cref="RefusedRequestException">The caller lacks the level for one of the objects.</exception>
-    public static void Require(SystemWatch watch, IEnumerable<string> objects, string target, SystemActionRequest request, Rights rights)
-    {
-        var system = watch.View.Name;
-        var level = request.Preview is null ? AccessLevels.Read : AccessLevels.Manage;
-        if (objects.FirstOrDefault(name => !rights.AllowsIn(level, system, name)) is { } denied)
-        {
-            // The error must not name another team's topic.
-            var isKnown = denied == target || denied == request.To || denied == request.Topic || rights.ReadsIn(system, denied);
-            throw new RefusedRequestException(SystemRights.Forbidden(level, system, isKnown ? denied : SystemRights.Whole));
-        }
-
-        if (request is { Preview: not null } and ({ All: true } or { ErrorGroup: not null }))
-        {
-            RequireRoomForOperation(watch, rights);
-        }
-    }
 
     /// <summary>The objects of an action that awaits approval. A request that cannot be understood needs the whole system.</summary>
     /// <exception cref="RefusedRequestException">The requester lacks a grant on one of the objects.</exception>
@@ -65,27 +42,53 @@ internal static class ActionScope
             return [SystemRights.Whole];
         }
 
-        Require(watch, Segment("action"), Segment("target"), request, context.Rights());
-        return ObjectsOf(watch, Segment("action"), Segment("target"), request);
+        var scope = new ActionScope(watch, ActionInfo.Of(Segment("action")), Segment("target"), request);
+        scope.Require(context);
+        return [.. scope.Named, .. scope.Related.Select(each => each.Name)];
 
         string Segment(string parameter) => SegmentName.Decode((string)context.Request.RouteValues[parameter]!, parameter);
     }
 
-    /// <summary>The paths of what the request's body selects, for the audit log.</summary>
-    public static IEnumerable<string> PartsOf(string system, string action, string target, SystemActionRequest request) => action switch
+    /// <summary>Checks the request before the system is asked, because the errors of a plan describe the objects.</summary>
+    /// <exception cref="RefusedRequestException">The caller lacks the level for an object, or the action would reveal payloads.</exception>
+    public void Require(HttpContext context)
     {
-        SystemActions.Replay => [Routes.OfSystem(system, "messages", request.To!) + Selection(request, "count", "keepSource")],
-        SystemActions.ResetOffsets or SystemActions.DeleteOffsets when request.Topic is { } topic =>
-            [Routes.OfSystem(system, "topics", topic) + Selection(request, "partition", "to")],
-        SystemActions.ClaimEntries or SystemActions.AckEntries when request.Group is { } group =>
-            PendingOf(Routes.OfSystem(system, "streams", target, "groups", group, "pending"), request),
-        SystemActions.RenameKey => [Routes.OfSystem(system, "keys", request.Key ?? target) + Selection(request, "to")],
-        _ when KeyRequests.Actions.Contains(action) && request.Key is { } key => [Routes.OfSystem(system, "keys", key)],
-        _ when request.Jobs is { } jobs => jobs.Select(id => Routes.OfSystem(system, "jobs", target, id)),
-        _ when request.All == true || request.ErrorGroup is not null =>
-            [Routes.OfSystem(system, "jobs", target) + Selection(WithoutText(request), "all", "state", "errorGroup", "text")],
-        _ => [],
-    };
+        var rights = context.Rights();
+        var isNew = request.NewGroup == true && watch.LagOf(target) is [];
+        if (action.About == ActionObject.ConsumerGroup && !isNew)
+        {
+            watch.RequireGroup(target, rights);
+        }
+
+        foreach (var name in Named)
+        {
+            rights.RequireIn(Level, watch.View.Name, name);
+        }
+
+        Require(Related, rights);
+        _move.RequireNoDisclosure(context, NamesOf(watch), AllSystems(context.RequestServices).Select(NamesOf));
+    }
+
+    /// <exception cref="RefusedRequestException">The caller lacks the level for one of the objects.</exception>
+    public void Require(IEnumerable<RelatedObject> objects, Rights rights)
+    {
+        foreach (var related in objects)
+        {
+            related.Require(rights, Level, watch.View.Name);
+        }
+
+        if (request is { Preview: not null } and ({ All: true } or { ErrorGroup: not null }))
+        {
+            RequireRoomForOperation(rights);
+        }
+    }
+
+    private static SystemNames NamesOf(SystemWatch system) => new(system.View, system.MaskedConnection ?? "", system.Picture.Rows);
+
+    private static IEnumerable<SystemWatch> AllSystems(IServiceProvider services) =>
+        from region in services.GetRequiredService<RegionSet>().Served
+        from system in services.GetRequiredService<RegionServices>().Of(region).GetRequiredService<SystemSet>().All
+        select system;
 
     private static SystemActionRequest? Parse(string body)
     {
@@ -99,11 +102,7 @@ internal static class ActionScope
         }
     }
 
-    /// <summary>A search text can be a part of a job's arguments, which the audit log must not contain.</summary>
-    private static SystemActionRequest WithoutText(SystemActionRequest request) =>
-        request with { Text = request.Text is null ? null : PayloadPolicies.Placeholder };
-
-    private static void RequireRoomForOperation(SystemWatch watch, Rights rights)
+    private void RequireRoomForOperation(Rights rights)
     {
         var system = watch.View.Name;
         if (rights.AllowsIn(AccessLevels.Manage, system, SystemRights.Whole))
@@ -116,31 +115,5 @@ internal static class ActionScope
         {
             throw new RefusedRequestException(ApiProblems.Overload($"{MaxOperationsOfTeam} operations are already running on your job queues."));
         }
-    }
-
-    private static bool IsOnGroup(string action) => action == SystemActions.DeleteGroup || OffsetRequests.Actions.Contains(action);
-
-    /// <summary>An action on a consumer group changes its offsets in one topic, or in all topics that it reads.</summary>
-    private static string[] TopicsOf(SystemWatch watch, string action, string group, SystemActionRequest request)
-    {
-        if (OffsetRequests.Actions.Contains(action) && request.Topic is { } topic)
-        {
-            return [topic];
-        }
-
-        return [.. watch.LagOf(group).Select(row => row.Reads).DefaultIfEmpty(group)];
-    }
-
-    private static IEnumerable<string> PendingOf(string path, SystemActionRequest request) =>
-        [path + Selection(request, "consumer", "count", "to"), .. (request.Ids ?? []).Select(id => $"{path}/{Routes.Segment(id)}")];
-
-    /// <summary>The given members as a query string.</summary>
-    private static string Selection(SystemActionRequest request, params string[] members)
-    {
-        var given = JsonSerializer.SerializeToElement(request, ContractJson.Options).EnumerateObject()
-            .Where(member => members.Contains(member.Name) && member.Value.ValueKind != JsonValueKind.Null);
-        return QueryString.Create(given.Select(member => KeyValuePair.Create(member.Name, TextOf(member.Value)))).ToUriComponent();
-
-        static string? TextOf(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString() : value.GetRawText();
     }
 }

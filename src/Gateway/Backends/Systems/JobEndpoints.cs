@@ -9,8 +9,7 @@ namespace Quorate.Gateway.Systems;
 /// <summary>The jobs in the queues of job libraries, and the progress of actions on them.</summary>
 internal static class JobEndpoints
 {
-    public static readonly ProblemKind[] Problems =
-        [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, SystemProblems.NotFound, SystemProblems.Unavailable];
+    public static readonly ProblemKind[] Problems = SystemProblems.OfReads;
 
     public static void Map(IEndpointRouteBuilder routes)
     {

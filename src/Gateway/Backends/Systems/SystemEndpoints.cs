@@ -1,8 +1,10 @@
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
@@ -16,11 +18,13 @@ internal static class SystemEndpoints
     private const int MaxConnectionBytes = 4096;
     private const string Field = "connectionString";
 
-    /// <summary>A gateway of release 0.2.0 stops if a stored connection string allows anything but <see cref="FirstActions"/>.</summary>
+    /// <summary>A gateway of release 0.2.0 stops if a stored connection string allows an operation that it lacks.</summary>
     private const int CapabilitiesFormat = 8;
 
-    private static readonly string[] FirstActions =
-        [SystemActions.ResetOffsets, SystemActions.ReleaseLock, SystemActions.Replay, SystemActions.Publish, SystemActions.Failover];
+    /// <summary>Earlier versions reject this name. They would ignore most other names, and connect.</summary>
+    private static readonly ParameterDoc ValidateOnly = new(
+        "validateOnly", ParameterLocation.Query, "With `dryRun`: checks the connection string without connecting. Default false.")
+    { Type = JsonSchemaType.Boolean };
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -38,7 +42,7 @@ internal static class SystemEndpoints
         kept.MapCommand(HttpMethods.Put, Routes.Systems + "/{name}", PutSystem,
                 SystemProblems.Unavailable, ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
             .Ignores(DryRunQuery.FormerlyIgnored)
-            .WithMetadata(new HasSecrets(WithoutSecrets));
+            .WithMetadata(new HasSecrets(WithoutSecrets), ValidateOnly);
         kept.MapCommand(HttpMethods.Delete, Routes.Systems + "/{name}", DeleteSystem);
     }
 
@@ -81,6 +85,8 @@ internal static class SystemEndpoints
         ClusterClient cluster, HttpContext context)
     {
         RequireKept(name.Value, systems);
+        var connects = QueryFilters.Word(context, ValidateOnly.Name, ["true", "false"]) != "true";
+        ActionRequests.Require(connects || dryRun.Value, ValidateOnly.Name, "applies only with 'dryRun'");
         var connectionString = request.ConnectionString;
         long? revision = null;
         if (precondition.Expected is { } expected)
@@ -105,14 +111,14 @@ internal static class SystemEndpoints
             throw new RefusedRequestException(new ProblemResult(ApiProblems.LimitReached, $"There are already {MaxSystems} systems."));
         }
 
-        var tested = await TestAsync(name.Value, connectionString, systems);
-        if ((tested.Capabilities is not null || tested.Actions.Except(FirstActions).Any())
+        var tested = await TestAsync(name.Value, connectionString, systems, connects);
+        if ((tested.Capabilities is not null || tested.Actions.Any(action => !ActionInfo.Of(action).Declared.IsInVersion020))
             && await cluster.ReadAsync(state => state.Formats.Version, context.RequestAborted) is < CapabilitiesFormat and var format)
         {
             throw new RefusedRequestException(ClusterProblems.Of(new CommandResult.FormatTooNew(CapabilitiesFormat, format), cluster.Calendar)!);
         }
 
-        if (tested.ReadAt is null)
+        if (connects && tested.ReadAt is null)
         {
             throw SystemProblems.Of(tested.Gaps[0]);
         }
@@ -122,20 +128,17 @@ internal static class SystemEndpoints
             : Keep(name.Value, systems.Protector.Protect(connectionString), systems, tested, revision);
     }
 
-    /// <summary>Returns the system if it has this connection string. The percent-encoding of a secret can differ.</summary>
+    /// <summary>Returns the system if it has an equivalent connection string.</summary>
     private static async Task<SystemView?> FindMatchAsync(string name, string? text, SystemSet systems, CancellationToken cancel)
     {
         var stored = await systems.ReadStoredAsync(name, cancel);
-        if (stored is null || string.IsNullOrWhiteSpace(text) || Comparable(stored.Value) != Comparable(text))
+        if (stored is null || string.IsNullOrWhiteSpace(text) || ConnectionText.Canonical(stored.Value) != ConnectionText.Canonical(text))
         {
             return null;
         }
 
         await systems.FollowAsync();
         return systems.Find(name)?.View;
-
-        static (string, string) Comparable(string text) =>
-            (ConnectionText.MaskSecrets(text), Uri.UnescapeDataString(ConnectionText.Parse(text).ToString()));
     }
 
     /// <summary>Stops monitoring an attached system that was added through the API. The attached system itself is not changed.</summary>
@@ -151,6 +154,7 @@ internal static class SystemEndpoints
             {
                 var result = await cluster.ExecuteAsync(SystemSet.Kept.Put(name, encrypted, revision ?? -1), headers, context);
                 await systems.FollowAsync();
+                await systems.RecordPoliciesAsync(CancellationToken.None);
                 return result is GatewayRecordRefused { IsFull: false } ? throw Mismatch(name, revision) : result;
             },
             (CommandResult.Done _, LeaseCalendar _) => answer);
@@ -211,14 +215,18 @@ internal static class SystemEndpoints
         static string[] HostsOf(SystemView view) => view.Address.Split('/')[2].Split(',');
     }
 
-    private static async Task<SystemView> TestAsync(string name, string? connectionString, SystemSet systems)
+    private static async Task<SystemView> TestAsync(string name, string? connectionString, SystemSet systems, bool connects = true)
     {
         Names.RequireText(Field, connectionString ?? "", MaxConnectionBytes);
         try
         {
             await using var watch = systems.Create(name, connectionString ?? "", isKept: true);
             RequireConfiguredPolicy(watch.View, systems);
-            await watch.ReadAsync();
+            if (connects)
+            {
+                await watch.ReadAsync();
+            }
+
             return watch.View;
         }
         catch (FormatException error)

@@ -39,7 +39,7 @@ internal static class SystemInput
             .Ignores("keepMs messageGroupId namespace new newest next resolve session setPolicy source timeout type");
         routes.Operations("listSystemMessages").Ignores("failed fields headers keySchemaId leader");
         routes.Operations("listSystemQueues").Ignores("jobs");
-        routes.Operations("putSystem").Ignores("cas createOnly etag expectedRev nx prevExist prevIndex rev revision version");
+        routes.Operations("putSystem").Ignores("cas createOnly etag expectedRev nx only prevExist prevIndex rev revision version");
         routes.Operations("getJobFailures").Ignores("by group groupId");
     }
 }

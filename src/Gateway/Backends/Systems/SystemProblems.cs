@@ -8,8 +8,10 @@ internal static class SystemProblems
     public static readonly ProblemKind Unavailable = new(
         ErrorCodes.SystemUnavailable, StatusCodes.Status424FailedDependency, "The system is unavailable or denied the request");
     public static readonly ProblemKind NotAllowed = new(ErrorCodes.ActionNotAllowed, StatusCodes.Status409Conflict, "The action is not allowed for this system");
+    public static readonly ProblemKind[] OfReads = [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, NotFound, Unavailable];
 
-    public static RefusedRequestException Of(SystemGap gap) => new(new ProblemResult(Unavailable, $"{gap.Request} {(gap.IsDenied ? "is denied" : "failed")}: {gap.Why}"));
+    public static RefusedRequestException Of(SystemGap gap) =>
+        new(new ProblemResult(Unavailable, $"{gap.Request}{(gap.IsDenied ? SystemGap.DeniedMark : " failed: ")}{gap.Why}"));
 
     /// <exception cref="InvalidArgumentException">The request has a header that only Quorate's own writes can honor.</exception>
     public static void RejectClusterHeaders(IHeaderDictionary headers)

@@ -33,6 +33,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     private readonly List<SystemWatch> _attached = [];
     private readonly ClusterClient _cluster;
     private readonly ChangeFeed _feed;
+    private readonly LastPolicies _policies;
     private readonly MonitoringFaults _faults;
     private readonly IEnumerable<IBackend> _backends;
     private readonly TimeProvider _time;
@@ -44,6 +45,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     {
         _time = time;
         _faults = faults;
+        _policies = new(region.Cluster);
         lifetime.ApplicationStopping.Register(() => _stopping.CancelAfter(ShutdownGrace));
         (_cluster, _feed, _backends, Protector) = (region.Cluster, feed, backends, protection.CreateProtector("systems"));
         All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => new(own), time)];
@@ -114,6 +116,12 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     public string? PolicyOf(string system, string? otherwise) =>
         Find(system)?.View is { Kind: not Unknown } view ? view.Payloads : otherwise;
+
+    public string? LastPolicyOf(string system, string? recorded) =>
+        Find(system)?.View is { Kind: not Unknown } view ? view.Payloads : _policies.Of(system, recorded);
+
+    public Task RecordPoliciesAsync(CancellationToken cancel) =>
+        _policies.RecordAsync([.. Others.Select(picture => picture.View).Where(view => view.Kind != Unknown)], cancel);
 
     public ReplayCheckpoints CheckpointsOf(string name) => _checkpoints.GetOrAdd(name, system => new(_cluster, system, _time));
 
@@ -202,6 +210,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         async Task RoundAsync(CancellationToken stop)
         {
             await FollowAsync();
+            await RecordPoliciesAsync(stop);
             await Task.WhenAll(_checkpoints.Values.Select(each => each.FlushAsync())).WaitAsync(stop);
             await names.SyncAsync(All.Skip(1)).WaitAsync(stop);
         }

@@ -7,7 +7,7 @@ using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
-using static Quorate.Gateway.Adapters.ActionRequests;
+using static Quorate.Gateway.Safeguards.ActionRequests;
 
 namespace Quorate.Gateway.Systems;
 
@@ -87,9 +87,10 @@ internal static class SystemUseEndpoints
     {
         // A long count of jobs takes many turns at the system, between which other requests are served.
         Ok<SystemPreview> preview;
+        var declared = ActionInfo.Of(action.Value);
         do
         {
-            preview = await PlanAsync(systems, systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, context);
+            preview = await PlanAsync(systems, systems.Require(name.Value), declared, target.Value, request with { Preview = null }, context);
         }
         while (preview.Value!.Count is { IsComplete: false } && request.ReportsCount != true);
         return preview;
@@ -103,15 +104,16 @@ internal static class SystemUseEndpoints
         SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, ReasonHeader reason, SystemSet systems, HttpContext context)
     {
         var watch = systems.Require(name.Value);
+        var declared = ActionInfo.Of(action.Value);
         RequireAllowed(watch, action.Value);
         Require(reason.Value is not null, Headers.Reason, "is required for this action");
         Require(request.Preview is not null, "preview", "is required: request a preview first, and send its id");
-        ActionScope.Require(watch, action.Value, target.Value, request, context.Rights());
-        var isRepeatable = action.Value == SystemActions.Publish || request.KeepSource == true;
+        new ActionScope(watch, declared, target.Value, request).Require(context);
+        var isRepeatable = declared.Declared.Effect == ActionEffect.Appends || request.KeepSource == true;
         if (!isRepeatable || !IdempotentWrite.IsPossibleOrWarn(context))
         {
             // The other actions change the previewed state, so a retry cannot apply them twice. Actions must also work without a quorum.
-            return await PlanAsync(systems, watch, action.Value, target.Value, request, context);
+            return await PlanAsync(systems, watch, declared, target.Value, request, context);
         }
 
         var outcome = await IdempotentWrite.RunAsync<Published>(context, [name.Value, target.Value, request], _ => PublishAsync(), _ => true);
@@ -122,7 +124,7 @@ internal static class SystemUseEndpoints
             var isSent = false;
             try
             {
-                return new((await PlanAsync(systems, watch, action.Value, target.Value, request, context, applying: () => isSent = true)).Value, null);
+                return new((await PlanAsync(systems, watch, declared, target.Value, request, context, applying: () => isSent = true)).Value, null);
             }
             catch (RefusedRequestException failure) when (isSent && failure.Problem.Kind == SystemProblems.Unavailable)
             {
@@ -153,46 +155,33 @@ internal static class SystemUseEndpoints
 
     /// <summary>With a preview in the request the plan is carried out.</summary>
     private static Task<Ok<SystemPreview>> PlanAsync(
-        SystemSet systems, SystemWatch watch, string action, string target, SystemActionRequest request, HttpContext context, Action? applying = null)
+        SystemSet systems, SystemWatch watch, ActionInfo action, string target, SystemActionRequest request, HttpContext context, Action? applying = null)
     {
-        RequireAllowed(watch, action);
-        ActionScope.Require(watch, action, target, request, context.Rights());
+        var scope = new ActionScope(watch, action, target, request);
+        RequireAllowed(watch, action.Name);
+        scope.Require(context);
         RequireForOwnTopics(watch, AccessLevels.Manage, context.RequestServices, context.Rights(), target, request.To);
-        TopicRequests.Validate(action, request);
-        JobRequests.Validate(action, request);
-        KeyRequests.Validate(action, request);
-        OffsetRequests.Validate(action, request);
-        Require(request.KeepSource != true || action == SystemActions.Replay, "keepSource", $"does not apply to the action {action}");
-        if (TopicRequests.ChangesTopic(action) && OwnTopics(watch, context.RequestServices).Contains(target))
+        Validate(action, target, request);
+        if (action.About == ActionObject.Topic && OwnTopics(watch, context.RequestServices).Contains(target))
         {
             throw Plan.Refuse($"Quorate keeps its log or the changes of its regions in '{target}'. Another layout or retention could lose data.");
         }
 
-        Require(request.Count is null or (>= 1 and <= Plan.MaxCount), "count", $"must be 1 to {Plan.MaxCount}");
-        Require(action != SystemActions.Publish || request.Value is not null, "value", "is required");
-        Require(action != SystemActions.Replay || Names.Require("to", request.To) != target, "to", "must differ from the source of the messages");
-        Require(action != SystemActions.Replay || request.Partition is null or 0, "partition", Plan.ReplaysAllPartitions);
-        Require(action != SystemActions.Replay || request.Key is null or "", "key", "does not apply to the action replay, which does not filter messages");
         return watch.UseAsync(
             async system =>
             {
                 var revealed = request with { Preview = request.Preview is { } given ? PreviewSuffix.Reveal(given, watch, context) : null };
-                var plan = await (action switch
-                {
-                    _ when KeyRequests.Actions.Contains(action) => system.Get<IKeyActions>().PlanAsync(action, target, request),
-                    _ when OffsetRequests.Actions.Contains(action) =>
-                        system.Get<IOffsetActions>().PlanAsync(action, target, revealed, systems.OffsetHistoryOf(watch.View)),
-                    _ => system.Get<ISystemActions>().PlanAsync(action, target, revealed, systems.CheckpointsOf(watch.View.Name)),
-                });
-                ActionScope.Require(watch, plan.Objects, target, request, context.Rights());
-                var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([SaltOf(watch, context), action, target, request with { Preview = null, ReportsCount = null }, plan.Seen])), 0, 12);
+                var plan = await system.Get<ISystemActions>().PlanAsync(
+                    action, target, revealed, systems.CheckpointsOf(watch.View.Name), systems.OffsetHistoryOf(watch.View));
+                scope.Require(plan.Objects, context.Rights());
+                var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([SaltOf(watch, context), action.Name, target, request with { Preview = null, ReportsCount = null }, plan.Seen])), 0, 12);
                 id = plan.Count is { IsComplete: false } ? "" : id + PreviewSuffix.Conceal(plan.IdSuffix, watch, context);
                 if (request.Preview is { } previewed)
                 {
                     var caller = new PlanCaller(context.Rights(), watch.View.Name);
-                    caller.Admit(JobRequests.Actions.Contains(action) ? plan.Objects : []);
+                    caller.Admit(action.About == ActionObject.JobQueue ? plan.Objects : []);
                     var parents = caller.Admitted.Select(queue => Routes.OfSystem(watch.View.Name, "jobs", queue));
-                    context.NoteParts(parents.Concat(ActionScope.PartsOf(watch.View.Name, action, target, request)));
+                    context.NoteParts(parents.Concat(ActionAudit.PartsOf(watch.View.Name, action, target, request)));
                     applying?.Invoke();
                     if (previewed != id)
                     {
@@ -215,9 +204,9 @@ internal static class SystemUseEndpoints
     }
 
     /// <summary>Actions on jobs check the primary for each of their batches, and a failover is meant to change it.</summary>
-    private static async Task ApplyAsync(SystemWatch watch, AttachedSystem system, string action, Func<Task> apply)
+    private static async Task ApplyAsync(SystemWatch watch, AttachedSystem system, ActionInfo action, Func<Task> apply)
     {
-        if (action == SystemActions.Failover || JobRequests.Actions.Contains(action) || system.Find<IPrimaryCheck>() is not { } primary)
+        if (action.About is ActionObject.Primary or ActionObject.JobQueue || system.Find<IPrimaryCheck>() is not { } primary)
         {
             await apply();
             return;

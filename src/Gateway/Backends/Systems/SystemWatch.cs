@@ -134,8 +134,9 @@ internal sealed class SystemWatch : IAsyncDisposable
     {
         var address = ConnectionString.Parse(connectionString);
         var backend = backends.Single(each => each.Kind == address.Kind);
-        return address.List("allow").Except(backend.Allowable).FirstOrDefault() is { } unknown
-            ? throw new FormatException($"allows '{unknown}', but {address.Kind} supports only {string.Join(", ", backend.Allowable)}")
+        var allowable = OperationGroups.Allowable(address.Kind);
+        return address.List("allow").Except(allowable).FirstOrDefault() is { } unknown
+            ? throw new FormatException($"allows '{unknown}', but {address.Kind} supports only {string.Join(", ", allowable)}")
             : (address, backend);
     }
 

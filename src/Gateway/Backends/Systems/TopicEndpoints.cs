@@ -14,15 +14,12 @@ internal static class TopicEndpoints
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
     private static readonly ConditionalWeakTable<SystemWatch, MemoryCache> Recent = [];
 
-    private static readonly ProblemKind[] Problems =
-        [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, SystemProblems.NotFound, SystemProblems.Unavailable];
-
     public static void Map(IEndpointRouteBuilder routes)
     {
         var system = routes.MapGroup(Routes.Systems + "/{name}").WithTags("Systems").Needs(AccessAreas.Systems, AccessLevels.Read)
             .WithMetadata(new ActsOnRead());
-        system.MapOperation(HttpMethods.Get, "/topics/{topic}", GetSystemTopic, Problems).NeedsObject("topic");
-        system.MapOperation(HttpMethods.Get, "/groups/{group}", GetSystemGroup, Problems).NeedsSomeObjects();
+        system.MapOperation(HttpMethods.Get, "/topics/{topic}", GetSystemTopic, SystemProblems.OfReads).NeedsObject("topic");
+        system.MapOperation(HttpMethods.Get, "/groups/{group}", GetSystemGroup, SystemProblems.OfReads).NeedsSomeObjects();
     }
 
     /// <summary>

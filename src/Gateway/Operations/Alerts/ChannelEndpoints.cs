@@ -14,6 +14,9 @@ internal static class ChannelEndpoints
     private const int MaxChannels = 64;
     private const int MaxAddressBytes = 4096;
 
+    /// <summary>Names that resemble <c>errorTexts</c>, and that earlier versions ignored.</summary>
+    private const string FormerlyIgnored = "error errors text texts";
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var channels = routes.MapGroup("").WithTags("Alerts").Needs(AccessAreas.Cluster, byName: false);
@@ -24,10 +27,12 @@ internal static class ChannelEndpoints
         // An address makes the gateway connect to any host, and send it the names of all alerting objects.
         var stored = channels.MapGroup("").Needs(AccessAreas.Everything, AccessLevels.Manage, byName: false);
         stored.MapOperation(HttpMethods.Post, Routes.TestNewChannel, TestNewAlertChannel, ApiProblems.InvalidArgument)
+            .Ignores(FormerlyIgnored)
             .WithMetadata(new HasSecrets())
             .AcceptsBack(typeof(HealthProblem));
         stored.MapCommand(HttpMethods.Put, Routes.AlertChannels + "/{name}", PutAlertChannel, ApiProblems.LimitReached)
             .Ignores(DryRunQuery.FormerlyIgnored)
+            .Ignores(FormerlyIgnored)
             .WithMetadata(new HasSecrets())
             .AcceptsBack(typeof(HealthProblem));
         stored.MapCommand(HttpMethods.Delete, Routes.AlertChannels + "/{name}", DeleteAlertChannel);
@@ -60,6 +65,7 @@ internal static class ChannelEndpoints
         var view = Parse(name.Value, request with { Severity = request.Severity ?? existing?.View.Severity }).View with
         {
             View = request.View is "" ? null : request.View ?? existing?.View.View,
+            ErrorTexts = request.ErrorTexts ?? existing?.View.ErrorTexts,
         };
         Require("view", string.IsNullOrEmpty(request.View) || views.Find(request.View) is not null, "must be the name of a saved view");
         if (existing is null && store.Refresh().All.Count(channel => channel.View.IsStored) >= MaxChannels)

@@ -1,12 +1,11 @@
 using System.ComponentModel;
-using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Systems;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Demo;
 
 /// <summary>Attaches a Redis with sample job queues if <c>redis-server</c> is installed. The gateway's start does not wait for it.</summary>
-internal sealed partial class DemoJobs(SystemSet systems, IEnumerable<IBackend> backends, ILogger<DemoJobs> logger) : BackgroundService
+internal sealed partial class DemoJobs(SystemSet systems, ILogger<DemoJobs> logger) : BackgroundService
 {
     public const string SystemName = "demo-redis";
 
@@ -55,7 +54,7 @@ internal sealed partial class DemoJobs(SystemSet systems, IEnumerable<IBackend> 
         ]);
 
         // The server is private to the demo, so every operation is allowed.
-        var allowed = string.Join(',', backends.Single(backend => backend.Kind == "redis").Allowable);
+        var allowed = string.Join(',', OperationGroups.Allowable("redis"));
         await systems.AttachAsync(SystemName, $"redis://:{server.Password}@{server.Address}?allow={allowed}", stop);
         await Task.WhenAll(
             RepeatAsync(_ => mails.WorkAsync(stop), TimeSpan.FromMilliseconds(100)),

@@ -26,7 +26,11 @@ internal sealed partial class DemoKafka(SystemSet systems, KafkaSupervisor super
     private const int MaxStarts = 10;
 
     /// <summary>The mock brokers cannot administer topics or groups.</summary>
-    private static readonly string[] Allowed = [SystemActions.ResetOffsets, SystemActions.Publish, .. KafkaRecordLog.Supported];
+    private static readonly string[] Allowed =
+    [
+        SystemActions.ResetOffsets, SystemActions.Publish,
+        SystemCapabilities.Produce, SystemCapabilities.Consume, SystemCapabilities.Tail,
+    ];
 
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(20);

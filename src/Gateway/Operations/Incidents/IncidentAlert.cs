@@ -38,6 +38,6 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
 }
 
 /// <summary>The most frequent errors of a job queue when the most jobs had failed.</summary>
-/// <param name="Policy">The system's option <c>payloads</c> at that time. It applies after the system is detached.</param>
+/// <param name="Policy">The system's option <c>payloads</c> at that time. It applies if no later one is known.</param>
 /// <param name="Encrypted">The errors are payloads, so files, backups and the archive have them only in this form.</param>
 internal sealed record JobErrors(double Failed, string? Policy, string Encrypted);

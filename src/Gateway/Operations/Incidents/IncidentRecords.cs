@@ -27,7 +27,7 @@ internal sealed class IncidentRecords(
     /// <summary>A channel has no grants, so it receives errors only from a system whose payloads are open.</summary>
     public AlertView ForChannels(Incident? incident, AlertView alert) =>
         incident?.ErrorsOf(alert) is { } errors && RegionOf(alert) is { } region
-            ? WithErrors(alert, errors, region.Systems.PolicyOf(alert.Problem.Target.System, errors.Policy))
+            ? WithErrors(alert, errors, region.Systems.LastPolicyOf(alert.Problem.Target.System, errors.Policy))
             : alert;
 
     /// <param name="details">The part of the incident that the caller may read.</param>
@@ -65,7 +65,7 @@ internal sealed class IncidentRecords(
         }
 
         var target = alert.Problem.Target;
-        var payloads = new PayloadAccess(context, services.Of(region.Region), target.System, target.Name, errors.Policy);
+        var payloads = PayloadAccess.OfStored(context, services.Of(region.Region), target.System, target.Name, errors.Policy);
         if (!payloads.IsHidden)
         {
             payloads.NoteRead(AuditContexts.ResourceOf(Routes.OfSystem(target.System, "job-failures", target.Name!)));

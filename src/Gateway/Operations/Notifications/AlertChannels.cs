@@ -7,10 +7,12 @@ namespace Quorate.Gateway.Notifications;
 internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)
 {
     private const string ViewOption = "view=";
+    private const string WithErrorTexts = "errorTexts=true";
+    private const string WithoutErrorTexts = "errorTexts=false";
 
     public IReadOnlyList<AlertChannel> All { get; private set; } = configured;
 
-    /// <summary>Reads one channel per line: <c>name kind address [minimum severity] [view=NAME]</c>.</summary>
+    /// <summary>Reads one channel per line: <c>name kind address [minimum severity] [view=NAME] [errorTexts=false]</c>.</summary>
     /// <exception cref="StartupException">Names each invalid line by its number, because addresses contain secrets.</exception>
     public static AlertChannels Read(IConfiguration configuration)
     {
@@ -38,10 +40,14 @@ internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)
     /// <returns>The error; null if the channel was added.</returns>
     private static string? Add(string[] words, List<AlertChannel> channels)
     {
+        var option = words.Skip(3).FirstOrDefault(word => word is WithErrorTexts or WithoutErrorTexts);
+        bool? errorTexts = option is null ? null : option == WithErrorTexts;
+        words = Array.FindAll(words, word => word != option);
         var view = words is [_, _, _, .., var last] && last.StartsWith(ViewOption, StringComparison.Ordinal) ? last[ViewOption.Length..] : null;
         if ((view is null ? words : words[..^1]) is not [var name, var kind, var text, .. { Length: <= 1 } rest])
         {
-            return "Expected a name, a kind, an address without spaces and, optionally, a minimum severity. The last word can be view=NAME.";
+            return "Expected a name, a kind, an address without spaces and, optionally, a minimum severity. The last word can be view=NAME. "
+                + $"The line can also have {WithoutErrorTexts}.";
         }
 
         var severity = rest.FirstOrDefault(ProblemSeverities.Warning);
@@ -55,7 +61,8 @@ internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)
             if (error is null)
             {
                 var address = ChannelAddress.Parse(kind, text);
-                channels.Add(new AlertChannel(new AlertChannelView(name, kind, address.Url.Host, severity) { View = view }, () => address));
+                var shown = new AlertChannelView(name, kind, address.Url.Host, severity) { View = view, ErrorTexts = errorTexts };
+                channels.Add(new AlertChannel(shown, () => address));
             }
 
             return error;

@@ -6,7 +6,7 @@ using Quorate.Gateway.Hosting;
 namespace Quorate.Gateway.Notifications;
 
 /// <param name="Address">Encrypted like the connection strings of systems.</param>
-internal sealed record StoredChannel(string Kind, string Host, string Severity, string Address, string? View = null);
+internal sealed record StoredChannel(string Kind, string Host, string Severity, string Address, string? View = null, bool? ErrorTexts = null);
 
 /// <summary>
 /// The channels that were added through the API. They are stored in the process's first region and serve all its regions. A gateway that starts without
@@ -28,7 +28,7 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
     public static GatewayRecordPut Delete(string name) => Records.Put(name, null);
 
     public GatewayRecordPut Put(AlertChannelView view, string address) =>
-        Records.Put(view.Name, new StoredChannel(view.Kind, view.Host, view.Severity, _protector.Protect(address), view.View));
+        Records.Put(view.Name, new StoredChannel(view.Kind, view.Host, view.Severity, _protector.Protect(address), view.View, view.ErrorTexts));
 
     /// <summary>False if there is no such channel, or this gateway cannot decrypt its address.</summary>
     public bool HasAddress(string name, string address)
@@ -67,7 +67,12 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
         channel is { View: { Failure: not null, SentAt: null }, IsDown: false, IsViewMissing: false } && FailureOf(stored) is null;
 
     private AlertChannel Open(string name, StoredChannel stored) => new(
-        new AlertChannelView(name, stored.Kind, stored.Host, stored.Severity, Failure: FailureOf(stored)) { IsStored = true, View = stored.View },
+        new AlertChannelView(name, stored.Kind, stored.Host, stored.Severity, Failure: FailureOf(stored))
+        {
+            IsStored = true,
+            View = stored.View,
+            ErrorTexts = stored.ErrorTexts,
+        },
         () => AddressOf(stored));
 
     private string? FailureOf(StoredChannel stored)

@@ -122,7 +122,7 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             var incident = incidents.Of(alert.View);
             return due with
             {
-                View = AlertOutcome.Of(records.ForChannels(incident, alert.View)),
+                View = AlertOutcome.Of(channel.View.ErrorTexts == false ? alert.View : records.ForChannels(incident, alert.View)),
                 Repairs = [.. incident?.RepairsOf([alert.View]).Select(IncidentRecords.WithoutAccount) ?? []],
                 Caveats = [.. CaveatsOf(alert)],
             };

@@ -247,6 +247,10 @@ public sealed record AlertChannelView(string Name, string Kind, string Host, str
     /// <summary>The saved view to which the channel is limited; absent if it receives all alerts.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? View { get; init; }
+
+    /// <summary>Whether notifications contain the error texts of failed jobs. Absent if it was never set, which counts as true.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? ErrorTexts { get; init; }
 }
 
 public static class AlertChannelKinds
@@ -281,4 +285,11 @@ public sealed record PutAlertChannelRequest(string Kind, string Address, string?
     /// <summary>The saved view to which the channel is limited. An empty string removes the limit. Default: the channel's current view, or none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? View { get; init; }
+
+    /// <summary>
+    /// Whether notifications contain the error texts of failed jobs, which can quote customer data. Only systems with
+    /// <c>payloads=open</c> send them. Default: the channel's current value, or true.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? ErrorTexts { get; init; }
 }

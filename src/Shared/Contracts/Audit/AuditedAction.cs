@@ -57,9 +57,6 @@ internal sealed record AuditedAction(string Operation, string Resource, string R
         "decideBrake" => "decideOnHeldDeletions",
         "misbehave" => "injectFault",
         "silence" => "silenceAlerts",
-        SystemActions.AckEntries => "acknowledgeEntries",
-        SystemActions.ExpireKey => "setKeyExpiry",
-        SystemActions.Failover => "failOver",
-        _ => name,
+        _ => ActionInfo.Of(name).Declared.Verb ?? name,
     };
 }

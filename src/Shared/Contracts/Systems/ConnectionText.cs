@@ -9,6 +9,9 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
 {
     private const string Secret = "secret";
 
+    /// <summary>The options that have several values.</summary>
+    private static readonly string[] Lists = ["allow", "locks", "queues", "jobs", "groups", "patroni", "scope", "extensions"];
+
     /// <summary>The password in the address, percent-encoded; empty if there is none.</summary>
     public string Password => AddressPassword().Match(Address).Groups[Secret].Value;
 
@@ -26,6 +29,17 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
     {
         var parsed = Parse(text).WithPassword(SystemConnection.Mask);
         return (parsed with { Options = [.. parsed.Options.Select(Mask)] }).ToString();
+    }
+
+    /// <summary>
+    /// A form for comparisons. Hosts, options and their lists are sets, and percent-encoding and <c>payloads=open</c> make no difference.
+    /// </summary>
+    public static string Canonical(string text)
+    {
+        var parsed = Parse(text);
+        var address = Hosts().Replace(parsed.WithPassword(Reencode(parsed.Password)).Address, hosts => SetOf(hosts.Value.Split(',')));
+        var options = parsed.Options.GroupBy(NameOf, ValueOf).Select(CanonicalOption).Except(["allow=", "payloads=open"]);
+        return new ConnectionText(address, [.. options.Order(StringComparer.Ordinal)]).ToString();
     }
 
     public static string NameOf(string option) => option.Split('=')[0];
@@ -76,6 +90,21 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
 
     public override string ToString() => Options.Count == 0 ? Address : $"{Address}?{string.Join('&', Options)}";
 
+    private static string CanonicalOption(IGrouping<string, string> values)
+    {
+        if (!Lists.Contains(values.Key))
+        {
+            return string.Join('&', values.Select(value => $"{values.Key}={Reencode(value)}"));
+        }
+
+        var items = values.SelectMany(value => value.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        return $"{values.Key}={SetOf(items.Select(Reencode))}";
+    }
+
+    private static string SetOf(IEnumerable<string> items) => string.Join(',', items.Distinct().Order(StringComparer.Ordinal));
+
+    private static string Reencode(string text) => Uri.EscapeDataString(Uri.UnescapeDataString(text));
+
     private static bool IsRegistry(string option) => NameOf(option).Equals("registry", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The option holds the URL either as it is or percent-encoded.</summary>
@@ -91,6 +120,9 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
 
         return SecretName().IsMatch(NameOf(option)) ? ValueOf(option) : "";
     }
+
+    [GeneratedRegex(@"(?<=^\w+://([^/]*@)?)[^/@]+(?=/|$)")]
+    private static partial Regex Hosts();
 
     /// <summary>The first alternative also finds a password whose special characters were not encoded.</summary>
     [GeneratedRegex(@"^\w+://[^:@/?]*:((?<secret>(?!@)((?![?&]registry=).)+)|(?<secret>[^@/?]+))@", RegexOptions.Singleline)]

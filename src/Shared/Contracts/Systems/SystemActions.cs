@@ -1,254 +1,153 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
+using static Quorate.Contracts.ActionEffect;
+using static Quorate.Contracts.ActionPreview;
+using static Quorate.Contracts.AllowGroup;
 
 namespace Quorate.Contracts;
 
 /// <summary>What can be done to a system. Each is off until the option <c>allow</c> of its connection string names it.</summary>
 public static class SystemActions
 {
+    private const ContentDestination Nowhere = ContentDestination.None;
+
+    /// <summary>The actions of version 0.2.0 accepted all members that existed then.</summary>
+    private const string FirstMembers = "topic to partition count key value jobName";
+
+    private const string JobSelectors = "jobs errorGroup all";
+    private const string JobFilters = "state text reportsCount";
+    private const string AuditedSelection = "errorGroup all state text";
+
     /// <summary>Moves a Kafka consumer group that has no members, or the group of a Redis stream.</summary>
+    [Action(ActionObject.ConsumerGroup, Redis = RepairStreams, Kafka = RepairGroups,
+        Requires = "topic to", Accepts = "partition newGroup", Ignores = FirstMembers, Audits = "to partition",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys,
+        Repairs = RepairCondition.KafkaLag, IsInRowPanel = true, IsInVersion020 = true)]
     public const string ResetOffsets = "reset-offsets";
 
     /// <summary>Of Redis, while its owner is the one of the preview.</summary>
+    [Action(ActionObject.Lock, Redis = ReleaseLocks, Ignores = FirstMembers,
+        Shows = Payloads, MovesTo = Nowhere, Effect = Destroys,
+        Repairs = RepairCondition.HeldLock, IsInRowPanel = true, IsInVersion020 = true)]
     public const string ReleaseLock = "release-lock";
 
     /// <summary>Dead letters from one topic, stream or list into another.</summary>
+    [Action(ActionObject.Queue, Redis = RepairStreams, Kafka = RepairGroups,
+        Requires = "to", Accepts = "count keepSource", Ignores = FirstMembers, Audits = "count keepSource",
+        Shows = Names, MovesTo = ContentDestination.Queue, Effect = Destroys,
+        Repairs = RepairCondition.Backlog, IsInRowPanel = true, IsInVersion020 = true)]
     public const string Replay = "replay";
 
+    [Action(ActionObject.Queue, Redis = RepairStreams, Kafka = ServeRecords,
+        Requires = "value", Accepts = "key partition", Ignores = FirstMembers,
+        Shows = Payloads, MovesTo = Nowhere, Effect = Appends, IsInRowPanel = true, IsInVersion020 = true)]
     public const string Publish = "publish";
 
     /// <summary>A primary that Sentinel watches.</summary>
+    [Action(ActionObject.Primary, Redis = FailOver, Ignores = FirstMembers,
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys, Verb = "failOver", IsInRowPanel = true, IsInVersion020 = true)]
     public const string Failover = "failover";
 
     /// <summary>Creates a Kafka topic.</summary>
+    [Action(ActionObject.Topic, Kafka = ChangeTopics,
+        Accepts = "partitions replicationFactor retentionMs retentionBytes settings", Ignores = "jobName",
+        Shows = Names, MovesTo = Nowhere, Effect = Creates)]
     public const string CreateTopic = "create-topic";
 
     /// <summary>Raises the number of partitions of a Kafka topic.</summary>
+    [Action(ActionObject.Topic, Kafka = ChangeTopics, Requires = "partitions", Ignores = "jobName",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string AddPartitions = "add-partitions";
 
     /// <summary>Changes how long, or up to what size, a Kafka topic keeps records.</summary>
+    [Action(ActionObject.Topic, Kafka = ChangeTopics, RequiresAny = "retentionMs retentionBytes", Ignores = "jobName",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string SetRetention = "set-retention";
 
     /// <summary>Deletes a Kafka consumer group that has no members, with its offsets.</summary>
+    [Action(ActionObject.ConsumerGroup, Kafka = DeleteGroups, Ignores = "jobName",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string DeleteGroup = "delete-group";
 
-    /// <summary>Deletes the offsets of a Kafka consumer group in one topic.</summary>
-    public const string DeleteOffsets = "delete-offsets";
-
     /// <summary>Makes failed jobs of a library's queue ready again.</summary>
+    [Action(ActionObject.JobQueue, Redis = RepairJobs,
+        RequiresAny = JobSelectors, Accepts = JobFilters, Ignores = "jobName", Audits = AuditedSelection,
+        Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes,
+        Repairs = RepairCondition.FailedJobs, ExpectedIn = JobStates.Failed)]
     public const string RetryJobs = "retry-jobs";
 
     /// <summary>Makes delayed jobs ready now.</summary>
+    [Action(ActionObject.JobQueue, Redis = RepairJobs,
+        RequiresAny = JobSelectors, Accepts = JobFilters, Ignores = "jobName", Audits = AuditedSelection,
+        Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes, ExpectedIn = JobStates.Delayed)]
     public const string RunJobs = "run-jobs";
 
+    [Action(ActionObject.JobQueue, Redis = ChangeJobs,
+        RequiresAny = JobSelectors, Accepts = JobFilters, Ignores = "jobName", Audits = AuditedSelection,
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys, ExpectedIn = "*", HasDownload = true)]
+    public const string DeleteJobs = "delete-jobs";
+
+    [Action(ActionObject.JobQueue, Redis = RepairJobs, Ignores = "jobName", Shows = Names, MovesTo = Nowhere, Effect = Changes)]
+    public const string PauseQueue = "pause-queue";
+
+    [Action(ActionObject.JobQueue, Redis = RepairJobs, Ignores = "jobName",
+        Shows = Names, MovesTo = Nowhere, Effect = Changes, Repairs = RepairCondition.PausedQueue)]
+    public const string ResumeQueue = "resume-queue";
+
     /// <summary>Makes completed jobs ready again.</summary>
+    [Action(ActionObject.JobQueue, Redis = ChangeJobs, RequiresAny = JobSelectors, Accepts = JobFilters, Audits = AuditedSelection,
+        Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes)]
     public const string RerunJobs = "rerun-jobs";
 
     /// <summary>Adds a ready job to a library's queue.</summary>
+    [Action(ActionObject.JobQueue, Redis = ChangeJobs, Requires = "value", Accepts = "jobs jobName state",
+        Shows = Payloads, MovesTo = ContentDestination.ReadyJobs, Effect = Changes)]
     public const string AddJob = "add-job";
 
     /// <summary>Replaces the data of one failed job, and makes the job ready again.</summary>
+    [Action(ActionObject.JobQueue, Redis = ChangeJobs, Requires = "jobs value", Accepts = "state", States = "failed retrying",
+        Shows = Payloads, MovesTo = ContentDestination.ReadyJobs, Effect = Changes)]
     public const string EditJob = "edit-job";
 
-    public const string DeleteJobs = "delete-jobs";
-    public const string PauseQueue = "pause-queue";
-    public const string ResumeQueue = "resume-queue";
-
     /// <summary>Changes a Redis string, or one element of a collection.</summary>
+    [Action(ActionObject.Key, Redis = ChangeKeys, Accepts = "key version element value encoding score remove", Ignores = "jobName",
+        Shows = Payloads, MovesTo = Nowhere, Effect = Destroys)]
     public const string EditKey = "edit-key";
 
     /// <summary>Sets or removes the expiry of a Redis key.</summary>
+    [Action(ActionObject.Key, Redis = ChangeKeys, RequiresAny = "ttlMs remove", Accepts = "key version", Ignores = "jobName",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys, Verb = "setKeyExpiry")]
     public const string ExpireKey = "expire-key";
 
+    [Action(ActionObject.Key, Redis = ChangeKeys, Accepts = "key version", Ignores = "jobName",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string DeleteKey = "delete-key";
 
-    /// <summary>Creates a Redis key that does not exist.</summary>
-    public const string CreateKey = "create-key";
-
-    /// <summary>Gives a Redis key a name that is not in use.</summary>
-    public const string RenameKey = "rename-key";
-
     /// <summary>Moves pending entries of a stream's group to another consumer.</summary>
+    [Action(ActionObject.PendingEntries, Redis = RepairStreams,
+        Requires = "group to", RequiresAny = "ids count", Accepts = "consumer", Ignores = "jobName", Audits = "to count consumer",
+        Shows = Names, MovesTo = Nowhere, Effect = Changes, Repairs = RepairCondition.PendingEntries)]
     public const string ClaimEntries = "claim-entries";
 
     /// <summary>Acknowledges pending entries of a stream's group.</summary>
+    [Action(ActionObject.PendingEntries, Redis = RepairStreams,
+        Requires = "group", RequiresAny = "ids count", Accepts = "consumer", Ignores = "jobName", Audits = "count consumer",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys, Repairs = RepairCondition.PendingEntries, Verb = "acknowledgeEntries")]
     public const string AckEntries = "ack-entries";
 
-    public static readonly IReadOnlyList<string> All =
-    [
-        ResetOffsets, ReleaseLock, Replay, Publish, Failover,
-        CreateTopic, AddPartitions, SetRetention, DeleteGroup,
-        RetryJobs, RunJobs, DeleteJobs, PauseQueue, ResumeQueue, RerunJobs, AddJob, EditJob,
-        EditKey, ExpireKey, DeleteKey, ClaimEntries, AckEntries,
-        DeleteOffsets, CreateKey, RenameKey,
-    ];
+    /// <summary>Deletes the offsets of a Kafka consumer group in one topic.</summary>
+    [Action(ActionObject.ConsumerGroup, Kafka = DeleteGroups, Requires = "topic", Ignores = "jobName",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
+    public const string DeleteOffsets = "delete-offsets";
+
+    /// <summary>Creates a Redis key that does not exist.</summary>
+    [Action(ActionObject.Key, Redis = ChangeKeys,
+        Requires = "keyType", Accepts = "key element value encoding score ttlMs", Ignores = "jobName",
+        Shows = Payloads, MovesTo = Nowhere, Effect = Creates)]
+    public const string CreateKey = "create-key";
+
+    /// <summary>Gives a Redis key a name that is not in use.</summary>
+    [Action(ActionObject.Key, Redis = ChangeKeys, Requires = "to", Accepts = "key version", Ignores = "jobName", Audits = "to",
+        Shows = Names, MovesTo = ContentDestination.Key, Effect = Changes)]
+    public const string RenameKey = "rename-key";
+
+    public static readonly IReadOnlyList<string> All = [.. ActionInfo.All.Select(action => action.Name)];
 }
-
-/// <summary>The words that <c>to</c> accepts for <c>reset-offsets</c>.</summary>
-public static class ResetTargets
-{
-    public const string Earliest = "earliest";
-    public const string Latest = "latest";
-
-    /// <summary>Undoes the last reset or deletion of the group's offsets in the topic.</summary>
-    public const string Previous = "previous";
-}
-
-/// <param name="Topic">For <c>reset-offsets</c> and <c>delete-offsets</c>: the topic or stream.</param>
-/// <param name="To">
-/// For <c>reset-offsets</c>: <c>earliest</c>, <c>latest</c>, <c>previous</c> (undo), an offset, an entry id or a time.
-/// For <c>replay</c>: the destination of the messages.
-/// For <c>claim-entries</c>: the new consumer. For <c>rename-key</c>: the new name.
-/// </param>
-/// <param name="Partition">For <c>reset-offsets</c> and <c>publish</c>: restricts the action to this partition.</param>
-/// <param name="Count">
-/// For <c>replay</c>: the maximum number of messages, 1 to 1,000. Default 100. For actions on pending entries: selects up to this number, oldest first.
-/// </param>
-/// <param name="Key">
-/// For <c>publish</c>: the message key in a topic, or the field name in a stream. For actions on a key whose name is too long for the path: the whole name.
-/// </param>
-/// <param name="Value">
-/// For <c>publish</c>: the message. For <c>edit-key</c>: the new value, or the new member of a set.
-/// For <c>add-job</c> and <c>edit-job</c>: the job's data as JSON text, up to 256 KiB.
-/// </param>
-/// <param name="Preview">The id returned by the preview. Required to execute the action.</param>
-/// <example>{ "topic": "orders", "to": "earliest" }</example>
-public sealed record SystemActionRequest(
-    string? Topic = null, string? To = null, int? Partition = null, int? Count = null, string? Key = null, string? Value = null, string? Preview = null)
-{
-    /// <summary>For <c>create-topic</c> and <c>add-partitions</c>: the total number of partitions, 1 to 10,000.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? Partitions { get; init; }
-
-    /// <summary>For <c>create-topic</c>: the number of replicas of each partition. Default: the broker's.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? ReplicationFactor { get; init; }
-
-    /// <summary>For <c>create-topic</c> and <c>set-retention</c>: how long records are kept, in milliseconds; -1 for no limit.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? RetentionMs { get; init; }
-
-    /// <summary>For <c>create-topic</c> and <c>set-retention</c>: the size limit of each partition, in bytes; -1 for no limit.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? RetentionBytes { get; init; }
-
-    /// <summary>For <c>create-topic</c>: further topic settings, such as <c>cleanup.policy</c>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyDictionary<string, string>? Settings { get; init; }
-
-    /// <summary>For <c>reset-offsets</c>: true to start a group that has no offsets in the topic yet.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? NewGroup { get; init; }
-
-    /// <summary>For <c>replay</c> in Redis: true to copy the messages instead of moving them. Kafka always copies.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? KeepSource { get; init; }
-
-    /// <summary>For <c>create-key</c>: the type of the key, such as <c>string</c> or <c>hash</c>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? KeyType { get; init; }
-
-    /// <summary>For actions on jobs: the ids of 1 to 100 jobs. Give exactly one of <c>jobs</c>, <c>errorGroup</c> and <c>all</c>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<string>? Jobs { get; init; }
-
-    /// <summary>
-    /// For <c>add-job</c>: the job's name, class or task. Alternatively, <c>jobs</c> names one existing job as the template.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? JobName { get; init; }
-
-    /// <summary>For actions on jobs: selects all jobs in this error group.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? ErrorGroup { get; init; }
-
-    /// <summary>For actions on jobs: selects all jobs in <c>state</c>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? All { get; init; }
-
-    /// <summary>
-    /// One of <see cref="JobStates"/>. For actions on jobs: the state of the jobs. It is required with <c>all</c>. The default for an error group is
-    /// <c>failed</c>.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? State { get; init; }
-
-    /// <summary>For actions on jobs: restricts <c>all</c> or <c>errorGroup</c> to the jobs that a search for this string finds.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Text { get; init; }
-
-    /// <summary>
-    /// For previews of actions on jobs: if true, a long count returns its progress in <c>count</c>. Repeat the request until the count
-    /// is complete. By default, the response waits for the complete count.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? ReportsCount { get; init; }
-
-    /// <summary>
-    /// For actions on a key: the version of the key or element that the caller read, <c>none</c> for a new element, or <c>*</c> for no check.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Version { get; init; }
-
-    /// <summary>For <c>edit-key</c>: the hash field, list index, member or stream entry id.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Element { get; init; }
-
-    /// <summary>One of <c>text</c>, <c>base64</c>. For <c>edit-key</c>: the encoding of <c>value</c>. Default: text.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Encoding { get; init; }
-
-    /// <summary>For <c>edit-key</c>: the score of a member of a sorted set, such as <c>1.5</c> or <c>-inf</c>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Score { get; init; }
-
-    /// <summary>For <c>edit-key</c>: removes the element. For <c>expire-key</c>: removes the expiry.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? Remove { get; init; }
-
-    /// <summary>For <c>expire-key</c>: the time until the key expires, in milliseconds.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? TtlMs { get; init; }
-
-    /// <summary>For actions on pending entries: the consumer group.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Group { get; init; }
-
-    /// <summary>For actions on pending entries: selects only the entries of this consumer.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Consumer { get; init; }
-
-    /// <summary>For actions on pending entries: 1 to 1,000 entry ids. Give either <c>ids</c> or <c>count</c>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<string>? Ids { get; init; }
-}
-
-/// <summary>The changes that an action makes.</summary>
-/// <param name="Id">Identifies the request and the state that the preview observed.</param>
-public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Changes)
-{
-    /// <summary>One of <see cref="PayloadPolicies"/>: the setting that hides stored values from the caller. Absent if nothing is hidden.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? PayloadsHidden { get; init; }
-
-    /// <summary>Effects that the changes alone do not show, such as records that will be deleted; absent if there are none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<string>? Consequences { get; init; }
-
-    /// <summary>For actions on jobs: how many are selected. While the count is incomplete, the id is empty and cannot be executed.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public JobPreviewCount? Count { get; init; }
-
-    /// <summary>The progress of an executed action on jobs; otherwise absent. An action on many jobs continues after the response.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public JobOperation? Operation { get; init; }
-
-    /// <summary>What the action leaves out, such as an offline partition; absent if nothing is skipped.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<SystemGap>? Skipped { get; init; }
-}
-
-/// <param name="Subject">A partition, a member or a message.</param>
-/// <param name="Before">The value before the action; null if there is none.</param>
-/// <param name="After">The value after the action; null if there is none.</param>
-public sealed record SystemChange(string Subject, string? Before, string? After);

@@ -6,20 +6,37 @@ namespace Quorate.Contracts;
 /// <summary>The data operations that the option <c>allow</c> of a connection string can enable.</summary>
 public static class SystemCapabilities
 {
-    public const string Produce = "produce";
-    public const string Consume = "consume";
+    /// <summary>Lists the keys of a Redis or an etcd.</summary>
+    [Allow(Redis = AllowGroup.ReadData, Etcd = AllowGroup.BrowseKeys)]
+    public const string Keys = "keys";
+
+    [Allow(Redis = AllowGroup.ReadData)]
+    public const string Get = "get";
+
+    [Allow(Redis = AllowGroup.ReadData, Kafka = AllowGroup.TailRecords)]
     public const string Tail = "tail";
 
-    /// <summary>Lists the keys of a Redis or an etcd.</summary>
-    public const string Keys = "keys";
-    public const string Get = "get";
+    [Allow(Redis = AllowGroup.ServeData)]
     public const string Set = "set";
+
+    [Allow(Redis = AllowGroup.ServeData)]
     public const string Delete = "delete";
+
+    [Allow(Redis = AllowGroup.ServeData)]
     public const string CompareAndSwap = "cas";
 
     /// <summary>Publishes to channels, and subscribes to them.</summary>
+    [Allow(Redis = AllowGroup.ServeData)]
     public const string PubSub = "pubsub";
+
+    [Allow(Redis = AllowGroup.ServeData)]
     public const string Lock = "lock";
+
+    [Allow(Redis = AllowGroup.ServeData, Kafka = AllowGroup.ServeRecords)]
+    public const string Produce = "produce";
+
+    [Allow(Redis = AllowGroup.ServeData, Kafka = AllowGroup.ServeRecords)]
+    public const string Consume = "consume";
 }
 
 /// <summary>How the bytes of a record's key or value are written in JSON.</summary>

@@ -84,7 +84,11 @@ public sealed record SystemView(
 
 /// <param name="Request">The command or request.</param>
 /// <param name="IsDenied">Whether the request failed because the credentials lack permission.</param>
-public sealed record SystemGap(string Request, string Why, bool IsDenied = false);
+public sealed record SystemGap(string Request, string Why, bool IsDenied = false)
+{
+    /// <summary>Follows the request in the detail of an error if the system has denied that request.</summary>
+    internal const string DeniedMark = " is denied: ";
+}
 
 public static class SystemFreshness
 {

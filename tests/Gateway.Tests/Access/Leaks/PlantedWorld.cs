@@ -2,8 +2,6 @@ using System.Reflection;
 using System.Text.Json;
 using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Kafka;
-using Quorate.Gateway.Redis;
 using Quorate.Gateway.Systems;
 using Quorate.Gateway.Tests.Systems;
 using StackExchange.Redis;
@@ -82,14 +80,14 @@ public sealed partial class PlantedWorld : IAsyncLifetime
 
         _publishing = PublishAsync(Teams.ToDictionary(team => Name(team, "channel"), team => Payload(team, "message")));
         var locks = $"locks={string.Join(',', Teams.Select(team => NameOf(team, "l")))}";
-        var redis = $"redis://{Redis.Address}?{locks}&queues=red.,blue.&allow={string.Join(',', new RedisBackend().Allowable)}";
+        var redis = $"redis://{Redis.Address}?{locks}&queues=red.,blue.&allow={string.Join(',', OperationGroups.Allowable("redis"))}";
         Gateway = await ClusterFixture.StartAsync(
             "--Auth:Mode=Tokens", "--Auth:FailuresPerMinute=1000000", "--Regions:Embedded=eu,us", "--Archive:IntervalMs=200",
             $"--Alerts:Channels=hook webhook {Notifications.Address}hook info",
             $"--Systems:{RedisSystem}={redis}&payloads=granted",
             $"--Systems:{Sealed}={redis}&payloads=none",
             $"--Systems:{Pair}=redis://{_redis[1].Address},{_redis[2].Address}?{locks}&payloads=granted",
-            $"--Systems:{KafkaSystem}=kafka://{_kafka.Address}?allow={string.Join(',', new KafkaBackend(null!).Allowable)}&payloads=granted",
+            $"--Systems:{KafkaSystem}=kafka://{_kafka.Address}?allow={string.Join(',', OperationGroups.Allowable("kafka"))}&payloads=granted",
             $"--Systems:{EtcdSystem}=etcd://{_etcd.Hosts}?{locks}&allow=keys&payloads=granted");
         LiftRequestBudgets();
         await PlantInClusterAsync();

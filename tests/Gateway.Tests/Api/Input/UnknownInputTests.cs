@@ -126,6 +126,8 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("POST locks/*/acquire", """{"owner":"a","ownerTeam":"t","order":7,"waitReason":"r"}""", "members: ownerTeam, order, waitReason", "ownerTeam")]
     [InlineData("PUT kv/*", """{"value":1,"ifRevision":null,"ifNotExists":false,"delayMs":0}""", "members: ifRevision, ifNotExists, delayMs", "ifRevision")]
     [InlineData("POST txn", """{"then":[{"op":"put","key":"*","value":1,"ownerTeam":"t"}]}""", "members: then[0].ownerTeam", "then[0].ownerTeam")]
+    [InlineData("POST txn", """{"then":[{"op":"put","key":"*","value":1,"delta":0,"queue":"","messages":[],"pending":false}]}""",
+        "members: then[0].delta, then[0].queue, then[0].messages, then[0].pending", "then[0].delta")]
     [InlineData("POST batch", """{"atomic":true,"operations":[{"op":"get","key":"*"}]}""", "members: atomic", "atomic")]
     [InlineData("POST batch", """{"operations":[{"op":"add","counter":"*","delta":1,"ttlMs":5}]}""", "members: operations[0].ttlMs", "operations[0].ttlMs")]
     [InlineData("PUT counters/*?ttlMs=5", """{"value":1}""", "query parameters: ttlMs", "ttlMs")]

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Quorate.Client;
 using Quorate.Gateway.Notifications;
+using StackExchange.Redis;
 
 namespace Quorate.Gateway.Tests.CliCommands.Config;
 
@@ -118,6 +119,45 @@ public sealed class ConfigCommandTests
         (await source.ConfigAsync("apply --prune", "systems:\nroles:")).Failed(
             0, "The view shop still names the deleted system cache.", "The account 007 still names the deleted role no.");
         (await source.Cluster.QuorateAsync("config export")).Failed(0, "The view shop names the system cache, which was removed.");
+    }
+
+    [RedisFact]
+    public async Task Systems_RoundTripWithEveryPolicy_AndDiffValidatesWithoutConnecting()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("ACL SETUSER quorate on >right ~* &* +@all", "ACL SETUSER default off");
+        await using var judge = await ConnectionMultiplexer.ConnectAsync($"{redis.Address},user=quorate,password=right,connectTimeout=60000");
+        await using var site = await Site.StartAsync();
+        foreach (var policy in (string[])[PayloadPolicies.Open, PayloadPolicies.Granted, PayloadPolicies.None])
+        {
+            (await site.ConfigAsync("apply", FileOf("right", $"allow=keys,get&payloads={policy}"))).Succeeded();
+            (await site.ConfigAsync("diff", FileOf("right", $"payloads={policy}&allow=get,keys"))).Succeeded();
+            var exported = (await site.Cluster.QuorateAsync("config export")).Succeeded();
+            Assert.All([$"payloads={policy}", "errorTexts: false"], part => Assert.Contains(part, exported));
+            var masked = (await site.Admin.GetSystemConnectionAsync("s")).ConnectionString;
+            (await site.Cluster.Api.PostAsync($"{Routes.OfSystem("s")}/connection:test", $$"""{"connectionString":"{{masked}}"}""")).Ok();
+        }
+
+        foreach (var options in (string[])["payloads=grantd", "allow=create-topic", "alow=get"])
+        {
+            (await site.ConfigAsync("diff", FileOf("right", options))).Failed(64, "line 2, systems.s.connectionString");
+        }
+
+        var wrong = FileOf("wrong", "allow=keys,get&payloads=none");
+        await judge.GetDatabase().ExecuteAsync("ACL", "LOG", "RESET");
+        Assert.Contains("the secret differs", (await site.ConfigAsync("diff", wrong)).Output);
+        Assert.Equal(1, (await site.ConfigAsync("diff", FileOf("wrong", "allow=get"))).Code);
+        Assert.Equal(0, (await judge.GetDatabase().ExecuteAsync("ACL", "LOG")).Length);
+        (await site.ConfigAsync("apply", wrong)).Failed(64, "line 2, systems.s.connectionString");
+        Assert.NotEqual(0, (await judge.GetDatabase().ExecuteAsync("ACL", "LOG")).Length);
+        (await site.ConfigAsync("apply", $"systems:\n  s: {{ connectionString: 'redis://127.0.0.1:{FreePort.Next()}' }}")).Failed(69);
+
+        string FileOf(string password, string options) => $$"""
+            systems:
+              s: { connectionString: "redis://quorate:{{password}}@{{redis.Address}}?{{options}}" }
+            channels:
+              room: { kind: chat, address: "{{Hook}}", errorTexts: false }
+            """;
     }
 
     [Fact]

@@ -144,6 +144,7 @@ public sealed class JobTeamTests(GuardedFixture gateways)
         var error = await Assert.ThrowsAsync<QuorateException>(() => request);
         Assert.Equal(ErrorCodes.Forbidden, error.Code);
         Assert.DoesNotContain(Other, error.Message);
+        Assert.Contains("The job 1 has a parent in a queue outside your grants.", error.Message);
     }
 
     /// <summary>The other team's parent waits for job 1, but not for job 2. Job 3 waits for that team's child.</summary>

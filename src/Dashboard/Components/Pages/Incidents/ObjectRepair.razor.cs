@@ -6,7 +6,7 @@ public partial class ObjectRepair
     private const int MaxPendingEntries = 100;
 
     private static readonly string[] NodeRepairs = [FaultActions.Start, FaultActions.Heal];
-    private static readonly string[] PendingRepairs = [SystemActions.ClaimEntries, SystemActions.AckEntries];
+    private static readonly SystemActionRequest AllFailed = new() { State = JobStates.Failed, All = true };
 
     /// <summary>Counting errors reads the failed jobs, so it is repeated less often than the row is read.</summary>
     private static readonly TimeSpan CountInterval = TimeSpan.FromSeconds(30);
@@ -118,19 +118,12 @@ public partial class ObjectRepair
         }
     }
 
-    /// <summary>The actions on an external system that the row offers.</summary>
-    private IEnumerable<string> SystemRepairsOf(SystemRow row) => (row, _system?.Kind) switch
-    {
-        (SystemQueue { Jobs: { } jobs }, _) => new[]
-        {
-            jobs.IsPaused == true ? SystemActions.ResumeQueue : null,
-            jobs.CountOf(JobStates.Failed) > 0 ? SystemActions.RetryJobs : null,
-        }.OfType<string>(),
-        (SystemLock, "redis") => [SystemActions.ReleaseLock],
-        (SystemLag { Pending: > 0 }, "redis") => PendingRepairs,
-        (SystemLag { Reads: not "" }, "kafka") => [SystemActions.ResetOffsets],
-        _ => [],
-    };
+    /// <summary>Most backlogs are not dead letters, so their repair is offered only where it is allowed.</summary>
+    private static IEnumerable<ActionInfo> SystemRepairsOf(SystemRow row, SystemView system) => ActionInfo.RepairsOf(row, system.Kind)
+        .Where(action => action.Declared.Repairs != RepairCondition.Backlog || system.Actions.Contains(action.Name));
+
+    private static string DisabledRepairsOf(SystemRow row, SystemView system) =>
+        string.Join(',', SystemRepairsOf(row, system).Select(action => action.Name).Except(system.Actions));
 
     /// <summary>Where a consumer group is blocked, with a link to that place; null if the row does not show it.</summary>
     private (string Why, string Address, string Words)? NextStepOf(SystemLag lag) => (_system?.Kind, lag) switch

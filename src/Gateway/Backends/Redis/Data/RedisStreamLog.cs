@@ -7,8 +7,6 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The records of Redis streams. It polls for new entries, because a blocking read would stall the shared connection.</summary>
 internal sealed class RedisStreamLog(RedisDataPath path) : IEntryLog
 {
-    public static readonly string[] Supported = [SystemCapabilities.Produce, SystemCapabilities.Consume, SystemCapabilities.Tail];
-
     /// <summary>How many entries were ever added before each offset at which a recent read ended. Ids alone do not show a trimmed entry.</summary>
     private readonly MemoryCache _ranks = path.Time.CreateCache(sizeLimit: 10_000);
 

@@ -5,7 +5,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>The action <c>reset-offsets</c> for a stream's group. The group's offset is the id of the last entry that was delivered to it.</summary>
-internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology, RedisScripts scripts, JobKeyGuard guard) : IOffsetActions
+internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology, RedisScripts scripts, JobKeyGuard guard)
 {
     private const int MaxCountRequests = 25;
 
@@ -55,7 +55,7 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
         return 1
         """;
 
-    public async Task<Plan> PlanAsync(string action, string group, SystemActionRequest request, OffsetHistory history)
+    public async Task<Plan> PlanAsync(string group, SystemActionRequest request, OffsetHistory history)
     {
         ActionRequests.Require(request.Partition is null or 0, "partition", "must be 0 or absent, because a stream has one partition");
         var stream = request.Topic!;

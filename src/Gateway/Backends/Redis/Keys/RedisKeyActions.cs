@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Redis;
 /// The plan compares the key with the version that the caller read.
 /// The script compares it again and writes atomically. An edit compares only what it overwrites, so other elements and the expiry may change.
 /// </summary>
-internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology, RedisScripts scripts, JobKeyGuard guard) : IKeyActions
+internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology, RedisScripts scripts, JobKeyGuard guard)
 {
     private const int ShownBytes = 256;
     private const string Absent = "none";
@@ -49,7 +49,8 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
             SystemActions.ExpireKey => (null, [request.TtlMs is { } ms ? new KeyCommand("PEXPIRE", ms) : new KeyCommand("PERSIST")], null),
 
             // UNLINK frees the memory in the background. DEL would block the server for a large key.
-            _ => (null, [new KeyCommand("UNLINK")], null),
+            SystemActions.DeleteKey => (null, [new KeyCommand("UNLINK")], null),
+            _ => throw Plan.Unplanned(action),
         };
         if (after is not null)
         {

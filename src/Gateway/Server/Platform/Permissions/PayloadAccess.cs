@@ -11,6 +11,10 @@ internal interface IPayloadPolicies
     /// <param name="otherwise">The result if the system does not exist, or this gateway cannot open it.</param>
     /// <returns>One of <see cref="PayloadPolicies"/>; null if it is <c>open</c>.</returns>
     string? PolicyOf(string system, string? otherwise);
+
+    /// <summary>The policy for payloads that can outlive their system: its current one, or the last one before it was removed.</summary>
+    /// <param name="recorded">The policy when the payloads were stored. It applies if version 0.4.0 has removed the system.</param>
+    string? LastPolicyOf(string system, string? recorded);
 }
 
 /// <summary>
@@ -18,9 +22,7 @@ internal interface IPayloadPolicies
 /// </summary>
 /// <param name="region">The services of the region that has the system.</param>
 /// <param name="name">The topic, queue, key or channel; null if the payloads can belong to any object of the system.</param>
-/// <param name="formerPolicy">Applies to payloads that have outlived their system.</param>
-internal sealed class PayloadAccess(
-    HttpContext context, IServiceProvider region, string system, string? name, string? formerPolicy = null)
+internal sealed class PayloadAccess(HttpContext context, IServiceProvider region, string system, string? name)
 {
     /// <summary>
     /// All reads have one operation in the audit log, so that the reads of an object are coalesced across REST and the hub.
@@ -31,7 +33,7 @@ internal sealed class PayloadAccess(
     public static readonly AccessGrant OfOperator = new(AccessAreas.Payloads, AccessLevels.Read);
 
     /// <summary>Null if the payloads are open.</summary>
-    public string? Policy { get; } = region.GetService<IPayloadPolicies>()?.PolicyOf(system, formerPolicy);
+    public string? Policy { get; private init; } = region.GetService<IPayloadPolicies>()?.PolicyOf(system, null);
 
     /// <summary>Whether the response is limited to the objects that the caller may read.</summary>
     public bool IsOfReadableObjects { get; init; }
@@ -48,25 +50,30 @@ internal sealed class PayloadAccess(
         return [.. grants.Where(grant => isRequired || !ReferenceEquals(grant, OfOperator))];
     }
 
-    /// <summary>Whether the caller may read the payloads of another object in the same system.</summary>
-    public bool Reads(string? other) => PayloadPolicies.Allows(Policy, context.Rights().View.Grants, system, other);
+    /// <summary>For payloads that the gateway has stored. <see cref="IPayloadPolicies.LastPolicyOf"/> applies to them.</summary>
+    public static PayloadAccess OfStored(HttpContext context, IServiceProvider region, string system, string? name, string? recorded) =>
+        new(context, region, system, name) { Policy = region.GetService<IPayloadPolicies>()?.LastPolicyOf(system, recorded) };
 
     /// <param name="what">What would reveal payloads, as the subject of a sentence.</param>
     /// <exception cref="RefusedRequestException">The payloads are hidden from the caller.</exception>
     public void Require(string what = "This request")
     {
-        if (!IsHidden)
+        if (IsHidden)
         {
-            return;
+            throw Denial(what);
         }
+    }
 
+    /// <param name="what">As in <see cref="Require"/>.</param>
+    public RefusedRequestException Denial(string what)
+    {
         var scope = name is null ? system : $"{system}/{name}";
         var rule = Policy == PayloadPolicies.None
             ? "No account may read them."
             : $"Ask an administrator for a role that grants read on '{scope}' in {AccessAreas.Payloads}.";
         var problem = new ProblemResult(
             AccessProblems.NotAllowed, $"{what} would reveal payloads, and the system '{system}' has payloads={Policy}. {rule}");
-        throw new RefusedRequestException(problem.With("area", AccessAreas.Payloads).With("level", AccessLevels.Read));
+        return new RefusedRequestException(problem.With("area", AccessAreas.Payloads).With("level", AccessLevels.Read));
     }
 
     /// <summary>Audits a read that needed a grant. The reporter coalesces equal reads.</summary>
@@ -82,6 +89,8 @@ internal sealed class PayloadAccess(
             region.GetRequiredService<IAuditReporter>().Note(read.WithParts(parts ?? []), IAuditReporter.Done, null);
         }
     }
+
+    private bool Reads(string? other) => PayloadPolicies.Allows(Policy, context.Rights().View.Grants, system, other);
 
     private bool ReadsAllReadableObjects()
     {

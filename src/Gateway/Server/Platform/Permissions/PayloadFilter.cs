@@ -45,6 +45,9 @@ internal sealed class PayloadFilter(Type? response, IReadOnlyList<string> search
     private static string? Segment(HttpContext context, string parameter) =>
         context.Request.RouteValues[parameter] is string segment ? SegmentName.Decode(segment, parameter) : null;
 
+    private static bool ShowsPayloads(HttpContext context) =>
+        ActionInfo.Of(Segment(context, "action")).Declared.Shows == ActionPreview.Payloads;
+
     private static IEnumerable<string?> QueuesIn(object? result) => result switch
     {
         Ok<JobPage> { Value: { } page } => page.Items.Select(job => job.Queue),
@@ -103,15 +106,8 @@ internal sealed class PayloadFilter(Type? response, IReadOnlyList<string> search
             access.Require($"'{probe}'");
         }
 
-        var action = Segment(call.HttpContext, "action");
-        var request = call.Arguments.OfType<SystemActionRequest>().FirstOrDefault();
-        if (action == SystemActions.Replay && request?.To is { } destination && access.Reads(destination))
-        {
-            access.Require($"A replay to '{destination}'");
-        }
-
         var result = await next(call);
-        if (result is Ok<SystemPreview> preview && !PayloadViews.SafeActions.Contains(action!))
+        if (result is Ok<SystemPreview> preview && ShowsPayloads(call.HttpContext))
         {
             result = TypedResults.Ok(PayloadViews.HideChanges(preview.Value!));
         }
@@ -131,7 +127,7 @@ internal sealed class PayloadFilter(Type? response, IReadOnlyList<string> search
     private bool RevealsPayloads(EndpointFilterInvocationContext call, object? result) => result switch
     {
         _ when ProbeIn(call) is not null => true,
-        Ok<SystemPreview> => !PayloadViews.SafeActions.Contains(Segment(call.HttpContext, "action")!),
+        Ok<SystemPreview> => ShowsPayloads(call.HttpContext),
         Ok<SystemEntries> { Value.Type: "clients" } or Ok<JobOperation> or Ok<Page<JobOperation>> => false,
         _ => _hasPayloads,
     };

@@ -12,10 +12,10 @@ namespace Quorate.Gateway.Permissions;
 /// </remarks>
 internal static class PayloadViews
 {
-    /// <summary>The responses that contain no payloads.</summary>
+    /// <summary>The responses that contain no payloads. A system's settings are not payloads.</summary>
     public static readonly FrozenSet<Type> WithoutPayloads =
     [
-        typeof(SystemTopic), typeof(SystemGroup), typeof(JobWorkers),
+        typeof(SystemConnection), typeof(SystemView), typeof(SystemTopic), typeof(SystemGroup), typeof(JobWorkers),
         typeof(SystemStreamView), typeof(Page<SystemConsumer>), typeof(Page<SystemPendingEntry>), typeof(SystemKeyPage),
         typeof(ProduceResponse), typeof(AckRecordsResponse), typeof(PublishToChannelResponse),
         typeof(SystemValueWritten), typeof(DeletedResponse), typeof(SystemLockGrant), typeof(SystemLockReleased),
@@ -39,33 +39,17 @@ internal static class PayloadViews
     public static readonly FrozenSet<string> SafeParameters =
         ["region", "limit", "cursor", "position", "from", "state", "encoding", "queue", "groupBy"];
 
-    /// <summary>The actions whose changes name only objects, states and settings.</summary>
-    public static readonly FrozenSet<string> SafeActions =
-    [
-        SystemActions.ResetOffsets, SystemActions.Replay, SystemActions.Failover,
-        SystemActions.CreateTopic, SystemActions.AddPartitions, SystemActions.SetRetention, SystemActions.DeleteGroup,
-        SystemActions.RetryJobs, SystemActions.RunJobs, SystemActions.DeleteJobs, SystemActions.PauseQueue, SystemActions.ResumeQueue,
-        SystemActions.RerunJobs, SystemActions.DeleteOffsets, SystemActions.RenameKey,
-        SystemActions.ExpireKey, SystemActions.DeleteKey, SystemActions.ClaimEntries, SystemActions.AckEntries,
-    ];
-
     /// <summary>The members of a request that an approver sees without the grant.</summary>
-    private static readonly FrozenSet<string> SafeMembers = new[]
-    {
-        "preview", "topic", "to", "partition", "count", "partitions", "replicationFactor", "retentionMs", "retentionBytes", "settings",
-        "jobs", "jobName", "all", "state", "reportsCount", "encoding", "remove", "ttlMs", "keepTtl", "group", "consumer", "ids",
-        "newGroup", "keepSource", "keyType",
-    }.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+    private static readonly FrozenSet<string> SafeMembers = ActionMember.All.Where(member => member.Content == MemberContent.Setting)
+        .Select(member => member.Name).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     private static readonly JsonElement Null = JsonElement.Parse("null");
 
     /// <summary>Returns the member of a request whose effect depends on stored content; null if there is none.</summary>
     public static string? ProbeIn(object? request) => request switch
     {
-        SystemActionRequest { Text: not null } => "text",
-        SystemActionRequest { ErrorGroup: not null } => "errorGroup",
-        SystemActionRequest { Element: not null } => "element",
-        SystemActionRequest { Version: not (null or SystemKeyContent.AnyVersion) } => "version",
+        SystemActionRequest { Version: SystemKeyContent.AnyVersion } action => ProbeIn(action with { Version = null }),
+        SystemActionRequest action => ActionMember.GivenIn(action).Find(member => member.Content == MemberContent.Probe)?.Name,
         SwapSystemValueRequest { Expected.ValueKind: not (JsonValueKind.Null or JsonValueKind.Undefined) } => "expected",
         _ => null,
     };
@@ -100,7 +84,7 @@ internal static class PayloadViews
         _ => row,
     };
 
-    /// <summary>Hides the values before and after an action that is not one of <see cref="SafeActions"/>.</summary>
+    /// <summary>Hides the values before and after an action that shows <see cref="ActionPreview.Payloads"/>.</summary>
     public static SystemPreview HideChanges(SystemPreview preview) => preview with
     {
         Changes = [.. preview.Changes.Select(change => new SystemChange(change.Subject, Placeholder, change.After is null ? null : Placeholder))],

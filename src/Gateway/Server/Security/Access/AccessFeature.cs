@@ -28,13 +28,6 @@ internal static partial class AccessFeature
                 services.AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>());
             }
 
-            // In Byzantine mode, other members could read the encrypted keys and guess the secret offline.
-            if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret && !GatewayConfiguration.IsByzantine(builder.Configuration))
-            {
-                services.AddSingleton<RenewableKeys>().AddSingleton<IKeyManager>(provider => provider.GetRequiredService<RenewableKeys>());
-                services.AddHostedService(provider => ActivatorUtilities.CreateInstance<SharedKeys>(provider, secret));
-            }
-
             services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie(cookie =>
             {
                 cookie.Cookie.Name = "quorate";
@@ -43,6 +36,17 @@ internal static partial class AccessFeature
         }
 
         return builder;
+    }
+
+    /// <summary>Shares the keys that encrypt browser sessions, connection strings, channel addresses and job errors, in every <c>Auth:Mode</c>.</summary>
+    public static void AddSharedKeys(this WebApplicationBuilder builder)
+    {
+        // In Byzantine mode, other members could read the encrypted keys and guess the secret offline.
+        if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret && !GatewayConfiguration.IsByzantine(builder.Configuration))
+        {
+            builder.Services.AddSingleton<RenewableKeys>().AddSingleton<IKeyManager>(provider => provider.GetRequiredService<RenewableKeys>());
+            builder.Services.AddHostedService(provider => ActivatorUtilities.CreateInstance<SharedKeys>(provider, secret));
+        }
     }
 
     /// <summary>What the console asks the API with for the operator whose circuit it is; null where there is no sign-in.</summary>

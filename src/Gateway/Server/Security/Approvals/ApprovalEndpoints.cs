@@ -76,9 +76,9 @@ internal static class ApprovalEndpoints
         }
 
         var isAction = kind.Equals("actions", StringComparison.OrdinalIgnoreCase) && rest.Length == 2;
-        var payloads = new PayloadAccess(
+        var payloads = PayloadAccess.OfStored(
             context, context.RequestServices, system, isAction ? rest[1] : rest.FirstOrDefault(), RequestOf(approval).Payloads);
-        var hidden = PayloadViews.HideBody(view.Body, namesKey: isAction && rest[0] != SystemActions.Publish);
+        var hidden = PayloadViews.HideBody(view.Body, namesKey: isAction && ActionInfo.Of(rest[0]).About == ActionObject.Key);
         if (!hidden.Contains(PayloadPolicies.Placeholder, StringComparison.Ordinal))
         {
             return view;

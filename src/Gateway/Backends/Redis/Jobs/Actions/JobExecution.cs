@@ -27,8 +27,9 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
         for (var pass = new JobPass(queue, sets, withArguments: false); !pass.IsDone;)
         {
             var jobs = (await pass.NextAsync()).FindAll(claims.Take);
-            var outcomes = await script.PreviewAsync(jobs.FindAll(job => job.HasForeignParent));
-            caller.Admit(outcomes.Select(outcome => outcome.OtherQueue).OfType<string>());
+            var children = jobs.FindAll(job => job.HasForeignParent);
+            var outcomes = children.Zip(await script.PreviewAsync(children)).Where(each => each.Second.OtherQueue is not null);
+            caller.Admit(outcomes.Select(each => RelatedObject.ParentOf(each.First.Id, each.Second.OtherQueue!)));
             pass.Removed(await ChangeAsync(jobs, isInOrder: true));
             run.Advance(pass.Scanned);
         }

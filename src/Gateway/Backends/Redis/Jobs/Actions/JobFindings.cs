@@ -7,11 +7,11 @@ internal sealed class JobFindings(int maxNamed)
     private readonly Dictionary<string, long> _reasons = [];
     private readonly List<SystemGap> _skipped = [];
     private readonly List<string> _effects = [];
-    private readonly SortedSet<string> _otherQueues = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, RelatedObject> _otherQueues = new(StringComparer.Ordinal);
     private long _effectCount;
 
     /// <summary>The other queues in which the action changes parents.</summary>
-    public IReadOnlyList<string> OtherQueues => [.. _otherQueues];
+    public IReadOnlyList<RelatedObject> OtherQueues => [.. _otherQueues.Values];
 
     public IReadOnlyDictionary<string, long> SkipReasons => _reasons;
 
@@ -35,7 +35,7 @@ internal sealed class JobFindings(int maxNamed)
     {
         if (outcome.OtherQueue is { } other)
         {
-            _otherQueues.Add(other);
+            _otherQueues.TryAdd(other, RelatedObject.ParentOf(id, other));
         }
 
         if (!outcome.IsChanged)

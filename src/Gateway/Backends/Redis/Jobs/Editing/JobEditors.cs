@@ -1,6 +1,6 @@
 using System.Text;
 using Quorate.Gateway.Adapters;
-using static Quorate.Gateway.Adapters.ActionRequests;
+using static Quorate.Gateway.Safeguards.ActionRequests;
 
 namespace Quorate.Gateway.Redis;
 

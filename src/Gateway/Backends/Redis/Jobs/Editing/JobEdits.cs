@@ -94,7 +94,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
         {
             Seen = new object[] { JobSelection.StampOf(job), SHA256.HashData(job.Arguments) },
             Consequences = outcome.Note == "" ? [] : [outcome.Note],
-            Objects = outcome.OtherQueue is { } other ? [other] : [],
+            Objects = outcome.OtherQueue is { } other ? [RelatedObject.ParentOf(job.Id, other)] : [],
             Follow = _ => run!.Progress,
         };
 

@@ -38,6 +38,11 @@ internal static class InputRule
             return null;
         }
 
+        if (member.Value < InputValue.Other && schema.Names.Contains(name) && variant?.ToleratesEmpty(name) == true)
+        {
+            return null;
+        }
+
         if (member.MarksOmittedContent)
         {
             return Truncated;

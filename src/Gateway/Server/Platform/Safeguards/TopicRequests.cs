@@ -1,8 +1,8 @@
-using static Quorate.Gateway.Adapters.ActionRequests;
+using static Quorate.Gateway.Safeguards.ActionRequests;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Safeguards;
 
-/// <summary>Validates the bodies of the actions that administer topics and groups.</summary>
+/// <summary>The members of an action that describe a Kafka topic.</summary>
 internal static class TopicRequests
 {
     public const string RetentionMs = "retention.ms";
@@ -12,27 +12,9 @@ internal static class TopicRequests
     private const int MaxSettings = 100;
     private const int MaxSettingLength = 4096;
 
-    private static readonly Dictionary<string, string[]> Members = new()
+    /// <exception cref="InvalidArgumentException">A value is not valid.</exception>
+    public static void Validate(SystemActionRequest request)
     {
-        [SystemActions.CreateTopic] = ["partitions", "replicationFactor", "retentionMs", "retentionBytes", "settings"],
-        [SystemActions.AddPartitions] = ["partitions"],
-        [SystemActions.SetRetention] = ["retentionMs", "retentionBytes"],
-        [SystemActions.DeleteGroup] = [],
-    };
-
-    public static bool ChangesTopic(string action) => action is SystemActions.CreateTopic or SystemActions.AddPartitions or SystemActions.SetRetention;
-
-    /// <summary>Also rejects these members for all other actions: <c>partitions</c> in place of <c>partition</c> would reset a whole topic.</summary>
-    /// <exception cref="InvalidArgumentException">A member is missing, is not valid, or does not apply to the action.</exception>
-    public static void Validate(string action, SystemActionRequest request)
-    {
-        var given = GivenMembers(request);
-        var unused = (Members.TryGetValue(action, out var used) ? given.Except(used) : given.Intersect(Members[SystemActions.CreateTopic])).FirstOrDefault();
-        Require(unused is null, unused!, $"does not apply to the action {action}");
-        Require(action != SystemActions.AddPartitions || request.Partitions is not null, "partitions", "is required: the new total number of partitions");
-        Require(
-            action != SystemActions.SetRetention || (request.RetentionMs ?? request.RetentionBytes) is not null,
-            "retentionMs", "or 'retentionBytes' is required");
         Require(request.Partitions is null or (>= 1 and <= MaxPartitions), "partitions", $"must be 1 to {MaxPartitions}");
         Require(request.ReplicationFactor is null or (>= 1 and <= short.MaxValue), "replicationFactor", $"must be 1 to {short.MaxValue}");
         Require(request.RetentionMs is null or >= -1, "retentionMs", "must not be negative, except -1 for no limit");
