@@ -15,9 +15,10 @@ const connect = () => (prefix.startsWith("{") ? new Redis.Cluster([server], { re
 async function run(job) {
   const { label, error, isTraced } = job.data;
   if (isTraced) await job.log(`attempt ${job.attemptsMade + 1} of ${label}`);
+  while (label.startsWith("hold late") && existsSync("hold")) await delay(20);
   if (error && existsSync("broken")) throw new Error(error);
   while (label.startsWith("hold") && existsSync("hold")) await delay(20);
-  appendFileSync("runs", `${label}|${error}\n`);
+  appendFileSync("runs", `${label.split("~")[0]}|${error}\n`);
   return isTraced ? { sent: label } : undefined;
 }
 
@@ -42,6 +43,30 @@ const commands = {
     flows ??= new bull.FlowProducer({ prefix, connection: connect() });
     const tree = await flows.add({ name: "send", queueName: "mail", data: { label: `parent of ${label}`, error: "" }, children: [child] });
     return tree.children[0].job.id;
+  },
+  async named({ id, label, error, isDelayed }) {
+    await (await queue.getJob(id))?.remove();
+    await addWith({ label, error }, { jobId: id, delay: isDelayed ? 3_600_000 : 0 });
+  },
+  async withOptions({ label, options }) {
+    return (await (isBull ? queue.add({ label, error: "" }, options) : queue.add("send", { label, error: "" }, options))).id;
+  },
+  failing: ({ label, options }) => addWith({ label, error: "boom" }, options),
+  options: async ({ id }) => (await queue.getJob(id))?.opts,
+  async tree({ label, leaves }) {
+    const node = (queueName, children, delay) => ({ name: "send", queueName, data: { label, error: "" }, children, opts: { delay } });
+    const waiting = Array.from({ length: leaves }, (_, at) => (at % 2 ? node("mail", undefined, 3_600_000) : node("pdf")));
+    flows ??= new bull.FlowProducer({ prefix, connection: connect() });
+    return (await flows.add(node("mail", [node("mail", waiting)]))).job.id;
+  },
+  async remaining() {
+    const other = new bull.Queue("pdf", { prefix, connection: connect() });
+    const count = (await other.count()) + (await queue.count());
+    await other.close();
+    return count;
+  },
+  async unrepeat() {
+    for (const each of await queue.getRepeatableJobs()) await queue.removeRepeatableByKey(each.key);
   },
   soon: ({ label, error }) => addWith({ label, error }, { delay: 300 }),
   backoff: ({ label, error }) => addWith({ label, error }, { attempts: 2, backoff: 300 }),

@@ -7,7 +7,7 @@ import time
 from datetime import timedelta
 from pathlib import Path
 
-LIBRARY, PORT = sys.argv[1:3]
+LIBRARY, PORT, PREFIX = sys.argv[1:4]
 
 
 def send(label, error):
@@ -15,6 +15,7 @@ def send(label, error):
         raise RuntimeError(error)
     while label.startswith("hold") and Path("hold").exists():
         time.sleep(0.02)
+    label = label.partition("~")[0]
     with Path("runs").open("a", encoding="utf-8") as runs:
         runs.write(f"{label}|{error}\n")
     return f"sent {label}"
@@ -46,6 +47,13 @@ class Rq:
     def follow(self, label, parent):
         return self.queue.enqueue("python_driver.send", label, "", depends_on=parent).id
 
+    def named(self, job_id, label, error, is_delayed):
+        call = ("python_driver.send", label, error)
+        if is_delayed:
+            self.queue.enqueue_in(timedelta(hours=1), *call, job_id=job_id)
+        else:
+            self.queue.enqueue(*call, job_id=job_id)
+
     def counts(self, _has_worker):
         return {
             "ready": self.queue.count,
@@ -66,6 +74,8 @@ class Celery:
 
         self.app = celery.Celery(broker=f"redis://127.0.0.1:{PORT}")
         self.app.conf.task_default_queue = "mail"
+        if PREFIX != "bull":
+            self.app.conf.broker_transport_options = {"global_keyprefix": PREFIX}
         self.task = self.app.task(name="send")(send)
 
     def add(self, label, error, is_delayed):
@@ -73,7 +83,7 @@ class Celery:
         return self.task.apply_async((label, error), countdown=3600 if is_delayed else None, priority=6 if label.startswith("r3") else None).id
 
     def soon(self, label, error):
-        self.task.apply_async((label, error), countdown=0.3)
+        self.task.apply_async((label, error), countdown=0.3, compression="gzip")
 
     def counts(self, has_worker):
         scheduled = self.app.control.inspect(limit=1).scheduled() if has_worker else None
@@ -97,10 +107,12 @@ def serve(library):
             reply = library.traced(request["label"], request["error"])
         elif request["command"] == "follow":
             reply = library.follow(request["label"], request["parent"])
+        elif request["command"] == "named":
+            library.named(request["id"], request["label"], request["error"], request["isDelayed"])
         elif request["command"] == "counts":
             reply = library.counts(worker is not None)
         elif request["command"] == "start":
-            worker = subprocess.Popen([sys.executable, __file__, LIBRARY, PORT, "worker"], stdin=subprocess.DEVNULL, stdout=sys.stderr)
+            worker = subprocess.Popen([sys.executable, __file__, LIBRARY, PORT, PREFIX, "worker"], stdin=subprocess.DEVNULL, stdout=sys.stderr)
         else:
             worker.terminate()
             worker.wait()
@@ -111,7 +123,7 @@ def serve(library):
 
 if __name__ == "__main__":
     chosen = Rq() if LIBRARY == "rq" else Celery()
-    if sys.argv[3] == "worker":
+    if sys.argv[-1] == "worker":
         chosen.work()
     else:
         serve(chosen)

@@ -10,7 +10,7 @@ class SendMail
   def perform(label, error)
     raise error if !error.empty? && File.exist?("broken")
     sleep 0.02 while label.start_with?("hold") && File.exist?("hold")
-    File.write("runs", "#{label}|#{error}\n", mode: "a")
+    File.write("runs", "#{label.partition("~").first}|#{error}\n", mode: "a")
   end
 end
 

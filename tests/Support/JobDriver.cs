@@ -10,6 +10,7 @@ internal sealed record JobCounts(long? Ready, long? Delayed, long? Active, long?
 /// <summary>
 /// A real job library with the queue <c>mail</c>. A job has a label and an error. It throws that error while <see cref="IsBroken"/>. Otherwise it appends
 /// both to <see cref="Runs"/>. A job whose label begins with <c>hold</c> first waits while <see cref="IsHolding"/>.
+/// A label can end with padding from a <c>~</c>, which the run omits.
 /// </summary>
 internal abstract class JobDriver : IAsyncDisposable
 {
@@ -86,7 +87,7 @@ internal sealed class ScriptedJobDriver : JobDriver
     private readonly Process _process;
     private readonly ConcurrentQueue<string?> _errors = [];
 
-    /// <param name="prefix">Only for Bull and BullMQ. For BullMQ, a hash tag means that the server is a cluster.</param>
+    /// <param name="prefix">Only for Bull, BullMQ and Celery. For BullMQ, a hash tag means that the server is a cluster.</param>
     public ScriptedJobDriver(string library, int port, string prefix = "bull")
     {
         var root = new DirectoryInfo(AppContext.BaseDirectory);
@@ -98,7 +99,7 @@ internal sealed class ScriptedJobDriver : JobDriver
         var (program, script) = library switch
         {
             Sidekiq => ("ruby", "sidekiq_driver.rb"),
-            Celery or Rq => ("/usr/bin/python3", "python_driver.py"),
+            Celery or Rq => (Environment.GetEnvironmentVariable("JOB_PYTHON") ?? "/usr/bin/python3", "python_driver.py"),
             _ => ("node", "bull_driver.mjs"),
         };
         _process = Process.Start(new ProcessStartInfo(program, [Path.Combine(root.FullName, "tests", "JobDrivers", script), library, $"{port}", prefix])

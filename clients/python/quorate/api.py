@@ -54,6 +54,45 @@ class AcquireSystemLockRequest(TypedDict):
     ttlMs: NotRequired[int | None]
 
 
+class BlobUploadView(TypedDict):
+    id: str
+    #: The upload's number. Send it as `Upload-Id` with each further part.
+    upload: int
+    #: The total size in bytes; null if the client did not specify it.
+    size: int | None
+    #: The number of durable bytes. Resume at this offset with `Content-Range: bytes {received}-…/{size}`.
+    received: int
+    #: The number of durable chunks.
+    chunks: int
+    #: The chunk size in bytes (1 MiB).
+    chunkBytes: int
+    contentType: str
+    startedAt: str
+    movedAt: str
+    #: When the upload expires unless more data arrives.
+    expiresAt: str
+
+
+class BlobView(TypedDict):
+    #: The item's region, in a list across all regions; otherwise absent.
+    region: NotRequired[str | None]
+    id: str
+    #: The size in bytes.
+    size: int
+    #: The SHA-256 of the content as 64 hexadecimal digits. In quotes, it is the ETag.
+    sha256: str
+    #: The number of 1 MiB chunks. The last chunk may be smaller.
+    chunks: int
+    #: The media type given at upload and returned on download.
+    contentType: str
+    #: Log index of the commit.
+    index: int
+    createdAt: str
+    modifiedAt: str
+    #: The content encoding, such as `gzip`; null if there is none.
+    contentEncoding: str | None
+
+
 class CampaignRequest(TypedDict):
     #: The candidate's name: 1 to 512 bytes of UTF-8. Campaigning again with the same name renews the lease and keeps the position.
     candidate: str
@@ -79,6 +118,109 @@ class CampaignResponse(TypedDict):
     #: The current leader.
     leader: str
     expiresAt: str | None
+
+
+class CollectionView(TypedDict):
+    #: The item's region, in a list across all regions; otherwise absent.
+    region: NotRequired[str | None]
+    name: str
+    conflictStrategy: Literal["LastWriterWins", "Fork", "Manual"]
+    #: The number of documents.
+    documents: int
+    #: The total size of the document values in bytes.
+    bytes: int
+    #: When the collection was created; null for system collections.
+    createdAt: str | None
+    #: Whether this is a read-only system collection.
+    readOnly: bool
+
+
+class ConflictVersionView(TypedDict):
+    region: str
+    #: The JSON value; null for a deletion, and in lists if it is larger than 4 KiB (see `truncated`).
+    value: Any
+    clock: dict[str, int]
+    hlc: str
+    rev: str
+    at: str
+    deleted: bool
+    isWinner: bool
+    #: The key under which this version is currently readable as a copy; null if there is no copy.
+    key: str | None
+    size: int
+    truncated: bool
+    #: The key that this version gets if it is kept as a copy; null for a deletion.
+    copy: str | None
+
+
+class SettlementView(TypedDict):
+    kind: Literal["overwritten", "resolved", "undone"]
+    #: The region in which the resolution was made.
+    region: str
+    at: str
+    #: The region whose version was chosen; null if a new value was written.
+    chosen: str | None
+    reason: str | None
+    rev: str
+    #: The resulting value; null if the document was deleted.
+    value: Any
+    #: The vector clock of the resolving change.
+    clock: dict[str, int]
+    #: The versions that it replaced, and that the conflict no longer lists. A key that is used again after a drop can have a second conflict with the same id.
+    earlierVersions: list[ConflictVersionView]
+
+
+class DocumentView(TypedDict):
+    collection: str
+    key: str
+    #: The JSON value; null in lists when it is larger than 4 KiB (see `truncated`).
+    value: Any
+    #: The revision (`generation-hash`). Treat it as opaque: only compare it for equality or send it back.
+    rev: str
+    #: The number of changes since creation, starting at 1.
+    generation: int
+    #: The sequence number of the last change in the change log.
+    sequence: int
+    createdAt: str
+    modifiedAt: str
+    #: The hybrid logical time of the last change, as `unixMilliseconds.counter`.
+    hlc: str
+    #: The vector clock: the changes from each region that this version includes.
+    clock: dict[str, int]
+    #: Bytes of the value as UTF-8 JSON.
+    size: int
+    truncated: bool
+    #: The region of the last change. In a list across all regions: the region that returned the document.
+    region: str
+    #: The id of the document's conflict; null if there is none.
+    conflict: str | None
+
+
+class ConflictView(TypedDict):
+    #: The item's region, in a list across all regions; otherwise absent.
+    region: NotRequired[str | None]
+    #: The conflict's id, which is the same in every region.
+    id: str
+    collection: str
+    key: str
+    #: The regions that wrote the versions.
+    regions: list[str]
+    #: The conflicting versions, including all that lost.
+    versions: list[ConflictVersionView]
+    strategy: Literal["LastWriterWins", "Fork", "Manual"]
+    #: The region whose version is visible or was chosen; null if all versions were kept (`Fork`) or a new value was written.
+    winner: str | None
+    status: Literal["open", "automatic", "overwritten", "resolved", "undone"]
+    #: When the later of the versions was written.
+    detectedAt: str
+    #: The resolution history, oldest first.
+    settlements: list[SettlementView]
+    #: The current document; null if it does not exist.
+    current: DocumentView | None
+    #: Whether there is a resolution to undo and the document has not been written since.
+    canUndo: bool
+    #: The `rev` for a resolution that has seen this state, also if the document is deleted. Null before log format 9.
+    rev: str | None
 
 
 class ConsumeRecordsRequest(TypedDict):
@@ -155,6 +297,21 @@ class ConsumedRecords(TypedDict):
     warning: str | None
 
 
+class DeleteBlobResponse(TypedDict):
+    id: str
+    #: The size of the deleted blob in bytes.
+    size: int
+
+
+class DeleteDocumentResponse(TypedDict):
+    collection: str
+    key: str
+    #: The revision of the deletion.
+    rev: str
+    #: The sequence number in the change log.
+    sequence: int
+
+
 class DeleteKeyResponse(TypedDict):
     key: str
     revision: int
@@ -191,6 +348,35 @@ class DequeueRequest(TypedDict):
 class DequeueResponse(TypedDict):
     #: The messages, highest priority first and FIFO within a priority. Empty if none were available.
     messages: list[DeliveredMessage]
+
+
+class DocumentChange(TypedDict):
+    kind: Literal["put", "deleted", "conflict"]
+    #: The document's key.
+    key: str
+    #: The revision of the document or of its deletion; null for a conflict.
+    rev: str | None
+    #: For `put`: the document with its whole value.
+    document: DocumentView | None
+    #: For `conflict`: the conflict's id.
+    conflictId: str | None
+    #: For `conflict`: the conflict with its status and versions; null if it has left the conflict log.
+    conflict: ConflictView | None
+
+
+class DocumentChanges(TypedDict):
+    #: The changes, oldest first. A page ends after about 1 MiB of values.
+    items: list[DocumentChange]
+    #: Store it after you have applied the items, and send it as `since`. Treat it as opaque.
+    position: str
+    #: Whether further changes follow this page.
+    hasMore: bool
+
+
+class DropCollectionResponse(TypedDict):
+    name: str
+    #: The number of documents deleted.
+    documents: int
 
 
 class NewQueueMessage(TypedDict):
@@ -372,6 +558,60 @@ class NackRequest(TypedDict):
     uncounted: NotRequired[bool | None]
 
 
+class MissingRegion(TypedDict):
+    region: str
+    #: Why the region's items are missing.
+    detail: str
+    #: In the lists of systems: the system whose rows are missing or out of date, or `quorate` for the region's cluster.
+    system: NotRequired[str | None]
+    #: In the lists of systems: why the rows are unknown. The current reasons are `no_quorum`, `unreachable`, `denied`, `connecting`, `stale`, `partial`.
+    reason: NotRequired[str | None]
+
+
+class PageOfBlobView(TypedDict):
+    #: At most `limit` items (default 100, at most 1000), in the list's own order.
+    items: list[BlobView]
+    #: An opaque value to pass as `cursor` for the next page. Null on the last page.
+    nextCursor: str | None
+    #: The number of items on all pages. Null for lists that are not searchable, and when a list is continued by name.
+    total: int | None
+    #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
+    missing: NotRequired[list[MissingRegion] | None]
+
+
+class PageOfCollectionView(TypedDict):
+    #: At most `limit` items (default 100, at most 1000), in the list's own order.
+    items: list[CollectionView]
+    #: An opaque value to pass as `cursor` for the next page. Null on the last page.
+    nextCursor: str | None
+    #: The number of items on all pages. Null for lists that are not searchable, and when a list is continued by name.
+    total: int | None
+    #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
+    missing: NotRequired[list[MissingRegion] | None]
+
+
+class PageOfConflictView(TypedDict):
+    #: At most `limit` items (default 100, at most 1000), in the list's own order.
+    items: list[ConflictView]
+    #: An opaque value to pass as `cursor` for the next page. Null on the last page.
+    nextCursor: str | None
+    #: The number of items on all pages. Null for lists that are not searchable, and when a list is continued by name.
+    total: int | None
+    #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
+    missing: NotRequired[list[MissingRegion] | None]
+
+
+class PageOfDocumentView(TypedDict):
+    #: At most `limit` items (default 100, at most 1000), in the list's own order.
+    items: list[DocumentView]
+    #: An opaque value to pass as `cursor` for the next page. Null on the last page.
+    nextCursor: str | None
+    #: The number of items on all pages. Null for lists that are not searchable, and when a list is continued by name.
+    total: int | None
+    #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
+    missing: NotRequired[list[MissingRegion] | None]
+
+
 class PostTransferRequest(TypedDict):
     #: The part of the reserved amount to move, at least 1. The rest is released. Default: the whole amount.
     amount: NotRequired[int | None]
@@ -436,6 +676,33 @@ class PublishToChannelRequest(TypedDict):
 class PublishToChannelResponse(TypedDict):
     #: The connections that received the message. A gateway counts once. In a Redis Cluster, only one server counts.
     receivers: int
+
+
+class PutBlobResponse(TypedDict):
+    id: str
+    size: int
+    sha256: str
+    chunks: int
+    index: int
+    #: True if the blob is new; false if it replaced an existing blob.
+    created: bool
+
+
+class PutDocumentRequest(TypedDict):
+    #: Any JSON value.
+    value: Any
+    #: The expected revision. The write fails if the document has a different one. Null: write unconditionally.
+    rev: NotRequired[str | None]
+
+
+class PutDocumentResponse(TypedDict):
+    collection: str
+    key: str
+    #: The document's new revision.
+    rev: str
+    #: The sequence number in the change log.
+    sequence: int
+    created: bool
 
 
 class PutKeyRequest(TypedDict):
@@ -525,6 +792,23 @@ class ResignRequest(TypedDict):
     candidate: str
     #: Resigns only from the term with this token. Null: resigns unconditionally, whether the candidate is the leader or waiting.
     fencingToken: NotRequired[int | None]
+
+
+class ResolveConflictRequest(TypedDict):
+    strategy: NotRequired[Literal["LastWriterWins", "Fork"] | None]
+    #: Chooses the version that this region wrote.
+    region: NotRequired[str | None]
+    #: A new JSON value, such as a merge of the versions.
+    value: NotRequired[Any]
+    #: The conflict's `rev` as you read it. The request fails if the document has a different one. Null: the request fails if the document was written after the conflict ended.
+    rev: NotRequired[str | None]
+
+
+class ResolveConflictResponse(TypedDict):
+    id: str
+    status: Literal["open", "automatic", "overwritten", "resolved", "undone"]
+    #: The document's new revision; null if it is deleted.
+    rev: str | None
 
 
 class SetSystemValueRequest(TypedDict):

@@ -51,6 +51,45 @@ export interface AcquireSystemLockRequest {
   ttlMs?: number | null;
 }
 
+export interface BlobUploadView {
+  id: string;
+  /** The upload's number. Send it as `Upload-Id` with each further part. */
+  upload: number;
+  /** The total size in bytes; null if the client did not specify it. */
+  size: number | null;
+  /** The number of durable bytes. Resume at this offset with `Content-Range: bytes {received}-…/{size}`. */
+  received: number;
+  /** The number of durable chunks. */
+  chunks: number;
+  /** The chunk size in bytes (1 MiB). */
+  chunkBytes: number;
+  contentType: string;
+  startedAt: string;
+  movedAt: string;
+  /** When the upload expires unless more data arrives. */
+  expiresAt: string;
+}
+
+export interface BlobView {
+  /** The item's region, in a list across all regions; otherwise absent. */
+  region?: string | null;
+  id: string;
+  /** The size in bytes. */
+  size: number;
+  /** The SHA-256 of the content as 64 hexadecimal digits. In quotes, it is the ETag. */
+  sha256: string;
+  /** The number of 1 MiB chunks. The last chunk may be smaller. */
+  chunks: number;
+  /** The media type given at upload and returned on download. */
+  contentType: string;
+  /** Log index of the commit. */
+  index: number;
+  createdAt: string;
+  modifiedAt: string;
+  /** The content encoding, such as `gzip`; null if there is none. */
+  contentEncoding: string | null;
+}
+
 export interface CampaignRequest {
   /** The candidate's name: 1 to 512 bytes of UTF-8. Campaigning again with the same name renews the lease and keeps the position. */
   candidate: string;
@@ -76,6 +115,109 @@ export interface CampaignResponse {
   /** The current leader. */
   leader: string;
   expiresAt: string | null;
+}
+
+export interface CollectionView {
+  /** The item's region, in a list across all regions; otherwise absent. */
+  region?: string | null;
+  name: string;
+  conflictStrategy: "LastWriterWins" | "Fork" | "Manual";
+  /** The number of documents. */
+  documents: number;
+  /** The total size of the document values in bytes. */
+  bytes: number;
+  /** When the collection was created; null for system collections. */
+  createdAt: string | null;
+  /** Whether this is a read-only system collection. */
+  readOnly: boolean;
+}
+
+export interface ConflictVersionView {
+  region: string;
+  /** The JSON value; null for a deletion, and in lists if it is larger than 4 KiB (see `truncated`). */
+  value: unknown;
+  clock: Record<string, number>;
+  hlc: string;
+  rev: string;
+  at: string;
+  deleted: boolean;
+  isWinner: boolean;
+  /** The key under which this version is currently readable as a copy; null if there is no copy. */
+  key: string | null;
+  size: number;
+  truncated: boolean;
+  /** The key that this version gets if it is kept as a copy; null for a deletion. */
+  copy: string | null;
+}
+
+export interface SettlementView {
+  kind: "overwritten" | "resolved" | "undone";
+  /** The region in which the resolution was made. */
+  region: string;
+  at: string;
+  /** The region whose version was chosen; null if a new value was written. */
+  chosen: string | null;
+  reason: string | null;
+  rev: string;
+  /** The resulting value; null if the document was deleted. */
+  value: unknown;
+  /** The vector clock of the resolving change. */
+  clock: Record<string, number>;
+  /** The versions that it replaced, and that the conflict no longer lists. A key that is used again after a drop can have a second conflict with the same id. */
+  earlierVersions: Array<ConflictVersionView>;
+}
+
+export interface DocumentView {
+  collection: string;
+  key: string;
+  /** The JSON value; null in lists when it is larger than 4 KiB (see `truncated`). */
+  value: unknown;
+  /** The revision (`generation-hash`). Treat it as opaque: only compare it for equality or send it back. */
+  rev: string;
+  /** The number of changes since creation, starting at 1. */
+  generation: number;
+  /** The sequence number of the last change in the change log. */
+  sequence: number;
+  createdAt: string;
+  modifiedAt: string;
+  /** The hybrid logical time of the last change, as `unixMilliseconds.counter`. */
+  hlc: string;
+  /** The vector clock: the changes from each region that this version includes. */
+  clock: Record<string, number>;
+  /** Bytes of the value as UTF-8 JSON. */
+  size: number;
+  truncated: boolean;
+  /** The region of the last change. In a list across all regions: the region that returned the document. */
+  region: string;
+  /** The id of the document's conflict; null if there is none. */
+  conflict: string | null;
+}
+
+export interface ConflictView {
+  /** The item's region, in a list across all regions; otherwise absent. */
+  region?: string | null;
+  /** The conflict's id, which is the same in every region. */
+  id: string;
+  collection: string;
+  key: string;
+  /** The regions that wrote the versions. */
+  regions: Array<string>;
+  /** The conflicting versions, including all that lost. */
+  versions: Array<ConflictVersionView>;
+  strategy: "LastWriterWins" | "Fork" | "Manual";
+  /** The region whose version is visible or was chosen; null if all versions were kept (`Fork`) or a new value was written. */
+  winner: string | null;
+  status: "open" | "automatic" | "overwritten" | "resolved" | "undone";
+  /** When the later of the versions was written. */
+  detectedAt: string;
+  /** The resolution history, oldest first. */
+  settlements: Array<SettlementView>;
+  /** The current document; null if it does not exist. */
+  current: DocumentView | null;
+  /** Whether there is a resolution to undo and the document has not been written since. */
+  canUndo: boolean;
+  /** The `rev` for a resolution that has seen this state, also if the document is deleted. Null before log format 9. */
+  rev: string | null;
 }
 
 export interface ConsumeRecordsRequest {
@@ -151,6 +293,27 @@ export interface ConsumedRecords {
   warning: string | null;
 }
 
+export interface CreateCollectionRequest {
+  /** The collection name: 1 to 512 bytes of UTF-8. Names that begin with `_` are reserved for system collections. */
+  name: string;
+  conflictStrategy?: "LastWriterWins" | "Fork" | "Manual" | null;
+}
+
+export interface DeleteBlobResponse {
+  id: string;
+  /** The size of the deleted blob in bytes. */
+  size: number;
+}
+
+export interface DeleteDocumentResponse {
+  collection: string;
+  key: string;
+  /** The revision of the deletion. */
+  rev: string;
+  /** The sequence number in the change log. */
+  sequence: number;
+}
+
 export interface DeleteKeyResponse {
   key: string;
   revision: number;
@@ -187,6 +350,35 @@ export interface DequeueRequest {
 export interface DequeueResponse {
   /** The messages, highest priority first and FIFO within a priority. Empty if none were available. */
   messages: Array<DeliveredMessage>;
+}
+
+export interface DocumentChange {
+  kind: "put" | "deleted" | "conflict";
+  /** The document's key. */
+  key: string;
+  /** The revision of the document or of its deletion; null for a conflict. */
+  rev: string | null;
+  /** For `put`: the document with its whole value. */
+  document: DocumentView | null;
+  /** For `conflict`: the conflict's id. */
+  conflictId: string | null;
+  /** For `conflict`: the conflict with its status and versions; null if it has left the conflict log. */
+  conflict: ConflictView | null;
+}
+
+export interface DocumentChanges {
+  /** The changes, oldest first. A page ends after about 1 MiB of values. */
+  items: Array<DocumentChange>;
+  /** Store it after you have applied the items, and send it as `since`. Treat it as opaque. */
+  position: string;
+  /** Whether further changes follow this page. */
+  hasMore: boolean;
+}
+
+export interface DropCollectionResponse {
+  name: string;
+  /** The number of documents deleted. */
+  documents: number;
 }
 
 export interface NewQueueMessage {
@@ -366,6 +558,60 @@ export interface NackRequest {
   uncounted?: boolean | null;
 }
 
+export interface MissingRegion {
+  region: string;
+  /** Why the region's items are missing. */
+  detail: string;
+  /** In the lists of systems: the system whose rows are missing or out of date, or `quorate` for the region's cluster. */
+  system?: string | null;
+  /** In the lists of systems: why the rows are unknown. The current reasons are `no_quorum`, `unreachable`, `denied`, `connecting`, `stale`, `partial`. */
+  reason?: string | null;
+}
+
+export interface PageOfBlobView {
+  /** At most `limit` items (default 100, at most 1000), in the list's own order. */
+  items: Array<BlobView>;
+  /** An opaque value to pass as `cursor` for the next page. Null on the last page. */
+  nextCursor: string | null;
+  /** The number of items on all pages. Null for lists that are not searchable, and when a list is continued by name. */
+  total: number | null;
+  /** In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded. */
+  missing?: Array<MissingRegion> | null;
+}
+
+export interface PageOfCollectionView {
+  /** At most `limit` items (default 100, at most 1000), in the list's own order. */
+  items: Array<CollectionView>;
+  /** An opaque value to pass as `cursor` for the next page. Null on the last page. */
+  nextCursor: string | null;
+  /** The number of items on all pages. Null for lists that are not searchable, and when a list is continued by name. */
+  total: number | null;
+  /** In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded. */
+  missing?: Array<MissingRegion> | null;
+}
+
+export interface PageOfConflictView {
+  /** At most `limit` items (default 100, at most 1000), in the list's own order. */
+  items: Array<ConflictView>;
+  /** An opaque value to pass as `cursor` for the next page. Null on the last page. */
+  nextCursor: string | null;
+  /** The number of items on all pages. Null for lists that are not searchable, and when a list is continued by name. */
+  total: number | null;
+  /** In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded. */
+  missing?: Array<MissingRegion> | null;
+}
+
+export interface PageOfDocumentView {
+  /** At most `limit` items (default 100, at most 1000), in the list's own order. */
+  items: Array<DocumentView>;
+  /** An opaque value to pass as `cursor` for the next page. Null on the last page. */
+  nextCursor: string | null;
+  /** The number of items on all pages. Null for lists that are not searchable, and when a list is continued by name. */
+  total: number | null;
+  /** In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded. */
+  missing?: Array<MissingRegion> | null;
+}
+
 export interface PostTransferRequest {
   /** The part of the reserved amount to move, at least 1. The rest is released. Default: the whole amount. */
   amount?: number | bigint | null;
@@ -430,6 +676,33 @@ export interface PublishToChannelRequest {
 export interface PublishToChannelResponse {
   /** The connections that received the message. A gateway counts once. In a Redis Cluster, only one server counts. */
   receivers: number;
+}
+
+export interface PutBlobResponse {
+  id: string;
+  size: number;
+  sha256: string;
+  chunks: number;
+  index: number;
+  /** True if the blob is new; false if it replaced an existing blob. */
+  created: boolean;
+}
+
+export interface PutDocumentRequest {
+  /** Any JSON value. */
+  value: unknown;
+  /** The expected revision. The write fails if the document has a different one. Null: write unconditionally. */
+  rev?: string | null;
+}
+
+export interface PutDocumentResponse {
+  collection: string;
+  key: string;
+  /** The document's new revision. */
+  rev: string;
+  /** The sequence number in the change log. */
+  sequence: number;
+  created: boolean;
 }
 
 export interface PutKeyRequest {
@@ -519,6 +792,23 @@ export interface ResignRequest {
   candidate: string;
   /** Resigns only from the term with this token. Null: resigns unconditionally, whether the candidate is the leader or waiting. */
   fencingToken?: number | null;
+}
+
+export interface ResolveConflictRequest {
+  strategy?: "LastWriterWins" | "Fork" | null;
+  /** Chooses the version that this region wrote. */
+  region?: string | null;
+  /** A new JSON value, such as a merge of the versions. */
+  value?: unknown;
+  /** The conflict's `rev` as you read it. The request fails if the document has a different one. Null: the request fails if the document was written after the conflict ended. */
+  rev?: string | null;
+}
+
+export interface ResolveConflictResponse {
+  id: string;
+  status: "open" | "automatic" | "overwritten" | "resolved" | "undone";
+  /** The document's new revision; null if it is deleted. */
+  rev: string | null;
 }
 
 export interface SetSystemValueRequest {

@@ -9,15 +9,20 @@ public sealed partial class QuorateClient
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(20);
 
     /// <summary>Follows a route of server-sent events, such as <see cref="Routes.WatchKeys"/>: a snapshot, then changes. Once it has begun it outlasts outages, and goes on where it was.</summary>
-    public IAsyncEnumerable<LiveMessage> WatchAsync(string route, CancellationToken cancellation = default) => ReadEventsAsync<LiveMessage, long?>(
+    public IAsyncEnumerable<LiveMessage> WatchAsync(string route, CancellationToken cancellation = default) => ReadEventsAsync<LiveMessage, LiveMessage?>(
         null,
-        (version, message) => message.Kind == LiveKinds.Missed ? version : message.Version,
-        version => WithQuery(route, ("after", Text(version))),
-        cancellation);
+        (last, message) => message.Kind == LiveKinds.Missed ? last : message,
+        last => WithQuery(route, ("after", Text(last?.Version))),
+        cancellation,
+        last => last?.Cluster);
 
     /// <summary>Reads server-sent events, and reconnects at the position after the last one.</summary>
     private async IAsyncEnumerable<T> ReadEventsAsync<T, TPosition>(
-        TPosition position, Func<TPosition, T, TPosition> advance, Func<TPosition, string> routeAt, [EnumeratorCancellation] CancellationToken cancellation)
+        TPosition position,
+        Func<TPosition, T, TPosition> advance,
+        Func<TPosition, string> routeAt,
+        [EnumeratorCancellation] CancellationToken cancellation,
+        Func<TPosition, long?>? clusterAt = null)
     {
         var errors = ReporterFor($"Watching {routeAt(position)}");
         for (var isFirst = true; ; isFirst = false)
@@ -37,6 +42,11 @@ public sealed partial class QuorateClient
         async Task<HttpResponseMessage> ConnectAsync(CancellationToken cancel)
         {
             using var request = Request(HttpMethod.Get, routeAt(position));
+            if (clusterAt?.Invoke(position) is { } cluster)
+            {
+                request.Headers.Add(Headers.LastEventCluster, Text(cluster));
+            }
+
             return await AnswerAsync(request, cancel);
         }
 

@@ -37,12 +37,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
             while (await TryMoveNextAsync(messages, cancellation))
             {
                 attempt = 0;
-                if (messages.Current.Kind != LiveKinds.Missed)
-                {
-                    // Only the snapshot that follows brings the subscriber to the version of a "missed" message.
-                    versions[messages.Current.Topic] = messages.Current.Version;
-                }
-
+                messages.Current.RecordIn(versions);
                 yield return messages.Current;
             }
 

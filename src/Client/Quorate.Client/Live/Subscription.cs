@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Threading.Channels;
 
 namespace Quorate.Client;
@@ -37,7 +36,7 @@ public sealed class Subscription<T> : IAsyncEnumerable<T>, IAsyncDisposable
     {
         try
         {
-            long? seen = null;
+            var seen = new SeenEvents(lastId: null, DateTimeOffset.MinValue);
             await foreach (var message in messages)
             {
                 _begun.TrySetResult();
@@ -47,13 +46,10 @@ public sealed class Subscription<T> : IAsyncEnumerable<T>, IAsyncDisposable
                     continue;
                 }
 
-                // A snapshot, as at the start and after a gap, has events of the past. Local ones have no number.
-                foreach (var item in message.Payload.Deserialize(ClientJson.Of<BusPayload>())!.Events.Where(item => item.Id is null || item.Id > seen).Select(select).OfType<T>())
+                foreach (var item in seen.TakeNew(message).Select(select).OfType<T>())
                 {
                     await _items.Writer.WriteAsync(item, _left.Token);
                 }
-
-                seen = Math.Max(seen ?? 0, message.Version);
             }
         }
         catch (Exception error)

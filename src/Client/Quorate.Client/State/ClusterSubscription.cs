@@ -7,6 +7,7 @@ namespace Quorate.Client;
 internal sealed class ClusterSubscription(IReadOnlyList<Uri> gateways, string? token, string topic, long after) : ISyncSubscription
 {
     private readonly CancellationTokenSource _left = new();
+    private readonly DateTimeOffset _subscribedAt = DateTimeOffset.UtcNow;
 
     /// <summary>Called when messages were missed, as after a restore. No message is delivered until it has completed.</summary>
     public Func<CancellationToken, Task>? OnMissed { get; set; }
@@ -28,7 +29,7 @@ internal sealed class ClusterSubscription(IReadOnlyList<Uri> gateways, string? t
             Errors = Errors,
         };
         var name = Topics.Bus + EventTopic(topic);
-        var last = after;
+        var seen = new SeenEvents(after, _subscribedAt);
         await using var messages = feed.Subscribe([name], new Dictionary<string, long> { [name] = after }, either.Token).GetAsyncEnumerator();
         while (await NextAsync(messages, cancellation))
         {
@@ -38,14 +39,9 @@ internal sealed class ClusterSubscription(IReadOnlyList<Uri> gateways, string? t
                 continue;
             }
 
-            // After a gap the feed begins anew with events of which some were seen.
-            foreach (var item in messages.Current.Payload.Deserialize(ClientJson.Of<BusPayload>())!.Events)
+            foreach (var item in seen.TakeNew(messages.Current).Where(item => item.Id is not null))
             {
-                if (item.Id > last)
-                {
-                    last = item.Id.Value;
-                    yield return item.Payload;
-                }
+                yield return item.Payload;
             }
         }
     }

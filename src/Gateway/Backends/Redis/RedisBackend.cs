@@ -23,6 +23,7 @@ internal sealed class RedisBackend : IBackend
         var queues = new RedisQueues(address, redis, new RedisStreams(redis));
         var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, new ScanPace(budget.Time, budget.Stopping));
         topology.IsKnownList = key => queues.IsKnownList(key) || jobs.OwnerOf(key) is { HasIds: false };
+        redis.IsExpectedRedirect = topology.IsExpectedRedirect;
         var data = new RedisDataPath(address, redis, topology, guard, budget.Stopping);
         return new(
             new RedisMonitor(topology, tracker, queues, jobs),

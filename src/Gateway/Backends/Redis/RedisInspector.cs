@@ -32,62 +32,64 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
             throw inspection.WrongPosition("a number or a stream entry id");
         }
 
-        var most = type == "string" ? 1 : Math.Min(PageSize, await redis.ElementsPerRequestAsync(server, inspection.Target, length ?? 0));
+        if (type == "string")
+        {
+            var head = await redis.AskAsync(server, "GETRANGE", inspection.Target, 0, Inspection.ShownBytes - 1);
+            inspection.Add("0", (byte[]?)head, bytes: length);
+        }
+
+        next = type == "string" || counts is null ? null : next;
         while (next is not null && !inspection.IsDone)
         {
-            next = await ReadPageAsync(server, type, length, next, most, inspection);
+            next = await (type == "stream" ? ReadEntriesAsync(server, next, inspection) : ReadPageAsync(server, type, length, next, inspection));
         }
 
         return inspection.Result(type, next, type == "string" ? null : length)
             with { ExpiresAt = redis.EndOf(await redis.AskAsync(server, "PTTL", inspection.Target)) };
     }
 
-    /// <returns>Where it goes on; null at the end.</returns>
-    private async Task<string?> ReadPageAsync(string server, string type, long? length, string from, int most, Inspection into)
+    private static int CountOf(Inspection inspection) => inspection.Text is null ? Math.Min(inspection.Limit, PageSize) : PageSize;
+
+    /// <returns>The next position; null at the end.</returns>
+    private async Task<string?> ReadPageAsync(string server, string type, long? length, string from, Inspection into)
     {
-        var (key, count) = (into.Target, into.Text is null ? Math.Min(into.Limit, most) : most);
-        switch (type)
+        var page = await redis.Pager.ReadAsync(server, RedisRange.Of(type, into.Target, from, CountOf(into)));
+        if (type is "hash" or "set")
         {
-            case "string":
-                into.Add("0", (byte[]?)await redis.AskAsync(server, "GETRANGE", key, 0, Inspection.ShownBytes - 1), bytes: length);
-                return null;
-            case "list" or "zset":
-                var (start, index) = (long.Parse(from, CultureInfo.InvariantCulture), long.Parse(from, CultureInfo.InvariantCulture));
-                var range = await (type == "list" ? redis.AskAsync(server, "LRANGE", key, start, start + count - 1)
-                    : redis.AskAsync(server, "ZRANGE", key, start, start + count - 1, "WITHSCORES"));
-                foreach (var element in RedisServers.Items(range).Chunk(type == "list" ? 1 : 2).TakeWhile(_ => !into.IsDone))
-                {
-                    into.Add($"{index++}", (byte[]?)element[0], key: element.ElementAtOrDefault(1)?.ToString());
-                }
+            foreach (var row in page.Rows)
+            {
+                into.Add("", (byte[]?)row[^1], key: type == "hash" ? $"{row[0]}" : null);
+            }
 
-                return index > start && index < length ? $"{index}" : null;
-            case "hash" or "set":
-                var page = await redis.AskAsync(server, type == "hash" ? "HSCAN" : "SSCAN", key, from, "COUNT", count);
-                foreach (var element in RedisServers.Items(page[1]).Chunk(type == "hash" ? 2 : 1))
-                {
-                    into.Add("", (byte[]?)element[^1], key: type == "hash" ? $"{element[0]}" : null);
-                }
-
-                return $"{page[0]}" is not "0" and var cursor ? cursor : null;
-            case "stream":
-                var entries = into.WantsNewest && from == "0"
-                    ? Enumerable.Reverse(RedisServers.Items(await redis.AskAsync(server, "XREVRANGE", key, "+", "-", "COUNT", count)))
-                    : RedisServers.Items(await redis.AskAsync(server, "XRANGE", key, from, "+", "COUNT", count + 1));
-                foreach (var (i, entry) in entries.Index())
-                {
-                    if (into.IsDone || i == count)
-                    {
-                        return $"{entry[0]}";
-                    }
-
-                    var fields = RedisServers.Items(entry[1]).Chunk(2).DistinctBy(pair => $"{pair[0]}").ToDictionary(pair => $"{pair[0]}", pair => Inspection.Decode((byte[]?)pair[1]).Value);
-                    into.Add($"{entry[0]}", JsonSerializer.SerializeToUtf8Bytes(fields, Unescaped), RedisStreams.TimeOf($"{entry[0]}"));
-                }
-
-                return null;
-            default:
-                return null;
+            return page.Next;
         }
+
+        var index = long.Parse(from, CultureInfo.InvariantCulture);
+        foreach (var row in page.Rows.TakeWhile(_ => !into.IsDone))
+        {
+            into.Add($"{index++}", (byte[]?)row[0], key: row.ElementAtOrDefault(1)?.ToString());
+        }
+
+        return page.Rows is not [] && index < length ? $"{index}" : null;
+    }
+
+    private async Task<string?> ReadEntriesAsync(string server, string from, Inspection into)
+    {
+        var isNewest = into.WantsNewest && from == "0";
+        var page = await redis.Pager.ReadAsync(server, new RedisRange(isNewest ? "XREVRANGE" : "XRANGE", into.Target, isNewest ? "+" : from, CountOf(into)));
+        foreach (var entry in isNewest ? Enumerable.Reverse(page.Rows) : page.Rows)
+        {
+            if (into.IsDone)
+            {
+                return $"{entry[0]}";
+            }
+
+            var fields = RedisServers.Items(entry[1]).Chunk(2).DistinctBy(pair => $"{pair[0]}")
+                .ToDictionary(pair => $"{pair[0]}", pair => Inspection.Decode((byte[]?)pair[1]).Value);
+            into.Add($"{entry[0]}", JsonSerializer.SerializeToUtf8Bytes(fields, Unescaped), RedisStreams.TimeOf($"{entry[0]}"));
+        }
+
+        return isNewest ? null : page.Next;
     }
 
     private async Task<SystemEntries> InspectServerAsync(string server, Inspection into)

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Quorate.Gateway.Adapters;
-using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
@@ -83,39 +82,24 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
 
     private async Task<List<Message>> SelectAsync(int count, Action<byte[]> check)
     {
-        var length = (long?)await redis.AskAsync(server.Address, isStream ? "XLEN" : "LLEN", key) ?? 0;
-        var step = await redis.ElementsPerRequestAsync(server.Address, key, length);
         List<Message> messages = [];
-        while (messages.Count < count)
+        for (var next = "0"; next is not null && messages.Count < count;)
         {
-            var wanted = Math.Min(step, count - messages.Count);
-            var page = await (isStream ? ReadEntriesAsync(messages.LastOrDefault()?.Id, wanted) : ReadElementsAsync(messages.Count, wanted, check));
-            messages.AddRange(page);
-            if (page.Count < wanted)
+            var page = await redis.Pager.ReadAsync(server.Address, new RedisRange(isStream ? "XRANGE" : "LRANGE", key, next, count - messages.Count));
+            foreach (var row in page.Rows)
             {
-                break;
+                var bytes = RedisPager.SizeOf(row[^1]);
+                if (isStream)
+                {
+                    messages.Add(new($"{row[0]}", bytes));
+                    continue;
+                }
+
+                check((byte[])row[0]!);
+                messages.Add(new(Convert.ToHexStringLower(SHA1.HashData((byte[])row[0]!)), bytes));
             }
-        }
 
-        return messages;
-    }
-
-    private async Task<List<Message>> ReadEntriesAsync(string? after, int count)
-    {
-        var reply = await redis.AskAsync(server.Address, "XRANGE", key, after is null ? "-" : RedisStreams.NextId(after), "+", "COUNT", count);
-        return [.. RedisServers.Items(reply).Select(entry => new Message($"{entry[0]}", RedisServers.Items(entry[1]).Sum(SizeOf)))];
-
-        static long SizeOf(RedisResult word) => ((RedisValue)word).Length();
-    }
-
-    private async Task<List<Message>> ReadElementsAsync(int from, int count, Action<byte[]> check)
-    {
-        List<Message> messages = [];
-        foreach (var element in RedisServers.Items(await redis.AskAsync(server.Address, "LRANGE", key, from, from + count - 1)))
-        {
-            var bytes = (byte[])element!;
-            check(bytes);
-            messages.Add(new(Convert.ToHexStringLower(SHA1.HashData(bytes)), bytes.Length));
+            next = page.Next;
         }
 
         return messages;

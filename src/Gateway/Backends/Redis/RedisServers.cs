@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Text.RegularExpressions;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using StackExchange.Redis;
@@ -7,7 +8,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Sends commands to chosen servers of one Redis, whatever their role.</summary>
-internal sealed class RedisServers(ConnectionString address, Budget budget) : IDisposable
+internal sealed partial class RedisServers(ConnectionString address, Budget budget) : IDisposable
 {
     private const int PerRequest = 250;
 
@@ -23,6 +24,14 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
     /// <summary>Replaces the usual timeout of a command.</summary>
     public TimeSpan? Timeout { get; init; }
 
+    public RedisPager Pager => field ??= new(this);
+
+    /// <summary>
+    /// Whether a redirect from one server to another for a hash slot agrees with the last poll. The key is then in another shard.
+    /// Any other redirect follows a failover or a migration, and fails the request.
+    /// </summary>
+    public Func<string, int, string, bool> IsExpectedRedirect { get; set; } = (_, _, _) => false;
+
     /// <summary>The null reply that stands for a key which the user may not read. Compare it by reference.</summary>
     public static RedisResult Denied { get; } = RedisResult.Create(RedisValue.Null);
 
@@ -30,6 +39,9 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
     public static Dictionary<string, string> Fields(RedisResult answer) => Items(answer).Chunk(2).DistinctBy(pair => pair[0].ToString()).ToDictionary(pair => pair[0].ToString(), pair => $"{pair[1]}");
 
     public static RedisResult[] Items(RedisResult? answer) => answer is { Length: > 0 } ? (RedisResult[])answer! : [];
+
+    /// <summary>Whether the user may not run a command, or the server has disabled it.</summary>
+    public static bool IsUnavailable(SystemGap gap) => gap.IsDenied || gap.Why.Contains("unknown command", StringComparison.Ordinal);
 
     public static string AddressOf(string host, string port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
 
@@ -63,7 +75,7 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
                     var connected = await ConnectAsync(server);
                     await (ServerCommands.Contains(words[0]) ? Task.CompletedTask : SelectAsync(connected)).WaitAsync(limit);
                     limit.ThrowIfCancellationRequested();
-                    var sent = some.Select(each => SendAsync(connected, words[0], [.. words[1..], .. each], omitsDenied));
+                    var sent = some.Select(each => SendAsync(server, connected, words[0], [.. words[1..], .. each], omitsDenied));
                     return await Task.WhenAll(sent).WaitAsync(limit);
                 },
                 some.Length,
@@ -76,15 +88,21 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
     /// <summary>Sends different commands in one request. Each begins with its name. A key of another type or shard yields null.</summary>
     /// <param name="what">The name of the request in a gap.</param>
     /// <param name="omitsDenied">As in <see cref="AskEachAsync"/>.</param>
-    public Task<RedisResult[]> PipelineAsync(string server, string what, object[][] commands, bool omitsDenied = false) => budget.AskAsync(
-        $"{what} at {server}",
-        async limit =>
-        {
-            var connected = await ConnectAsync(server);
-            await SelectAsync(connected).WaitAsync(limit);
-            return await Task.WhenAll(commands.Select(each => SendAsync(connected, (string)each[0], each[1..], omitsDenied))).WaitAsync(limit);
-        },
-        commands.Length);
+    public Task<RedisResult[]> PipelineAsync(string server, string what, object[][] commands, bool omitsDenied = false) =>
+        ConverseAsync(server, what, send => Task.WhenAll(commands.Select(send)), commands.Length, omitsDenied);
+
+    /// <summary>Like <see cref="PipelineAsync"/>, for commands that depend on earlier replies.</summary>
+    public Task<T> ConverseAsync<T>(
+        string server, string what, Func<Func<object[], Task<RedisResult>>, Task<T>> converse, int commands = 1, bool omitsDenied = false) =>
+        budget.AskAsync(
+            $"{what} at {server}",
+            async limit =>
+            {
+                var connected = await ConnectAsync(server);
+                await SelectAsync(connected).WaitAsync(limit);
+                return await converse(each => SendAsync(server, connected, (string)each[0], each[1..], omitsDenied)).WaitAsync(limit);
+            },
+            commands);
 
     /// <summary>Runs a script. The script selects the database itself, so that it cannot write to another one even after a reconnect.</summary>
     public Task<RedisResult> EvaluateAsync(string server, string script, object[] keys, IEnumerable<object> arguments) =>
@@ -114,7 +132,11 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
 
     private static bool IsGone(string error) =>
         error.StartsWith("WRONGTYPE", StringComparison.Ordinal) || error.StartsWith("NOGROUP", StringComparison.Ordinal)
-        || error.Contains("no such key") || error.Contains("MOVED");
+        || error.Contains("no such key");
+
+    /// <summary>The client library rewrites the server's error.</summary>
+    [GeneratedRegex(@"MOVED to Endpoint (?:Unspecified/)?(?<to>\S+) and hashslot (?<slot>[0-9]+)|^MOVED (?<slot>[0-9]+) (?<to>\S+)")]
+    private static partial Regex Redirect();
 
     /// <summary>The error for a denied command says "no permissions to run".</summary>
     private static bool IsKeyDenied(string error) =>
@@ -140,7 +162,7 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
         }
     }
 
-    private async Task<RedisResult> SendAsync(IServer server, string command, object[] arguments, bool omitsDenied)
+    private async Task<RedisResult> SendAsync(string name, IServer server, string command, object[] arguments, bool omitsDenied)
     {
         try
         {
@@ -151,6 +173,12 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
         catch (RedisServerException gone) when (command != "EVAL" && IsGone(gone.Message))
         {
             return RedisResult.Create(RedisValue.Null);
+        }
+        catch (RedisServerException moved) when (command != "EVAL" && Redirect().Match(moved.Message) is { Success: true } redirect)
+        {
+            var slot = int.Parse(redirect.Groups["slot"].Value, CultureInfo.InvariantCulture);
+            return IsExpectedRedirect(name, slot, redirect.Groups["to"].Value) ? RedisResult.Create(RedisValue.Null)
+                : throw new IOException($"The hash slot {slot} has MOVED to {redirect.Groups["to"]} since the last poll. Try again.", moved);
         }
         catch (RedisServerException denied) when (omitsDenied && IsKeyDenied(denied.Message))
         {

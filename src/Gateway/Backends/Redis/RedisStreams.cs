@@ -13,8 +13,6 @@ internal sealed class RedisStreams(RedisServers redis)
     /// <summary>The entries that one poll fetches to count the lag of groups for which Redis does not report it.</summary>
     private const int MaxCounted = 1000;
 
-    private const int MaxCountedBytes = 4 << 20;
-
     /// <summary>XINFO has no pages, so it is not asked for more groups of a stream, or for more consumers of a group.</summary>
     private const int MaxListed = 5000;
 
@@ -38,15 +36,15 @@ internal sealed class RedisStreams(RedisServers redis)
         $"{info["name"]}", (long)info["pending"], redis.Ago(info["idle"]),
         info.GetValueOrDefault("inactive", info["idle"]) is var ms && (long)ms >= 0 ? redis.Ago(ms) : null);
 
-    private SystemLag LagOf(RedisStreamGroup group, RedisResult unread, RedisResult pending, RedisResult? consumers)
+    private SystemLag LagOf(RedisStreamGroup group, RedisPage unread, RedisResult pending, RedisResult? consumers)
     {
         var entries = RedisServers.Items(pending)
             .Select(entry => new SystemPendingEntry($"{entry[0]}", $"{entry[1]}", redis.Ago(entry[2]), (long)entry[3])).ToList();
         var infos = consumers is null ? null : RedisServers.Items(consumers).Select(consumer => consumer.ToDictionary()).ToList();
         var all = infos?.ConvertAll(ConsumerOf);
         var end = group.Added ?? group.Length;
-        var behind = (RedisServers.Items(unread) is [] ? 0 : group.Lag ?? unread.Length) + group.Pending;
-        var nextId = entries.FirstOrDefault()?.Id ?? RedisServers.Items(unread).FirstOrDefault()?[0].ToString();
+        var behind = (unread.Rows is [] ? 0 : group.Lag ?? unread.Rows.Count) + group.Pending;
+        var nextId = entries.FirstOrDefault()?.Id ?? unread.Rows.FirstOrDefault()?[0].ToString();
         var position = new SystemPosition(0, end - behind, end, TimeOf(nextId), $"{group.LastId}, {group.Pending} pending")
         {
             Lost = group.Lost is > 0 and var lost ? lost : null,
@@ -84,9 +82,9 @@ internal sealed class RedisStreams(RedisServers redis)
                 each => RedisServers.Items(each.Second), (each, group) => new RedisStreamGroup(each.First, streams[each.First], RedisServers.Fields(group)))
             .ToList();
         var groups = all.Take(MaxGroups).ToList();
-        var counted = MaxCounted / Math.Max(groups.Count(each => each.Lag is null), 1);
-        var unread = await AskAsync("XRANGE", group => [group.Key, NextId(group.LastId), "+", "COUNT", CountOf(group)]);
-        var pending = await AskAsync("XPENDING", group => [group.Key, group.Name, "-", "+", MaxPendingEntries]);
+        var unread = await UnreadAsync(server, groups);
+        var pending = await redis.AskEachAsync(
+            server.Address, "XPENDING", groups.Select(group => new object[] { group.Key, group.Name, "-", "+", MaxPendingEntries }));
         var small = groups.FindAll(group => long.Parse(group.Info["consumers"], CultureInfo.InvariantCulture) <= MaxListed);
         var listed = await reading.OrGapAsync(
             redis.AskEachAsync(server.Address, "XINFO CONSUMERS", small.Select(group => new object[] { group.Key, group.Name })));
@@ -94,21 +92,24 @@ internal sealed class RedisStreams(RedisServers redis)
         reading.GapIf(small.Count < groups.Count, SystemFacets.Lag, $"The consumers of groups with more than {MaxListed} are not read.");
         reading.GapIf(listable.Count < streams.Count, SystemFacets.Lag, $"The groups of streams with more than {MaxListed} are not read.");
         reading.GapIf(all.Count > MaxGroups, SystemFacets.Lag, $"Only {MaxGroups} of the {all.Count} consumer groups at {server.Address} are listed.");
-        reading.Gaps.UnionWith(groups.Where((each, i) => each.Lag is null && unread[i].Length >= CountOf(each))
-            .Select(each => new SystemGap(SystemFacets.Lag, $"Redis does not report the lag of '{each.Name}' in '{each.Key}'. It is at least {CountOf(each)}.")));
-        var lags = groups.Select((group, i) => LagOf(group, unread[i], pending[i], consumers.GetValueOrDefault(group))).ToList();
+        reading.Gaps.UnionWith(groups.Where(each => unread[each].Next is not null)
+            .Select(each => new SystemGap(SystemFacets.Lag, $"Redis does not report the lag of '{each.Name}' in '{each.Key}'. It is at least {unread[each].Rows.Count}.")));
+        var lags = groups.Select((group, i) => LagOf(group, unread[group], pending[i], consumers.GetValueOrDefault(group))).ToList();
         var (readers, unlisted) = (lags.ToLookup(lag => lag.Reads), all.Skip(MaxGroups).Select(group => group.Key).ToHashSet());
         unlisted.UnionWith(streams.Keys.Except(listable));
         return [.. streams.Select(each => QueueOf(each.Key, each.Value, unlisted.Contains(each.Key) ? null : [.. readers[each.Key]])), .. lags];
+    }
 
-        // The last entry stands for the size of all entries.
-        long CountOf(RedisStreamGroup group) => group.Lag is not null ? 1
-            : Math.Clamp((long)counted * MaxCountedBytes / MaxCounted / (BytesOf(group.Stream["last-entry"]) + 1), 1, Math.Max(counted, 1));
-
-        static long BytesOf(RedisResult entry) =>
-            RedisServers.Items(entry) is [_, var fields] ? RedisServers.Items(fields).Sum(field => (long)((byte[])field!).Length) : 0;
-
-        Task<List<RedisResult>> AskAsync(string command, Func<RedisStreamGroup, object[]> arguments) =>
-            redis.AskEachAsync(server.Address, command, groups.Select(arguments));
+    /// <summary>Reads the next entry of each group, and further ones if Redis does not report the group's lag.</summary>
+    private async Task<Dictionary<RedisStreamGroup, RedisPage>> UnreadAsync(RedisNode server, List<RedisStreamGroup> groups)
+    {
+        var reported = groups.FindAll(group => group.Lag is not null);
+        var next = await redis.AskEachAsync(
+            server.Address, "XRANGE", reported.Select(group => new object[] { group.Key, NextId(group.LastId), "+", "COUNT", 1 }));
+        var counted = groups.FindAll(group => group.Lag is null);
+        var ranges = counted.ConvertAll(group => new RedisRange("XRANGE", group.Key, NextId(group.LastId), MaxCounted / counted.Count));
+        var pages = next.Select(reply => new RedisPage([.. RedisServers.Items(reply).Select(RedisServers.Items)], null))
+            .Concat(await redis.Pager.ReadAsync(server.Address, ranges));
+        return reported.Concat(counted).Zip(pages).ToDictionary();
     }
 }

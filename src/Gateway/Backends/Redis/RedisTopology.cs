@@ -31,6 +31,10 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
 
     public IEnumerable<RedisNode> Primaries => _up.Where(server => server.Role == "primary");
 
+    /// <summary>Whether the reachable primaries of a cluster are known to serve only some hash slots.</summary>
+    public bool HasUnreachableSlots =>
+        Primaries.SelectMany(server => server.Slots).Sum(range => range.Last - range.First + 1) is > 0 and < 16384;
+
     /// <summary>The primaries whose keys belong together. What Sentinel watches under several names does not.</summary>
     public IEnumerable<RedisNode> Stores => _up.Select(server => server.Watched).OfType<string>().Distinct().ToList() is { Count: > 1 } names
         ? throw new SystemFailure(new("Reading keys", $"Sentinel monitors {string.Join(", ", names)}. Add one system for each, with the option 'master'."))
@@ -95,7 +99,19 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             }
         }
 
-        return found;
+        var name = key as string ?? System.Text.Encoding.UTF8.GetString((byte[])key);
+        return found is [] && HasUnreachableSlots && !Primaries.Any(primary => primary.Slots is not [] && primary.Owns(name))
+            ? throw new SystemFailure(new("TYPE", "The primary of the key's hash slot is not reachable."))
+            : found;
+    }
+
+    /// <inheritdoc cref="RedisServers.IsExpectedRedirect"/>
+    public bool IsExpectedRedirect(string from, int slot, string to)
+    {
+        // A server that a running poll has just found to be a replica is no primary. Without the slots, its replicas are a hint.
+        var primary = Primaries.FirstOrDefault(server => server.Address == from);
+        return primary is not null && !Array.Exists(primary.Slots, range => range.First <= slot && slot <= range.Last)
+            && !primary.Replicas.Any(replica => replica.Address == to);
     }
 
     /// <summary>Like <see cref="FindAsync"/>, but also finds a known list that is empty and therefore has no key.</summary>

@@ -14,8 +14,8 @@ internal sealed class StreamLosses(RedisServers redis, string server, object key
     public static async Task<StreamLosses> ReadAsync(RedisServers redis, string server, object key) =>
         new(redis, server, key, [.. RedisServers.Items(await redis.AskAsync(server, "XINFO GROUPS", key)).Select(RedisServers.Fields)]);
 
-    /// <summary>The losses if the whole stream is deleted.</summary>
-    public List<string> OfStream() => [.. groups.Take(MaxNamedGroups).Select(Deletion), .. Unnamed];
+    /// <summary>The losses if the whole stream is deleted or renamed.</summary>
+    public List<string> OfStream(string fate) => [.. groups.Take(MaxNamedGroups).Select(group => Loss(group, fate)), .. Unnamed];
 
     /// <summary>A group loses the entries that it has not read, and those that it has read but not acknowledged.</summary>
     /// <param name="ids">Consecutive entries.</param>
@@ -38,9 +38,9 @@ internal sealed class StreamLosses(RedisServers redis, string server, object key
         return [.. losses, .. Unnamed];
     }
 
-    private static string Deletion(Dictionary<string, string> group)
+    private static string Loss(Dictionary<string, string> group, string fate)
     {
         var unread = group.GetValueOrDefault("lag") is { Length: > 0 } lag ? lag : "all its";
-        return $"The group '{group["name"]}' is deleted, with {unread} unread and {group["pending"]} pending entries.";
+        return $"The group '{group["name"]}' {fate}, with {unread} unread and {group["pending"]} pending entries.";
     }
 }

@@ -40,11 +40,14 @@ internal static class JobExportEndpoints
         preview = PreviewSuffix.Reveal(preview, watch, context);
         var group = JobRequests.RequireErrorGroup(QueryFilters.Text(context, "errorGroup"));
         var filter = new JobFilter(JobStates.Failed, QueryFilters.Text(context, "text"), group);
+        var scope = JobSystemEndpoints.ScopeOf(name, queue.Value, context);
+        var payloads = new PayloadAccess(context, context.RequestServices, name.Value, queue.Value);
+        bool MayRead(string other) => scope.MayRead(other) && (payloads.Policy is null || payloads.Reads(other));
         var jobs = await watch.UseAsync(
-            system => system.Find<IJobExport>()?.OpenAsync(queue.Value, preview, filter, context.RequestAborted)
+            system => system.Find<IJobExport>()?.OpenAsync(queue.Value, preview, filter, MayRead, context.RequestAborted)
                 ?? throw new RefusedRequestException(new(ApiProblems.NotFound, $"The system '{name.Value}' has no job queues.")),
             context);
-        return Export.Of(context, "jobs", WithProblemsAsync(jobs, JobSystemEndpoints.ScopeOf(name, queue.Value, context)));
+        return Export.Of(context, "jobs", WithProblemsAsync(jobs, scope));
     }
 
     private static async IAsyncEnumerable<JobView> WithProblemsAsync(IAsyncEnumerable<JobView> jobs, JobScope scope)

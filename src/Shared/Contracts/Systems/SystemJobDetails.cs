@@ -32,6 +32,14 @@ public static class JobWorkerStates
 /// <param name="IsTruncated">Whether the value is cut: at 1 KiB in a list, and at 256 KiB for one job.</param>
 public sealed record JobValue(JsonElement Value, string Encoding, long Bytes, bool IsTruncated);
 
+/// <summary>One element of a job's keys, as Redis stores it.</summary>
+/// <param name="Key">The Redis key.</param>
+/// <param name="Type">The Redis type of the key.</param>
+/// <param name="Name">The field of a hash, the score in a sorted set, or a stream entry's id, a space and its field; otherwise null.</param>
+/// <param name="Value">The complete value or member.</param>
+/// <param name="Encoding">One of <c>text</c>, <c>base64</c>.</param>
+public sealed record JobRecordItem(string Key, string Type, string? Name, string Value, string Encoding);
+
 /// <summary>A failed attempt of a job.</summary>
 /// <param name="At">When the attempt failed; null if it is not recorded.</param>
 /// <param name="StackTrace">Null if it is not recorded.</param>

@@ -145,7 +145,7 @@ public sealed record JobView(string Id, string State, string? Name, JsonElement 
     /// <summary>The actions that the library has for this job. The connection string must also allow them.</summary>
     public IReadOnlyList<string> Actions { get; init; } = [];
 
-    /// <summary>The name of the queue's row. Only a list across queues has it.</summary>
+    /// <summary>The name of the queue's row. Only a list across queues, and a child in a download, have it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Queue { get; init; }
 
@@ -178,6 +178,10 @@ public sealed record JobView(string Id, string State, string? Name, JsonElement 
     /// <summary>The parts of the job that are incomplete, and why; absent if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SystemGap>? Gaps { get; init; }
+
+    /// <summary>In a download: every element of the keys that the deletion removes, such as options, logs and results; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<JobRecordItem>? Record { get; init; }
 }
 
 /// <summary>A page of the jobs in one state.</summary>

@@ -20,6 +20,7 @@ public sealed class ErrorPatternTests
     [InlineData(
         "Aws::S3::Errors::NoSuchKey: Base64Error in java.io.File", "Aws::S3::Errors::NoSuchKey: Base64Error in java.io.File")]
     [InlineData("KeyError: 'user.name' in send_invoice", "KeyError: 'user.name' in send_invoice")]
+    [InlineData("[\n  {\n    \"code\": \"too_big\",\n    \"max\": 5\n  }\n]", "[ { \"code\": \"too_big\", \"max\": <*> } ]")]
     [InlineData(null, "")]
     public void Pattern_MasksNumbersIdsAndAddresses_AndKeepsTheCause(string? error, string pattern) =>
         Assert.Equal(pattern, ErrorPattern.Of(error));

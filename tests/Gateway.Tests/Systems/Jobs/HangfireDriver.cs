@@ -103,7 +103,7 @@ public static class HangfireJobs
         SpinWait.SpinUntil(() => !label.StartsWith("hold", StringComparison.Ordinal) || !File.Exists(Path.Combine(folder, "hold")));
         lock (Writing)
         {
-            File.AppendAllText(Path.Combine(folder, "runs"), $"{label}|{error}\n");
+            File.AppendAllText(Path.Combine(folder, "runs"), $"{label.Split('~')[0]}|{error}\n");
         }
     }
 

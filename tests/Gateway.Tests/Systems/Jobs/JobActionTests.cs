@@ -131,7 +131,8 @@ public sealed class JobActionTests(GuardedFixture gateways)
         await queue.RowAsync(jobs => jobs is { Failed: 2, Blocked: 2 });
         library.IsBroken = false;
         var parent = (await queue.ListAsync(JobStates.Blocked)).Items[0].Id;
-        Assert.Contains("unfinished children", await queue.RefusalAsync(SystemActions.DeleteJobs, new() { Jobs = [parent] }));
+        var cancellation = await queue.PreviewAsync(SystemActions.DeleteJobs, new() { Jobs = [parent] });
+        Assert.Equal([JobStates.Blocked, JobStates.Failed], cancellation.Changes.Select(change => change.Before));
         await queue.ChangeOneAsync(SystemActions.RetryJobs, retried);
         await queue.ChangeOneAsync(SystemActions.DeleteJobs, deleted);
         await queue.AgreeAsync(library, _ => library.Runs.Length == 6);

@@ -21,12 +21,14 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
         await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
         await queue.RowAsync(jobs => jobs.Blocked == 1);
         var blocked = await queue.PreviewAsync(SystemActions.DeleteJobs, new() { All = true, State = JobStates.Blocked });
-        Assert.Contains($"Children: bull:mail:{child}.", Assert.Single(blocked.Skipped!).Why);
+        Assert.Equal("2 jobs", Assert.Single(blocked.Changes).Subject);
         var orphaning = await queue.PreviewAsync(SystemActions.DeleteJobs, AllReady);
         Assert.Contains(orphaning.Consequences!, each => each.StartsWith($"Job {child}: Its parent", StringComparison.Ordinal));
 
         await library.StartWorkerAsync();
         await queue.AgreeAsync(library, counts => counts.Active == 1);
+        blocked = await queue.PreviewAsync(SystemActions.DeleteJobs, new() { All = true, State = JobStates.Blocked });
+        Assert.Contains("running a child", Assert.Single(blocked.Skipped!).Why);
         await library.CallAsync(new { command = "pause" });
         await library.AddAsync("ready");
         var preview = await queue.PreviewAsync(SystemActions.DeleteJobs, AllReady);

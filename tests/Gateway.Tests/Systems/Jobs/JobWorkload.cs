@@ -13,9 +13,12 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
     private const int MaxCommandsPerScript = 5000;
     private const int MaxBytesPerScript = 2 << 20;
     private const int RoundsPerBurst = 25;
+    private const int MinPadding = 100;
+    private const int MaxPadding = 5_000_000;
 
     private readonly List<string> _added = [];
     private readonly HashSet<string> _previewedForDeletion = [];
+    private readonly Dictionary<string, int> _paddings = [];
     private readonly bool _keepsFailed = row.States.Contains(JobStates.Failed);
     private long _deleted;
     private long _revived;
@@ -36,6 +39,12 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
         for (var round = 1; round <= rounds; round++)
         {
             await AddAsync(round % RoundsPerBurst == 0 ? 300 : random.Next(4, 9));
+            if (round % 10 == 1)
+            {
+                _added.Add($"task{_added.Count}x");
+                await library.AddAsync(Padded(_added[^1], MaxPadding), isDelayed: _keepsFailed);
+            }
+
             var (action, request) = await ChooseAsync(round);
             await ActAsync(action, request, isBusy: true);
             if (round % 10 == 0)
@@ -55,6 +64,15 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
     [GeneratedRegex("(parent of )?(hold )?task[0-9]+x")]
     private static partial Regex Label();
 
+    private static string LabelOf(JobView job) => Label().Match($"{job.Details.GetValueOrDefault("call")} {job.Arguments}").Value;
+
+    /// <summary>By default, most jobs are small and a few have hundreds of kilobytes.</summary>
+    private string Padded(string label, int? bytes = null)
+    {
+        _paddings[label] = bytes ?? (int)(MinPadding * Math.Pow(5000, Math.Pow(random.NextDouble(), 4)));
+        return label + new string('~', _paddings[label]);
+    }
+
     private async Task AddAsync(int count)
     {
         for (var i = 0; i < count; i++)
@@ -65,10 +83,10 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
             switch (random.Next(6))
             {
                 case 0 when _keepsFailed:
-                    await library.AddAsync(label, error, isDelayed: true, priority: random.Next(3));
+                    await library.AddAsync(Padded(label), error, isDelayed: true, priority: random.Next(3));
                     break;
                 case 1:
-                    await library.AddVariantAsync(JobDriver.Soon, label, error);
+                    await library.AddVariantAsync(JobDriver.Soon, Padded(label), error);
                     break;
                 case 2 when _keepsFailed:
                     await library.AddVariantAsync(JobDriver.Backoff, label, "error0");
@@ -78,7 +96,7 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
                     await library.AddVariantAsync(JobDriver.Flow, label, error);
                     break;
                 default:
-                    await library.AddAsync(label, error);
+                    await library.AddAsync(Padded(label), error);
                     break;
             }
         }
@@ -119,6 +137,7 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
             var preview = await queue.PreviewAsync(action, request);
             var isListable = action == SystemActions.DeleteJobs || preview.Count!.Selected <= 100;
             var selected = isListable ? await queue.ExportAsync(request, preview) : null;
+            Assert.All(selected ?? [], RequireComplete);
             if (isBusy)
             {
                 library.IsHolding = random.Next(2) == 0;
@@ -136,8 +155,7 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
             }
             else if (request.State != JobStates.Completed)
             {
-                var labels = selected!.Select(job => Label().Match($"{job.Arguments} {job.Details.GetValueOrDefault("call")}").Value);
-                _previewedForDeletion.UnionWith(labels);
+                _previewedForDeletion.UnionWith(selected!.Select(LabelOf));
                 _deleted += done.Changed;
             }
         }
@@ -151,11 +169,18 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
         }
     }
 
+    private void RequireComplete(JobView line)
+    {
+        Assert.False(line.IsTruncated);
+        Assert.InRange(line.Bytes, _paddings.GetValueOrDefault(LabelOf(line)), long.MaxValue);
+        Assert.True(line.Entry is not null || line.Record is [_, ..] || line.Details.ContainsKey("data"), $"{line.Id} lacks its record");
+    }
+
     /// <summary>Each script is bounded, and takes only previewed jobs out of their sets. A released parent is an announced effect.</summary>
     private void Judge(List<MonitoredScript> scripts, List<JobView>? selected)
     {
         Assert.All(scripts, script => Assert.InRange(script.Commands.Count, 0, MaxCommandsPerScript));
-        Assert.All(scripts, script => Assert.InRange(script.Bytes, 0, MaxBytesPerScript));
+        Assert.All(scripts.Where(script => script.Bytes > MaxBytesPerScript), script => Assert.InRange(script.Jobs, 0, 1));
         var removed = scripts.SelectMany(script => script.Commands)
             .Where(words => words[0] is "ZREM" or "LREM" && words[1].Split(':')[^1] is not ("waiting-children" or "deleted"))
             .Select(words => words[^1]);

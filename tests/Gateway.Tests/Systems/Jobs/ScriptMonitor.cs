@@ -8,6 +8,9 @@ namespace Quorate.Gateway.Tests.Systems;
 /// <param name="Bytes">The size of the script and its arguments, as MONITOR prints them.</param>
 internal sealed record MonitoredScript(int Bytes, List<string[]> Commands)
 {
+    /// <summary>The number of jobs among its arguments.</summary>
+    public int Jobs { get; init; }
+
     public int CountOf(string command) => Commands.Count(words => words[0] == command);
 }
 
@@ -52,7 +55,7 @@ internal sealed partial class ScriptMonitor : IDisposable
     }
 
     [GeneratedRegex("""
-        "((?:[^"\\]|\\.)*)"
+        "((?>[^"\\]+|\\.)*)"
         """)]
     private static partial Regex Word();
 
@@ -68,7 +71,7 @@ internal sealed partial class ScriptMonitor : IDisposable
                 continue;
             }
 
-            current = line.Contains("isPreview", StringComparison.Ordinal) ? new(line.Length, []) : null;
+            current = line.Contains("isPreview", StringComparison.Ordinal) ? new(line.Length, []) { Jobs = Word().Count(line) / 10 - 1 } : null;
             if (current is not null)
             {
                 _scripts.Enqueue(current);

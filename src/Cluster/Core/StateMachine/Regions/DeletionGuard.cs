@@ -101,26 +101,26 @@ public sealed class DeletionGuardTable
 
     internal void Restore(ChangeEvent held) => _held.Set(HeldKey.Of(held), held);
 
-    /// <summary>Deletions that survive a drop share its time. From log format 9 on, their writers tell them apart.</summary>
+    /// <summary>Deletions that survive a drop share its time. From log format 9 on, their revisions tell them apart.</summary>
     private HeldKey? FindEqual(HeldKey key, int format)
     {
-        var from = format >= FormatTable.KeepsUnseenWrites ? key : key with { Writer = "" };
+        var from = format >= FormatTable.KeepsUnseenWrites ? key : key with { Rev = "" };
         var next = _held.From(from).Select(pair => pair.Key).FirstOrDefault();
-        var isEqual = format >= FormatTable.KeepsUnseenWrites ? next == key : next with { Writer = "" } == from;
+        var isEqual = format >= FormatTable.KeepsUnseenWrites ? next == key : next with { Rev = "" } == from;
         return isEqual ? next : null;
     }
 }
 
 /// <summary>A deletion that waits. Several may be for the same document: regions that did not know of each other.</summary>
 /// <param name="Key">Empty for the drop of the collection.</param>
-internal readonly record struct HeldKey(string Collection, string Key, HlcTimestamp At, string Origin, string Writer) : IComparable<HeldKey>
+internal readonly record struct HeldKey(string Collection, string Key, HlcTimestamp At, string Origin, string Rev) : IComparable<HeldKey>
 {
-    public static HeldKey Of(ChangeEvent change) => new(change.Collection, change.Key ?? "", change.At, change.Origin, change.Version?.Region ?? "");
+    public static HeldKey Of(ChangeEvent change) => new(change.Collection, change.Key ?? "", change.At, change.Origin, change.Version?.Rev ?? "");
 
     public int CompareTo(HeldKey other) =>
         string.CompareOrdinal(Collection, other.Collection) is var collection and not 0 ? collection
         : string.CompareOrdinal(Key, other.Key) is var key and not 0 ? key
         : At != other.At ? At.CompareTo(other.At)
         : Origin != other.Origin ? string.CompareOrdinal(Origin, other.Origin)
-        : string.CompareOrdinal(Writer, other.Writer);
+        : string.CompareOrdinal(Rev, other.Rev);
 }

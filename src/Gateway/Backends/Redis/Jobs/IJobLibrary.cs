@@ -29,6 +29,17 @@ internal interface IJobLibrary
     /// <summary>Lua that defines the function <c>change</c>. See <see cref="JobFrame"/>.</summary>
     string Script { get; }
 
+    IJobInspector Inspector { get; }
+
+    /// <summary>Null if the gateway cannot write the library's jobs.</summary>
+    IJobEditor? Editor { get; }
+
+    /// <summary>The reason for a null <see cref="Editor"/>.</summary>
+    string? WhyNoEditor => null;
+
+    /// <summary>If entries are whole jobs: the JSON member with the payload.</summary>
+    string? PayloadMember => null;
+
     /// <summary>Updates the known queues and their workers. Calls never overlap, but all other members can be used meanwhile.</summary>
     /// <param name="found">Existing keys: registries, and scan results of any library.</param>
     /// <returns>The names of the queues, as <see cref="LayoutOf"/> takes them.</returns>
@@ -43,7 +54,7 @@ internal interface IJobLibrary
     bool Owns(string key);
 
     /// <summary>Whether a list is the library's, judging by its next element. It applies where no registry can be read.</summary>
-    bool OwnsList(string key, byte[] next) => IsJobFor(key, next);
+    bool OwnsList(string key, byte[] next, bool isPrefixGuessed) => IsJobFor(key, next);
 
     /// <summary>Whether a value is a whole job that a worker could take from this key. An id is not a job.</summary>
     bool IsJobFor(string key, byte[] value) => false;
@@ -58,53 +69,20 @@ internal interface IJobLibrary
     /// <param name="isThorough">If false, the result must be empty for an ordinary name.</param>
     IEnumerable<string> CluesFor(string key, bool isThorough);
 
-    /// <summary>Decodes the jobs of some entries, in their order.</summary>
-    /// <param name="withArguments">If false, the arguments and the stack trace can be left out.</param>
-    Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments);
+    /// <summary>Everything that <see cref="ReadAsync"/> loads for an entry, and that can be large.</summary>
+    IEnumerable<JobPart> PartsOf(JobEntry entry, JobDepth depth) => [];
+
+    /// <summary>Decodes the jobs of some entries, in their order. Call it through a <see cref="JobReader"/>, which bounds the reply.</summary>
+    Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth);
+
+    /// <summary>What else is lost with a deleted job, if its entry records that. The <see cref="Script"/> names all other losses.</summary>
+    string? LossOf(Job job) => null;
 
     /// <summary>The actions that the library has for a job in this state.</summary>
     string[] ActionsOf(string state);
 
     /// <summary>The value of <c>job.data</c> in the <see cref="Script"/>.</summary>
     RedisValue DataOf(Job job) => job.Hint;
-}
-
-internal enum JobSetKind
-{
-    List,
-    SortedSet,
-    Hash,
-}
-
-/// <summary>A key that holds jobs in one of <see cref="JobStates"/>.</summary>
-/// <param name="IsReversed">Whether jobs are listed from the end. A list is in the order in which workers take its jobs.</param>
-internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool IsReversed = false)
-{
-    /// <summary>Whether the key also holds jobs of other queues or states.</summary>
-    public bool IsShared { get; init; }
-
-    /// <summary>Whether a score is the Unix time at which the entry expires.</summary>
-    public bool Expires { get; init; }
-
-    /// <summary>Whether a member can also be <c>queue:id</c>.</summary>
-    public bool IsQualified { get; init; }
-
-    public object[] CountCommand => [Kind switch { JobSetKind.List => "LLEN", JobSetKind.SortedSet => "ZCARD", _ => "HLEN" }, Key];
-}
-
-/// <param name="Member">The element of a list or sorted set, or the value of a hash field.</param>
-/// <param name="Score">The score as Redis prints it; empty outside of a sorted set.</param>
-internal sealed record JobEntry(JobSet Set, byte[] Member, string Score = "")
-{
-    /// <summary>The distance from the end of the list at which jobs arrive; null unless a <see cref="JobPass"/> has read it.</summary>
-    public long? Position { get; init; }
-
-    public string Text => System.Text.Encoding.UTF8.GetString(Member);
-
-    public double? Number => JobData.NumberOf(Score);
-
-    /// <summary>A hash of the member, short enough to keep for millions of entries.</summary>
-    public long Fingerprint => BitConverter.ToInt64(System.Security.Cryptography.SHA256.HashData(Member));
 }
 
 /// <summary>The keys of one queue, and what its library records beside the jobs.</summary>

@@ -14,6 +14,9 @@ internal sealed partial record Job(JobEntry Entry, string Id)
     public const string UnknownPrefix = "unknown-";
 
     private const int MaxHeadline = 300;
+    private const string OptionsDetail = "options";
+
+    private readonly byte[] _arguments = [];
 
     public string State { get; init; } = Entry.Set.State;
 
@@ -22,7 +25,35 @@ internal sealed partial record Job(JobEntry Entry, string Id)
 
     public string? Name { get; init; }
 
-    public byte[] Arguments { get; init; } = [];
+    /// <summary>Each read decompresses them again, because a batch of jobs can be a thousand times larger then.</summary>
+    public byte[] Arguments
+    {
+        get => Decompress?.Invoke(_arguments) ?? _arguments;
+        init => _arguments = value;
+    }
+
+    /// <summary>Returns null if the stored arguments are not compressed after all.</summary>
+    public Func<byte[], byte[]?>? Decompress { get; init; }
+
+    /// <summary>The stored size of arguments of which only the beginning was read.</summary>
+    public long? CutBytes { get; init; }
+
+    /// <summary>The settings that the producer gave the job, in the library's terms.</summary>
+    public Dictionary<string, JsonElement> Options { get; init; } = [];
+
+    /// <summary>The job's real state, if a reused id has left this entry behind; otherwise null.</summary>
+    public string? CurrentState { get; init; }
+
+    public string? DeduplicationId { get; init; }
+
+    /// <summary>Whether a BullMQ job has unfinished children.</summary>
+    public bool HasChildren { get; init; }
+
+    /// <summary>The jobs that a deletion of this job also deletes; null for any other action.</summary>
+    public JobFlow? Flow { get; init; }
+
+    /// <summary>The number of jobs that an action on this job changes.</summary>
+    public int Weight => 1 + (Flow?.Descendants.Count ?? 0);
 
     public double? Attempts { get; init; }
 
@@ -58,14 +89,14 @@ internal sealed partial record Job(JobEntry Entry, string Id)
     /// <summary>What the library's script needs to know about the job.</summary>
     public string Hint { get; init; } = "";
 
-    public long Size => Entry.Member.Length + Arguments.Length + (Error?.Length ?? 0) + (StackTrace?.Length ?? 0);
+    public long Size => Entry.Member.Length + _arguments.Length + (Error?.Length ?? 0) + (StackTrace?.Length ?? 0);
 
-    /// <summary>The first line of the error, which defines its group.</summary>
-    public string Headline => JobData.Cut(Error?.TrimStart().Split('\n', 2)[0].TrimEnd(), MaxHeadline) ?? "";
+    /// <summary>The beginning of the error, which defines its group.</summary>
+    public string Headline => JobData.Cut(ErrorPattern.HeadlineOf(Error), MaxHeadline)!;
 
     public string? ErrorGroup => HasFailed ? GroupOf(Headline) : null;
 
-    /// <summary>The first line of the error without its numbers, ids and addresses.</summary>
+    /// <summary>The headline without its numbers, ids and addresses.</summary>
     public string Pattern => JobData.Cut(ErrorPattern.Of(Error), MaxHeadline)!;
 
     /// <summary>A headline has no line break, so the id of a pattern never equals the id of a headline.</summary>
@@ -80,6 +111,10 @@ internal sealed partial record Job(JobEntry Entry, string Id)
 
     /// <summary>An id whose job has expired, or was removed while it was read.</summary>
     public static Job Missing(JobEntry entry, string id) => new(entry, id) { Details = [("data", "missing")] };
+
+    /// <summary>The ids of the jobs of its <see cref="Flow"/> that are in one queue.</summary>
+    public IEnumerable<string> DescendantsIn(JobQueue queue) =>
+        Flow?.Descendants.Where(entry => entry.Set.Queue == queue.Name).Select(entry => entry.Text) ?? [];
 
     public bool Allows(string action) => !IsUnknown || action == SystemActions.DeleteJobs;
 
@@ -105,12 +140,15 @@ internal sealed partial record Job(JobEntry Entry, string Id)
 
     public JobView ViewOf(int maxBytes, string[] actions)
     {
-        var arguments = ValueOf(Arguments, maxBytes);
+        var data = Arguments;
+        var arguments = ValueOf(data, maxBytes);
+        var isCut = Entry.Cuts is not null || (Decompress is not null && data.Length >= JobData.MaxInflated);
+        (string Name, string? Value)[] details = [.. Details, (OptionsDetail, Options.Count == 0 ? null : IJobEditor.Json(Options))];
         var trace = maxBytes == ListedBytes ? null : StackTrace;
-        return new(Id, State, JobData.Cut(Name, ListedBytes), arguments.Value, arguments.Encoding, Arguments.Length)
+        return new(Id, CurrentState ?? State, JobData.Cut(Name, ListedBytes), arguments.Value, arguments.Encoding, CutBytes ?? data.Length)
         {
-            IsTruncated = arguments.IsTruncated || Error?.Length > maxBytes || trace?.Length > maxBytes,
-            UnwrappedArguments = ActiveJobArguments.Unwrap(Arguments) is { } unwrapped ? ValueOf(unwrapped, maxBytes) : null,
+            IsTruncated = isCut || arguments.IsTruncated || Error?.Length > maxBytes || trace?.Length > maxBytes,
+            UnwrappedArguments = ActiveJobArguments.Unwrap(data) is { } unwrapped ? ValueOf(unwrapped, maxBytes) : null,
             Attempts = (int?)Attempts,
             MaxAttempts = (int?)MaxAttempts,
             CreatedAt = CreatedAt,
@@ -120,8 +158,8 @@ internal sealed partial record Job(JobEntry Entry, string Id)
             Error = JobData.Cut(Error, maxBytes),
             ErrorGroup = ErrorGroup,
             StackTrace = JobData.Cut(trace, maxBytes),
-            Details = Details.Where(each => !string.IsNullOrEmpty(each.Value)).ToDictionary(each => each.Name, each => JobData.Cut(each.Value, maxBytes)!),
-            Actions = Array.FindAll(actions, Allows),
+            Details = details.Where(each => !string.IsNullOrEmpty(each.Value)).ToDictionary(each => each.Name, each => JobData.Cut(each.Value, maxBytes)!),
+            Actions = CurrentState is null ? Array.FindAll(actions, Allows) : [],
         };
     }
 

@@ -31,7 +31,7 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
     public async Task<JobView> GetAsync(string queue, string id, string? state)
     {
         var known = Require(queue);
-        return await JobSearch.FindAsync(known, [id], known.States.OrderBy(each => each != state).ThenBy(each => each == JobStates.Ready)) is [var job]
+        return await JobSearch.FindAsync(known, [id], known.States.OrderBy(each => each != state).ThenBy(each => each == JobStates.Ready), JobDepth.Full) is [var job]
             ? await JobRecords.ViewOfAsync(known, job)
             : throw NotFound($"The queue '{queue}' has no job '{id}'.");
     }
@@ -58,14 +58,14 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
     public async Task<JobFailures> GroupFailuresAsync(string queue, string state, bool byPattern = false)
     {
         var known = Require(queue);
-        var (total, signature) = await JobWalk.MeasureAsync(known.Store, known.SetsOf(state));
-        var walk = new JobWalk(known.Store, known.SetsOf(state));
+        var (total, signature) = await known.Reader.MeasureAsync(known.SetsOf(state));
+        var walk = new JobWalk(known.Reader, known.SetsOf(state), JobDepth.Brief) { Abbreviates = true };
         return await AdvanceAsync(new(queue, "", state, byPattern), new(NextAsync, byPattern, total, signature, time), signature);
 
         async Task<FailureBatch> NextAsync()
         {
             var before = walk.Scanned;
-            var jobs = walk.IsDone ? [] : await walk.NextAsync(known.Library, withArguments: false);
+            var jobs = walk.IsDone ? [] : await walk.NextAsync();
             return new([.. jobs.Where(known.Has).Select(job => (job, (string?)null))], (int)(walk.Scanned - before), walk.IsDone);
         }
     }

@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Redis;
 /// <summary>Reads values that other programs wrote. A malformed value is null, and never an exception.</summary>
 internal static class JobData
 {
-    private const int MaxInflated = 4 << 20;
+    public const int MaxInflated = 64 << 20;
 
     private static readonly JsonDocumentOptions Nested = new() { MaxDepth = 256 };
 
@@ -28,6 +28,28 @@ internal static class JobData
 
     public static JsonElement Member(this JsonElement value, string name) =>
         value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;
+
+    /// <summary>The members of an object that are not null, without the named ones.</summary>
+    public static Dictionary<string, JsonElement> MembersExcept(this JsonElement value, params string[] names)
+    {
+        var members = new Dictionary<string, JsonElement>();
+        try
+        {
+            foreach (var member in value.EnumerateObject().Where(member => member.Value.ValueKind != JsonValueKind.Null))
+            {
+                if (!names.Contains(member.Name))
+                {
+                    members[member.Name] = JsonSerializer.SerializeToElement(member.Value);
+                }
+            }
+        }
+        catch (Exception error) when (error is InvalidOperationException or JsonException)
+        {
+            // The value is no object, or has half of a surrogate pair, which cannot be written again.
+        }
+
+        return members;
+    }
 
     public static JsonElement[] Elements(this JsonElement value) => value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [];
 
@@ -82,12 +104,14 @@ internal static class JobData
         return text is not null && Convert.TryFromBase64String(text, bytes, out var length) ? bytes[..length] : null;
     }
 
-    /// <summary>Decompresses the first 4 MiB of zlib data.</summary>
-    public static byte[]? Inflate(byte[]? compressed)
+    public static byte[]? Inflate(byte[]? compressed) => Decompress(new ZLibStream(new MemoryStream(compressed ?? []), CompressionMode.Decompress));
+
+    /// <summary>Reads up to <see cref="MaxInflated"/> bytes, and disposes the stream.</summary>
+    public static byte[]? Decompress(Stream decompressor)
     {
         try
         {
-            using var source = new ZLibStream(new MemoryStream(compressed ?? []), CompressionMode.Decompress);
+            using var source = decompressor;
             using var result = new MemoryStream();
             var buffer = new byte[4096];
             while (result.Length < MaxInflated && source.Read(buffer) is > 0 and var read)
@@ -97,7 +121,7 @@ internal static class JobData
 
             return result.Length == 0 ? null : result.ToArray();
         }
-        catch (Exception error) when (error is InvalidDataException or IOException)
+        catch (Exception error) when (error is InvalidDataException or IOException or InvalidOperationException)
         {
             return null;
         }
@@ -107,25 +131,4 @@ internal static class JobData
     public static string? After(string key, string prefix) => key.StartsWith(prefix, StringComparison.Ordinal) ? key[prefix.Length..] : null;
 
     public static string[] Strings(RedisResult reply) => [.. RedisServers.Items(reply).Select(each => $"{each}")];
-}
-
-/// <summary>The reply to an HMGET, by field name.</summary>
-internal sealed class JobFields(string[] names, RedisResult reply)
-{
-    private readonly RedisResult[] _values = RedisServers.Items(reply);
-
-    /// <summary>Whether the key exists and is not a hash.</summary>
-    public bool IsWrongType => _values is [];
-
-    public bool IsEmpty => Array.TrueForAll(_values, value => value.IsNull);
-
-    public string? this[string name] => Bytes(name) is { Length: > 0 } value ? Encoding.UTF8.GetString(value) : null;
-
-    public static object[] Command(string key, string[] names) => ["HMGET", key, .. names];
-
-    public byte[]? Bytes(string name) => Array.IndexOf(names, name) is >= 0 and var at && at < _values.Length ? (byte[]?)_values[at] : null;
-
-    public double? Number(string name) => JobData.NumberOf(this[name]);
-
-    public DateTimeOffset? Time(string name) => JobData.TimeOf(this[name]);
 }

@@ -31,21 +31,22 @@ internal sealed class JobKeyGuard(JobQueues jobs, TimeProvider time)
     {
         var owner = await jobs.FindOwnerAsync(target);
         var giver = source is null ? null : await jobs.FindOwnerAsync(source);
-        if (giver is not null && (giver.HasIds || giver.Name != owner?.Name))
+        if (giver is not null && (giver.Library.HasIds || giver.Library.Name != owner?.Library.Name))
         {
             Refuse(source!, giver);
         }
 
-        if (owner is { HasIds: true })
+        if (owner is { Library.HasIds: true })
         {
             Refuse(target, owner);
         }
 
         return value =>
         {
-            if (owner?.IsJobFor(target, value) == false || giver?.IsJobFor(source!, value) == false)
+            if (owner?.Library.IsJobFor(target, value) == false || giver?.Library.IsJobFor(source!, value) == false)
             {
-                throw Plan.Refuse($"'{target}' belongs to {owner!.Title}, and a value is not a job that its workers can take from that key.");
+                throw Plan.Refuse(
+                    $"'{target}' belongs to {owner!.Library.Title}, and a value is not a job that its workers can take from that key.{owner.Advice}");
             }
         };
     }
@@ -55,8 +56,8 @@ internal sealed class JobKeyGuard(JobQueues jobs, TimeProvider time)
     public async Task<string?> RequireUnownedOrLockAsync(string key)
     {
         var owner = await jobs.FindOwnerAsync(key);
-        return owner is null || owner.IsLock(key) ? owner?.Title
-            : throw Plan.Refuse($"'{key}' belongs to {owner.Title} and is not a lock. Deleting it could lose or overwrite jobs.");
+        return owner is null || owner.Library.IsLock(key) ? owner?.Library.Title
+            : throw Plan.Refuse($"'{key}' belongs to {owner.Library.Title} and is not a lock. Deleting it could lose or overwrite jobs.{owner.Advice}");
     }
 
     /// <summary>For data operations. Queries <paramref name="database"/>, and only if the name is like that of a key of a library.</summary>
@@ -95,11 +96,12 @@ internal sealed class JobKeyGuard(JobQueues jobs, TimeProvider time)
         }
     }
 
-    private static void Refuse(string key, IJobLibrary? owner)
+    private static void Refuse(string key, KeyOwner? owner)
     {
         if (owner is not null)
         {
-            throw Plan.Refuse($"'{key}' belongs to {owner.Title}, and a raw write could corrupt its jobs. Use the actions of the job queue, or the library.");
+            throw Plan.Refuse(
+                $"'{key}' belongs to {owner.Library.Title}, and a raw write could corrupt its jobs. Use the actions of the job queue, or the library.{owner.Advice}");
         }
     }
 
@@ -107,7 +109,7 @@ internal sealed class JobKeyGuard(JobQueues jobs, TimeProvider time)
     {
         if (kind == NameKind.Key)
         {
-            Refuse(name, jobs.OwnerOf(name));
+            Refuse(name, jobs.OwnerOf(name) is { } library ? new(library) : null);
         }
         else if (jobs.OwnerOfChannel(name) is { } owner)
         {

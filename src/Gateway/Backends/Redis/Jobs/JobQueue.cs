@@ -10,6 +10,8 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
     /// <summary>The queue's lists and streams as if no library owned them.</summary>
     public IReadOnlyList<SystemQueue> RawRows { get; init; } = [];
 
+    public JobReader Reader => new(Store, Library);
+
     public string? ReadOnlyReason => Row.Jobs!.ReadOnlyReason;
 
     public IEnumerable<string> States => Row.Jobs!.States;

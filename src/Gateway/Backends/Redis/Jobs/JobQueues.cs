@@ -61,17 +61,17 @@ internal sealed class JobQueues : IJobKeys
     }
 
     /// <summary>Like <see cref="OwnerOf"/>, but queries Redis for the libraries that no poll has recognised.</summary>
-    public async Task<IJobLibrary?> FindOwnerAsync(string key)
+    public async Task<KeyOwner?> FindOwnerAsync(string key)
     {
         if (OwnerOf(key) is null)
         {
             await FollowCluesAsync(CluesFor(key, isThorough: true));
         }
 
-        var owner = OwnerOf(key);
+        var owner = OwnerOf(key) is { } library ? new KeyOwner(library) : null;
         foreach (var site in LiveSites())
         {
-            owner ??= await site.OwnerOfListAsync(key);
+            owner ??= await KeyOwner.SearchAsync(site, key);
         }
 
         return owner;
@@ -180,20 +180,5 @@ internal sealed class JobQueues : IJobKeys
 
     private JobStore StoreOn(RedisNode primary) => new(_redis, _topology, $"{int.Parse(_address.Path ?? "0", CultureInfo.InvariantCulture)}", primary);
 
-    private IJobLibrary[] LibrariesOn(JobStore store) =>
-    [
-        new BullMqLibrary(store, Prefixes(JobLibraries.BullMq, ":", "bull:", "{bull}:")),
-        new BullLibrary(store, Prefixes(JobLibraries.Bull, ":", "bull:", "{bull}:")),
-        .. Prefixes(JobLibraries.Sidekiq, ":", "").Select(prefix => new SidekiqLibrary(store, prefix)),
-        .. Prefixes(JobLibraries.Celery, "", "").Select(prefix => new CeleryLibrary(store, prefix)),
-        .. Prefixes(JobLibraries.Rq, ":", "rq:").Select(prefix => new RqLibrary(store, prefix)),
-        .. Prefixes(JobLibraries.Hangfire, "", "{hangfire}:", "hangfire:").Select(prefix => new HangfireLibrary(store, prefix)),
-    ];
-
-    /// <param name="separator">What the library appends to a configured prefix.</param>
-    private string[] Prefixes(string library, string separator, params string[] defaults) =>
-    [
-        .. defaults.Union(_address.List("jobs").Select(entry => JobData.After(entry, library + ":")).OfType<string>()
-            .Select(prefix => prefix.EndsWith(separator, StringComparison.Ordinal) ? prefix : prefix + separator)),
-    ];
+    private IJobLibrary[] LibrariesOn(JobStore store) => [.. JobLibraryKind.All.SelectMany(kind => kind.Open(store, kind.PrefixesIn(_address)))];
 }

@@ -26,13 +26,6 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
 
     public IJobLibrary? OwnerOf(string key) => Array.Find(_installations, each => each.Owns(key))?.Library;
 
-    /// <summary>Recognises a library's list by its content.</summary>
-    public async Task<IJobLibrary?> OwnerOfListAsync(string key)
-    {
-        var ends = await store.ReadEachAsync([key], list => [["LINDEX", list, -1]], omitsDenied: true);
-        return (byte[]?)ends[0].Replies[0] is { } next ? Array.Find(libraries, library => library.OwnsList(key, next)) : null;
-    }
-
     public Task RecognizeAsync(IEnumerable<string> scanned, Reading reading) => InTurnAsync(async () =>
     {
         var registries = await reading.OrGapAsync(FindRegistriesAsync()) ?? [];
@@ -114,7 +107,7 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
     }
 
     /// <summary>A user can be restricted to the keys of one application.</summary>
-    private async Task<(HashSet<string> Existing, List<string> Denied)> FindAsync(IEnumerable<string> keys)
+    public async Task<(HashSet<string> Existing, List<string> Denied)> FindAsync(IEnumerable<string> keys)
     {
         var types = await store.ReadEachAsync(keys, key => [["TYPE", key]], omitsDenied: true);
         var existing = types.Where(each => (string?)each.Replies[0] is not (null or "none"));

@@ -42,6 +42,14 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
         return asked.ConvertAll(each => (each.Item, replies[end..(end += each.Commands.Length)]));
     }
 
+    /// <inheritdoc cref="RedisPager.ReadAsync(string, IReadOnlyList{RedisRange}, bool, string?)"/>
+    public Task<List<RedisPage>> PagesAsync(IReadOnlyList<RedisRange> ranges, bool abbreviates = false, string? sought = null) =>
+        TwiceAsync(() => redis.Pager.ReadAsync(Primary.Address, ranges, abbreviates, sought));
+
+    /// <inheritdoc cref="RedisPager.TryScriptAsync"/>
+    public Task<RedisResult?> TryScriptAsync(string script, IEnumerable<object> keys, object[] arguments) =>
+        TwiceAsync(() => redis.Pager.TryScriptAsync(Primary.Address, script, keys, arguments));
+
     /// <summary>Reads a set of names, and stops soon after <see cref="JobSite.MaxQueues"/>.</summary>
     public async Task<List<string>> MembersAsync(string key)
     {
@@ -109,20 +117,25 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
         return [.. groups.GroupBy(group => group.Key).SelectMany(copies => copies.MaxBy(group => group.Count())!)];
     }
 
+    /// <summary>One slow reply must not end an operation of hundreds of requests.</summary>
+    private static async Task<T> TwiceAsync<T>(Func<Task<T>> read)
+    {
+        try
+        {
+            return await read();
+        }
+        catch (SystemFailure failure) when (failure.Gap.Why == Budget.TimedOut)
+        {
+            return await read();
+        }
+    }
+
     private async Task<RedisResult[]> SendAsync(IEnumerable<object[]> commands, bool omitsDenied)
     {
         var replies = new List<RedisResult>();
         foreach (var some in commands.Chunk(CommandsPerRequest))
         {
-            try
-            {
-                replies.AddRange(await redis.PipelineAsync(Primary.Address, Request, some, omitsDenied));
-            }
-            catch (SystemFailure failure) when (failure.Gap.Why == Budget.TimedOut)
-            {
-                // One slow reply must not end an operation of hundreds of requests.
-                replies.AddRange(await redis.PipelineAsync(Primary.Address, Request, some, omitsDenied));
-            }
+            replies.AddRange(await TwiceAsync(() => redis.PipelineAsync(Primary.Address, Request, some, omitsDenied)));
         }
 
         return [.. replies];

@@ -43,7 +43,7 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
                 for _, word in ipairs(entry[2]) do bytes = bytes + #word end
             end
             if #entries < step then return {count, false} end
-            after, step = entries[#entries][1], bytes < 4096 * count and math.min(2 * step, 32) or 2
+            after, step = entries[#entries][1], bytes < 4096 * count and math.min(2 * step, 8) or 2
         end
         return {count, after}
         """;

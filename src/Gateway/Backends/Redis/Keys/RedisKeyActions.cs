@@ -115,13 +115,19 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
     private async Task<List<string>> LossesAsync(RedisNode server, byte[] stream, string action, SystemActionRequest request)
     {
         var removesEntry = action == SystemActions.EditKey && request.Remove == true;
-        if (!removesEntry && action != SystemActions.DeleteKey)
+        if (!removesEntry && action is not (SystemActions.DeleteKey or SystemActions.RenameKey) && request.TtlMs is null)
         {
             return [];
         }
 
         var losses = await StreamLosses.ReadAsync(redis, server.Address, stream);
-        return removesEntry ? await losses.OfEntriesAsync([request.Element!]) : losses.OfStream();
+        return action switch
+        {
+            _ when removesEntry => await losses.OfEntriesAsync([request.Element!]),
+            SystemActions.DeleteKey => losses.OfStream("is deleted"),
+            SystemActions.RenameKey => losses.OfStream("moves to the new name, where its consumers do not read"),
+            _ => losses.OfStream("is deleted when the stream expires"),
+        };
     }
 
     /// <summary>A rename never overwrites a key, and never moves one into the keys of a job library.</summary>

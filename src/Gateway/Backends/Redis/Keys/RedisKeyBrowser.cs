@@ -77,7 +77,7 @@ internal sealed class RedisKeyBrowser(RedisServers redis, RedisTopology topology
         {
             return await redis.EvaluateAsync(server, RedisKeyScripts.Read, [key], arguments);
         }
-        catch (SystemFailure failure) when (failure.Gap.IsDenied || failure.Gap.Why.Contains("unknown command", StringComparison.Ordinal))
+        catch (SystemFailure failure) when (RedisServers.IsUnavailable(failure.Gap))
         {
             return null;
         }

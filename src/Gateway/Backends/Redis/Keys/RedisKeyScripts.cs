@@ -78,7 +78,7 @@ internal static class RedisKeyScripts
 
     /// <summary>
     /// A row is the name and the value of an element, and the fields of a stream entry. The size of elements is unknown before they are read, so
-    /// <c>walk</c> starts with one element and doubles its step until it has enough elements or bytes.
+    /// <c>walk</c> starts with one element and doubles its step, up to 8, until it has enough elements or bytes.
     /// </summary>
     private const string Functions = """
         local key, maxBytes, maxCompared = KEYS[1], 1048576, 1000
@@ -141,7 +141,7 @@ internal static class RedisKeyScripts
         end
         local function walk(from, limit)
             local rows, bytes, count = {}, 0, 1
-            for _ = 1, 64 do
+            for _ = 1, 256 do
                 local first = #rows + 1
                 from = step(rows, from, math.min(count, limit - #rows))
                 for i = first, #rows do
@@ -149,7 +149,7 @@ internal static class RedisKeyScripts
                     for _, field in ipairs(rows[i][3] or {}) do bytes = bytes + #field end
                 end
                 if not from or #rows >= limit or bytes >= maxBytes then break end
-                count = math.min(count * 2, 128)
+                count = math.min(count * 2, 8)
             end
             return rows, from
         end

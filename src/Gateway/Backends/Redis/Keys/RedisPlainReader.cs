@@ -67,25 +67,15 @@ internal sealed class RedisPlainReader(RedisServers redis, string server, byte[]
             return new(await ValueOrSizeAsync(element, keep, from) is { } value ? [Row(element, value)] : [], null);
         }
 
-        var count = Math.Min(limit, await redis.ElementsPerRequestAsync(server, key, length));
-        var next = from + count < length ? $"{from + count}" : null;
-        switch (type)
+        var page = await redis.Pager.ReadAsync(server, RedisRange.Of(type, key, position, limit));
+        var rows = page.Rows.Select((row, index) => type switch
         {
-            case SystemKeyTypes.List:
-                var values = RedisServers.Items(await AskAsync("LRANGE", from, from + count - 1));
-                return new([.. values.Select((value, i) => Row(Encoding.UTF8.GetBytes($"{from + i}"), Cut((byte[])value!, keep)))], next);
-            case SystemKeyTypes.SortedSet:
-                return new(Pairs(await AskAsync("ZRANGE", from, from + count - 1, "WITHSCORES"), 2, keep), next);
-            case SystemKeyTypes.Stream:
-                var entries = RedisServers.Items(await AskAsync("XRANGE", position, "+", "COUNT", count + 1));
-                var rows = entries.Take(count).Select(entry =>
-                    Row((byte[])entry[0]!, Nil, Array.ConvertAll(RedisServers.Items(entry[1]), word => Cut((byte[])word!, keep))));
-                return new([.. rows], entries.Length > count ? $"{entries[count][0]}" : null);
-            default:
-                var isHash = type == SystemKeyTypes.Hash;
-                var scan = await AskAsync(isHash ? "HSCAN" : "SSCAN", position, "COUNT", count);
-                return scan.IsNull ? new([], null) : new(Pairs(scan[1], isHash ? 2 : 1, keep), $"{scan[0]}" == "0" ? null : $"{scan[0]}");
-        }
+            SystemKeyTypes.List => Row(Encoding.UTF8.GetBytes($"{from + index}"), Cut((byte[])row[0]!, keep)),
+            SystemKeyTypes.Stream => Row((byte[])row[0]!, Nil, Array.ConvertAll(RedisServers.Items(row[1]), word => Cut((byte[])word!, keep))),
+            _ => Row((byte[])row[0]!, Cut((byte[])row[^1]!, keep)),
+        });
+        var isAtEnd = type is SystemKeyTypes.List or SystemKeyTypes.SortedSet && from + page.Rows.Count >= length;
+        return new([.. rows], isAtEnd ? null : page.Next);
     }
 
     /// <summary>As in the script, a large hash field has only its size.</summary>
@@ -99,9 +89,6 @@ internal sealed class RedisPlainReader(RedisServers redis, string server, byte[]
 
         return await ValueAsync(element) is { } value ? Cut(value, keep, from) : null;
     }
-
-    private static RedisResult[] Pairs(RedisResult reply, int width, int keep) =>
-        [.. RedisServers.Items(reply).Chunk(width).Select(pair => Row((byte[])pair[0]!, Cut((byte[])pair[^1]!, keep)))];
 
     private Task<RedisResult> AskAsync(string command, params object[] arguments) => redis.AskAsync(server, command, [key, .. arguments]);
 

@@ -90,7 +90,7 @@ internal sealed class PayloadAccess(HttpContext context, IServiceProvider region
         }
     }
 
-    private bool Reads(string? other) => PayloadPolicies.Allows(Policy, context.Rights().View.Grants, system, other);
+    public bool Reads(string? other) => PayloadPolicies.Allows(Policy, context.Rights().View.Grants, system, other);
 
     private bool ReadsAllReadableObjects()
     {

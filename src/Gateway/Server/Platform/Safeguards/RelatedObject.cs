@@ -8,6 +8,8 @@ internal sealed record RelatedObject(string Name, string Relation)
 {
     public static RelatedObject ParentOf(string job, string queue) => new(queue, $"The job {job} has a parent in a queue");
 
+    public static RelatedObject ChildOf(string job, string queue) => new(queue, $"The job {job} has a child in a queue");
+
     public static RelatedObject TopicOf(string group, string topic) => new(topic, $"The group '{group}' has offsets in a topic");
 
     /// <exception cref="RefusedRequestException">The caller lacks the level. The error names only an object that it may read.</exception>

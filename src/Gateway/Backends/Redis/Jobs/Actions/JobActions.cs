@@ -124,12 +124,16 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
     private async Task<Plan> PlanListedAsync(JobQueue queue, string action, string[] ids, string? state)
     {
         // The states that the action applies to come first, because a library without an index is searched in this order.
-        var found = await JobSearch.FindAsync(queue, ids, state is null ? queue.States.OrderBy(each => WhyNot(queue, action, each) is not null) : [state]);
+        IEnumerable<string> searched = state is null ? queue.States.OrderBy(each => WhyNot(queue, action, each) is not null) : [state];
         var script = new JobScript(queue, action, writer);
+        var found = await script.WithFlowsAsync(await JobSearch.FindAsync(queue, ids, searched, JobDepth.Brief));
         var eligible = found.FindAll(job => job.Allows(action) && WhyNot(queue, action, job.State) is null);
         var outcomes = eligible.Zip(await script.PreviewAsync(eligible)).ToDictionary(each => each.First.Id, each => each.Second);
         var findings = new JobFindings(ids.Length);
-        foreach (var id in ids)
+
+        // A child that is deleted with its parent must not be deleted before it, which would release that parent.
+        var descendants = eligible.Where(job => outcomes[job.Id].IsChanged).SelectMany(job => job.DescendantsIn(queue)).ToHashSet();
+        foreach (var id in ids.Except(descendants))
         {
             findings.Add(id, found.Find(job => job.Id == id) switch
             {
@@ -139,7 +143,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             });
         }
 
-        var jobs = eligible.FindAll(job => outcomes[job.Id].IsChanged);
+        var jobs = eligible.FindAll(job => outcomes[job.Id].IsChanged && !descendants.Contains(job.Id));
         if (jobs is [])
         {
             throw Plan.Refuse($"{findings.Skipped[0].Request}: {findings.Skipped[0].Why}");
@@ -148,11 +152,13 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
         string[] states = [.. jobs.Select(job => job.State).Distinct()];
         var selection = new JobSelection(states, 0, [jobs.Count], JobSelection.ProofOf(jobs.Select(JobSelection.StampOf)));
         JobRun? run = null;
-        return new(jobs.ConvertAll(job => new SystemChange(job.Id, job.State, After(action))), ApplyAsync)
+        var children = jobs.SelectMany(job => job.Flow?.Descendants ?? [])
+            .Select(child => new SystemChange(child.Set.Queue == queue.Name ? child.Text : BullFamily.KeyOf(child), child.Set.State, null));
+        return new([.. jobs.Select(job => new SystemChange(job.Id, job.State, After(action))), .. children], ApplyAsync)
         {
             Seen = selection.Suffix,
             IdSuffix = selection.Suffix,
-            Count = new(jobs.Count, findings.SkippedCount, ids.Length, ids.Length, IsComplete: true),
+            Count = new(jobs.Sum(job => job.Weight), findings.SkippedCount, ids.Length, ids.Length, IsComplete: true),
             Skipped = findings.Skipped,
             Objects = findings.OtherQueues,
             Consequences = [.. findings.Effects, .. ConsequencesOf(queue, action)],
@@ -195,7 +201,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
 
         async Task ApplyAsync(PlanCaller caller)
         {
-            var total = (await JobWalk.MeasureAsync(queue.Store, sets)).Count;
+            var total = (await queue.Reader.MeasureAsync(sets)).Count;
             run = catalog.StartBulk(
                 queue, action, filter.ErrorGroup, total, caller.Rights, started => ExecuteAsync(started, caller));
             await Task.WhenAny(run.Ended, Task.Delay(stamps is null ? RecoveryWait : BulkWait, RealTime.Clock));

@@ -19,6 +19,10 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
     private readonly JobSet[] _sets = queue.SetsOf(filter.State);
     private readonly JobFindings _findings = new(MaxNamed);
     private readonly List<Member> _members = [];
+
+    /// <summary>A child that is deleted with its parent must not be deleted before it, which would release that parent.</summary>
+    private readonly List<(string Id, JobOutcome Outcome, Member Member)> _children = [];
+    private readonly HashSet<string> _descendants = [];
     private long _wantedAt = RealTime.Clock.GetTimestamp();
     private bool _isChecked;
     private string? _title;
@@ -65,12 +69,12 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
 
     private async Task<bool> ReadAsync(Func<bool> isWanted)
     {
-        var total = (await JobWalk.MeasureAsync(queue.Store, _sets)).Count;
+        var total = (await queue.Reader.MeasureAsync(_sets)).Count;
         Progress = Progress with { Total = total };
-        var pass = new JobPass(queue, _sets, withArguments: filter.Text is not null, isCounting: true);
-        while (!pass.IsDone && isWanted())
+        var walk = new JobWalk(queue.Reader, _sets, filter.Text is null ? JobDepth.Brief : JobDepth.Full);
+        while (!walk.IsDone && isWanted())
         {
-            var jobs = (await pass.NextAsync()).FindAll(job => job.Matches(filter));
+            var jobs = (await _script.NextAsync(walk)).FindAll(job => job.Matches(filter));
             foreach (var job in jobs.Where(job => !job.Allows(action)))
             {
                 _findings.Add(job.Id, new(JobRun.UnknownFormat));
@@ -82,10 +86,15 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
                 Add(job, outcome, total);
             }
 
-            Progress = new(_members.Count, _findings.SkippedCount, pass.Scanned, Math.Max(total, pass.Scanned), IsComplete: false);
+            Progress = new(_members.Count, _findings.SkippedCount, walk.Scanned, Math.Max(total, walk.Scanned), IsComplete: false);
         }
 
-        return pass.IsDone;
+        foreach (var (id, outcome, member) in _children.Where(child => !_descendants.Contains(child.Id)))
+        {
+            Add(id, outcome, member);
+        }
+
+        return walk.IsDone;
     }
 
     /// <summary>If entries are whole jobs, all have the same writes, and the first batch is enough to check them.</summary>
@@ -93,7 +102,7 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
     {
         if (_isChecked)
         {
-            return Enumerable.Repeat(new JobOutcome(""), jobs.Count);
+            return jobs.Select(job => _script.WithLoss(job, new("")));
         }
 
         var outcomes = await _script.PreviewAsync(jobs);
@@ -114,17 +123,25 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
             outcome = new(JobFrame.TooFar);
         }
 
-        if (_members.Count == JobSelection.MaxJobs)
+        _title ??= filter.ErrorGroup is null ? null : job.TitleOf(filter.ErrorGroup);
+        var member = new Member(JobSelection.StampOf(job), Array.IndexOf(_sets, job.Entry.Set), OrderOf(job));
+        outcome = outcome with { Flow = job.Flow };
+        _descendants.UnionWith(outcome.IsChanged ? job.DescendantsIn(queue) : []);
+        if (action == SystemActions.DeleteJobs && job.ParentKey is not null && _children.Count < JobSelection.MaxJobs)
         {
-            outcome = new(TooMany);
+            _children.Add((job.Id, outcome, member));
+            return;
         }
 
-        _findings.Add(job.Id, outcome);
-        _title ??= filter.ErrorGroup is null ? null : job.TitleOf(filter.ErrorGroup);
-        if (outcome.IsChanged)
-        {
-            _members.Add(new(JobSelection.StampOf(job), Array.IndexOf(_sets, job.Entry.Set), OrderOf(job)));
-        }
+        Add(job.Id, outcome, member);
+    }
+
+    private void Add(string id, JobOutcome outcome, Member member)
+    {
+        var weight = 1 + (outcome.Flow?.Descendants.Count ?? 0);
+        outcome = _members.Count + weight > JobSelection.MaxJobs ? new(TooMany) : outcome;
+        _findings.Add(id, outcome);
+        _members.AddRange(Enumerable.Repeat(member, outcome.IsChanged ? weight : 0));
     }
 
     private readonly record struct Member(long Stamp, int Set, long Order);

@@ -8,6 +8,11 @@ namespace Quorate.Gateway.Redis;
 /// </summary>
 internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript script, JobWriter writer, JobRun run)
 {
+    /// <summary>Scores can be equal, and those of RQ are expiries. Up to this many jobs are therefore sorted by their own times.</summary>
+    private const int MaxSorted = 10_000;
+
+    private const int MaxSortedBytes = 16 << 20;
+
     private static readonly TimeSpan ConfirmInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RecountWait = TimeSpan.FromSeconds(15);
 
@@ -17,27 +22,42 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
     private long _confirmedAt;
     private int _batch = JobScript.MaxJobs;
 
-    public Task ChangeListedAsync(List<Job> jobs) => SuperviseAsync(() => ChangeAsync(jobs, isInOrder: false));
+    public Task ChangeListedAsync(List<Job> jobs) => SuperviseAsync(() => ChangeAsync(OldestFirst(jobs), isInOrder: false));
 
     /// <summary>Walks the sets, and changes the jobs that have one of the stamps.</summary>
-    /// <param name="caller">Is asked about each parent's queue, because this gateway may not have the preview's findings.</param>
+    /// <param name="caller">Is asked about the queue of each parent and child, because this gateway may not have the preview's findings.</param>
     public Task ChangeSelectedAsync(long[] stamps, PlanCaller caller) => SuperviseAsync(async () =>
     {
         var claims = new JobClaims(stamps);
-        for (var pass = new JobPass(queue, sets, withArguments: false); !pass.IsDone;)
+        var jobs = new List<Job>();
+        for (var walk = new JobWalk(queue.Reader, sets, JobDepth.Brief) { IsChanging = true }; !walk.IsDone;)
         {
-            var jobs = (await pass.NextAsync()).FindAll(claims.Take);
-            var children = jobs.FindAll(job => job.HasForeignParent);
-            var outcomes = children.Zip(await script.PreviewAsync(children)).Where(each => each.Second.OtherQueue is not null);
-            caller.Admit(outcomes.Select(each => RelatedObject.ParentOf(each.First.Id, each.Second.OtherQueue!)));
-            pass.Removed(await ChangeAsync(jobs, isInOrder: true));
-            run.Advance(pass.Scanned);
+            jobs.AddRange((await script.NextAsync(walk)).FindAll(claims.Take));
+            var isSorted = run.Progress.Action != SystemActions.DeleteJobs && sets is [{ Kind: JobSetKind.SortedSet }];
+            if (isSorted && !walk.IsDone && jobs.Count < MaxSorted && jobs.Sum(job => job.Size) < MaxSortedBytes)
+            {
+                continue;
+            }
+
+            var inFlows = jobs.FindAll(job => job.HasForeignParent || job.Flow is not null);
+            var outcomes = inFlows.Zip(await script.PreviewAsync(inFlows));
+            caller.Admit(outcomes.SelectMany(each => each.Second.RelatedTo(each.First.Id)));
+            walk.Removed(await ChangeAsync(isSorted ? OldestFirst(jobs) : jobs, isInOrder: !isSorted));
+            run.Advance(walk.Scanned);
+            jobs.Clear();
         }
 
-        // A server that has lost the queue's hash slot returns no entries.
+        // A server that has lost the queue's hash slot returns no entries once a poll has seen that.
         await writer.DrainAsync(queue, _primary);
         run.Skip(JobFrame.Gone, claims.Left);
     });
+
+    /// <summary>By the time at which a job failed, completed or is due. Numeric ids break a tie in their order.</summary>
+    private static List<Job> OldestFirst(List<Job> jobs) =>
+    [
+        .. jobs.OrderBy(job => job.State == JobStates.Delayed ? null : job.FinishedAt).ThenBy(job => job.Entry.Number)
+            .ThenBy(job => job.CreatedAt).ThenBy(job => job.Id.Length),
+    ];
 
     /// <summary>Whether writes can be lost or unacknowledged. Any other error reply means that the script has changed nothing.</summary>
     private static bool IsInDoubt(SystemGap gap) => gap.Request == JobWriter.Failover || gap.Why == Budget.TimedOut
@@ -75,10 +95,15 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
 
             _inFlight = JobScript.BatchOf(jobs.Skip(done), _batch);
             var outcomes = await script.ApplyAsync(_primary, _inFlight, isInOrder ? changed : 0);
-            _changed.AddRange(_inFlight.Zip(outcomes).Where(each => each.Second.IsChanged).Select(each => JobSelection.StampOf(each.First)));
+            foreach (var (job, outcome) in _inFlight.Zip(outcomes))
+            {
+                _changed.AddRange(Enumerable.Repeat(JobSelection.StampOf(job), outcome.IsChanged ? job.Weight : 0));
+                run.Count(job, outcome);
+            }
+
             _batch = Math.Min(JobScript.MaxJobs, outcomes.Length < _inFlight.Count ? outcomes.Length * 2 : _batch * 2);
             _inFlight = [];
-            changed += run.Count([.. outcomes.Select(outcome => outcome.Reason)]);
+            changed += outcomes.Count(outcome => outcome.IsChanged);
             done += outcomes.Length;
         }
 
@@ -115,9 +140,9 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
         var failed = _inFlight.ToLookup(job => job.State == JobStates.Failed, JobSelection.StampOf);
         var changed = new JobClaims([.. _changed, .. failed[true]]);
         var unconfirmed = new JobClaims([.. failed[false]]);
-        for (var pass = new JobPass(queue, sets, withArguments: false); !pass.IsDone;)
+        for (var walk = new JobWalk(queue.Reader, sets, JobDepth.Brief); !walk.IsDone;)
         {
-            foreach (var job in await pass.NextAsync())
+            foreach (var job in await script.NextAsync(walk))
             {
                 _ = unconfirmed.Take(job) || changed.Take(job);
             }

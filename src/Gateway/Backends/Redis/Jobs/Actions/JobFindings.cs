@@ -10,7 +10,7 @@ internal sealed class JobFindings(int maxNamed)
     private readonly SortedDictionary<string, RelatedObject> _otherQueues = new(StringComparer.Ordinal);
     private long _effectCount;
 
-    /// <summary>The other queues in which the action changes parents.</summary>
+    /// <summary>The other queues in which the action changes parents or children.</summary>
     public IReadOnlyList<RelatedObject> OtherQueues => [.. _otherQueues.Values];
 
     public IReadOnlyDictionary<string, long> SkipReasons => _reasons;
@@ -33,9 +33,9 @@ internal sealed class JobFindings(int maxNamed)
 
     public void Add(string id, JobOutcome outcome)
     {
-        if (outcome.OtherQueue is { } other)
+        foreach (var other in outcome.RelatedTo(id))
         {
-            _otherQueues.TryAdd(other, RelatedObject.ParentOf(id, other));
+            _otherQueues.TryAdd(other.Name, other);
         }
 
         if (!outcome.IsChanged)

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Redis;
 /// permission and the key type of every write, removes the job from its set, and applies the writes only if the job was there.
 /// <para>
 /// The frame counts its work in visited list elements, and returns early when it has spent its budget. The reply has a reason,
-/// a note and the key of the changed parent for each job that it has reached. A skipped job's note does not name that parent.
+/// a note, the key of the changed parent and the flow for each job that it has reached. A skipped job's note does not name that parent.
 /// </para>
 /// </summary>
 internal static class JobFrame
@@ -25,7 +25,7 @@ internal static class JobFrame
         local GONE = 'The job has left this state.'
         local SIZES = {hash = 'HLEN', list = 'LLEN', set = 'SCARD', zset = 'ZCARD', stream = 'XLEN'}
         local spent, writes, remark, obstacle = 0, {}, '', nil
-        local changedParent = ''
+        local changedParent, flow = '', {}
 
         local function read(...)
             spent = spent + COMMAND
@@ -38,12 +38,22 @@ internal static class JobFrame
         -- Describes who is affected by the job's change, or what prevents it.
         local function note(text) remark = string.sub(remark == '' and text or remark .. ' ' .. text, 1, 1000) end
 
-        -- Names some members of a set.
-        local function someOf(key)
-            local names = read('SRANDMEMBER', key, 5)
-            table.sort(names)
-            local more = read('SCARD', key) - #names
-            return table.concat(names, ', ') .. (more > 0 and ' and ' .. more .. ' more' or '')
+        -- Whether an id is among the next 1,000 that workers take from a list. Each script reads them once.
+        local upcoming = {}
+        local function isUpcoming(list, id, isFromHead)
+            if not upcoming[list] then
+                upcoming[list] = {}
+                local ids = read('LRANGE', list, isFromHead and 0 or -1000, isFromHead and 999 or -1)
+                for _, each in ipairs(ids) do upcoming[list][each] = true end
+                spent = spent + #ids
+            end
+            return upcoming[list][id]
+        end
+
+        -- The outcome for an entry whose job is also in another state. A deletion removes only the entry, so that it can be cleared.
+        local function leaveToOtherState(state)
+            note('It is also ' .. state .. (action == 'delete-jobs' and ', and stays so. Only its entry in this state is removed.' or '.'))
+            return action ~= 'delete-jobs' and 'The job is also in another state.' or nil
         end
 
         -- Deletes a key of any size. DEL frees each element before it returns.
@@ -156,7 +166,7 @@ internal static class JobFrame
         local outcomes = {}
         for at = 7, #ARGV, 10 do
             writes, remark, obstacle = {}, '', nil
-            changedParent = ''
+            changedParent, flow = '', {}
             local isDone, reason = pcall(run, {
                 set = ARGV[at], member = ARGV[at + 1], score = ARGV[at + 2], from = tonumber(ARGV[at + 3]), id = ARGV[at + 4],
                 state = ARGV[at + 5], data = ARGV[at + 6], position = tonumber(ARGV[at + 7]), created = tonumber(ARGV[at + 8]),
@@ -169,10 +179,8 @@ internal static class JobFrame
                 end
                 reason = WRONG_TYPE
             end
-            outcomes[#outcomes + 1] = reason or ''
-            outcomes[#outcomes + 1] = reason and changedParent ~= '' and '' or remark
-            outcomes[#outcomes + 1] = reason and '' or changedParent
-            if spent > BUDGET and not isPreview then break end
+            outcomes[#outcomes + 1] = {reason or '', reason and changedParent ~= '' and '' or remark, changedParent, flow}
+            if spent > BUDGET * (isPreview and 2 or 1) then break end
         end
         if sweep then redis.call('LREM', sweep.set, sweep.side * sweep.count, TOMBSTONE) end
         return outcomes

@@ -62,18 +62,15 @@ internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, 
     /// <param name="scanned">The entries that have been examined so far.</param>
     public void Advance(long scanned) => Progress = Progress with { Scanned = scanned, Total = Math.Max(Progress.Total, scanned) };
 
-    /// <param name="reasons">For each job, why it is unchanged; empty if it was changed.</param>
-    /// <returns>The number of jobs that were changed.</returns>
-    public int Count(string[] reasons)
+    public void Count(Job job, JobOutcome outcome)
     {
-        foreach (var (reason, count) in reasons.Where(reason => reason != "").CountBy(reason => reason))
+        if (outcome.IsChanged)
         {
-            Skip(reason, count);
+            Progress = Progress with { Changed = Progress.Changed + job.Weight };
+            return;
         }
 
-        var changed = reasons.Count(reason => reason == "");
-        Progress = Progress with { Changed = Progress.Changed + changed };
-        return changed;
+        Skip(outcome.Reason, job.Weight);
     }
 
     public void Skip(string reason, long count)

@@ -1,21 +1,37 @@
+using System.Text;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
 /// <param name="Reason">Why the job is unchanged; empty if it is changed.</param>
 /// <param name="Note">Who is affected by the change, or what prevents it, by name; otherwise empty.</param>
-/// <param name="OtherQueue">The other queue in which the change also changes the job's parent; otherwise null.</param>
-internal readonly record struct JobOutcome(string Reason, string Note = "", string? OtherQueue = null)
+internal sealed record JobOutcome(string Reason, string Note = "")
 {
+    /// <summary>The other queues in which the change also changes the job's parent or children.</summary>
+    public string[] OtherQueues { get; init; } = [];
+
+    public JobFlow? Flow { get; init; }
+
+    /// <summary>The other queues, each with its relation to the job.</summary>
+    public RelatedObject[] RelatedTo(string job) => Array.ConvertAll(
+        OtherQueues,
+        queue => Flow?.Descendants.Any(entry => entry.Set.Queue == queue) == true
+            ? RelatedObject.ChildOf(job, queue)
+            : RelatedObject.ParentOf(job, queue));
+
     public bool IsChanged => Reason == "";
 }
+
+/// <summary>The children of a job, and theirs.</summary>
+/// <param name="Digest">Covers their keys. It stays the same while they run and finish.</param>
+internal sealed record JobFlow(string Digest, List<JobEntry> Descendants);
 
 /// <summary>Runs one action's script, which is a library's transitions in the <see cref="JobFrame"/>.</summary>
 internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
 {
     public const int MaxJobs = 500;
 
-    /// <summary>A preview does not stop early, so its scripts are smaller.</summary>
+    /// <summary>Few enough that a script usually reaches all of them, because several are sent together.</summary>
     private const int MaxPreviewed = 100;
 
     private const int MaxBytes = 512 << 10;
@@ -52,15 +68,38 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
     /// <summary>Makes all checks and changes nothing.</summary>
     public async Task<List<JobOutcome>> PreviewAsync(List<Job> jobs)
     {
-        var calls = new List<object[]>();
-        for (var done = 0; done < jobs.Count;)
+        var batches = new List<List<Job>>();
+        for (var done = 0; done < jobs.Count; done += batches[^1].Count)
         {
-            var batch = BatchOf(jobs.Skip(done), MaxPreviewed);
-            calls.Add(ArgumentsOf(isPreview: true, batch.SelectMany(job => ArgumentsOf(job, removed: 0))));
-            done += batch.Count;
+            batches.Add(BatchOf(jobs.Skip(done), MaxPreviewed));
         }
 
-        return [.. (await writer.PreviewAsync(queue, Text, calls)).SelectMany(OutcomesOf)];
+        var calls = batches.Select(batch => ArgumentsOf(isPreview: true, batch.SelectMany(job => ArgumentsOf(job, removed: 0))));
+        var outcomes = new List<JobOutcome>();
+        foreach (var (batch, reply) in batches.Zip(await writer.PreviewAsync(queue, Text, calls)))
+        {
+            outcomes.AddRange(OutcomesOf(reply));
+            outcomes.AddRange(await PreviewAsync(batch[reply.Length..]));
+        }
+
+        return [.. jobs.Zip(outcomes, WithLoss)];
+    }
+
+    /// <summary>Adds what the library knows to be lost beside the notes of its script.</summary>
+    public JobOutcome WithLoss(Job job, JobOutcome outcome) =>
+        action == SystemActions.DeleteJobs && outcome is { IsChanged: true, Note: "" } && queue.Library.LossOf(job) is { } loss
+            ? outcome with { Note = loss }
+            : outcome;
+
+    /// <summary>Returns the queue's jobs among the next entries of a walk.</summary>
+    public async Task<List<Job>> NextAsync(JobWalk walk) => await WithFlowsAsync((await walk.NextAsync()).FindAll(queue.Has));
+
+    /// <summary>Adds to each parent the jobs that its deletion also deletes.</summary>
+    public async Task<List<Job>> WithFlowsAsync(List<Job> jobs)
+    {
+        var parents = jobs.FindAll(job => job.HasChildren && action == SystemActions.DeleteJobs);
+        var flows = parents.Zip(await PreviewAsync(parents)).ToLookup(each => each.First.Id, each => each.Second.Flow);
+        return jobs.ConvertAll(job => flows[job.Id].FirstOrDefault() is { } flow ? job with { Flow = flow, Hint = flow.Digest } : job);
     }
 
     /// <param name="removed">The entries in front of these jobs that were removed after the jobs were read.</param>
@@ -86,17 +125,23 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
         return OutcomesOf(reply)[0];
     }
 
-    private JobOutcome[] OutcomesOf(RedisResult reply) =>
-        [.. JobData.Strings(reply).Chunk(3).Select(each => new JobOutcome(each[0], each[1], OtherQueueOf(each[2])))];
+    private JobOutcome[] OutcomesOf(RedisResult reply) => Array.ConvertAll(RedisServers.Items(reply), OutcomeOf);
 
-    private string? OtherQueueOf(string parent)
+    /// <param name="reply">Its flow is a digest, and then the set, id and state of each descendant.</param>
+    private JobOutcome OutcomeOf(RedisResult reply)
     {
-        if (parent == "" || parent.StartsWith(queue.Layout.Base, StringComparison.Ordinal))
+        var words = JobData.Strings(reply[3]);
+        var descendants = words.Skip(1).Chunk(3)
+            .Select(each => new JobEntry(new(each[2], each[0], JobSetKind.List), Encoding.UTF8.GetBytes(each[1]))).ToList();
+        var outcome = new JobOutcome($"{reply[0]}", $"{reply[1]}") { Flow = words is [] ? null : new(words[0], descendants) };
+        var parent = $"{reply[2]}";
+        var queues = descendants.ConvertAll(entry => entry.Set.Queue);
+        if (parent != "" && !parent.StartsWith(queue.Layout.Base, StringComparison.Ordinal))
         {
-            return null;
+            queues.Add(BullMqInspector.LinkOf(queue, parent).Queue ?? parent);
         }
 
-        return BullInspector.LinkOf(queue, parent).Queue ?? parent;
+        return outcome.IsChanged ? outcome with { OtherQueues = [.. queues.Except([queue.Name])] } : outcome;
     }
 
     private object[] ArgumentsOf(bool isPreview, IEnumerable<object> jobs)

@@ -40,7 +40,7 @@ internal sealed record JobSelection(string[] States, long Skipped, long[] Counts
         var text = string.Create(
             CultureInfo.InvariantCulture,
             $"{job.State} {job.Entry.Fingerprint} {job.Entry.Number} {job.Attempts} {job.CreatedAt?.UtcTicks} "
-            + $"{job.StartedAt?.UtcTicks} {job.FinishedAt?.UtcTicks}");
+            + $"{job.StartedAt?.UtcTicks} {job.FinishedAt?.UtcTicks}{job.Flow?.Digest}{job.CurrentState}");
         return BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
     }
 
@@ -81,7 +81,7 @@ internal sealed record JobSelection(string[] States, long Skipped, long[] Counts
         Plan.Refuse("The id is not that of a completely counted preview. Nothing was changed. Request a new preview.");
 }
 
-/// <summary>The selected jobs that a pass has not met yet. Identical entries of a list have the same stamp.</summary>
+/// <summary>The selected jobs that a pass has not met yet. Identical entries of a list, and the jobs of one flow, have the same stamp.</summary>
 internal sealed class JobClaims(IReadOnlyCollection<long> stamps)
 {
     private readonly Dictionary<long, int> _left = stamps.CountBy(stamp => stamp).ToDictionary();
@@ -97,8 +97,9 @@ internal sealed class JobClaims(IReadOnlyCollection<long> stamps)
             return false;
         }
 
-        _left[stamp]--;
-        Left--;
+        var taken = Math.Min(job.Weight, _left[stamp]);
+        _left[stamp] -= taken;
+        Left -= taken;
         return true;
     }
 }

@@ -11,10 +11,13 @@ internal static partial class ErrorPattern
     private const string Mask = "<*>";
     private const int MaxLength = 2000;
 
-    public static string Of(string? error)
+    public static string Of(string? error) => AdjacentMasks().Replace(Variable().Replace(HeadlineOf(error), Mask), Mask);
+
+    /// <summary>The first line. If that only introduces the message, as in indented JSON, the other lines are joined to it.</summary>
+    public static string HeadlineOf(string? error)
     {
-        var line = JobData.Cut(error?.TrimStart() ?? "", MaxLength)!.Split('\n', 2)[0].TrimEnd();
-        return AdjacentMasks().Replace(Variable().Replace(line, Mask), Mask);
+        var lines = JobData.Cut(error?.TrimStart() ?? "", MaxLength)!.Split('\n', StringSplitOptions.TrimEntries);
+        return lines[0] is [.., '[' or '{' or '(' or ':'] ? string.Join(' ', lines.Where(line => line != "")) : lines[0];
     }
 
     [GeneratedRegex(

@@ -39,9 +39,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         var sizes = own.ToDictionary(each => each.Item, each => (long?)each.Replies[0] - (each.Item.Expires ? (long?)each.Replies[1] : 0));
         var denied = own.Where(each => each.Replies[0] == RedisServers.Denied).Select(each => each.Item).ToHashSet();
         var ready = sizes.Where(each => each is { Key.State: JobStates.Ready, Value: > 0 }).Select(each => each.Key);
-        var heads = (await store.ReadEachAsync(ready, HeadCommandsOf))
-            .SelectMany(each => each.Replies.SelectMany(reply => JobWalk.RangeOf(each.Item, reply)));
-        var next = (await library.ReadAsync([.. heads], withArguments: false)).ToLookup(job => job.Entry.Set);
+        var heads = await new JobReader(store, library).PagesAsync(
+            [.. ready.SelectMany(set => HeadsOf(set).Select(range => (set, range)))], abbreviates: true);
+        var next = (await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times)).ToLookup(job => job.Entry.Set);
         var lengths = await store.ReadEachAsync(layouts, layout => layout.LengthCommands, omitsDenied: true);
         foreach (var (set, tally) in _tallies)
         {
@@ -67,13 +67,12 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             new SystemQueue($"{command[1]}", command[0] is "XLEN" ? "stream" : "list", SystemStates.Ok, (long?)length, null)),
     ];
 
-    private object[][] HeadCommandsOf(JobSet set) => set switch
+    private RedisRange[] HeadsOf(JobSet set) => set.Kind switch
     {
         // The libraries with ids can also add a job at the consuming end, which leaves the oldest job at the other end.
-        { Kind: JobSetKind.List } when library.HasIds =>
-            [JobWalk.RangeCommand(set, 0, 1), JobWalk.RangeCommand(set with { IsReversed = !set.IsReversed }, 0, 1)],
-        { Kind: JobSetKind.List } => [JobWalk.RangeCommand(set, 0, 1)],
-        _ => [JobWalk.RangeCommand(set, 0, PrioritySample), JobWalk.RangeCommand(set with { IsReversed = true }, 0, PrioritySample)],
+        JobSetKind.List when library.HasIds => [set.Range(0, 1), set.Backwards.Range(0, 1)],
+        JobSetKind.List => [set.Range(0, 1)],
+        _ => [set.Range(0, PrioritySample), set.Backwards.Range(0, PrioritySample)],
     };
 
     /// <param name="sizes">Null for a key of another type, or one that the user may not read.</param>

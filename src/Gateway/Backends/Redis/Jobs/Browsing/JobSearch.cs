@@ -23,16 +23,17 @@ internal static class JobSearch
         var actions = queue.ActionsOf(filter.State);
         var began = RealTime.Clock.GetTimestamp();
         var (at, items, scanned, bytes) = (Position.Parse(cursor), new List<JobView>(), 0, 0L);
-        var batch = Math.Min(limit + 1, JobWalk.FirstBatch / 4);
+        var depth = filter.Text is null ? JobDepth.Listed : JobDepth.Full;
+        var batch = Math.Min(limit + 1, JobReader.FirstBatch);
         while (at.Set < sets.Length && scanned < Inspection.MaxScanned && bytes < MaxBytes
             && RealTime.Clock.GetElapsedTime(began) < TimePerPage)
         {
             // The pages of a hash must have the same size each time, because a cursor can point into one.
             var (set, isHash) = (sets[at.Set], sets[at.Set].Kind == JobSetKind.Hash);
-            var count = isHash ? JobWalk.FirstBatch : Math.Min(batch, Inspection.MaxScanned - scanned);
-            var reply = (await queue.Store.ReadAsync([JobWalk.RangeCommand(set, at.From, count)]))[0];
-            var entries = JobWalk.RangeOf(set, reply).Skip(at.Skip).ToList();
-            var jobs = await queue.Library.ReadAsync(entries, withArguments: true);
+            var count = isHash ? JobReader.FirstBatch : Math.Min(batch, Inspection.MaxScanned - scanned);
+            var page = await queue.Reader.PageAsync(set, set.Range(at.From, count), abbreviates: depth == JobDepth.Listed);
+            var entries = await queue.Reader.FitAsync([.. page.Entries.Skip(at.Skip)], depth);
+            var jobs = await queue.Library.ReadAsync(entries, depth);
             foreach (var job in jobs.Where(job => queue.Has(job) && job.Matches(filter)))
             {
                 if (items.Count == limit)
@@ -45,9 +46,10 @@ internal static class JobSearch
                 items.Add(job.ViewOf(Job.ListedBytes, actions));
             }
 
-            var next = isHash ? JobWalk.ScanOf(set, reply).Next : entries.Count < count ? 0 : at.From + (ulong)count;
+            var isCut = at.Skip + entries.Count < page.Entries.Count;
+            var next = isCut ? at.From + (ulong)entries.Count : ulong.Parse(page.Next ?? "0", CultureInfo.InvariantCulture);
             (at, scanned, bytes) = (new(next == 0 ? at.Set + 1 : at.Set, next, 0), scanned + entries.Count, bytes + jobs.Sum(job => job.Size));
-            batch = jobs is [] ? batch : JobWalk.BatchAfter(jobs.Count, jobs.Sum(job => job.Size));
+            batch = JobReader.BatchAfter(entries.Count);
         }
 
         return new(items, at.Set < sets.Length ? at.Text : null, scanned, actions);
@@ -55,29 +57,38 @@ internal static class JobSearch
 
     /// <summary>Finds jobs in some states, which are searched in their order.</summary>
     /// <exception cref="SystemFailure">The library has no index of ids, and the queue is too long to search.</exception>
-    public static async Task<List<Job>> FindAsync(JobQueue queue, IReadOnlyList<string> ids, IEnumerable<string> states)
+    public static async Task<List<Job>> FindAsync(JobQueue queue, IReadOnlyList<string> ids, IEnumerable<string> states, JobDepth depth)
     {
         var sets = states.SelectMany(queue.SetsOf).ToList();
         var found = new Dictionary<string, Job>();
         var began = RealTime.Clock.GetTimestamp();
         if (queue.Library.HasIds)
         {
-            Add(await queue.Library.ReadAsync(await LookUpAsync(queue, ids, sets), withArguments: true));
+            Add(await queue.Reader.ReadAllAsync(await LookUpAsync(queue, ids, sets), depth));
 
             // The entry of an active job can also name its execution.
             sets.RemoveAll(set => set.State != JobStates.Active);
         }
 
-        var walk = new JobWalk(queue.Store, sets, ids is [var only] && !only.StartsWith(Job.UnknownPrefix, StringComparison.Ordinal) ? only : null);
+        // JSON can escape other characters, so that an entry does not contain its id.
+        var isLiteral = ids is [var only] && !only.StartsWith(Job.UnknownPrefix, StringComparison.Ordinal)
+            && only.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or ':');
+        var walk = new JobWalk(queue.Reader, sets, queue.Library.HasIds ? JobDepth.Times : depth)
+        {
+            Sought = isLiteral ? ids[0] : null,
+            Abbreviates = isLiteral,
+        };
         while (found.Count < ids.Count && !walk.IsDone)
         {
-            Add(RealTime.Clock.GetElapsedTime(began) < TimeToFind ? await walk.NextAsync(queue.Library, withArguments: true) : throw new SystemFailure(
-                new("Finding the job", $"{queue.Library.Title} has no index of ids, and the search stopped after {walk.Scanned} jobs. Give the job's state.")));
+            var jobs = RealTime.Clock.GetElapsedTime(began) < TimeToFind ? await walk.NextAsync() : throw new SystemFailure(
+                new("Finding the job", $"{queue.Library.Title} has no index of ids, and the search stopped after {walk.Scanned} jobs. Give the job's state."));
+            Add(await queue.Reader.ReadAllAsync(jobs.Where(job => ids.Contains(job.Id)).Select(job => job.Entry), depth));
         }
 
         return [.. ids.Where(found.ContainsKey).Select(id => found[id])];
 
-        void Add(List<Job> jobs) => jobs.FindAll(job => queue.Has(job) && ids.Contains(job.Id)).ForEach(job => found.TryAdd(job.Id, job));
+        void Add(List<Job> jobs) =>
+            jobs.FindAll(job => queue.Has(job) && job.CurrentState is null && ids.Contains(job.Id)).ForEach(job => found.TryAdd(job.Id, job));
     }
 
     private static async Task<List<JobEntry>> LookUpAsync(JobQueue queue, IReadOnlyList<string> ids, List<JobSet> sets)
@@ -97,7 +108,7 @@ internal static class JobSearch
         var missing = ids.Except(found.Select(entry => entry.Text)).ToHashSet();
         foreach (var (list, length) in longLists)
         {
-            found.AddRange(await TakeFromListAsync(queue.Store, list, (long)length[0], missing));
+            found.AddRange(await TakeFromListAsync(queue.Reader, list, (long)length[0], missing));
         }
 
         return found;
@@ -105,15 +116,14 @@ internal static class JobSearch
 
     /// <summary>Pages through a list from the end at which jobs arrive, so that workers do not shift it.</summary>
     /// <param name="missing">The ids to find. Those that are found are removed.</param>
-    private static async Task<List<JobEntry>> TakeFromListAsync(JobStore store, JobSet list, long length, HashSet<string> missing)
+    private static async Task<List<JobEntry>> TakeFromListAsync(JobReader reader, JobSet list, long length, HashSet<string> missing)
     {
-        var backwards = list with { IsReversed = !list.IsReversed };
         var found = new List<JobEntry>();
         for (var from = 0L; from < length && missing.Count > 0; from += IdsPerPage * PagesPerRequest)
         {
             var starts = Enumerable.Range(0, PagesPerRequest).Select(page => (ulong)(from + (page * IdsPerPage)));
-            var pages = await store.ReadAsync(starts.Select(start => JobWalk.RangeCommand(backwards, start, IdsPerPage)));
-            var entries = pages.SelectMany(page => JobWalk.RangeOf(list, page)).Where(entry => missing.Contains(entry.Text)).ToList();
+            var pages = await reader.PagesAsync([.. starts.Select(start => (list, list.Backwards.Range(start, IdsPerPage)))], abbreviates: false);
+            var entries = pages.SelectMany(page => page.Entries).Where(entry => missing.Contains(entry.Text)).ToList();
             found.AddRange(entries);
             missing.ExceptWith(entries.Select(entry => entry.Text));
         }

@@ -1,99 +1,147 @@
 using Quorate.Gateway.Adapters;
-using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
 /// <summary>
-/// Visits the entries of some sets in batches while workers change them. An entry that stays in its set is visited exactly once: hashes and sorted sets
-/// are scanned, and a list is read from the end at which jobs arrive, so that workers do not shift it.
+/// Visits the entries of some sets in batches while workers change them. An entry that stays in its set is visited exactly once.
+/// A list is read from the end at which jobs arrive, so only producers shift it. A sorted set is read from its lowest score. Each
+/// batch begins with an entry of the previous one, which shows whether the set has shifted. A hash is scanned.
 /// </summary>
-/// <param name="match">Restricts hashes and sorted sets to the entries that contain this string, where the server can do so.</param>
-internal sealed class JobWalk(JobStore store, IReadOnlyList<JobSet> sets, string? match = null)
+internal sealed class JobWalk(JobReader reader, IReadOnlyList<JobSet> sets, JobDepth depth)
 {
-    public const int FirstBatch = 100;
+    private const int MaxOverlap = 2000;
 
-    private const int MaxBatch = 2000;
-    private const int BatchBytes = 2 << 20;
-    private const int MaxRemembered = 2_000_000;
-
+    /// <summary>Of a sorted set, only the entries with <see cref="_score"/>.</summary>
     private readonly HashSet<long> _seen = [];
     private int _set;
-    private ulong _cursor;
-    private int _batch = match is null ? FirstBatch : MaxBatch;
+    private int _batch = JobReader.FirstBatch;
+    private long _position;
+    private string _cursor = "0";
+    private JobEntry? _last;
+    private bool _hasShifted;
+    private double? _score;
+    private long _overlap = 1;
+
+    /// <summary>Whether large entries can lack most of their payload. An action needs the exact entry.</summary>
+    public bool Abbreviates { get; init; }
+
+    /// <summary>An id that is searched in entries which are whole jobs. Other entries can be left out.</summary>
+    public string? Sought { get; init; }
+
+    /// <summary>Whether the caller removes entries. A list can then repeat an entry that a producer has shifted.</summary>
+    public bool IsChanging { get; init; }
 
     public bool IsDone => _set >= sets.Count;
 
     public long Scanned { get; private set; }
 
-    /// <summary>The size of the next batch: larger than the last one, unless its jobs are large.</summary>
-    public static int BatchAfter(int count, long bytes) => (int)Math.Clamp(BatchBytes * (long)count / Math.Max(bytes, 1), 5, Math.Min(count * 4 + 5, MaxBatch));
-
-    /// <summary>The command for a range of a list or sorted set in its display order, or for a page of a hash.</summary>
-    public static object[] RangeCommand(JobSet set, ulong from, int count) => set switch
-    {
-        { Kind: JobSetKind.Hash } => ["HSCAN", set.Key, $"{from}", "COUNT", count],
-        { Kind: JobSetKind.SortedSet } => [set.IsReversed ? "ZREVRANGE" : "ZRANGE", set.Key, (long)from, (long)from + count - 1, "WITHSCORES"],
-        { IsReversed: true } => ["LRANGE", set.Key, -(long)from - count, -(long)from - 1],
-        _ => ["LRANGE", set.Key, (long)from, (long)from + count - 1],
-    };
-
-    /// <summary>Reads the reply to <see cref="RangeCommand"/>.</summary>
-    public static List<JobEntry> RangeOf(JobSet set, RedisResult reply) => set.Kind switch
-    {
-        JobSetKind.Hash => ScanOf(set, reply).Entries,
-        JobSetKind.SortedSet => Pairs(set, reply),
-        _ => [.. (set.IsReversed ? Enumerable.Reverse(RedisServers.Items(reply)) : RedisServers.Items(reply)).Select(each => new JobEntry(set, (byte[])each!))],
-    };
-
-    public static (List<JobEntry> Entries, ulong Next) ScanOf(JobSet set, RedisResult reply) =>
-        RedisServers.Items(reply) is [var next, var entries] ? (Pairs(set, entries), ulong.Parse($"{next}", CultureInfo.InvariantCulture)) : ([], 0);
-
-    /// <summary>Returns the size of the sets, and a value that changes when an entry is added or removed at either end.</summary>
-    public static async Task<(long Count, long Signature)> MeasureAsync(JobStore store, IReadOnlyList<JobSet> sets)
-    {
-        var all = await store.ReadEachAsync(
-            sets, set => [set.CountCommand, RangeCommand(set, 0, 1), RangeCommand(set with { IsReversed = !set.IsReversed }, 0, 1)]);
-        var count = all.Sum(each => (long?)each.Replies[0] ?? 0);
-        var ends = all.SelectMany(each => each.Replies[1..].SelectMany(reply => RangeOf(each.Item, reply)));
-        return (count, ends.Aggregate(count, (sum, entry) => unchecked((sum * 31) + entry.Fingerprint + entry.Score.GetHashCode())));
-    }
-
-    /// <summary>Returns the next entries, which are all from one set.</summary>
-    public async Task<List<JobEntry>> NextAsync()
-    {
-        var set = sets[_set];
-        List<JobEntry> entries;
-        if (set.Kind == JobSetKind.List)
-        {
-            var backwards = set with { IsReversed = !set.IsReversed };
-            entries = RangeOf(backwards, (await store.ReadAsync([RangeCommand(backwards, _cursor, _batch)]))[0]).ConvertAll(entry => entry with { Set = set });
-            _cursor = entries.Count < _batch ? 0 : _cursor + (ulong)entries.Count;
-        }
-        else
-        {
-            object[] filter = match is null || set.Kind == JobSetKind.Hash ? [] : ["MATCH", "*" + KeyPattern.Starting(match)];
-            object[] scan = [set.Kind == JobSetKind.Hash ? "HSCAN" : "ZSCAN", set.Key, $"{_cursor}", "COUNT", _batch, .. filter];
-            (entries, _cursor) = ScanOf(set, (await store.ReadAsync([scan]))[0]);
-        }
-
-        _batch = entries is [] ? _batch : BatchAfter(entries.Count, entries.Sum(entry => (long)entry.Member.Length));
-        _set += _cursor == 0 ? 1 : 0;
-        entries.RemoveAll(entry => _seen.Count < MaxRemembered ? !_seen.Add(entry.Fingerprint) : _seen.Contains(entry.Fingerprint));
-        Scanned += entries.Count;
-        return entries;
-    }
+    /// <summary>Reports that the caller has removed entries that it has received, which shifts the others.</summary>
+    public void Removed(int count) => _position = Math.Max(0, _position - count);
 
     /// <summary>Returns the jobs of the next entries.</summary>
-    public async Task<List<Job>> NextAsync(IJobLibrary library, bool withArguments)
+    public async Task<List<Job>> NextAsync() => await reader.Library.ReadAsync(await NextEntriesAsync(), depth);
+
+    /// <summary>Returns the next entries, which are all from one set.</summary>
+    public async Task<List<JobEntry>> NextEntriesAsync()
     {
-        var jobs = await library.ReadAsync(await NextAsync(), withArguments);
-        _batch = jobs is [] ? _batch : BatchAfter(jobs.Count, jobs.Sum(job => job.Size));
-        return jobs;
+        var set = sets[_set];
+        var page = await (set.Kind switch
+        {
+            JobSetKind.List => NextOfListAsync(set),
+            JobSetKind.SortedSet when Sought is null || reader.Library.HasIds => NextByScoreAsync(set),
+            _ => NextOfScanAsync(set),
+        });
+        Scanned += page.Entries.Count;
+        if (page.Next is null)
+        {
+            _set++;
+            _position = 0;
+            _cursor = "0";
+            _last = null;
+            _score = null;
+
+            // A pause moves ids from one list to another, but two states can share one hash.
+            _seen.RemoveWhere(_ => set.Kind != JobSetKind.List);
+        }
+
+        return page.Entries;
     }
 
-    private static List<JobEntry> Pairs(JobSet set, RedisResult reply) =>
-    [
-        .. RedisServers.Items(reply).Chunk(2)
-            .Select(pair => set.Kind == JobSetKind.Hash ? new JobEntry(set, (byte[])pair[1]!) : new JobEntry(set, (byte[])pair[0]!, $"{pair[1]}")),
-    ];
+    private async Task<EntryPage> NextOfScanAsync(JobSet set)
+    {
+        var range = set.Kind == JobSetKind.Hash ? set.Range(_cursor, _batch)
+            : new("ZSCAN", set.Key, _cursor, _batch) { Match = "*" + KeyPattern.Starting(Sought!) };
+        var page = await reader.PageAsync(set, range, Abbreviates, Sought);
+        _cursor = page.Next ?? "0";
+        _batch = JobReader.BatchAfter(_batch);
+        return page with { Entries = Remember(page.Entries.FindAll(IsUnseen)) };
+    }
+
+    private async Task<EntryPage> NextOfListAsync(JobSet set)
+    {
+        var overlap = _last is null ? 0 : 1;
+        var from = _position - overlap;
+        var page = await ReadAsync(set, set.Backwards, overlap);
+        var read = page.Entries.Select((entry, at) => entry with { Position = from + at }).ToList();
+        if (IsChanging)
+        {
+            return page with { Entries = read };
+        }
+
+        // Identical entries are distinct jobs, unless the list has shifted.
+        _hasShifted |= _last is not null && (read is [] || !read[0].Member.AsSpan().SequenceEqual(_last.Member));
+        _last = read.LastOrDefault();
+        return page with { Entries = Remember(_hasShifted ? read.FindAll(IsUnseen) : read[overlap..]) };
+    }
+
+    private async Task<EntryPage> NextByScoreAsync(JobSet set)
+    {
+        var overlap = Math.Min(_overlap, _position);
+        var from = _position - overlap;
+        var page = await ReadAsync(set, set with { IsReversed = false }, overlap);
+        if (from > 0 && (page.Entries is [] || IsAhead(page.Entries[0])))
+        {
+            // Earlier entries were removed, so unread ones can be in front of this page.
+            _position = from;
+            _overlap *= 4;
+            return new([], $"{from}");
+        }
+
+        var entries = page.Entries.FindAll(IsAhead);
+        _overlap = entries is [] ? 1 : Math.Min(_overlap, MaxOverlap);
+        foreach (var entry in entries)
+        {
+            if (entry.Number != _score)
+            {
+                _seen.Clear();
+                _score = entry.Number;
+            }
+
+            _seen.Add(entry.Fingerprint);
+        }
+
+        return page with { Entries = entries };
+    }
+
+    /// <summary>Reads by rank, and advances the position.</summary>
+    private async Task<EntryPage> ReadAsync(JobSet set, JobSet inOrder, long overlap)
+    {
+        var from = _position - overlap;
+        var range = inOrder.Range(from, _batch + (int)Math.Min(overlap, MaxOverlap)) with { Overlaps = overlap > 0 };
+        var page = await reader.PageAsync(set, range, Abbreviates, Sought);
+        var entries = await reader.FitAsync(page.Entries, depth, least: overlap > 0 ? 2 : 1);
+        _position = from + entries.Count;
+        _batch = JobReader.BatchAfter(entries.Count);
+        return new(entries, entries.Count < page.Entries.Count ? $"{_position}" : page.Next);
+    }
+
+    private bool IsUnseen(JobEntry entry) => !_seen.Contains(entry.Fingerprint);
+
+    private bool IsAhead(JobEntry entry) => _score is null || entry.Number > _score || (entry.Number == _score && IsUnseen(entry));
+
+    private List<JobEntry> Remember(List<JobEntry> entries)
+    {
+        _seen.UnionWith(entries.Take(JobSelection.MaxJobs - _seen.Count).Select(entry => entry.Fingerprint));
+        return entries;
+    }
 }

@@ -4,15 +4,12 @@ namespace Quorate.Gateway.Redis;
 /// Counts a shared sorted set in slices of adjacent scores. ZCOUNT shows which slices have changed without transferring a job, so a poll
 /// reads only those. It also reads a few unchanged slices in turn, because one job can replace another.
 /// </summary>
-internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set) : SharedTally(library, set)
+internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set) : SharedTally(new(store, library), set)
 {
     private const int SliceEntries = 100;
 
     /// <summary>The slices of a set that needs more are larger.</summary>
     private const int MaxSlices = 2000;
-
-    private const int MaxPage = 2000;
-    private const int PageBytes = 512 << 10;
 
     /// <summary>Unchanged slices are read until a poll has spent this much.</summary>
     private const int RefreshBytes = 128 << 10;
@@ -104,11 +101,10 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
             }
         }
 
-        var limit = _page;
-        var page = await PageAsync(["ZRANGEBYSCORE", Set.Key, Text(head.From), Before(end), "WITHSCORES", "LIMIT", 0, limit]);
+        var (page, more) = await PageAsync(new("ZRANGEBYSCORE", Set.Key, "0", _page) { Min = Text(head.From), Max = Before(end) });
 
         // A full page can end among entries with the same score. They are left to a slice that has not been read.
-        var restFrom = page.Count == limit ? page[^1].Number : null;
+        var restFrom = more is not null ? page[^1].Number : null;
         page.RemoveAll(entry => entry.Number == restFrom);
         var slices = await CutAsync(head.From, page);
         if (restFrom is { } score)
@@ -149,8 +145,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
     {
         var pass = slice.Tie!;
         var below = (long?)(await store.ReadAsync([["ZCOUNT", Set.Key, "-inf", "(" + Text(slice.From)]]))[0] ?? 0;
-        var limit = _page;
-        var page = await PageAsync(["ZRANGE", Set.Key, below + pass.Size, below + pass.Size + limit - 1, "WITHSCORES"]);
+        var (page, more) = await PageAsync(new("ZRANGE", Set.Key, $"{below + pass.Size}", _page));
         var entries = page.FindAll(entry => entry.Number == slice.From);
         foreach (var queue in await QueuesOfAsync(entries))
         {
@@ -158,7 +153,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         }
 
         pass.Size += entries.Count;
-        if (entries.Count < limit)
+        if (more is null || entries.Count < page.Count)
         {
             pass.ReadIn = _poll;
             pass.IsChanged = false;
@@ -167,16 +162,11 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         }
     }
 
-    private async Task<List<JobEntry>> PageAsync(object[] command)
+    private async Task<EntryPage> PageAsync(RedisRange range)
     {
-        var page = JobWalk.RangeOf(Set, (await store.ReadAsync([command]))[0]);
-        Charge(page);
-        if (page is not [])
-        {
-            var average = page.Average(entry => entry.Member.Length + 1.0);
-            _page = (int)Math.Clamp(PageBytes / average, 2, Math.Min(_page * 8, MaxPage));
-        }
-
+        var page = await Reader.PageAsync(Set, range with { Overlaps = true }, abbreviates: true);
+        Charge(page.Entries);
+        _page = page.Next is null ? _page : JobReader.BatchAfter(page.Entries.Count);
         return page;
     }
 

@@ -3,7 +3,7 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Counts the jobs of each queue in a set that all queues share. Each poll reads a limited number of entries and bytes.</summary>
-internal abstract class SharedTally(IJobLibrary library, JobSet set)
+internal abstract class SharedTally(JobReader reader, JobSet set)
 {
     /// <summary>A list or hash of this size is counted in every poll. A set that has grown or shrunk by more gets the larger budget.</summary>
     protected const int Small = 1000;
@@ -38,6 +38,8 @@ internal abstract class SharedTally(IJobLibrary library, JobSet set)
     protected bool HasBudget => Spent < _budget && (Size <= Small || RealTime.Clock.GetElapsedTime(_beganAt) < TimePerPoll);
 
     protected JobSet Set => set;
+
+    protected JobReader Reader => reader;
 
     public static SharedTally Of(JobStore store, IJobLibrary library, JobSet set) =>
         set.Kind == JobSetKind.SortedSet ? new ScoreTally(store, library, set) : new WalkTally(store, library, set);
@@ -78,14 +80,14 @@ internal abstract class SharedTally(IJobLibrary library, JobSet set)
         _countedSize = size;
     }
 
-    protected void Charge(List<JobEntry> entries) => Spent += Math.Max(entries.Sum(entry => (long)Math.Max(entry.Member.Length, EntryBytes)), 1);
+    protected void Charge(List<JobEntry> entries) => Spent += Math.Max(entries.Sum(entry => (long)Math.Max(entry.Cuts is null ? entry.Member.Length : RedisPager.LargeBytes, EntryBytes)), 1);
 
     /// <returns>The queue of each entry; null for a job that is in another state.</returns>
     protected async Task<List<string?>> QueuesOfAsync(List<JobEntry> entries)
     {
-        if (!library.HasIds)
+        if (!reader.Library.HasIds)
         {
-            return (await library.ReadAsync(entries, withArguments: false)).ConvertAll(QueueOf);
+            return (await reader.ReadAllAsync(entries, JobDepth.Brief)).ConvertAll(QueueOf);
         }
 
         if (_queues.Count > Math.Min(MaxRemembered, (2 * Size.GetValueOrDefault()) + Small))
@@ -93,7 +95,7 @@ internal abstract class SharedTally(IJobLibrary library, JobSet set)
             _queues.Clear();
         }
 
-        foreach (var job in await library.ReadAsync(entries.FindAll(entry => !_queues.ContainsKey(KeyOf(entry))), withArguments: false))
+        foreach (var job in await reader.ReadAllAsync(entries.FindAll(entry => !_queues.ContainsKey(KeyOf(entry))), JobDepth.Brief))
         {
             _queues[KeyOf(job.Entry)] = QueueOf(job);
         }

@@ -1,7 +1,7 @@
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Counts a shared list or hash in passes. A large one takes several polls, and is skipped while it is unchanged.</summary>
-internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set) : SharedTally(library, set)
+internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set) : SharedTally(new(store, library), set)
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(2);
 
@@ -10,18 +10,18 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
 
     protected override async Task ContinueAsync()
     {
-        var signature = Size <= Small ? 0 : (await JobWalk.MeasureAsync(store, [Set])).Signature;
+        var signature = Size <= Small ? 0 : (await Reader.MeasureAsync([Set])).Signature;
         if (Size > Small && _pass is null && signature == _counted.Signature && store.Time.GetUtcNow() - _counted.At < MaxAge)
         {
             return;
         }
 
         // A pass that fails has lost a batch, and is not put back.
-        var pass = _pass ?? new(new(store, [Set]), signature);
+        var pass = _pass ?? new(new(Reader, [Set], JobDepth.Times) { Abbreviates = true }, signature);
         _pass = null;
         while (!pass.Walk.IsDone && HasBudget)
         {
-            var entries = await pass.Walk.NextAsync();
+            var entries = await pass.Walk.NextEntriesAsync();
             Charge(entries);
             foreach (var queue in await QueuesOfAsync(entries))
             {

@@ -28,12 +28,13 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     /// <summary>The score of a delayed job is its due time in milliseconds, multiplied by this number.</summary>
     private const double ScorePerMs = 4096;
 
-    private static readonly string[] Brief =
-    [
-        "name", "opts", "timestamp", "delay", "priority", "processedOn", "finishedOn", "retriedOn", "attemptsMade", "atm", "failedReason", "parentKey", "pb",
-    ];
+    private static readonly string[] Times = ["opts", "timestamp", "processedOn", "retriedOn"];
+    private static readonly string[] Brief = [.. Times, "name", "priority", "finishedOn", "attemptsMade", "atm", "failedReason", "parentKey", "pb"];
+    private static readonly string[] Payloads = ["data", "progress", "returnvalue"];
 
-    private static readonly string[] Full = [.. Brief, "data", "stacktrace", "progress", "returnvalue"];
+    /// <summary>By <see cref="JobDepth"/>.</summary>
+    private static readonly string[][] Fields = [Times, Brief, [.. Brief, .. Payloads], [.. Brief, .. Payloads, "stacktrace", "deid"]];
+
     private static readonly string[] QueueKeys = ["wait", "paused", "active", "delayed", "prioritized", "failed", "completed", "events", "id", "meta"];
 
     private readonly ConcurrentDictionary<string, JobLayout> _queues = new(StringComparer.Ordinal);
@@ -45,6 +46,8 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     private volatile string[] _vanished = [];
 
     public bool HasIds => true;
+
+    protected virtual bool HasFlows => false;
 
     protected JobStore Store => store;
 
@@ -108,12 +111,22 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         : Enumerable.Range(0, Math.Min(key.Length, Names.MaxBytes + 1)).Where(at => key[at] == ':').Select(at => key[..at])
             .Where(IsCandidate).Select(queue => queue + marker);
 
-    public async Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments)
+    public static string KeyOf(JobEntry entry) => $"{entry.Set.Queue}:{entry.Text}";
+
+    public IEnumerable<JobPart> PartsOf(JobEntry entry, JobDepth depth) => Fields[(int)depth]
+        .Where(field => depth != JobDepth.Times && (field is "opts" or "failedReason" or "stacktrace" || Payloads.Contains(field)))
+        .Select(field => new JobPart(KeyOf(entry), field) { IsPayload = field != "opts", IsRequired = field == "failedReason" });
+
+    public async Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth)
     {
-        var names = withArguments ? Full : Brief;
-        var replies = await store.ReadEachAsync(
-            entries, entry => [JobFields.Command(entry.Set.Key[..(entry.Set.Key.LastIndexOf(':') + 1)] + entry.Text, names)]);
-        return replies.ConvertAll(each => JobOf(each.Item, new(names, each.Replies[0])));
+        var names = Fields[(int)depth];
+        var replies = await store.ReadEachAsync(entries, entry => HasFlows && depth != JobDepth.Times
+            ? [JobFields.Command(KeyOf(entry), names, entry), ["EXISTS", KeyOf(entry) + ":dependencies"]]
+            : [JobFields.Command(KeyOf(entry), names, entry)]);
+        return replies.ConvertAll(each => JobOf(each.Item, new(names, each.Replies[0]) { Cuts = each.Item.Cuts }, depth) with
+        {
+            HasChildren = each.Replies is [_, var children] && (long?)children == 1,
+        });
     }
 
     public string[] ActionsOf(string state) => state switch
@@ -175,7 +188,7 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         }
     }
 
-    private static Job JobOf(JobEntry entry, JobFields job)
+    private static Job JobOf(JobEntry entry, JobFields job, JobDepth depth)
     {
         if (job.IsEmpty)
         {
@@ -187,6 +200,11 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         {
             Name = job["name"] is not "__default__" and var name ? name : null,
             Arguments = job.Bytes("data") ?? [],
+            CutBytes = job.CutBytes("data"),
+
+            // The parent can be in a queue that the caller may not read.
+            Options = depth == JobDepth.Full ? options.MembersExcept("parent", "jobId", "timestamp") : [],
+            DeduplicationId = job["deid"],
             Attempts = job.Number("atm") ?? job.Number("attemptsMade") ?? 0,
             MaxAttempts = Math.Max(options.NumberOf("attempts") ?? 1, 1),
             CreatedAt = JobData.TimeOf(created),

@@ -13,6 +13,10 @@ internal sealed class BullLibrary(JobStore store, string[] prefixes) : BullFamil
 
     public string Script => MoveList + BullScript.Text;
 
+    public IJobInspector Inspector { get; } = new BullInspector();
+
+    public IJobEditor Editor { get; } = new BullEditor("__default__");
+
     public bool OwnsChannel(string channel) => Owns(channel);
 
     protected override bool IsCandidate(string queue) => PrefixOf(queue)?.Length < queue.Length;

@@ -3,16 +3,32 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The transitions of Bull. A worker schedules the next run of a repeatable job when it takes the current one.</summary>
 internal static class BullScript
 {
-    /// <summary>Lua, also for BullMQ: whether another job has taken the id since the gateway read the job.</summary>
-    public const string IsReplaced = """
+    /// <summary>Lua, also for BullMQ: whether another job has taken the id since the gateway read the job, and whether the job has another entry.</summary>
+    public const string Checks = """
         local function isReplaced(job, key)
             local created = job.created > 0 and tonumber(read('HGET', key, 'timestamp'))
             return created and created >= 1e11 and math.abs(created - job.created) >= 1
         end
 
+        local SETS = {{'delayed', 'delayed'}, {'prioritized', 'ready'}, {'waiting-children', 'blocked'}, {'failed', 'failed'}, {'completed', 'completed'}}
+        local function otherStateOf(job, key)
+            for _, set in ipairs(SETS) do
+                if set[2] ~= job.state and read('ZSCORE', base .. set[1], job.id) then return set[2] end
+            end
+            if isUpcoming(base .. 'active', job.id) then return 'active' end
+            if job.state == 'ready' then return end
+            if isUpcoming(base .. 'wait', job.id) or isUpcoming(base .. 'paused', job.id) then return 'ready' end
+
+            -- A job that was created after this entry, and has no outcome, is further back in the list.
+            local isLater = (job.state == 'failed' or job.state == 'completed') and job.created > tonumber(job.score)
+            if isLater and read('HEXISTS', key, 'finishedOn') + read('HEXISTS', key, 'failedReason') + read('HEXISTS', key, 'returnvalue') == 0 then
+                return 'ready'
+            end
+        end
+
         """;
 
-    public const string Text = IsReplaced + """
+    public const string Text = Checks + """
         -- Returns the repeatable job whose next run this is. Early versions do not record its key in the job.
         local function repeatableOf(job, key)
             local due = (job.state == 'delayed' or job.state == 'ready') and string.match(job.id, '^repeat:.*:(%d+)$')
@@ -54,6 +70,14 @@ internal static class BullScript
             write('ZADD', base .. 'priority', priority, id)
         end
 
+        local function isRepeated(job) return string.match(job.id, '^repeat:') and exists(base .. 'repeat') end
+
+        local function enqueueNew(given)
+            local list = base .. (exists(base .. 'meta-paused') and 'paused' or 'wait')
+            if given.priority > 0 then insert(list, given.id, given.priority) else write(given.push, list, given.id) end
+            write('PUBLISH', base .. 'waiting@quorate', given.id)
+        end
+
         local function change(job)
             local isPaused, key = exists(base .. 'meta-paused'), base .. job.id
             if action == 'pause-queue' then
@@ -71,6 +95,8 @@ internal static class BullScript
             end
             if isReplaced(job, key) then return GONE end
             if exists(key .. ':lock') then return 'A worker holds the lock of the job.' end
+            local other = otherStateOf(job, key)
+            if other then return leaveToOtherState(other) end
             if action == 'delete-jobs' then return delete(job, key) end
             if not exists(key) then return 'The data of the job is missing.' end
             local list = base .. (isPaused and 'paused' or 'wait')
@@ -79,6 +105,9 @@ internal static class BullScript
                     return 'The job is a run of a repeatable job. A worker would schedule it again.'
                 end
                 write('HDEL', key, 'returnvalue')
+            end
+            if action == 'retry-jobs' and isRepeated(job) then
+                note('It is a run of a repeatable job. A worker schedules the next run with its data and options, unless that run exists.')
             end
             if action ~= 'run-jobs' then
                 write('HDEL', key, 'failedReason', 'processedOn', 'finishedOn')

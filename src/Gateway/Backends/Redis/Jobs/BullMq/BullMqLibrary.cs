@@ -17,6 +17,12 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
 
     public string Script => MoveList + BullMqScript.Text;
 
+    public IJobInspector Inspector { get; } = new BullMqInspector();
+
+    public IJobEditor Editor { get; } = new BullEditor(null);
+
+    protected override bool HasFlows => true;
+
     protected override bool IsCandidate(string queue) => queue.LastIndexOf(':') is > 0 and var colon && colon < queue.Length - 1;
 
     protected override async Task<List<JobLayout>> DescribeAsync(List<string> candidates)

@@ -6,8 +6,11 @@ namespace Quorate.Gateway.Redis;
 /// </summary>
 internal static class BullMqScript
 {
-    public const string Text = BullScript.IsReplaced + """
+    public const string Text = BullScript.Checks + """
         local function isVersion6(q) return string.find(read('HGET', q .. 'meta', 'version') or '', '^bullmq:6%.') ~= nil end
+        local function keptPriority(priority)
+            return (tonumber(string.match(option, '^bullmq:6%.(%d+)') or '') or 0) >= 9 and tonumber(priority) or 0
+        end
         local function isPaused(q) return read('HEXISTS', q .. 'meta', 'paused') == 1 end
 
         local function emit(q, ...)
@@ -23,7 +26,7 @@ internal static class BullMqScript
                 write(push, q .. (isPaused(q) and not isVersion6(q) and 'paused' or 'wait'), id)
             end
             if not isPaused(q) then write('ZADD', q .. 'marker', 0, '0') end
-            emit(q, 'waiting', 'jobId', id, 'prev', previous)
+            emit(q, 'waiting', 'jobId', id, unpack(previous and {'prev', previous} or {}))
         end
 
         -- Returns the job scheduler whose next run this is.
@@ -36,32 +39,107 @@ internal static class BullMqScript
         -- A note names a job of another queue only if the action changes it, which needs a grant on that queue.
         local function isOwn(key) return string.sub(key, 1, #base) == base end
 
-        local function childrenOf(key)
-            local names = {}
-            for _, child in ipairs(read('SRANDMEMBER', key, 5)) do
-                names[#names + 1] = isOwn(child) and child or 'a job in another queue'
+        -- A job scheduler has its own template. The earlier repeatable jobs take their data from the run that a worker starts.
+        local function isRepeated(job)
+            local repeatable = read('HGET', base .. job.id, 'rjk')
+            if not repeatable then return string.match(job.id, '^repeat:') and exists(base .. 'repeat') end
+            return read('ZSCORE', base .. 'repeat', repeatable) and read('HEXISTS', base .. 'repeat:' .. repeatable, 'ic') == 0
+        end
+
+        local function enqueueNew(given)
+            emit(base, 'added', 'jobId', given.id, 'name', given.name)
+            makeReady(base, given.id, given.push, given.priority)
+        end
+
+        local function remove(q, id, set)
+            local deduplication = read('HGET', q .. id, 'deid')
+            if deduplication and read('GET', q .. 'de:' .. deduplication) == id then
+                if exists(q .. 'dn:' .. deduplication) then
+                    local successor = read('HGET', q .. 'dn:' .. deduplication, 'jid')
+                    note('The deduplicated job ' .. (successor and successor .. ' ' or '') .. 'that waits to follow ' .. id .. ' is discarded too.')
+                end
+                write('DEL', q .. 'de:' .. deduplication)
+                write('DEL', q .. 'dn:' .. deduplication)
             end
-            table.sort(names)
-            local more = read('SCARD', key) - #names
-            return table.concat(names, ', ') .. (more > 0 and ' and ' .. more .. ' more' or '')
+            for _, part in ipairs({'', ':logs', ':dependencies', ':processed', ':failed', ':unsuccessful'}) do drop(q .. id .. part) end
+            emit(q, 'removed', 'jobId', id, 'prev', string.sub(set, #q + 1))
+        end
+
+        -- Returns the keys of all children and theirs, and those that still exist. A later job can have taken the id of a child.
+        local MAX_FLOW, MAX_SEARCHED = 1000, 20000000
+        local function descendantsOf(root)
+            local keys, existing, seen, at = {}, {}, {[root] = true}, 0
+            while at <= #existing do
+                local parent = existing[at] or root
+                local count = read('SCARD', parent .. ':dependencies') + read('HLEN', parent .. ':processed')
+                    + read('HLEN', parent .. ':failed') + read('ZCARD', parent .. ':unsuccessful')
+                if #keys + count > MAX_FLOW then return end
+                for _, children in ipairs(count == 0 and {} or {
+                    read('SMEMBERS', parent .. ':dependencies'), read('HKEYS', parent .. ':processed'),
+                    read('HKEYS', parent .. ':failed'), read('ZRANGE', parent .. ':unsuccessful', 0, -1)}) do
+                    for _, child in ipairs(children) do
+                        if not seen[child] then
+                            seen[child], keys[#keys + 1] = true, child
+                            if read('HGET', child, 'parentKey') == parent then existing[#existing + 1] = child end
+                        end
+                    end
+                end
+                at = at + 1
+            end
+            return keys, existing
+        end
+
+        -- Takes a child out of its set. Returns that set, the child's state, and the list elements that Redis can have to visit.
+        local function unlist(q, id)
+            for _, set in ipairs(SETS) do
+                if read('ZSCORE', q .. set[1], id) then
+                    write('ZREM', q .. set[1], id)
+                    return q .. set[1], set[2], 0
+                end
+            end
+            local visited = 0
+            for _, list in ipairs({'wait', 'paused', 'active'}) do
+                local length = read('LLEN', q .. list)
+                if length > 0 then write('LREM', q .. list, -1, id) end
+                visited = visited + length
+            end
+            return q .. 'wait', 'ready', visited
+        end
+
+        -- job.data is the digest of the previewed flow.
+        local function cancelFlow(job, key)
+            local keys, children = descendantsOf(key)
+            if not keys then return 'The flow has more than 1,000 jobs. Delete some of its children first.' end
+            table.sort(keys)
+            table.sort(children)
+            flow[1] = redis.sha1hex(table.concat(keys, ' '))
+            local isRunning, searched = false, 0
+            note('Its flow is cancelled: ' .. #children .. (#children == 1 and ' child is' or ' children are') .. ' deleted with it.')
+            for _, child in ipairs(children) do
+                local q, id = string.match(child, '^(.*:)(.+)$')
+                if isOwn(child) then q, id = base, string.sub(child, #base + 1) end
+                local set, state, visited = unlist(q, id)
+                for _, word in ipairs({set, id, state}) do flow[#flow + 1] = word end
+                isRunning, searched = isRunning or exists(child .. ':lock'), searched + visited
+                remove(q, id, set)
+            end
+            spent = spent + searched
+            local reason = isRunning and 'A worker is running a child of the job. Pause its queue, and wait for it.'
+                or searched > MAX_SEARCHED and 'The children of the job are in a list that is too long. Delete some of them first.'
+                or not isPreview and flow[1] ~= job.data and 'The children of the job have changed since the preview.'
+            if reason then remark = '' end
+            return reason
         end
 
         local function delete(job, key, parent)
             if exists(key .. ':lock') then return 'A worker holds the lock of the job.' end
-            if exists(key .. ':dependencies') then
-                note('Children: ' .. childrenOf(key .. ':dependencies') .. '.')
-                return 'The job has unfinished children. Delete them first.'
-            end
             local scheduler = schedulerOf(job, key)
             if scheduler then
                 note("Deleting it would end '" .. scheduler .. "'.")
                 return 'The job is the next run of a job scheduler.'
             end
-            local deduplication = read('HGET', key, 'deid')
-            if deduplication and read('GET', base .. 'de:' .. deduplication) == job.id then
-                write('DEL', base .. 'de:' .. deduplication)
-                write('DEL', base .. 'dn:' .. deduplication)
-            end
+            local reason = exists(key .. ':dependencies') and cancelFlow(job, key)
+            if reason then return reason end
             if parent and read('SISMEMBER', parent .. ':dependencies', key) == 1 then
                 write('SREM', parent .. ':dependencies', key)
                 changedParent = parent
@@ -72,17 +150,12 @@ internal static class BullMqScript
                     makeReady(q, id, 'RPUSH', 0, 'waiting-children')
                 end
             end
-            for _, part in ipairs({'', ':logs', ':processed', ':failed', ':unsuccessful'}) do drop(key .. part) end
-            emit(base, 'removed', 'jobId', job.id, 'prev', string.sub(job.set, #base + 1))
+            remove(base, job.id, job.set)
         end
 
         -- A parent that no longer waits keeps the earlier result. A new dependency would prevent it from completing.
         local function rerun(job, key, parent, priority)
-            local repeatable = read('HGET', key, 'rjk')
-            if repeatable and read('ZSCORE', base .. 'repeat', repeatable)
-                and read('HEXISTS', base .. 'repeat:' .. repeatable, 'ic') == 0 then
-                return 'The job is a run of a repeatable job. A worker would schedule it again.'
-            end
+            if isRepeated(job) then return 'The job is a run of a repeatable job. A worker would schedule it again.' end
             write('HDEL', key, 'returnvalue', 'processedOn', 'finishedOn')
             local q, id = string.match(parent or '', '^(.*:)(.+)$')
             if q and read('ZSCORE', q .. 'waiting-children', id) and read('HEXISTS', parent .. ':processed', key) == 1 then
@@ -93,7 +166,7 @@ internal static class BullMqScript
             elseif q then
                 note('Its parent ' .. (isOwn(parent) and parent or 'in another queue') .. ' does not receive the new result.')
             end
-            makeReady(base, job.id, job.data, isVersion6(base) and tonumber(priority) or 0, 'completed')
+            makeReady(base, job.id, job.data, keptPriority(priority), 'completed')
         end
 
         local function change(job)
@@ -113,6 +186,8 @@ internal static class BullMqScript
             end
             local key = base .. job.id
             if isReplaced(job, key) then return GONE end
+            local other = otherStateOf(job, key)
+            if other then return leaveToOtherState(other) end
             local parent, priority = unpack(read('HMGET', key, 'parentKey', 'priority'))
             if action == 'delete-jobs' then return delete(job, key, parent) end
             if not exists(key) then return 'The data of the job is missing.' end
@@ -123,6 +198,9 @@ internal static class BullMqScript
                 if scheduler then note("It is the next run of '" .. scheduler .. "', which then does not run at its scheduled time.") end
                 return makeReady(base, job.id, 'LPUSH', tonumber(priority) or 0, 'delayed')
             end
+            if isRepeated(job) then
+                note('It is a run of a repeatable job. A worker schedules the next run with its data and options, unless that run exists.')
+            end
             write('HDEL', key, 'failedReason', 'processedOn', 'finishedOn')
             if parent and exists(parent) and (read('ZSCORE', parent .. ':unsuccessful', key) or read('HEXISTS', parent .. ':failed', key) == 1) then
                 write('ZREM', parent .. ':unsuccessful', key)
@@ -130,7 +208,7 @@ internal static class BullMqScript
                 changedParent = parent
                 write('SADD', parent .. ':dependencies', key)
             end
-            makeReady(base, job.id, job.data, isVersion6(base) and tonumber(priority) or 0, 'failed')
+            makeReady(base, job.id, job.data, keptPriority(priority), 'failed')
         end
         """;
 }

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.IO.Enumeration;
 using System.Text.RegularExpressions;
 using Quorate.Gateway.Adapters;
@@ -19,6 +20,9 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     private const int MaxSeparator = 4;
 
     private static readonly string[] Fixed = ["unacked", "unacked_index", "unacked_mutex"];
+
+    /// <summary>All other headers are options.</summary>
+    private static readonly string[] OfOneRun = ["lang", "task", "id", "root_id", "parent_id", "retries", "origin", "argsrepr", "kwargsrepr"];
 
     private readonly string _bindings = prefix + "_kombu.binding.";
 
@@ -44,6 +48,12 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     /// <summary>The only action is to delete a message, which the frame does.</summary>
     public string Script => "local function change(job) end";
+
+    public IJobInspector Inspector { get; } = new CeleryInspector();
+
+    public IJobEditor Editor { get; } = new CeleryEditor();
+
+    public string PayloadMember => "body";
 
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
@@ -74,21 +84,22 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
             .. _unacked,
         ])
     {
-        ConsequenceOf = _ => "As after a purge, the result of a deleted task stays pending, and its chain or chord does not continue.",
+        ConsequenceOf = action => action != SystemActions.DeleteJobs ? null
+            : "As after a purge, the result of a deleted task stays pending, and its chain or chord does not continue.",
     };
 
     public bool Owns(string key) => _known is { Bindings: not [] } known && JobData.After(key, prefix) is { } name
         && (known.Lists.Contains(key) || IsBookkeeping(name));
 
     /// <summary>A task names its route. The list is a queue if the route leads to it, or if the route's bindings are not all known.</summary>
-    public bool OwnsList(string key, byte[] next)
+    public bool OwnsList(string key, byte[] next, bool isPrefixGuessed)
     {
         var route = JobData.Json(next).Member("properties").Member("delivery_info");
         var exchange = route.TextOf("exchange");
         var known = _known;
         var isUnrouted = !string.IsNullOrEmpty(exchange) && !known.Bindings.Exists(binding => binding.Exchange == exchange);
         var isAddressed = route.TextOf("routing_key") is { Length: > 0 } queue && ListsOf(queue, Separator).Contains(key);
-        return IsJobFor(key, next) && (isAddressed || isUnrouted || known.Bindings.Count > JobSite.MaxQueues);
+        return IsJobFor(key, next) && (isAddressed || (isUnrouted && !isPrefixGuessed) || known.Bindings.Count > JobSite.MaxQueues);
     }
 
     /// <summary>A worker exits when it receives a message without these properties.</summary>
@@ -117,7 +128,17 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         : isThorough || name == "celery" || name.Contains(Separator, StringComparison.Ordinal) ? [_bindings + name.Split(Separator)[0], .. Registries]
         : [];
 
-    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) => Task.FromResult(entries.Select(JobOf).ToList());
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
+        Task.FromResult(entries.Select(entry => JobOf(entry, depth)).ToList());
+
+    /// <summary>The third part of a body has the signatures that run after the task.</summary>
+    public string? LossOf(Job job)
+    {
+        var workflow = JobData.Json(job.Arguments).Elements().ElementAtOrDefault(2);
+        var successors = workflow.Member("chain").Elements().Concat(workflow.Member("callbacks").Elements()).Append(workflow.Member("chord"));
+        var names = successors.Select(signature => signature.TextOf("task")).OfType<string>().Distinct().ToList();
+        return names is [] ? null : $"These tasks follow it, and do not run: {JobData.Cut(string.Join(", ", names), Job.ListedBytes)}.";
+    }
 
     public string[] ActionsOf(string state) => state == JobStates.Ready ? [SystemActions.DeleteJobs] : [];
 
@@ -134,7 +155,15 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     private IEnumerable<string> ListsOf(string queue, string separator) =>
         Enumerable.Range(0, Priorities).Select(priority => priority == 0 ? prefix + queue : $"{prefix}{queue}{separator}{priority}");
 
-    private Job JobOf(JobEntry entry)
+    /// <summary>.NET has no decoder for bzip2, LZMA or Zstandard.</summary>
+    private static Func<byte[], byte[]?>? DecompressorOf(string? compression) => compression switch
+    {
+        "application/x-gzip" => JobData.Inflate,
+        "application/x-brotli" => body => JobData.Decompress(new BrotliStream(new MemoryStream(body), CompressionMode.Decompress)),
+        _ => null,
+    };
+
+    private Job JobOf(JobEntry entry, JobDepth depth)
     {
         // An unacknowledged entry is the message, its exchange and its routing key.
         var value = JobData.Json(entry.Member);
@@ -142,13 +171,22 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
             ? (first, second.AsText(), third.AsText())
             : (value, null, null);
         var (headers, properties) = (message.Member("headers"), message.Member("properties"));
-        var body = properties.TextOf("body_encoding") == "base64" ? JobData.FromBase64(message.TextOf("body")) : message.Member("body").AsBytes();
+        var cut = entry.Cuts?.GetValueOrDefault("body");
+        var encoded = cut is null ? message.TextOf("body") : System.Text.Encoding.UTF8.GetString(cut.Head, 1, (cut.Head.Length - 1) / 4 * 4);
+        var body = properties.TextOf("body_encoding") == "base64" ? JobData.FromBase64(encoded) : cut?.Head ?? message.Member("body").AsBytes();
+        var decompress = DecompressorOf(headers.TextOf("compression"));
 
         // Version 1 of the task protocol has these fields in the body.
-        var task = headers.TextOf("id") is null ? JobData.Json(body) : headers;
-        if ((task.TextOf("id") ?? properties.TextOf("delivery_tag")) is not { } id)
+        var task = headers.TextOf("id") is null ? JobData.Json(decompress?.Invoke(body ?? []) ?? body) : headers;
+        if ((task.TextOf("id") ?? (cut is null ? properties.TextOf("delivery_tag") : null)) is not { } id)
         {
             return Job.Unknown(entry);
+        }
+
+        var options = depth == JobDepth.Full ? headers.MembersExcept(OfOneRun) : [];
+        if (depth == JobDepth.Full && properties.NumberOf("priority") > 0)
+        {
+            options["priority"] = properties.Member("priority");
         }
 
         var eta = JobData.TimeOf(task.TextOf("eta"));
@@ -160,13 +198,16 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
                 : _known.Bindings.Where(each => each.Exchange == exchange).MaxBy(each => each.Fit(route))?.Queue,
             Name = task.TextOf("task"),
             Arguments = body ?? [],
+            Decompress = decompress,
+            CutBytes = (cut?.Bytes - 2) / 4 * 3,
+            Options = options,
             Attempts = task.NumberOf("retries"),
             RunAt = eta,
             Details =
             [
                 ("args", headers.TextOf("argsrepr")), ("kwargs", headers.TextOf("kwargsrepr")), ("contentType", message.TextOf("content-type")),
                 ("eta", task.TextOf("eta")), ("priority", properties.TextOf("priority")), ("parent", task.TextOf("parent_id")),
-                ("origin", task.TextOf("origin")),
+                ("origin", task.TextOf("origin")), ("compression", headers.TextOf("compression")),
             ],
         };
     }

@@ -19,15 +19,8 @@ internal interface IJobEditor
     /// <summary>What a new job lacks, because the application's producer does not create it.</summary>
     string AddConsequence { get; }
 
-    /// <returns>Null for RQ.</returns>
-    static IJobEditor? Of(IJobLibrary library) => library.Name switch
-    {
-        JobLibraries.BullMq or JobLibraries.Bull => new BullEditor(library.Name == JobLibraries.BullMq),
-        JobLibraries.Sidekiq => new SidekiqEditor(),
-        JobLibraries.Celery => new CeleryEditor(),
-        JobLibraries.Hangfire => new HangfireEditor(),
-        _ => null,
-    };
+    /// <summary>The options that tie a job to its own run, schedule or relatives. A copy has all others.</summary>
+    string[] OwnOptions { get; }
 
     static string Json(object value) => JsonSerializer.Serialize(value, Unescaped);
 
@@ -45,6 +38,21 @@ internal interface IJobEditor
 /// <param name="Template">An existing job that names the code to run.</param>
 internal sealed record NewJob(JobQueue Queue, Guid Nonce, string? Name, JsonElement Data, Job? Template)
 {
+    /// <summary>The options that are copied from the template.</summary>
+    public Dictionary<string, JsonElement> Options { get; } =
+        Template?.Options.Where(option => !Queue.Library.Editor!.OwnOptions.Contains(option.Key)).ToDictionary() ?? [];
+
     public string RequiredName =>
         Name ?? throw new InvalidArgumentException("jobName", $"'jobName' is required for {Queue.Library.Title}.");
+
+    /// <summary>Adds the copied options to the members of the new job.</summary>
+    public Dictionary<string, object> OptionsWith(Dictionary<string, object> members)
+    {
+        foreach (var (name, value) in Options)
+        {
+            members.TryAdd(name, value);
+        }
+
+        return members;
+    }
 }

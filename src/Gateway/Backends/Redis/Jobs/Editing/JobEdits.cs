@@ -24,7 +24,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
 
     private static readonly TimeSpan PreviewLifetime = TimeSpan.FromDays(7);
 
-    public static string[] ActionsOf(IJobLibrary library) => IJobEditor.Of(library) switch
+    public static string[] ActionsOf(IJobLibrary library) => library.Editor switch
     {
         null => [],
         { EditScript: null } => [SystemActions.AddJob],
@@ -32,42 +32,48 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
     };
 
     /// <summary>Why a library lacks an action, as a sentence after a space; otherwise empty.</summary>
-    public static string WhyLacking(IJobLibrary library, string action) => (library.Name, action) switch
+    public static string WhyLacking(IJobLibrary library, string action) => action switch
     {
-        (JobLibraries.Rq, SystemActions.AddJob or SystemActions.EditJob) =>
-            " Its jobs are pickles that can call any Python function, and the gateway neither reads nor writes a pickle.",
-        (_, SystemActions.EditJob) => " It does not keep failed jobs.",
-        (_, SystemActions.RerunJobs) => " It does not keep completed jobs.",
+        SystemActions.AddJob or SystemActions.EditJob when library.WhyNoEditor is { } why => " " + why,
+        SystemActions.EditJob => " It does not keep failed jobs.",
+        SystemActions.RerunJobs => " It does not keep completed jobs.",
         _ => "",
     };
 
     public async Task<Plan> PlanAddAsync(SystemActionRequest request)
     {
-        var editor = IJobEditor.Of(queue.Library)!;
+        var editor = queue.Library.Editor!;
         var nonce = request.Preview is null ? Guid.CreateVersion7(queue.Store.Time.GetUtcNow()) : NonceOf(request.Preview);
         var template = request.Jobs is [var named]
             ? await FindAsync(named, request.State is { } state ? [state] : queue.States)
             : null;
         var name = request.JobName ?? template?.Name;
-        var (id, given) = editor.Create(new(queue, nonce, name, JsonElement.Parse(request.Value!), template));
+        var job = new NewJob(queue, nonce, name, JsonElement.Parse(request.Value!), template);
+        var (id, given) = editor.Create(job);
         var script = new JobScript(queue, SystemActions.AddJob, writer)
         {
             Transitions = $"{queue.Library.Script}\n{editor.AddScript}{AddOnce}",
             Data = IJobEditor.Json(new[] { $"{nonce:N}", given }),
         };
         RequireChanged(await script.ChangeQueueAsync(isPreview: true));
-        SystemChange[] changes =
-            [new(id, null, JobStates.Ready), new("Name", null, name), new("Data", null, Shown(request.Value!))];
+        List<SystemChange> changes = [new(id, null, JobStates.Ready), new("Name", null, name), new("Data", null, Shown(request.Value!))];
+        if (job.Options.Count > 0)
+        {
+            changes.Add(new("Options", null, Shown(IJobEditor.Json(job.Options), Inspection.ShownBytes)));
+        }
+
+        var dropped = editor.OwnOptions.Where(option => template?.Options.GetValueOrDefault(option).AsText() is not (null or "0")).ToList();
+        string[] losses = dropped is [] ? [] : [$"These options of the template are not copied: {string.Join(", ", dropped)}."];
         return new(changes, async () => RequireChanged(await script.ChangeQueueAsync(isPreview: false)))
         {
             IdSuffix = $"-{nonce:N}",
-            Consequences = [editor.AddConsequence],
+            Consequences = [editor.AddConsequence, .. losses],
         };
     }
 
     public async Task<Plan> PlanEditAsync(SystemActionRequest request)
     {
-        var editor = IJobEditor.Of(queue.Library)!;
+        var editor = queue.Library.Editor!;
         var states = queue.States.Where(
             state => state is JobStates.Failed or JobStates.Retrying && (request.State ?? state) == state);
         var job = await FindAsync(request.Jobs![0], states);
@@ -94,7 +100,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
         {
             Seen = new object[] { JobSelection.StampOf(job), SHA256.HashData(job.Arguments) },
             Consequences = outcome.Note == "" ? [] : [outcome.Note],
-            Objects = outcome.OtherQueue is { } other ? [RelatedObject.ParentOf(job.Id, other)] : [],
+            Objects = outcome.RelatedTo(job.Id),
             Follow = _ => run!.Progress,
         };
 
@@ -109,7 +115,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
         }
     }
 
-    private static string Shown(string data) => data.Length > Job.ListedBytes ? JobData.Cut(data, Job.ListedBytes) + "…" : data;
+    private static string Shown(string data, int length = Job.ListedBytes) => data.Length > length ? JobData.Cut(data, length) + "…" : data;
 
     private static void RequireChanged(JobOutcome outcome)
     {
@@ -130,7 +136,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
 
     private async Task<Job> FindAsync(string id, IEnumerable<string> states)
     {
-        var job = (await JobSearch.FindAsync(queue, [id], states)).FirstOrDefault()
+        var job = (await JobSearch.FindAsync(queue, [id], states, JobDepth.Full)).FirstOrDefault()
             ?? throw Plan.Refuse($"Job {id}: The queue has no such job in the states {string.Join(", ", states)}.");
         return job.IsUnknown ? throw Plan.Refuse($"Job {id}: {JobRun.UnknownFormat}") : job;
     }

@@ -15,32 +15,63 @@ internal static class HangfireJob
     private const int LongHistory = 500;
 
     private static readonly string[] Brief = ["Type", "Method", "CreatedAt", "Queue", "RetryCount", "State"];
-    private static readonly string[] Full = [.. Brief, "Arguments", "RecurringJobId"];
+    private static readonly string[] Listed = [.. Brief, "Arguments", "RecurringJobId"];
+
+    /// <summary>All other fields are job parameters.</summary>
+    private static readonly string[] OfOneRun = ["Type", "Method", "ParameterTypes", "Arguments", "CreatedAt", "State", "RetryCount", "Fetched", "Checked"];
 
     private static readonly string[] State =
         ["State", "Reason", "EnqueuedAt", "StartedAt", "FailedAt", "SucceededAt", "ExceptionType", "ExceptionMessage", "ServerId", "ParentId"];
 
-    public static async Task<List<Job>> ReadAsync(JobStore store, string prefix, IReadOnlyList<JobEntry> entries, bool withArguments)
+    public static IEnumerable<JobPart> PartsOf(string prefix, JobEntry entry, JobDepth depth)
     {
-        var names = withArguments ? Full : Brief;
-        var replies = await store.ReadEachAsync(entries, entry =>
-        [
-            JobFields.Command($"{prefix}job:{IdOf(entry)}", names), JobFields.Command($"{prefix}job:{IdOf(entry)}:state", State),
-            ["LRANGE", $"{prefix}job:{IdOf(entry)}:history", -History, -1],
-        ]);
-        var jobs = replies.ConvertAll(each => JobOf(each.Item, new(names, each.Replies[0]), new(State, each.Replies[1]), each.Replies[2]));
-        var unplaced = Enumerable.Range(0, jobs.Count).Where(at => jobs[at].Hint == "" && replies[at].Replies[2].Length == History);
+        var key = $"{prefix}job:{IdOf(entry)}";
+        JobPart[] states = [new(key + ":state", "ExceptionMessage"), new(key + ":history")];
+        return depth switch
+        {
+            JobDepth.Times => [],
+            JobDepth.Brief => states,
+            JobDepth.Listed => [.. states, new(key, "Arguments") { IsPayload = true }],
+            _ => [.. states, new(key, "Arguments")],
+        };
+    }
+
+    public static async Task<List<Job>> ReadAsync(JobStore store, string prefix, IReadOnlyList<JobEntry> entries, JobDepth depth)
+    {
+        var names = depth == JobDepth.Listed ? Listed : Brief;
+        var stateNames = depth == JobDepth.Times ? ["State", "EnqueuedAt"] : State;
+        var replies = await store.ReadEachAsync(entries, CommandsOf);
+        var jobs = replies.ConvertAll(each => Decode(each.Item, each.Replies, each.Replies.ElementAtOrDefault(2)));
+        var unplaced = Enumerable.Range(0, jobs.Count).Where(at => jobs[at].Hint == "" && replies[at].Replies is [_, _, { Length: History }]);
         foreach (var (at, past) in await store.ReadEachAsync(unplaced, at => [["LRANGE", $"{prefix}job:{jobs[at].Id}:history", -LongHistory, -1]]))
         {
-            jobs[at] = JobOf(jobs[at].Entry, new(names, replies[at].Replies[0]), new(State, replies[at].Replies[1]), past[0]);
+            jobs[at] = Decode(jobs[at].Entry, replies[at].Replies, past[0]);
         }
 
         return jobs;
+
+        object[][] CommandsOf(JobEntry entry)
+        {
+            var key = $"{prefix}job:{IdOf(entry)}";
+            var call = depth == JobDepth.Full ? ["HGETALL", key] : JobFields.Command(key, names, entry);
+            var state = JobFields.Command(key + ":state", stateNames);
+
+            // The last state of a succeeded job has its result.
+            var last = entry.Set.State == JobStates.Completed ? -2 : -1;
+            return depth == JobDepth.Times ? [call, state] : [call, state, ["LRANGE", key + ":history", last - History + 1, last]];
+        }
+
+        Job Decode(JobEntry entry, RedisResult[] read, RedisResult? past)
+        {
+            var call = depth == JobDepth.Full ? JobFields.OfAll(read[0]) : new(names, read[0]) { Cuts = entry.Cuts };
+            var job = JobOf(entry, call, new(stateNames, read[1]), past);
+            return depth == JobDepth.Full ? job with { Options = call.Select(name => !OfOneRun.Contains(name)) } : job;
+        }
     }
 
     private static string IdOf(JobEntry entry) => entry.Set.IsQualified ? entry.Text[(entry.Text.LastIndexOf(':') + 1)..] : entry.Text;
 
-    private static Job JobOf(JobEntry entry, JobFields job, JobFields state, RedisResult past)
+    private static Job JobOf(JobEntry entry, JobFields job, JobFields state, RedisResult? past)
     {
         if (job.IsEmpty)
         {
@@ -58,6 +89,7 @@ internal static class HangfireJob
             Queue = queue ?? DefaultQueue,
             Name = $"{job["Type"]?.Split(',')[0]}.{job["Method"]}",
             Arguments = ArgumentsOf(job.Bytes("Arguments")),
+            CutBytes = job.CutBytes("Arguments"),
             Attempts = (job.Number("RetryCount") ?? 0) + (entry.Set.State is JobStates.Failed or JobStates.Completed ? 1 : 0),
             CreatedAt = job.Time("CreatedAt"),
             ReadyAt = state.Time("EnqueuedAt"),

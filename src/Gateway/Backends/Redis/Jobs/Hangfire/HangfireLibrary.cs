@@ -29,6 +29,10 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
 
     public string Script => HangfireScript.Text;
 
+    public IJobInspector Inspector { get; } = new HangfireInspector();
+
+    public IJobEditor Editor { get; } = new HangfireEditor();
+
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
         if (_known is null && !Registries.Any(found.Contains))
@@ -70,7 +74,9 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
 
     public IEnumerable<string> CluesFor(string key, bool isThorough) => key.StartsWith(prefix, StringComparison.Ordinal) ? Registries : [];
 
-    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) => HangfireJob.ReadAsync(store, prefix, entries, withArguments);
+    public IEnumerable<JobPart> PartsOf(JobEntry entry, JobDepth depth) => HangfireJob.PartsOf(prefix, entry, depth);
+
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) => HangfireJob.ReadAsync(store, prefix, entries, depth);
 
     public string[] ActionsOf(string state) => state switch
     {

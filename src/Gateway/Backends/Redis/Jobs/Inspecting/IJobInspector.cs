@@ -5,20 +5,14 @@ namespace Quorate.Gateway.Redis;
 /// </summary>
 internal interface IJobInspector
 {
-    private static readonly Dictionary<string, IJobInspector> All = new()
-    {
-        [JobLibraries.BullMq] = new BullInspector(),
-        [JobLibraries.Bull] = new BullInspector(),
-        [JobLibraries.Sidekiq] = new SidekiqInspector(),
-        [JobLibraries.Celery] = new CeleryInspector(),
-        [JobLibraries.Rq] = new RqInspector(),
-        [JobLibraries.Hangfire] = new HangfireInspector(),
-    };
-
-    static IJobInspector Of(JobQueue queue) => All[queue.Library.Name];
-
     /// <summary>Adds the logs, attempts, result and relatives of a job.</summary>
     Task DescribeAsync(JobQueue queue, Job job, JobRecords records);
+
+    /// <summary>The keys that the deletion of a job removes, each with one of <see cref="SystemKeyTypes"/>.</summary>
+    IEnumerable<(string Key, string Type)> KeysOf(JobQueue queue, Job job) => [];
+
+    /// <summary>The row of the queue whose job an element of those keys describes; null if it describes the job itself.</summary>
+    string? QueueNamedBy(JobQueue queue, Job job, JobRecordItem item) => null;
 
     /// <summary>Adds the workers of one installation.</summary>
     Task AddWorkersAsync(IReadOnlyList<JobQueue> queues, WorkerList workers);

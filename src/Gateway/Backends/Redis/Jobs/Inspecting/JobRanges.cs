@@ -53,45 +53,51 @@ internal sealed class JobRanges
         return new(parts) { _rank = parts is [var first, ..] && first.Set.Key == fromKey ? fromRank : 0 };
     }
 
-    /// <summary>Returns the next entries, which are all from one installation.</summary>
-    public async Task<List<JobPlace>> NextAsync(int count)
+    /// <summary>Returns the next entries, which are all from one installation, and as many as fit into a request of this depth.</summary>
+    public async Task<List<JobPlace>> NextAsync(int count, JobDepth depth)
     {
+        // A page of whole jobs can end early, so only sets of ids share a request.
         var queue = _parts[_part].Queue;
+        var parts = _parts.Skip(_part).TakeWhile(part => part.Queue.Library == queue.Library).Take(queue.Library.HasIds ? MaxSetsPerRequest : 1);
         var ranges = new List<(Part Part, long From, int Count)>();
-        while (count > 0 && !IsDone && _parts[_part].Queue.Library == queue.Library && ranges.Count < MaxSetsPerRequest)
+        foreach (var part in parts.TakeWhile(_ => count > 0))
         {
-            var part = _parts[_part];
-            var taken = (int)Math.Min(count, part.Size - _rank);
-            ranges.Add((part, _rank, taken));
-            count -= taken;
-            _rank += taken;
-            if (_rank == part.Size)
-            {
-                _part++;
-                _rank = 0;
-            }
+            var from = ranges is [] ? _rank : 0;
+            ranges.Add((part, from, (int)Math.Min(count, part.Size - from)));
+            count -= ranges[^1].Count;
         }
 
-        var replies = await queue.Store.ReadEachAsync(
-            ranges, each => [JobWalk.RangeCommand(each.Part.Set, (ulong)each.From, each.Count)]);
-        return
-        [
-            .. replies.SelectMany(each => JobWalk.RangeOf(each.Item.Part.Set, each.Replies[0])
-                .Select((entry, index) => new JobPlace(each.Item.Part.Queue, entry, each.Item.From + index))),
-        ];
+        var pages = await queue.Reader.PagesAsync(
+            ranges.ConvertAll(each => (each.Part.Set, each.Part.Set.Range(each.From, each.Count))), abbreviates: depth != JobDepth.Full);
+        var fitting = new Queue<JobEntry>(await queue.Reader.FitAsync([.. pages.SelectMany(page => page.Entries)], depth));
+        var places = new List<JobPlace>();
+        foreach (var ((part, from, _), page) in ranges.Zip(pages))
+        {
+            var taken = Math.Min(page.Entries.Count, fitting.Count);
+            for (_rank = from; _rank < from + taken; _rank++)
+            {
+                places.Add(new(part.Queue, fitting.Dequeue(), _rank));
+            }
+
+            if (_rank < part.Size && (taken < page.Entries.Count || page.Next is not null))
+            {
+                break;
+            }
+
+            _part++;
+            _rank = 0;
+        }
+
+        return places;
     }
 
     /// <summary>Returns the jobs of the next entries, each with the name of its queue's row.</summary>
-    public async Task<List<PlacedJob>> NextJobsAsync(int count, bool withArguments)
+    public async Task<List<PlacedJob>> NextJobsAsync(int count, JobDepth depth)
     {
-        var places = await NextAsync(count);
-        if (places is [])
-        {
-            return [];
-        }
-
+        var library = _parts[_part].Queue.Library;
+        var places = await NextAsync(count, depth);
         var byEntry = places.ToLookup(place => place.Entry);
-        var jobs = await places[0].Queue.Library.ReadAsync([.. places.Select(place => place.Entry)], withArguments);
+        var jobs = await library.ReadAsync([.. places.Select(place => place.Entry)], depth);
         return jobs.ConvertAll(job => new PlacedJob(job, byEntry[job.Entry].First()));
     }
 

@@ -33,7 +33,7 @@ internal sealed class JobRecords(JobStore store)
         var records = new JobRecords(queue.Store);
         try
         {
-            await (job.IsUnknown ? Task.CompletedTask : IJobInspector.Of(queue).DescribeAsync(queue, job, records));
+            await (job.IsUnknown ? Task.CompletedTask : queue.Library.Inspector.DescribeAsync(queue, job, records));
         }
         catch (SystemFailure failure)
         {
@@ -69,29 +69,13 @@ internal sealed class JobRecords(JobStore store)
         return length is 0 or > MaxBytes ? null : (byte[]?)(await store.ReadAsync([["HGET", key, field]]))[0];
     }
 
-    /// <summary>
-    /// Reads the end of a list. Redis reports no sizes of elements, so each batch is chosen from the sizes in the last one.
-    /// </summary>
+    /// <summary>Reads the end of a list.</summary>
     public async Task<List<RedisResult>> TailAsync(string part, string key)
     {
         var length = (long?)(await store.ReadAsync([["LLEN", key]]))[0] ?? 0;
-        var first = Math.Max(length - MaxElements, 0);
-        var elements = new List<RedisResult>();
-        var bytes = 0L;
-        var batch = 1L;
-        for (var end = length; end > first && bytes < MaxBytes;)
-        {
-            var start = Math.Max(end - batch, first);
-            var read = RedisServers.Items((await store.ReadAsync([["LRANGE", key, start, end - 1]]))[0]);
-            var sizes = read.Select(each => ((byte[])each!).LongLength).DefaultIfEmpty().ToList();
-            elements.InsertRange(0, read);
-            bytes += sizes.Sum();
-            batch = Math.Clamp((MaxBytes - bytes) / (sizes.Max() + 1), 1, Math.Min(batch * 10, 200));
-            end = start;
-        }
-
-        Limit(part, elements.Count, length);
-        return elements;
+        var rows = length == 0 ? [] : (await store.PagesAsync([new(RedisRange.ListFromEnd, key, "0", MaxElements)]))[0].Rows;
+        Limit(part, rows.Count, length);
+        return [.. rows.Select(row => row[0]).Reverse()];
     }
 
     private JobView AddTo(JobView view)

@@ -24,14 +24,14 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope,
     public async Task<(FailureCount Count, long Signature)> CountAsync(string state, bool byPattern)
     {
         var ranges = await OpenAsync(state, set => set with { IsReversed = false }, null);
-        var batch = JobWalk.FirstBatch;
+        var batch = JobReader.FirstBatch;
         return (new(NextAsync, byPattern, ranges.Total, ranges.Signature, time), ranges.Signature);
 
         async Task<FailureBatch> NextAsync()
         {
-            var read = ranges.IsDone ? [] : await ranges.NextJobsAsync(batch, withArguments: false);
+            var read = ranges.IsDone ? [] : await ranges.NextJobsAsync(batch, JobDepth.Brief);
             var jobs = read.FindAll(Has);
-            batch = read is [] ? batch : JobWalk.BatchAfter(read.Count, read.Sum(each => each.Job.Size));
+            batch = read is [] ? batch : JobReader.BatchAfter(read.Count);
             return new(jobs.ConvertAll(each => (each.Job, each.Queue)), jobs.Count, ranges.IsDone);
         }
     }
@@ -41,14 +41,14 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope,
         var began = RealTime.Clock.GetTimestamp();
         var ranges = await OpenAsync(filter.State, set => set, cursor);
         var items = new List<JobView>();
-        var batch = Math.Min(limit + 1, JobWalk.FirstBatch / 4);
+        var batch = Math.Min(limit + 1, JobReader.FirstBatch);
         var asked = 0;
         var scanned = 0;
         var bytes = 0L;
         while (!ranges.IsDone && asked < Inspection.MaxScanned && bytes < MaxBytes
             && (asked == 0 || RealTime.Clock.GetElapsedTime(began) < TimePerPage))
         {
-            var read = await ranges.NextJobsAsync(batch, withArguments: true);
+            var read = await ranges.NextJobsAsync(batch, filter.Text is null ? JobDepth.Listed : JobDepth.Full);
             foreach (var each in read.Where(Has))
             {
                 var matches = each.Job.Matches(filter);
@@ -65,10 +65,9 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope,
                 }
             }
 
-            var size = read.Sum(each => each.Job.Size);
             asked += batch;
-            bytes += size;
-            batch = Math.Min(read is [] ? batch : JobWalk.BatchAfter(read.Count, size), Inspection.MaxScanned - asked);
+            bytes += read.Sum(each => each.Job.Size);
+            batch = Math.Min(read is [] ? batch : JobReader.BatchAfter(read.Count), Inspection.MaxScanned - asked);
         }
 
         return new(items, ranges.Cursor, scanned, []);
@@ -82,8 +81,8 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope,
         var isFirst = true;
         while (!ranges.IsDone && items.Count < limit && (isFirst || RealTime.Clock.GetElapsedTime(began) < TimePerPage))
         {
-            var places = await ranges.NextAsync(Math.Min(limit - items.Count, MaxSchedules));
-            var schedules = places is [] ? [] : await IJobInspector.Of(places[0].Queue).ReadSchedulesAsync(places);
+            var places = await ranges.NextAsync(Math.Min(limit - items.Count, MaxSchedules), JobDepth.Times);
+            var schedules = places is [] ? [] : await places[0].Queue.Library.Inspector.ReadSchedulesAsync(places);
             items.AddRange(schedules.Where(schedule => scope.Has(schedule.Queue)));
             isFirst = false;
         }
@@ -92,7 +91,7 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope,
     }
 
     private static JobSet[] SchedulesOf(JobQueue queue) =>
-        IJobInspector.Of(queue).SchedulesKeyOf(queue) is { } key ? [new(JobStates.Delayed, key, JobSetKind.SortedSet)] : [];
+        queue.Library.Inspector.SchedulesKeyOf(queue) is { } key ? [new(JobStates.Delayed, key, JobSetKind.SortedSet)] : [];
 
     private bool Has(PlacedJob job) => scope.IsWholeSystem || (job.Queue is { } queue && _names.Contains(queue));
 

@@ -8,8 +8,8 @@ internal sealed class WorkerList
     /// <summary>The limit for each installation.</summary>
     public const int MaxWorkers = 1000;
 
-    private const int MaxJobs = 2000;
-    private const int MaxBytes = 16 << 20;
+    public const int MaxJobs = 2000;
+    public const int MaxBytes = 16 << 20;
 
     private readonly List<(IReadOnlyList<JobQueue> Queues, SystemGap Gap)> _gaps = [];
     private IReadOnlyList<JobQueue> _reading = [];
@@ -26,7 +26,7 @@ internal sealed class WorkerList
             workers._reading = [.. installation];
             try
             {
-                await IJobInspector.Of(workers._reading[0]).AddWorkersAsync(workers._reading, workers);
+                await installation.Key.Inspector.AddWorkersAsync(workers._reading, workers);
             }
             catch (SystemFailure failure)
             {
@@ -63,36 +63,23 @@ internal sealed class WorkerList
         return [.. workers.Take(MaxWorkers)];
     }
 
-    /// <summary>Reads active jobs in batches, until there are no more or a limit is reached.</summary>
-    public async Task<List<T>> ActiveAsync<T>(Func<bool> isDone, Func<int, Task<List<T>>> next, Func<T, Job> jobOf)
+    /// <summary>Reads the active jobs of a library that keeps them in lists or sorted sets, until a limit is reached.</summary>
+    public async Task<List<PlacedJob>> ActiveAsync(IEnumerable<JobQueue> queues)
     {
-        var jobs = new List<T>();
-        var bytes = 0L;
-        var batch = JobWalk.FirstBatch / 4;
-        while (!isDone() && jobs.Count < MaxJobs && bytes < MaxBytes)
+        var ranges = await JobRanges.OpenAsync(
+            queues, queue => queue.Layout.Sets.Where(set => set.State == JobStates.Active), null);
+        var jobs = new List<PlacedJob>();
+        while (!ranges.IsDone && jobs.Count < MaxJobs && jobs.Sum(each => each.Job.Size) < MaxBytes)
         {
-            var read = await next(Math.Min(batch, MaxJobs - jobs.Count));
-            var size = read.Sum(each => jobOf(each).Size);
-            jobs.AddRange(read);
-            bytes += size;
-            batch = JobWalk.BatchAfter(read.Count, size);
+            jobs.AddRange(await ranges.NextJobsAsync(MaxJobs - jobs.Count, JobDepth.Brief));
         }
 
-        if (!isDone())
+        if (!ranges.IsDone)
         {
             AddGap($"Only {jobs.Count} active jobs are listed.");
         }
 
         return jobs;
-    }
-
-    /// <summary>Reads the active jobs of a library that keeps them in lists or sorted sets.</summary>
-    public async Task<List<PlacedJob>> ActiveAsync(IEnumerable<JobQueue> queues)
-    {
-        var ranges = await JobRanges.OpenAsync(
-            queues, queue => queue.Layout.Sets.Where(set => set.State == JobStates.Active), null);
-        return await ActiveAsync(
-            () => ranges.IsDone, count => ranges.NextJobsAsync(count, withArguments: false), each => each.Job);
     }
 
     /// <summary>A worker of the chosen queue also shows its other queues and their jobs, if the caller may read them.</summary>

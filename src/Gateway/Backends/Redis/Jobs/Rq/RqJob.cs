@@ -6,28 +6,55 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The hash of an RQ job. Its data is a compressed pickle, which is only decompressed. Since 1.12, its errors are in a stream of results.</summary>
 internal static class RqJob
 {
+    private static readonly string[] Times = ["created_at", "enqueued_at"];
+
     private static readonly string[] Brief =
-        ["description", "status", "created_at", "enqueued_at", "started_at", "ended_at", "exc_info", "worker_name", "retries_left", "dependency_ids"];
+        [.. Times, "description", "status", "started_at", "ended_at", "exc_info", "worker_name", "retries_left", "dependency_ids"];
 
-    private static readonly string[] Full = [.. Brief, "data"];
+    private static readonly string[] Options =
+        ["timeout", "ttl", "result_ttl", "failure_ttl", "retry_intervals", "repeats_left", "repeat_intervals", "group_id"];
 
-    public static async Task<List<Job>> ReadAsync(JobStore store, string prefix, IReadOnlyList<JobEntry> entries, bool withArguments)
+    /// <summary>By <see cref="JobDepth"/>.</summary>
+    private static readonly string[][] Fields = [Times, Brief, [.. Brief, "data"], [.. Brief, "data", .. Options]];
+
+    public static string? StateOf(string? status) => status switch
     {
-        var names = withArguments ? Full : Brief;
+        "queued" => JobStates.Ready,
+        "scheduled" => JobStates.Delayed,
+        "deferred" => JobStates.Blocked,
+        "started" => JobStates.Active,
+        "failed" or "stopped" => JobStates.Failed,
+        "finished" => JobStates.Completed,
+        _ => null,
+    };
+
+    public static IEnumerable<JobPart> PartsOf(string prefix, JobEntry entry, JobDepth depth)
+    {
+        var parts = Fields[(int)depth].Intersect(["description", "exc_info", "data"])
+            .Select(field => new JobPart($"{prefix}job:{IdOf(entry)}", field) { IsPayload = field != "exc_info" });
+        return HasError(entry, depth) ? parts.Append(new($"{prefix}results:{IdOf(entry)}")) : parts;
+    }
+
+    public static async Task<List<Job>> ReadAsync(JobStore store, string prefix, IReadOnlyList<JobEntry> entries, JobDepth depth)
+    {
+        var names = Fields[(int)depth];
         var now = store.Time.GetUtcNow().ToUnixTimeSeconds();
         var replies = await store.ReadEachAsync(
             entries.Where(entry => !(entry.Set.Expires && entry.Number >= 0 && entry.Number <= now)),
-            entry => entry.Set.State is JobStates.Failed or JobStates.Delayed
-                ? [JobFields.Command($"{prefix}job:{IdOf(entry)}", names), ["XREVRANGE", $"{prefix}results:{IdOf(entry)}", "+", "-", "COUNT", 1]]
-                : [JobFields.Command($"{prefix}job:{IdOf(entry)}", names)]);
-        return replies.ConvertAll(each => JobOf(each.Item, new(names, each.Replies[0]), each.Replies.ElementAtOrDefault(1), withArguments));
+            entry => HasError(entry, depth)
+                ? [JobFields.Command($"{prefix}job:{IdOf(entry)}", names, entry), ["XREVRANGE", $"{prefix}results:{IdOf(entry)}", "+", "-", "COUNT", 1]]
+                : [JobFields.Command($"{prefix}job:{IdOf(entry)}", names, entry)]);
+        return replies.ConvertAll(
+            each => JobOf(each.Item, new(names, each.Replies[0]) { Cuts = each.Item.Cuts }, each.Replies.ElementAtOrDefault(1), depth));
     }
+
+    private static bool HasError(JobEntry entry, JobDepth depth) => depth != JobDepth.Times && entry.Set.State is JobStates.Failed or JobStates.Delayed;
 
     /// <summary>In version 2, the entry of an active job ends with the 32 digits of its execution.</summary>
     private static string IdOf(JobEntry entry) =>
         entry.Set.State == JobStates.Active && entry.Text.Split(':') is [var id, { Length: 32 }] ? id : entry.Text;
 
-    private static Job JobOf(JobEntry entry, JobFields job, RedisResult? results, bool withArguments)
+    private static Job JobOf(JobEntry entry, JobFields job, RedisResult? results, JobDepth depth)
     {
         if (job.IsEmpty)
         {
@@ -37,22 +64,30 @@ internal static class RqJob
         var result = RedisServers.Items(results) is [var last] ? RedisServers.Fields(last[1]).GetValueOrDefault("exc_string") : null;
         var bytes = JobData.Inflate(job.Bytes("exc_info")) ?? JobData.Inflate(JobData.FromBase64(result));
         var trace = bytes is null ? null : Encoding.UTF8.GetString(bytes);
+
+        // RQ leaves an entry in these registries when its id is enqueued again. Workers and the scheduler follow the other sets.
+        var isRegistry = entry.Set.State is JobStates.Failed or JobStates.Completed or JobStates.Blocked;
+        var state = StateOf(job["status"]);
         return new(entry, IdOf(entry))
         {
             Name = job["description"]?.Split('(')[0],
-            Arguments = JobData.Inflate(job.Bytes("data")) ?? job.Bytes("data") ?? [],
+            Arguments = job.Bytes("data") ?? [],
+            Decompress = JobData.Inflate,
+            CutBytes = job.CutBytes("data"),
+            Options = job.Select(Options.Contains),
+            CurrentState = isRegistry && state != entry.Set.State ? state : null,
             CreatedAt = job.Time("created_at"),
             ReadyAt = job.Time("enqueued_at"),
             RunAt = JobData.TimeOf(entry.Number),
             StartedAt = job.Time("started_at"),
             FinishedAt = job.Time("ended_at"),
             Error = trace is null ? null : ErrorOf(trace),
-            StackTrace = withArguments ? trace : null,
+            StackTrace = depth == JobDepth.Full ? trace : null,
             Details =
             [
                 ("call", job["description"]), ("worker", job["worker_name"]), ("retriesLeft", job["retries_left"]), ("dependsOn", job["dependency_ids"]),
             ],
-            Hint = job["created_at"] ?? "",
+            Hint = $"{job["created_at"]} {job["status"]}",
         };
     }
 

@@ -15,6 +15,12 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
 
     public string Script => RqScript.Text;
 
+    public IJobInspector Inspector { get; } = new RqInspector();
+
+    public IJobEditor? Editor => null;
+
+    public string WhyNoEditor => "Its jobs are pickles that can call any Python function, and the gateway neither reads nor writes a pickle.";
+
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
         if (_known is null && !Registries.Any(found.Contains))
@@ -50,6 +56,8 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
         IsPaused = _known.IsSuspended,
         Version = _known.Version,
         ReadOnlyReason = WhyReadOnly(_known.Version),
+        ConsequenceOf = action => action != SystemActions.DeleteJobs ? null
+            : "RQ stops recording a dependent once it is enqueued. Such a job runs without the result of a deleted job.",
     };
 
     public bool Owns(string key) => _known is not null && key.StartsWith(prefix, StringComparison.Ordinal);
@@ -60,7 +68,9 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
 
     public IEnumerable<string> CluesFor(string key, bool isThorough) => key.StartsWith(prefix, StringComparison.Ordinal) ? Registries : [];
 
-    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) => RqJob.ReadAsync(store, prefix, entries, withArguments);
+    public IEnumerable<JobPart> PartsOf(JobEntry entry, JobDepth depth) => RqJob.PartsOf(prefix, entry, depth);
+
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) => RqJob.ReadAsync(store, prefix, entries, depth);
 
     public string[] ActionsOf(string state) => state switch
     {

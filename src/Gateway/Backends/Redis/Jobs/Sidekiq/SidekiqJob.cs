@@ -8,11 +8,19 @@ internal static class SidekiqJob
 {
     private const int DefaultRetries = 25;
 
-    public static Job Read(JobEntry entry, bool withArguments)
+    /// <summary>All other members are options.</summary>
+    private static readonly string[] OfOneRun =
+    [
+        "class", "args", "queue", "jid", "created_at", "enqueued_at", "at", "retry_count", "retried_at", "failed_at", "discarded_at",
+        "error_class", "error_message", "error_backtrace", "interrupted_count",
+    ];
+
+    public static JsonElement PayloadOf(JobEntry entry) => PayloadOf(entry, JobData.Json(entry.Member));
+
+    public static Job Read(JobEntry entry, JobDepth depth)
     {
-        // The entry of an active job wraps the job, usually as a string.
         var outer = JobData.Json(entry.Member);
-        var job = entry.Set.State == JobStates.Active ? JobData.Json(outer.TextOf("payload")) : outer;
+        var job = PayloadOf(entry, outer);
         if (job.TextOf("jid") is not { } id || job.TextOf("class") is not { } type || job.Member("args").ValueKind != JsonValueKind.Array)
         {
             // Sidekiq moves such entries to the dead set. One that names no queue is listed in the default queue.
@@ -26,20 +34,26 @@ internal static class SidekiqJob
             };
         }
 
+        // Since version 8.1, a duration replaces the number of retries.
+        var retries = job.TextOf("retry") == "false" ? 0 : job.NumberOf("retry") ?? DefaultRetries;
+        var isTimed = job.TextOf("retry_for") is not null && job.TextOf("retry") != "false";
+        var cut = entry.Cuts?.GetValueOrDefault("args");
         return new(entry, id)
         {
             Queue = outer.TextOf("queue") ?? "default",
-            Name = job.TextOf("wrapped") ?? type,
-            Arguments = job.Member("args").AsBytes(),
+            Name = job.TextOf("display_class") ?? MailOf(job) ?? job.TextOf("wrapped") ?? type,
+            Arguments = cut?.Head ?? job.Member("args").AsBytes(),
+            CutBytes = cut?.Bytes,
+            Options = depth == JobDepth.Full ? job.MembersExcept(OfOneRun) : [],
             Attempts = (job.NumberOf("retry_count") + 1) ?? 0,
-            MaxAttempts = 1 + (job.NumberOf("retry") ?? (job.TextOf("retry") == "false" ? 0 : DefaultRetries)),
+            MaxAttempts = isTimed ? null : 1 + retries,
             CreatedAt = JobData.TimeOf(job.NumberOf("created_at")),
             ReadyAt = JobData.TimeOf(job.NumberOf("enqueued_at")),
             RunAt = JobData.TimeOf(entry.Number),
             StartedAt = JobData.TimeOf(outer.NumberOf("run_at")),
             FinishedAt = FailureTimeOf(job),
             Error = ErrorOf(job),
-            StackTrace = withArguments ? TraceOf(job.Member("error_backtrace")) : null,
+            StackTrace = depth == JobDepth.Full ? TraceOf(job.Member("error_backtrace")) : null,
             Details = [("tags", job.TextOf("tags")), ("batch", job.TextOf("bid"))],
         };
     }
@@ -63,6 +77,17 @@ internal static class SidekiqJob
             : (now.ToUnixTimeMilliseconds() / 1000m).ToString("0.000", CultureInfo.InvariantCulture);
         return [.. text, .. Encoding.UTF8.GetBytes("\"enqueued_at\":" + time + "}")];
     }
+
+    /// <summary>The entry of an active job wraps the job, usually as a string.</summary>
+    private static JsonElement PayloadOf(JobEntry entry, JsonElement outer) =>
+        entry.Set.State == JobStates.Active ? JobData.Json(outer.TextOf("payload")) : outer;
+
+    /// <summary>Rails sends all mails with one job class, whose first arguments are the mailer and its method.</summary>
+    private static string? MailOf(JsonElement job) =>
+        job.TextOf("wrapped") is "ActionMailer::MailDeliveryJob" or "ActionMailer::DeliveryJob" or "ActionMailer::Parameterized::DeliveryJob"
+        && job.Member("args").Elements().FirstOrDefault().Member("arguments").Elements() is [var mailer, var method, ..]
+            ? $"{mailer.AsText()}#{method.AsText()}"
+            : null;
 
     private static DateTimeOffset? FailureTimeOf(JsonElement job) =>
         JobData.TimeOf(job.NumberOf("retried_at") ?? job.NumberOf("failed_at"));

@@ -34,6 +34,12 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
         end
         """;
 
+    public IJobInspector Inspector { get; } = new SidekiqInspector();
+
+    public IJobEditor Editor { get; } = new SidekiqEditor();
+
+    public string PayloadMember => "args";
+
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
         if (_known is null && !Registries.Any(found.Contains))
@@ -93,8 +99,10 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
         : name.StartsWith("queue:", StringComparison.Ordinal) ? [prefix + "queues"]
         : [];
 
-    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) =>
-        Task.FromResult(entries.Select(entry => SidekiqJob.Read(entry, withArguments)).ToList());
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
+        Task.FromResult(entries.Select(entry => SidekiqJob.Read(entry, depth)).ToList());
+
+    public string? LossOf(Job job) => job.Detail("batch") is { } batch ? $"Its batch {JobData.Cut(batch, 100)} does not succeed without it." : null;
 
     public string[] ActionsOf(string state) => state switch
     {
@@ -115,8 +123,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     {
         var sizes = await store.ReadEachAsync(_sorted.Concat(queues.Select(ReadyOf)), set => [set.CountCommand], omitsDenied: true);
         var filled = sizes.Where(each => (long?)each.Replies[0] > 0).Select(each => each.Item);
-        var heads = await store.ReadEachAsync(filled.Take(100), set => [JobWalk.RangeCommand(set, 0, 3)]);
-        return heads.SelectMany(each => JobWalk.RangeOf(each.Item, each.Replies[0])).Any(entry => !SidekiqJob.Read(entry, withArguments: false).IsUnknown)
+        var heads = await new JobReader(store, this).PagesAsync([.. filled.Take(100).Select(set => (set, set.Range(0, 3)))], abbreviates: true);
+        return heads.SelectMany(page => page.Entries).Any(entry => !SidekiqJob.Read(entry, JobDepth.Times).IsUnknown)
             || (queues is not []
                 && (await store.ReadAsync([["EXISTS", prefix + "stat:processed"], ["EXISTS", prefix + "stat:failed"]])).All(each => (long?)each == 1));
     }

@@ -10,16 +10,6 @@ internal sealed class RqInspector : IJobInspector
     private static readonly string[] Worker = ["hostname", "queues", "state", "birth", "last_heartbeat", "death", "current_job"];
     private static readonly string[] Linked = ["origin", "status", "description", "started_at"];
 
-    private static readonly Dictionary<string, string> States = new()
-    {
-        ["queued"] = JobStates.Ready,
-        ["scheduled"] = JobStates.Delayed,
-        ["deferred"] = JobStates.Blocked,
-        ["started"] = JobStates.Active,
-        ["failed"] = JobStates.Failed,
-        ["finished"] = JobStates.Completed,
-    };
-
     public async Task DescribeAsync(JobQueue queue, Job job, JobRecords records)
     {
         var key = $"{queue.Layout.Base}job:{job.Id}";
@@ -34,6 +24,16 @@ internal sealed class RqInspector : IJobInspector
 
         // Before version 1.12, the result is a field of the job.
         records.Result ??= job.State == JobStates.Completed ? await records.FieldAsync("Result", key, "result") : null;
+    }
+
+    public IEnumerable<(string Key, string Type)> KeysOf(JobQueue queue, Job job)
+    {
+        var key = $"{queue.Layout.Base}job:{job.Id}";
+        return
+        [
+            (key, SystemKeyTypes.Hash), (key + ":dependents", SystemKeyTypes.Set), (key + ":dependencies", SystemKeyTypes.Set),
+            ($"{queue.Layout.Base}results:{job.Id}", SystemKeyTypes.Stream),
+        ];
     }
 
     public async Task AddWorkersAsync(IReadOnlyList<JobQueue> queues, WorkerList workers)
@@ -60,47 +60,26 @@ internal sealed class RqInspector : IJobInspector
         }
     }
 
-    /// <summary>Reads the results from the newest, in batches that are chosen from the sizes so far.</summary>
     private static async Task AddResultsAsync(JobQueue queue, Job job, JobRecords records)
     {
         var key = $"{queue.Layout.Base}results:{job.Id}";
         var total = (long?)(await queue.Store.ReadAsync([["XLEN", key]]))[0] ?? 0;
-        var count = 0;
-        var bytes = 0L;
-        var before = "+";
-        while (count < Math.Min(total, JobRecords.MaxAttempts) && bytes < JobRecords.MaxBytes)
+        var newest = total == 0 ? [] : (await queue.Store.PagesAsync([new("XREVRANGE", key, "+", JobRecords.MaxAttempts)]))[0].Rows;
+        foreach (var entry in newest)
         {
-            // An exclusive range needs Redis 6.2, so each batch repeats the last entry.
-            var skipped = count == 0 ? 0 : 1;
-            var batch = count == 0 ? 1 : Math.Clamp((JobRecords.MaxBytes - bytes) / (1 + (bytes / count)), 1, 10);
-            var entries = RedisServers.Items(
-                (await queue.Store.ReadAsync([["XREVRANGE", key, before, "-", "COUNT", batch + skipped]]))[0]);
-            if (entries.Length <= skipped)
+            var fields = RedisServers.Fields(entry[1]);
+            if (JobData.Inflate(JobData.FromBase64(fields.GetValueOrDefault("exc_string"))) is { } trace)
             {
-                break;
+                var text = Encoding.UTF8.GetString(trace);
+                records.Attempts.Insert(0, new(JobData.TimeOf($"{entry[0]}".Split('-')[0]), RqJob.ErrorOf(text), text));
             }
-
-            foreach (var entry in entries.Skip(skipped))
+            else if (entry == newest[0] && job.State == JobStates.Completed)
             {
-                var fields = RedisServers.Fields(entry[1]);
-                before = $"{entry[0]}";
-                var trace = JobData.Inflate(JobData.FromBase64(fields.GetValueOrDefault("exc_string")));
-                if (trace is not null)
-                {
-                    var text = Encoding.UTF8.GetString(trace);
-                    records.Attempts.Insert(0, new(JobData.TimeOf(before.Split('-')[0]), RqJob.ErrorOf(text), text));
-                }
-                else if (count == 0 && job.State == JobStates.Completed)
-                {
-                    records.Result = JobData.FromBase64(fields.GetValueOrDefault("return_value"));
-                }
-
-                count++;
-                bytes += fields.Values.Sum(value => value.Length) + (trace?.Length ?? 0);
+                records.Result = JobData.FromBase64(fields.GetValueOrDefault("return_value"));
             }
         }
 
-        records.Limit("Results", count, total);
+        records.Limit("Results", newest.Count, total);
     }
 
     private static async Task<IEnumerable<JobLink>> LinksAsync(JobQueue queue, IEnumerable<string> ids) =>
@@ -109,7 +88,7 @@ internal sealed class RqInspector : IJobInspector
         select new JobLink(queue.RowOf(job["origin"]), each.Item)
         {
             Name = JobData.Cut(job["description"]?.Split('(')[0], Job.ListedBytes),
-            State = States.GetValueOrDefault(job["status"] ?? ""),
+            State = RqJob.StateOf(job["status"]),
             StartedAt = job["status"] == "started" ? job.Time("started_at") : null,
         };
 }

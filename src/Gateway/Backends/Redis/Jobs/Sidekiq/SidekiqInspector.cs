@@ -5,6 +5,9 @@ namespace Quorate.Gateway.Redis;
 /// </summary>
 internal sealed class SidekiqInspector : IJobInspector
 {
+    private const int ProcessesPerRequest = 20;
+    private const int JobsPerProcess = 200;
+
     private static readonly string[] Process = ["info", "beat", "quiet", "busy", "concurrency"];
 
     public Task DescribeAsync(JobQueue queue, Job job, JobRecords records) => Task.CompletedTask;
@@ -23,7 +26,7 @@ internal sealed class SidekiqInspector : IJobInspector
             where (long?)each.Replies[1] > 0 || (long?)each.Replies[2] > 0
             let suffix = (long?)each.Replies[1] > 0 ? "work" : "workers"
             select new JobSet(JobStates.Active, $"{prefix}{each.Item}:{suffix}", JobSetKind.Hash));
-        var active = await workers.ActiveAsync(() => work.Count == 0, count => NextAsync(any, work, count, workers), job => job);
+        var active = await ActiveAsync(any, work, workers);
         var byProcess = active.ToLookup(job => job.Entry.Set.Key[prefix.Length..job.Entry.Set.Key.LastIndexOf(':')]);
         foreach (var (id, answers) in replies)
         {
@@ -43,17 +46,23 @@ internal sealed class SidekiqInspector : IJobInspector
         }
     }
 
-    /// <summary>Reads the jobs of some processes. A process usually has up to 10 threads.</summary>
-    private static async Task<List<Job>> NextAsync(JobQueue any, Queue<JobSet> work, int count, WorkerList workers)
+    private static async Task<List<Job>> ActiveAsync(JobQueue any, Queue<JobSet> work, WorkerList workers)
     {
-        var sets = Enumerable.Range(0, Math.Clamp(count / 10, 1, work.Count)).Select(_ => work.Dequeue()).ToList();
-        var pages = (await any.Store.ReadEachAsync(sets, set => [JobWalk.RangeCommand(set, 0, 2 * JobWalk.FirstBatch)]))
-            .ConvertAll(each => JobWalk.ScanOf(each.Item, each.Replies[0]));
-        if (pages.Exists(page => page.Next != 0))
+        var jobs = new List<Job>();
+        var isCut = false;
+        while (work.Count > 0 && jobs.Count < WorkerList.MaxJobs && jobs.Sum(job => job.Size) < WorkerList.MaxBytes)
         {
-            workers.AddGap("Only about 200 jobs of each process are listed.");
+            var sets = Enumerable.Range(0, Math.Min(ProcessesPerRequest, work.Count)).Select(_ => work.Dequeue()).ToList();
+            var pages = await any.Reader.PagesAsync(sets.ConvertAll(set => (set, set.Range(0, JobsPerProcess))), abbreviates: false);
+            isCut |= pages.Exists(page => page.Next is not null);
+            jobs.AddRange(await any.Library.ReadAsync([.. pages.SelectMany(page => page.Entries)], JobDepth.Brief));
         }
 
-        return await any.Library.ReadAsync([.. pages.SelectMany(page => page.Entries)], withArguments: false);
+        if (isCut || work.Count > 0)
+        {
+            workers.AddGap($"Only {jobs.Count} active jobs are listed.");
+        }
+
+        return jobs;
     }
 }

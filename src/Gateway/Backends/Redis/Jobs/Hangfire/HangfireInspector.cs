@@ -48,6 +48,12 @@ internal sealed class HangfireInspector : IJobInspector
         records.Limit("Children", JobRecords.MaxRelatives, children.Length);
     }
 
+    public IEnumerable<(string Key, string Type)> KeysOf(JobQueue queue, Job job)
+    {
+        var key = $"{queue.Layout.Base}job:{job.Id}";
+        return [(key, SystemKeyTypes.Hash), (key + ":state", SystemKeyTypes.Hash), (key + ":history", SystemKeyTypes.List)];
+    }
+
     public async Task AddWorkersAsync(IReadOnlyList<JobQueue> queues, WorkerList workers)
     {
         var any = queues[0];
@@ -116,7 +122,7 @@ internal sealed class HangfireInspector : IJobInspector
     {
         var unlisted = new JobSet(JobStates.Blocked, "", JobSetKind.List);
         var entries = ids.OfType<string>().Distinct().Select(id => new JobEntry(unlisted, Encoding.UTF8.GetBytes(id)));
-        var jobs = await queue.Library.ReadAsync([.. entries], withArguments: false);
+        var jobs = await queue.Reader.ReadAllAsync(entries, JobDepth.Brief);
         return
             from each in await queue.Store.ReadEachAsync(jobs, job => [["HGET", $"{queue.Layout.Base}job:{job.Id}", "State"]])
             let state = States.GetValueOrDefault($"{each.Replies[0]}")

@@ -1,0 +1,55 @@
+using System.Text;
+using static Quorate.Gateway.Safeguards.ActionRequests;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>
+/// Writes a message of task protocol 2. The empty exchange lets Celery restore it to its queue without a binding.
+/// </summary>
+internal sealed class CeleryEditor : IJobEditor
+{
+    public string AddScript => "local function add(given) write('LPUSH', given.list, given.message) end";
+
+    public string? EditScript => null;
+
+    public string AddConsequence => "A worker discards the task if it does not know the name, or does not accept unsigned JSON. "
+        + "The task waits in the list of the highest priority, unless its template is ready.";
+
+    public string[] OwnOptions => ["eta", "expires", "group", "group_index", "compression"];
+
+    public (string Id, object Given) Create(NewJob job)
+    {
+        var parts = job.Data.Elements();
+        Require(
+            parts is [{ ValueKind: JsonValueKind.Array }, { ValueKind: JsonValueKind.Object }, .. var rest]
+                && rest.All(HasNoWorkflow),
+            "value",
+            "must be [args, kwargs] for Celery, such as [[1, 2], {}], without a chain, a chord or callbacks");
+        var id = $"{job.Nonce}";
+        var route = new { exchange = "", routing_key = job.Queue.Layout.Queue };
+        var body = IJobEditor.Json(new object[] { parts[0], parts[1], new { } });
+        var headers = job.OptionsWith(
+            new() { ["lang"] = "py", ["task"] = job.RequiredName, ["id"] = id, ["root_id"] = id, ["retries"] = 0, ["origin"] = "quorate" });
+        headers.Remove("priority", out var priority);
+        var message = new Dictionary<string, object>
+        {
+            ["body"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(body)),
+            ["content-encoding"] = "utf-8",
+            ["content-type"] = "application/json",
+            ["headers"] = headers,
+            ["properties"] = new
+            {
+                correlation_id = id, delivery_mode = 2, delivery_info = route, priority = priority ?? 0, body_encoding = "base64",
+                delivery_tag = id,
+            },
+        };
+
+        // The priority steps are not recorded, so only a ready template shows which list workers read for its priority.
+        var list = job.Template is { State: JobStates.Ready } template ? template.Entry.Set : job.Queue.Layout.Sets[0];
+        return (id, new { list = list.Key, message = IJobEditor.Json(message) });
+    }
+
+    private static bool HasNoWorkflow(JsonElement options) =>
+        options.ValueKind == JsonValueKind.Object
+            && options.EnumerateObject().All(each => each.Value.ValueKind == JsonValueKind.Null);
+}
