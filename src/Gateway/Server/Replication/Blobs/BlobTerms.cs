@@ -17,6 +17,8 @@ internal sealed class BlobTerms
     public static readonly ParameterDoc IfNoneMatchDoc = new(
         HeaderNames.IfNoneMatch, ParameterLocation.Header, "A SHA-256 that the stored blob must not have. `*`: the blob must not exist.");
 
+    public static readonly BlobTerms None = new([]);
+
     private const string Separator = ": ";
     private const int MaxValueLength = 2048;
 

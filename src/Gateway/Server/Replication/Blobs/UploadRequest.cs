@@ -23,7 +23,7 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
     public long? Number { get; private init; }
 
     /// <summary>The checksums and conditions that apply to the whole blob.</summary>
-    public BlobTerms Terms { get; private init; } = null!;
+    public BlobTerms Terms { get; private init; } = BlobTerms.None;
 
     /// <summary>The checksums of this part alone.</summary>
     public IReadOnlyList<Checksum> PartChecksums { get; private init; } = [];
