@@ -116,7 +116,7 @@ public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway share
     public sealed class ClientsGateway : SharedGateway
     {
         private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync(
-            "--nodes", "1", "--regions", "eu,us", "--Archive:Enabled", "false",
+            "--Regions:NodesPerRegion", "1", "--regions", "eu,us", "--Archive:Enabled", "false",
             "--Approvals:Operations", "purgeQueue", "--Gateway:PathBase", "/quorate");
     }
 }

@@ -55,9 +55,10 @@ class Documents(Connection):
 
     def watch_changes(self, collection: str, *, since: str | None = None) -> Iterator[api.DocumentChanges]:
         """The pages of `get_changes`, and then a page for each new change. It continues through outages, and can raise `position_expired` at any time."""
+        resume = {} if since is None else {"Last-Event-ID": since}
         page: api.DocumentChanges
-        for page in self._stream(f"{collection_path(collection)}/changes:watch", lambda: {} if since is None else {"Last-Event-ID": since}):
-            since = page["position"]
+        for page in self._stream(f"{collection_path(collection)}/changes:watch", resume.copy):
+            resume["Last-Event-ID"] = page["position"]
             yield page
 
     def get_conflict(self, conflict_id: str) -> api.ConflictView | None:

@@ -3,6 +3,7 @@ using Quorate.Gateway.Barriers;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Cluster;
+using Quorate.Gateway.CollectionChanges;
 using Quorate.Gateway.Counters;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Elections;
@@ -80,6 +81,7 @@ internal static class ServerFeatures
         .AddEvents()
         .AddSessions()
         .AddDocuments()
+        .AddCollectionChanges()
         .AddConflicts()
         .AddReplication();
 

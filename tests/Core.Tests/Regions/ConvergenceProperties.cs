@@ -152,11 +152,21 @@ public sealed class ConvergenceProperties
     /// <summary>Every change to every region, to each in another order, some twice.</summary>
     private static void Deliver(Region[] regions, List<ChangeEvent> changes)
     {
-        for (var i = 0; i < regions.Length; i++)
+        // A region that has dropped a collection sends the writes that it had not seen again.
+        const int MaxRounds = 20;
+        var delivered = 0;
+        for (var round = 0; delivered < changes.Count; round++)
         {
-            var order = new Random(i + changes.Count);
-            regions[i].Take(changes.OrderBy(_ => order.Next()).ToList());
-            regions[i].Take(changes.Where(_ => order.Next(3) == 0));
+            Assert.InRange(round, 0, MaxRounds);
+            delivered = changes.Count;
+            for (var i = 0; i < regions.Length; i++)
+            {
+                var order = new Random(i + changes.Count);
+                regions[i].Take(changes.OrderBy(_ => order.Next()).ToList());
+                regions[i].Take(changes.Where(_ => order.Next(3) == 0));
+            }
+
+            Collect(regions, changes);
         }
     }
 }

@@ -98,8 +98,8 @@ public sealed class BadInputTests(ClusterFixture cluster)
             .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "If-None-Match");
 
     [Theory]
-    [InlineData("PUT", "/api/v1/blobs/b", "If-None-Match")]
-    [InlineData("DELETE", "/api/v1/blobs/b", "If-Match")]
+    [InlineData("PUT", "/api/v1/queues/q", "If-None-Match")]
+    [InlineData("DELETE", "/api/v1/blobs/b/upload", "If-Match")]
     [InlineData("PUT", "/api/v1/queues/q", "If-Match")]
     [InlineData("POST", "/api/v1/txn", "If-Match")]
     public async Task Header_PreconditionOfAChangeThatTakesNone_IsRefused(string method, string path, string header) =>

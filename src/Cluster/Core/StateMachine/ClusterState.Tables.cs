@@ -40,7 +40,7 @@ public sealed partial class ClusterState
         Regions = new RegionTable(Outbox);
         Blobs = new BlobTable(Sync);
         Documents = new DocumentTable(Sync, Regions, Blobs);
-        Regions.Conflicts.Changes = Documents.Changes;
+        Regions.Conflicts.OnChanged = Documents.Changes.Changed;
         BlobExchange = new BlobExchange(Blobs, Documents, Regions);
         SourceCopy = new SourceCopy(Sync, Documents, Blobs);
         Events = new EventTable(GatewayRecords);

@@ -98,7 +98,7 @@ public static class ErrorCodes
     /// <summary>Another upload of the blob replaced this one, or a part without <c>Upload-Id</c> could belong to either. Start again.</summary>
     public const string UploadReplaced = "upload_replaced";
 
-    /// <summary>The blob fails <c>If-Match</c> or <c>If-None-Match</c>. <c>sha256</c> is its digest, or null if it does not exist.</summary>
+    /// <summary>The blob fails <c>If-Match</c> or <c>If-None-Match</c>. <c>sha256</c> is its digest, if it exists.</summary>
     public const string BlobChanged = "blob_changed";
 
     /// <summary>The changes since the position are no longer complete, or it belongs to another cluster. List again without <c>since</c>.</summary>

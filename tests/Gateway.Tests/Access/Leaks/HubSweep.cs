@@ -80,7 +80,7 @@ internal sealed class HubSweep(PlantedWorld world, string[] systems)
 
     private IEnumerable<object?> ValuesOf(ParameterInfo parameter, object?[] earlier)
     {
-        if (parameter.ParameterType == typeof(string) && earlier is [string system])
+        if (parameter.ParameterType == typeof(string) && parameter.Name != "since" && earlier is [string system])
         {
             var names = world.Sweep.ObjectsOf(system == Sealed ? RedisSystem : system);
             var isWrite = Writes((MethodInfo)parameter.Member);
@@ -93,7 +93,8 @@ internal sealed class HubSweep(PlantedWorld world, string[] systems)
             "topics" => AllTopics().Select(topic => new[] { topic }),
             "options" => [new { position = "earliest" }],
             "request" => [new { value = "1" }, new { value = "1", expected = "2" }, new { owner = "a", fencingToken = 1 }, new { owner = "a" }],
-            "resumeFrom" or "encoding" => [null],
+            "collection" => [NameOf(Red, "own"), NameOf(Blue, "own")],
+            "resumeFrom" or "encoding" or "since" => [null],
             _ => throw new InvalidOperationException($"There is no argument for '{parameter.Name}' of {parameter.Member.Name}."),
         };
     }

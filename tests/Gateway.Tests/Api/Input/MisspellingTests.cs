@@ -101,6 +101,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         [
             "interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record", "local",
 
+            // This selects only the form of a stream's event ids.
+            "eventIds",
+
             // These only shorten the lists within a lock or election.
             "maxWaiters", "maxHolders",
 

@@ -49,7 +49,7 @@ public sealed partial class ResponseTests
         {
             if (operation.Path.EndsWith(":watch", StringComparison.Ordinal))
             {
-                await CheckFirstEventAsync(cluster, operation);
+                await CheckFirstEventAsync(cluster, operation, TargetOf(operation, firstItems));
                 return;
             }
 
@@ -82,11 +82,11 @@ public sealed partial class ResponseTests
         static string ArgumentOf(string name) => Uri.EscapeDataString(Arguments.GetValueOrDefault(name, "1"));
     }
 
-    private static async Task CheckFirstEventAsync(ClusterFixture cluster, DescribedOperation operation)
+    private static async Task CheckFirstEventAsync(ClusterFixture cluster, DescribedOperation operation, string target)
     {
         using var http = new HttpClient { BaseAddress = cluster.Address, DefaultRequestHeaders = { Authorization = new("Bearer", cluster.Token) } };
         using var deadline = new CancellationTokenSource(Eventually.Deadline);
-        await using var stream = await http.GetStreamAsync(operation.Path, deadline.Token);
+        await using var stream = await http.GetStreamAsync(target, deadline.Token);
         var first = await System.Net.ServerSentEvents.SseParser.Create(stream).EnumerateAsync(deadline.Token).FirstAsync(deadline.Token);
         var content = operation.Json.GetProperty("responses").GetProperty("200").GetProperty("content").GetProperty("text/event-stream");
 

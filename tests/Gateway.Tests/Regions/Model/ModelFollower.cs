@@ -1,4 +1,4 @@
-using Quorate.Gateway.Documents;
+using Quorate.Gateway.CollectionChanges;
 using Quorate.Gateway.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;

@@ -6,7 +6,7 @@ using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Gateway.Documents;
+using Quorate.Gateway.CollectionChanges;
 using Quorate.Gateway.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;

@@ -26,7 +26,7 @@ public sealed class JobTeamTests(GuardedFixture gateways)
         var team = await TeamAsync(system, "a", new AccessGrant(AccessAreas.Systems, AccessLevels.Manage, $"{system}/{Own}"));
         var request = new SystemActionRequest { Jobs = ["2", "3"] };
         await redis.SayAsync($"HSET {Other}:2 parentKey {Own}:3");
-        await ForbiddenAsync(team.PreviewSystemActionAsync(system, SystemActions.DeleteJobs, Own, request));
+        await ForbiddenAsync(team.PreviewSystemActionAsync(system, SystemActions.DeleteJobs, Own, request), "The job 3 has a child");
         await redis.SayAsync($"SET {Other}:2:lock worker");
         var preview = await team.PreviewSystemActionAsync(system, SystemActions.DeleteJobs, Own, request);
         using var export = new MemoryStream();
@@ -142,12 +142,12 @@ public sealed class JobTeamTests(GuardedFixture gateways)
 
     private static JobCatalog? CatalogOf(SystemWatch? watch) => (JobCatalog?)watch?.Attached.Find<IJobCatalog>();
 
-    private static async Task ForbiddenAsync(Task request)
+    private static async Task ForbiddenAsync(Task request, string relation = "The job 1 has a parent")
     {
         var error = await Assert.ThrowsAsync<QuorateException>(() => request);
         Assert.Equal(ErrorCodes.Forbidden, error.Code);
         Assert.DoesNotContain(Other, error.Message);
-        Assert.Contains("The job 1 has a parent in a queue outside your grants.", error.Message);
+        Assert.Contains($"{relation} in a queue outside your grants.", error.Message);
     }
 
     /// <summary>The other team's parent waits for job 1, but not for job 2. Job 3 waits for that team's child.</summary>

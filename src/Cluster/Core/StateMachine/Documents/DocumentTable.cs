@@ -26,7 +26,7 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
     /// <summary>Documents of all collections.</summary>
     public long Documents => Own.Sum(collection => (long)collection.Count);
 
-    public ChangeIndex Changes => field ??= new ChangeIndex(_set, sync);
+    public ChangeIndex Changes => field ??= new ChangeIndex(name => _set.Get(name) is not null, sync);
 
     public DocumentCollection? Get(string collection) => _set.Get(collection);
 

@@ -29,6 +29,12 @@ internal sealed class OwnDrops
     /// <param name="earlier">The time of the latest known drop of this name.</param>
     public void Add(DocumentCollection collection, HlcTimestamp earlier, HlcTimestamp at)
     {
+        // The interval is empty after a received timestamp has made the clock overflow.
+        if (at <= earlier)
+        {
+            return;
+        }
+
         Store(new OwnDrop(collection.Name, earlier, at, VectorClock.Empty, HasClocks: true));
         foreach (var (key, versions) in collection.AllVersions())
         {

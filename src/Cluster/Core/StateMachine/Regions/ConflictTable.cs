@@ -1,4 +1,3 @@
-using Quorate.Core.StateMachine.Documents.Changes;
 using Quorate.Core.StateMachine.Documents.Versions;
 
 namespace Quorate.Core.StateMachine.Regions;
@@ -22,6 +21,9 @@ public sealed class ConflictTable
     private readonly long[] _found = new long[(int)ConflictStrategy.Manual + 1];
     private long _settledBytes;
 
+    /// <param name="isLogged">False if the conflict has left the conflict log.</param>
+    internal delegate void ChangeHandler(Conflict conflict, bool isLogged, in ApplyContext context);
+
     public int Count => _conflicts.Count;
 
     /// <summary>What they count for; see <see cref="StateSize"/>.</summary>
@@ -30,8 +32,8 @@ public sealed class ConflictTable
     /// <summary>Conflicts that wait for somebody.</summary>
     public int Open { get; private set; }
 
-    /// <summary>Learns of every change of a conflict.</summary>
-    internal ChangeIndex? Changes { get; set; }
+    /// <summary>Runs after every change of a conflict.</summary>
+    internal ChangeHandler? OnChanged { get; set; }
 
     public Conflict? Get(string id) => _conflicts.TryGet(id, out var conflict) ? conflict : null;
 
@@ -125,7 +127,7 @@ public sealed class ConflictTable
             Index(conflict, present: true);
         }
 
-        Changes?.Changed(conflict, isLogged, context);
+        OnChanged?.Invoke(conflict, isLogged, context);
         context.Events.Add(new StateEvent.ConflictChanged(conflict.Id));
     }
 
@@ -178,7 +180,7 @@ public sealed class ConflictTable
             Index(oldest, present: false);
             if (oldest.IsCurrent)
             {
-                Changes?.Changed(oldest, isLogged: false, context);
+                OnChanged?.Invoke(oldest, isLogged: false, context);
             }
 
             context.Events.Add(new StateEvent.ConflictChanged(id));

@@ -46,6 +46,8 @@ internal static class BlobEndpoints
         blobs.MapQuery(Routes.Blobs, ListBlobs);
 
         var blob = blobs.MapGroup(Routes.Blobs + "/{id}");
+        blob.Operations("getBlob", "headBlob", "putBlob", "deleteBlob").Ignores("cas etag expectedRev prevIndex version");
+        blob.Operations("putBlob", "deleteBlob").Ignores("createOnly nx prevExist");
         ProblemKind[] reading = [ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, BlobProblems.BlobNotFound, BlobProblems.BlobNotHereYet];
         reading = [.. reading, BlobProblems.BlobChanged];
         blob.MapOperation(HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable]).WithMetadata(ETagDoc, RangeDoc, BlobTerms.IfMatchDoc);

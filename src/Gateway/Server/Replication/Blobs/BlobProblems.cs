@@ -69,7 +69,12 @@ internal static class BlobProblems
 
     public static ProblemResult Changed(Digest? current)
     {
-        var state = current is null ? "The blob does not exist." : $"The blob has the SHA-256 {current}.";
-        return new ProblemResult(BlobChanged, $"{state} The condition does not hold, so nothing was changed.").With("sha256", current?.ToString());
+        const string Outcome = "The condition does not hold, so nothing was changed.";
+        if (current is null)
+        {
+            return new ProblemResult(BlobChanged, $"The blob does not exist. {Outcome}");
+        }
+
+        return new ProblemResult(BlobChanged, $"The blob has the SHA-256 {current}. {Outcome}").With("sha256", current.ToString());
     }
 }

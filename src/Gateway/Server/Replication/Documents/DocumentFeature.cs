@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Documents;
-using Quorate.Gateway.Live;
 using Quorate.Gateway.Transactions;
 
 namespace Quorate.Gateway.Documents;
@@ -8,10 +7,7 @@ internal static class DocumentFeature
 {
     public static IServiceCollection AddDocuments(this IServiceCollection services) => services
         .AddSingleton<IDocumentReader, ClusterDocuments>()
-        .AddSingleton<ChangeReader>()
-        .AddSingleton<IDocumentChanges>(provider => provider.GetRequiredService<ChangeReader>())
         .AddRoutes(CollectionEndpoints.Map)
-        .AddRoutes(ChangeEndpoints.Map)
         .AddRoutes(DocumentEndpoints.Map)
         .AddResults(DocumentProblems.Of, OutcomeOf)
         .AddOperations<DocumentOperations>();

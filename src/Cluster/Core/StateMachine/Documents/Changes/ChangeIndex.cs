@@ -21,7 +21,7 @@ public sealed class ChangeIndex
     private const byte MarkTag = 164;
     private const byte HorizonTag = 165;
 
-    private readonly DocumentSet _set;
+    private readonly Predicate<string> _collectionExists;
     private readonly SyncTable _sync;
     private readonly CowTree<Place, ChangeMark> _marks = new(Comparer<Place>.Default, SizeOf);
     private readonly CowTree<string, Horizon> _horizons = new(StringComparer.Ordinal);
@@ -31,9 +31,9 @@ public sealed class ChangeIndex
     private readonly Dictionary<(string Collection, string Key, string? Conflict), ChangeMark> _byName = [];
     private long _lastNumber;
 
-    internal ChangeIndex(DocumentSet set, SyncTable sync)
+    internal ChangeIndex(Predicate<string> collectionExists, SyncTable sync)
     {
-        _set = set;
+        _collectionExists = collectionExists;
         _sync = sync;
     }
 
@@ -109,7 +109,6 @@ public sealed class ChangeIndex
         }
     }
 
-    /// <param name="isLogged">False if the conflict has left the conflict log.</param>
     internal void Changed(Conflict conflict, bool isLogged, in ApplyContext context)
     {
         if (context.Format < FormatTable.KeepsUnseenWrites || conflict.Collection == SyncEntry.BlobCollection)
@@ -222,7 +221,7 @@ public sealed class ChangeIndex
     {
         var mark = _tombstones.First.Value;
         Remove(mark);
-        if (_set.Get(mark.Collection) is not null && mark.Position.IsAfter(HorizonOf(mark.Collection)))
+        if (_collectionExists(mark.Collection) && mark.Position.IsAfter(HorizonOf(mark.Collection)))
         {
             _horizons.Set(mark.Collection, new Horizon(mark.Collection, mark.Position));
         }

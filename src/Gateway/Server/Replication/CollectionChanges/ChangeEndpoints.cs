@@ -2,10 +2,11 @@ using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Documents;
 using Quorate.Gateway.Http;
 using Quorate.Gateway.Permissions;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Gateway.CollectionChanges;
 
 /// <summary>The changes of a collection since a position.</summary>
 internal static class ChangeEndpoints

@@ -3,10 +3,11 @@ using Quorate.Core.StateMachine.Documents.Changes;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Documents;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Regions;
 
-namespace Quorate.Gateway.Documents;
+namespace Quorate.Gateway.CollectionChanges;
 
 /// <summary>Reads and follows the changes of a collection, for REST, server-sent events and the hub.</summary>
 internal sealed class ChangeReader(ClusterClient cluster, ChangeFeed feed) : IDocumentChanges

@@ -1,0 +1,11 @@
+using Quorate.Gateway.Live;
+
+namespace Quorate.Gateway.CollectionChanges;
+
+internal static class ChangeFeature
+{
+    public static IServiceCollection AddCollectionChanges(this IServiceCollection services) => services
+        .AddSingleton<ChangeReader>()
+        .AddSingleton<IDocumentChanges>(provider => provider.GetRequiredService<ChangeReader>())
+        .AddRoutes(ChangeEndpoints.Map);
+}
