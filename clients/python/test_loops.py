@@ -5,6 +5,7 @@ from asyncio import CancelledError
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from io import BytesIO
 from threading import Event, Thread
+from time import monotonic
 from unittest.mock import patch
 
 from quorate import LeaseLostError, Quorate, QuorateError, lease
@@ -50,6 +51,29 @@ class LoopTests(GatewayTest):
         with renew_early, self.assertLogs("quorate") as logs, self.assertRaises(LeaseLostError), self.client.lock(self.name, ttl=LONG_TTL):
             self.client.request("DELETE", f"locks/{self.name}")
             wait_until(lambda: any("was lost" in line for line in logs.output))
+
+    def test_candidate_continues_after_a_grant_that_arrives_too_late(self):
+        wait = self.client._wait
+
+        def late(report, path, body, *args, **kwargs):
+            grant = wait(report, path, body, *args, **kwargs)
+            tokens.append(grant["fencingToken"])
+            if len(tokens) == 1:
+                if "candidate" in body:
+                    self.client.request("POST", f"elections/{self.name}/resign", {"candidate": body["candidate"]})
+                else:
+                    self.client.request("DELETE", f"locks/{self.name}")
+                clock.side_effect = lambda: monotonic() + LONG_TTL
+            return grant
+
+        for primitive in "election", "lock":
+            tokens = []
+            with (
+                self.subTest(primitive), patch.object(self.client, "_wait", late), self.assertLogs("quorate"),
+                patch("quorate.lease.monotonic", side_effect=monotonic) as clock, patch("quorate.client.monotonic", clock),
+                self.client.leader(self.name, ttl=LONG_TTL, primitive=primitive) as term,
+            ):
+                self.assertGreater(term.fencing_token, tokens[0])
 
     def test_consumer_survives_a_cancelled_handler(self):
         def handle(message, _):

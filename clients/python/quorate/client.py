@@ -96,19 +96,23 @@ class Quorate(Documents, Blobs):
             asked_at = monotonic()
             try:
                 grant: api.AcquireLockResponse = self._wait(report, f"{path}/acquire", body, end - asked_at if attempt else 0, key=str(uuid4()), retry=max(self._retry, end - asked_at))
-                break
             except QuorateError as error:
                 # Stale: granted to an attempt whose answer was lost, and over since.
                 if error.code != "stale_token" and not (error.code == "lock_held" and monotonic() < end):
                     raise
-        token = grant["fencingToken"]
-        renew = partial(self._post, OutageLog(f"Renewing the lock {name!r}"), f"{path}/renew", api.RenewLockRequest(owner=owner, fencingToken=token))
-        try:
-            with Lock(name, ttl, asked_at, renew, token) as lock:
-                yield lock
-        finally:
-            if os.getpid() == pid:  # A forked child also leaves the block, but the lock belongs to its parent.
-                self._give_back(f"{path}/release", api.ReleaseLockRequest(owner=owner, fencingToken=token))
+                continue
+            token = grant["fencingToken"]
+            renewal = api.RenewLockRequest(owner=owner, fencingToken=token)
+            lock = Lock(name, ttl, asked_at, partial(self._post, OutageLog(f"Renewing the lock {name!r}"), f"{path}/renew", renewal), token)
+            try:
+                if lock._confirm() or monotonic() >= end:
+                    with lock:
+                        yield lock
+                    return
+                log.warning("The lock %r expired before its grant arrived. The wait continues.", name)
+            finally:
+                if os.getpid() == pid:  # A forked child also leaves the block, but the lock belongs to its parent.
+                    self._give_back(f"{path}/release", api.ReleaseLockRequest(owner=owner, fencingToken=token))
 
     @scope
     def leader(self, election: str, *, ttl: float = TTL, value: object = None, primitive: Literal["election", "lock"] = "election") -> Iterator[Grant]:
@@ -125,14 +129,21 @@ class Quorate(Documents, Blobs):
                 yield lock
             return
         report = OutageLog(f"Campaigning for {election!r}")
-        path, candidate, token, pid = f"elections/{segment(election)}", identity(), None, os.getpid()
+        path, candidate, pid = f"elections/{segment(election)}", identity(), os.getpid()
         try:
-            while token is None:  # Standing again in time keeps the place.
+            while True:  # Standing again in time keeps the place.
                 asked_at = monotonic()
                 standing: api.CampaignResponse = self._wait(report, f"{path}/campaign", api.CampaignRequest(candidate=candidate, value=value, ttlMs=ms(ttl)), ttl / 3, retry=math.inf)
                 token = standing["fencingToken"]
-            renew = partial(self._post, OutageLog(f"Renewing the term of {election!r}"), f"{path}/renew", api.RenewTermRequest(candidate=candidate, fencingToken=token))
-            with Grant(election, ttl, asked_at, renew, token) as term:
+                if token is None:
+                    continue
+                renewal = api.RenewTermRequest(candidate=candidate, fencingToken=token)
+                renew = partial(self._post, OutageLog(f"Renewing the term of {election!r}"), f"{path}/renew", renewal)
+                term = Grant(election, ttl, asked_at, renew, token)
+                if term._confirm():
+                    break
+                log.warning("The term of %r ended before its grant arrived. The campaign continues.", election)
+            with term:
                 yield term
         finally:
             if os.getpid() == pid:

@@ -64,8 +64,7 @@ class Lease:
         return not self.held
 
     def __enter__(self: AnyLease) -> AnyLease:
-        if self._until(RENEWED_AFTER) <= 0:  # After a long wait nobody knows how old the grant is.
-            self._extend(self._ttl)
+        self._confirm()
         self.check()
         Thread(target=self._keep, name=f"quorate {self.name}", daemon=True).start()
         return self
@@ -79,6 +78,12 @@ class Lease:
     @property
     def _inherited(self) -> bool:
         return os.getpid() != self._pid
+
+    def _confirm(self) -> bool:
+        """Whether the work can begin."""
+        if self._until(RENEWED_AFTER) <= 0 and not self._lost:  # After a long wait nobody knows how old the grant is.
+            self._extend(self._ttl)
+        return self.held
 
     def _end(self) -> None:
         self._lost = True

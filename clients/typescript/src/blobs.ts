@@ -135,7 +135,7 @@ export class Blobs extends Documents {
     try {
       return await this.exchange("GET", blobPath(id), { ...exchange, headers: { ...exchange.headers, Range: `bytes=${offset}-${offset + PART_BYTES - 1}` } });
     } catch (error) {
-      if (!hasCode(error, "range_not_satisfiable") || offset > 0) throw error;
+      if ((error as QuorateError).status !== 416 || offset > 0) throw error;
       return this.exchange("GET", blobPath(id), exchange); // An empty blob has no range.
     }
   }

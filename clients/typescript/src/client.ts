@@ -3,7 +3,7 @@ import type * as api from "./api.js";
 import { Blobs } from "./blobs.js";
 import { hasCode, isTransient, positionOf, type LoopOptions, type RequestOptions } from "./connection.js";
 import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
-import { hold } from "./lease.js";
+import { hold, holdIfGranted } from "./lease.js";
 import { segment } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { pause } from "./signals.js";
@@ -135,7 +135,10 @@ export class Quorate extends Blobs {
       const held: api.RenewLockRequest & api.ReleaseLockRequest = { owner, fencingToken };
       const fence = fenceOf(name, fencingToken);
       const renew = (options: RequestOptions) => this.post(report, `${path}/renew`, held, options);
-      return hold({ what: `The lock '${name}'`, ttlMs, askedAt, renew, onLost: report }, signal, signal => work({ fencingToken, fence, signal })).finally(() => this.#giveBack(`${path}/release`, held));
+      const lease = { what: `The lock '${name}'`, ttlMs, askedAt, renew, onLost: report };
+      const done = await holdIfGranted(lease, signal, signal => work({ fencingToken, fence, signal }), end)
+        .finally(() => this.#giveBack(`${path}/release`, held));
+      if (done) return done.result;
     }
   }
 
@@ -159,7 +162,9 @@ export class Quorate extends Blobs {
 
         const renew = (options: RequestOptions) => this.post(report, `${path}/renew`, { candidate, fencingToken } satisfies api.RenewTermRequest, options);
         const fence = fenceOf(election, fencingToken);
-        return await hold({ what: `The lead of '${election}'`, ttlMs, askedAt, renew, onLost: report }, signal, signal => work({ fencingToken, fence, signal }));
+        const lease = { what: `The lead of '${election}'`, ttlMs, askedAt, renew, onLost: report };
+        const done = await holdIfGranted(lease, signal, signal => work({ fencingToken, fence, signal }));
+        if (done) return done.result;
       }
     } finally {
       await this.#giveBack(`${path}/resign`, { candidate } satisfies api.ResignRequest);

@@ -3,6 +3,7 @@ export interface HttpRequest {
   body?: string | Uint8Array;
   headers: Headers;
   signal: AbortSignal;
+  cache?: "no-store";
 }
 
 const MAX_REDIRECTS = 20;

@@ -1,4 +1,4 @@
-import { hasCode, type RequestOptions } from "./connection.js";
+import { hasCode, isTransient, type RequestOptions } from "./connection.js";
 import type { ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
 
@@ -61,5 +61,24 @@ export async function hold<T>({ what, ttlMs, askedAt, renew, onLost }: Lease, st
     throw error instanceof Error && error.cause === lost ? lost : error;
   } finally {
     held.abort();
+  }
+}
+
+/** Like `hold`, but returns undefined if the lease is lost before the work begins, so that the caller can continue to wait. */
+export async function holdIfGranted<T>(
+  lease: Lease, stop: AbortSignal | undefined, work: (signal: AbortSignal) => T | Promise<T>, waitsUntil = Infinity,
+): Promise<{ result: T } | undefined> {
+  let hasBegun = false;
+  const begin = (signal: AbortSignal) => {
+    hasBegun = true;
+    return work(signal);
+  };
+  try {
+    return { result: await hold(lease, stop, begin) };
+  } catch (error) {
+    const canWait = !hasBegun && performance.now() < waitsUntil;
+    if (!canWait || !(error instanceof LeaseLostError || isTransient(error))) throw error;
+    lease.onLost?.(error);
+    return undefined;
   }
 }

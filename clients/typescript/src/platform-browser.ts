@@ -5,7 +5,9 @@ import { Sha256, toHex } from "./sha256.js";
 
 export const randomUUID = (): string => toHex(crypto.getRandomValues(new Uint8Array(16)));
 
-export const httpFetch: typeof node.httpFetch = (address, request) => fetchKeepingMethod(new URL(address), request);
+/** The browser's cache would answer some range requests itself. */
+export const httpFetch: typeof node.httpFetch = (address, request) =>
+  fetchKeepingMethod(new URL(address), { ...request, cache: "no-store" });
 
 export const defaults: typeof node.defaults = () => ({});
 

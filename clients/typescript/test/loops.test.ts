@@ -47,6 +47,26 @@ for (const primitive of ["election", "lock"]) {
     equal(errors[0], "unreachable");
     await waitUntil(() => client.put(name, 2, { headers }).then(() => false, error => error.code === "stale_token"));
   });
+
+  it(`a candidate by ${primitive} continues after a grant that arrives too late`, async test => {
+    const name = randomUUID();
+    const errors = [];
+    const late = new Quorate({ onError: error => errors.push(error) });
+    const post = late.post.bind(late);
+    let first;
+    late.post = async (...request) => {
+      const response = await post(...request);
+      if (first !== undefined) return response;
+      first = response.fencingToken;
+      if (primitive === "lock") await client.request("DELETE", `locks/${name}`);
+      else await client.request("POST", `elections/${name}/resign`, { candidate: request[2].candidate });
+      const now = performance.now.bind(performance);
+      test.mock.method(performance, "now", () => now() + ttlMs);
+      return response;
+    };
+    ok(await late.leader(name, term => term.fencingToken > first, { ttlMs, primitive }));
+    ok(errors[0] instanceof LeaseLostError);
+  });
 }
 
 it("leader rejects options that it would ignore", async () => {

@@ -3,7 +3,7 @@ namespace Quorate.Client;
 /// <summary>How state is shared.</summary>
 public sealed record SyncOptions
 {
-    /// <summary>Prefix of every topic, with a slash between, so that applications can share a backend.</summary>
+    /// <summary>Prefix of every topic, with a slash between, so that applications can share a backend. Default: <c>app</c>.</summary>
     public string Namespace { get; init; } = "app";
 
     /// <summary>How often each value is read again in case a message was missed; default 5 s.</summary>
