@@ -54,9 +54,17 @@ class Device:
                 self.revs[key] = written["rev"]
                 self.outbox.remove(key)
             except QuorateError as error:
-                if error.code != "rev_conflict":
+                if error.code not in ("rev_conflict", "conflict_open"):
                     raise
+                self.resolve_open(key)
                 self.rebase(key)
+
+    def resolve_open(self, key: str) -> None:
+        """A note with an open conflict accepts no write."""
+        for listed in self.quorate.list_conflicts(collection=self.collection, prefix=key, status="open")["items"]:
+            conflict = self.quorate.get_conflict(listed["id"])  # A list omits large values.
+            if conflict is not None:
+                self.resolve(conflict)
 
     def rebase(self, key: str) -> None:
         """Another device has written or deleted the note since this one read it."""

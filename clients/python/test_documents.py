@@ -107,6 +107,13 @@ class DocumentTests(GatewayTest):
         self.assertEqual("resolved", self.client.get_conflict(conflict["id"])["status"])
         self.assert_rejected("rev_conflict", self.client.resolve_conflict, conflict["id"], {"region": "us", "rev": conflict["rev"]})
 
+    def test_sample_pushes_an_edit_of_a_note_with_an_open_conflict(self):
+        device = SAMPLE["Device"](self.client, self.name)
+        device.add_line("note", "offline")
+        self.make_conflict()
+        device.sync()
+        self.assertEqual(["eu", "offline", "us"], sorted(self.client.get_document(self.name, "note")["value"]))
+
     def test_sample_keeps_its_edit_and_lists_again_after_a_drop(self):
         device = SAMPLE["Device"](self.client, self.name)
         device.add_line("dropped", "a")

@@ -37,6 +37,17 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
         Assert.Equal(_b, await ReadAsync());
     }
 
+    [Fact]
+    public async Task BlobOfOneChunk_ReplacesTheUploadInProgress()
+    {
+        var upload = NameOf(await PartAsync(_a, 0));
+
+        await new QuorateClient(_http).PutBlobAsync(_id, new MemoryStream([1]));
+
+        (await PartAsync(_a, 1, upload)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        Assert.Equal([1], await ReadAsync());
+    }
+
     [Theory]
     [InlineData("same content")]
     [InlineData("other size")]
@@ -137,13 +148,14 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     [Fact]
     public async Task Condition_OnTheFirstPart_IsCheckedAgainByTheLast()
     {
-        (await PartAsync(_a, 0, ("If-None-Match", "*"))).Ok(HttpStatusCode.Accepted);
-        (await PartAsync(_a, 1)).Ok(HttpStatusCode.Accepted);
         (await PutAsync([7])).Ok(HttpStatusCode.Created);
+        (await PartAsync(_a, 0, ("If-Match", "*"))).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(_a, 1)).Ok(HttpStatusCode.Accepted);
+        (await cluster.Api.DeleteAsync(Routes.Blob(_id))).Ok();
 
         (await PartAsync(_a, 2)).Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.BlobChanged);
 
-        Assert.Equal([7], await ReadAsync());
+        (await cluster.Api.GetAsync(Routes.Blob(_id))).Problem(HttpStatusCode.NotFound, ErrorCodes.BlobNotFound);
     }
 
     private static string Hex(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));

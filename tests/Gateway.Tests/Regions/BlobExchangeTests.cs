@@ -95,6 +95,8 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
         }
 
         Assert.Equal(Chunk + 1, (await ReadAsync("us")).Length);
+        Assert.False((await Client.GetConflictAsync(conflict.Id))!.CanUndo);
+        Assert.Equal(ErrorCodes.RevConflict, (await Assert.ThrowsAnyAsync<QuorateException>(() => Client.UndoConflictAsync(conflict.Id))).Code);
     }
 
     [Fact]

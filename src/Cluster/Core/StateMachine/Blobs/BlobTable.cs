@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Blobs.Manifests;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Replication;
 
 namespace Quorate.Core.StateMachine.Blobs;
@@ -137,6 +138,12 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
         if (command is BlobUploadCommit)
         {
             Forget(GetUpload(command.Id)!, context);
+        }
+        else if (context.Format >= FormatTable.KeepsUnseenWrites && GetUpload(command.Id) is { } earlier)
+        {
+            // A blob of one chunk needs no upload of its own, but replaces the one in progress as a larger blob does.
+            Forget(earlier, context);
+            RememberReplaced(earlier, context);
         }
 
         return Write(command.Id, content, stamp, context);

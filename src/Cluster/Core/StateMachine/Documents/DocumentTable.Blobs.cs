@@ -13,6 +13,9 @@ public sealed partial class DocumentTable
 {
     private const string Manifests = SyncEntry.BlobCollection;
 
+    /// <summary>Whether a conflict between blobs has ended. The content of a losing blob is kept only until then.</summary>
+    public static bool HasLostItsBlobs(Conflict conflict) => AreManifests(conflict.Collection) && conflict.Live is null;
+
     /// <summary>The version that writing or deleting a blob here and now makes.</summary>
     internal DocumentVersion NextManifest(string id, byte[]? manifest, in ApplyContext context) =>
         Next(ManifestsOrNew(context).Versions(id), regions.Self, manifest, context);

@@ -9,15 +9,22 @@ public sealed partial class DocumentTable
     /// <summary>Stands for the revision of a document that has neither a value nor a tombstone.</summary>
     private const string NoRev = "0";
 
-    /// <summary>The revision that a resolution names to show that it has seen the document, also if that is deleted.</summary>
+    /// <summary>The revision that a resolution names to show that it has seen all versions of the document, also deletions.</summary>
     public static string RevOf(DocumentCollection collection, string key)
     {
+        var versions = collection.Versions(key);
+        if (versions.IsConflict)
+        {
+            // A version that arrives late can join the conflict without changing the readable document.
+            var all = string.Join(' ', versions.Versions.Select(version => version.Rev));
+            return Revisions.Next(all, versions.Latest.Generation, versions.Latest.At, region: "", []);
+        }
+
         if (collection.Get(key) is { } document)
         {
             return document.Rev;
         }
 
-        var versions = collection.Versions(key);
         return versions.IsEmpty ? NoRev : versions.Latest.Rev;
     }
 
@@ -47,7 +54,8 @@ public sealed partial class DocumentTable
 
         if (resolve.Expected is not null)
         {
-            return resolve.Expected == RevOf(collection, conflict.Key);
+            // Earlier releases offer only the revision of the readable document.
+            return resolve.Expected == RevOf(collection, conflict.Key) || resolve.Expected == collection.Get(conflict.Key)?.Rev;
         }
 
         return !WasWrittenSince(conflict, collection.Versions(conflict.Key), record => record.Settlement.Kind != SettlementKind.Overwritten);

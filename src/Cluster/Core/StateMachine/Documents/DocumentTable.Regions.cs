@@ -191,7 +191,14 @@ public sealed partial class DocumentTable
         }
 
         var deletes = after.Single is null && collection.Get(key) is not null && Shown(collection, key, after).Count == 0;
-        if (guarded && deletes && regions.Holds(change, collection.Count, 1, context))
+        long count = collection.Count;
+        if (AreManifests(collection.Name) && KeepsUnseen(context))
+        {
+            deletes = after.Latest.HasNoContent && collection.Get(key) is { Value.IsEmpty: false };
+            count = blobs.Count;
+        }
+
+        if (guarded && deletes && regions.Holds(change, count, 1, context))
         {
             return AcceptOutcome.Held;
         }

@@ -253,8 +253,7 @@ public sealed partial class DocumentTable
             return new RegionResult.ConflictNotFound();
         }
 
-        // The content of what lost is kept only as long as the conflict stands.
-        if (AreManifests(known.Collection) && known.Live is null)
+        if (HasLostItsBlobs(known))
         {
             return new RegionResult.ConflictNotFound();
         }

@@ -39,5 +39,7 @@ internal static class DocumentProblems
             detail ?? (current is null ? "The document does not exist." : $"The document has revision {current.Rev}. Read it again before retrying."))
         .With(
             "current",
-            current is null ? null : new CurrentDocument(current.Rev, JsonElement.Parse(current.Value.Span), Times.Of(current.ModifiedAt)));
+            current is { Value.IsEmpty: false }
+                ? new CurrentDocument(current.Rev, JsonElement.Parse(current.Value.Span), Times.Of(current.ModifiedAt))
+                : null);
 }

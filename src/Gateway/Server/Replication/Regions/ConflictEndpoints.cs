@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Permissions;
@@ -92,10 +93,28 @@ internal static class ConflictEndpoints
         async (cluster, headers, context) => await cluster.ReadAsync(state => state.Regions.Conflicts.Get(id), context.RequestAborted) switch
         {
             null => new RegionResult.ConflictNotFound(),
-            var conflict when May(context, AccessLevels.Write)(conflict) => await cluster.ExecuteAsync(command, headers, context),
+            var conflict when May(context, AccessLevels.Write)(conflict) =>
+                Explained(await cluster.ExecuteAsync(command, headers, context), command, conflict),
             _ => throw new RefusedRequestException(AccessProblems.Forbidden(AccessAreas.Documents, AccessLevels.Write, null)),
         },
         (RegionResult.ConflictSettled settled, LeaseCalendar _) => new ResolveConflictResponse(settled.Id, ConflictViews.Of(settled.Status), settled.Rev));
+
+    /// <summary>The state machine has no results of their own for these two cases.</summary>
+    private static CommandResult Explained(CommandResult result, Command command, Conflict conflict)
+    {
+        if (result is RegionResult.ConflictNotFound && DocumentTable.HasLostItsBlobs(conflict))
+        {
+            const string Detail = "The conflict was resolved, or the blob was written since. The losing content is no longer stored.";
+            throw new RefusedRequestException(new ProblemResult(DocumentProblems.RevConflict, Detail));
+        }
+
+        if (result is RegionResult.NoSuchVersion && command is ConflictResolve { Choice: ConflictChoice.Value })
+        {
+            throw new InvalidArgumentException("value", "'value' cannot resolve a conflict between blobs. Specify 'region' or 'strategy'.");
+        }
+
+        return result;
+    }
 
     private sealed record Found(Conflict Conflict, ConflictView View);
 }

@@ -27,7 +27,9 @@ internal static class ConflictViews
             Status: Of(conflict.Status),
             DetectedAt: Times.Of(conflict.At),
             Settlements: [.. conflict.Settlements.Select(record => Of(record, conflict, preview))],
-            Current: collection?.Get(conflict.Key) is { } current ? DocumentViews.Of(state.Documents, collection, current, preview) : null,
+            Current: collection?.Get(conflict.Key) is { Value.IsEmpty: false } current
+                ? DocumentViews.Of(state.Documents, collection, current, preview)
+                : null,
             CanUndo: collection is not null && CanUndo(conflict, collection.Versions(conflict.Key)))
         {
             Rev = RevOf(state, conflict),
@@ -71,6 +73,7 @@ internal static class ConflictViews
 
     private static bool CanUndo(Conflict conflict, VersionSet versions) =>
         DocumentTable.CanUndo(conflict)
+        && !DocumentTable.HasLostItsBlobs(conflict)
         && (conflict.Last is not { } last || versions.IsOnly(last.Result))
         && (!versions.IsConflict || Conflict.IdOf(conflict.Collection, conflict.Key, versions) == conflict.Id);
 
@@ -79,7 +82,7 @@ internal static class ConflictViews
     {
         foreach (var version in versions)
         {
-            var copy = version.IsDeletion ? null : Forks.NameOf(key, version);
+            var copy = version.HasNoContent ? null : Forks.NameOf(key, version);
             var isShown = copy is not null && collection?.Get(copy)?.Rev == version.Rev;
             var (value, truncated) = Value(version, preview);
             yield return new ConflictVersionView(
@@ -89,7 +92,7 @@ internal static class ConflictViews
                 Hlc: Times.Text(version.At),
                 Rev: version.Rev,
                 At: Times.Of(version.At),
-                Deleted: version.IsDeletion,
+                Deleted: version.HasNoContent,
                 IsWinner: version == winner,
                 Key: isShown ? copy : null,
                 Size: version.Value?.Length ?? 0,
@@ -121,7 +124,8 @@ internal static class ConflictViews
         record.Settlement.Versions.ExceptBy(conflict.Versions.Versions.Select(listed => listed.Clock), version => version.Clock);
 
     /// <summary>The value, null for a deletion or when it is left out.</summary>
-    public static (JsonElement? Value, bool Truncated) Value(DocumentVersion version, bool preview) => version.Value is not { } value
+    public static (JsonElement? Value, bool Truncated) Value(DocumentVersion version, bool preview) =>
+        version.Value is not { IsEmpty: false } value
         ? (null, false)
         : preview && value.Length > PageQuery.PreviewBytes ? (null, true) : (JsonElement.Parse(value.Span), false);
 }

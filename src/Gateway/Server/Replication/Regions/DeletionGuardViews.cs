@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Replication;
+
 namespace Quorate.Gateway.Regions;
 
 /// <summary>Deletion guards in the words of the contract.</summary>
@@ -10,7 +12,7 @@ internal static class DeletionGuardViews
             guard.Collection,
             Times.Of(guard.Since!.Value),
             guard.Held,
-            state.Documents.Get(guard.Collection)?.Count ?? 0,
+            guard.Collection == SyncEntry.BlobCollection ? state.Blobs.Count : state.Documents.Get(guard.Collection)?.Count ?? 0,
             [.. state.Regions.DeletionGuards.HeldOf(guard.Collection).Select(change => change.Origin).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)])),
     ];
 

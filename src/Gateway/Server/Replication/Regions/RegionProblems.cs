@@ -19,7 +19,8 @@ internal static class RegionProblems
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
         RegionResult.ConflictNotFound =>
-            new(ConflictNotFound, "The conflict log has no conflict with this id. When the log is full, the oldest resolved conflicts are removed."),
+            new(ConflictNotFound, "The conflict log has no conflict with this id, or its collection was dropped. "
+                + "When the log is full, the oldest resolved conflicts are removed."),
         RegionResult.ConflictOpen open => InConflict(
             "The document has concurrent versions. Resolve the conflict with a POST to its /resolve path before writing the document.", open.Id),
         RegionResult.OtherConflict other => InConflict("The document now has another conflict, which must be resolved first.", other.Id),

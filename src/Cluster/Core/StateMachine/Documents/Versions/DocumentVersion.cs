@@ -14,6 +14,9 @@ public sealed record DocumentVersion(
 
     public bool IsDeletion => Value is null;
 
+    /// <summary>Also true for the deletion of a blob, which every log format stores as an empty manifest.</summary>
+    public bool HasNoContent => Value is not { IsEmpty: false };
+
     /// <summary>Its number among the changes that <see cref="Region"/> made to the document.</summary>
     public long Dot => Clock[Region];
 
