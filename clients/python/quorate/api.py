@@ -219,7 +219,7 @@ class ConflictView(TypedDict):
     current: DocumentView | None
     #: Whether there is a resolution to undo and the document has not been written since.
     canUndo: bool
-    #: The `rev` for a resolution that has seen this state, also if the document is deleted. Null before log format 9.
+    #: The `rev` for a resolution. It changes with the document, and when a version joins. Null before log format 9.
     rev: str | None
 
 

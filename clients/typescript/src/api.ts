@@ -216,7 +216,7 @@ export interface ConflictView {
   current: DocumentView | null;
   /** Whether there is a resolution to undo and the document has not been written since. */
   canUndo: boolean;
-  /** The `rev` for a resolution that has seen this state, also if the document is deleted. Null before log format 9. */
+  /** The `rev` for a resolution. It changes with the document, and when a version joins. Null before log format 9. */
   rev: string | null;
 }
 

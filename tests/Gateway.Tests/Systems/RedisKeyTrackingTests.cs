@@ -223,7 +223,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
 
         public IReadOnlyList<string> Patterns => ["*:meta"];
 
-        public Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, Reading reading)
+        public Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, bool hasScanned, Reading reading)
         {
             _isRecognized = _isRecognized || scanned.Contains("fake:meta");
             return Task.CompletedTask;

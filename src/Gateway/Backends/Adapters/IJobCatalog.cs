@@ -9,6 +9,10 @@ internal interface IJobCatalog
     /// <summary>Call it before any other request for a queue. It finds and reads a queue that polls have not reached.</summary>
     Task OpenAsync(string queue);
 
+    /// <summary>Why a read across queues can lack some of them; null if it is complete.</summary>
+    /// <exception cref="SystemFailure">It is not known which queues exist.</exception>
+    IReadOnlyList<SystemGap>? GapsOf(JobScope scope);
+
     Task<JobPage> ListAsync(string queue, JobFilter filter, int limit, string? cursor);
 
     Task<JobView> GetAsync(string queue, string id, string? state);

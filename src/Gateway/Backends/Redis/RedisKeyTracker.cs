@@ -41,7 +41,7 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
         foreach (var (group, keys) in _keyspaces.Where(each => live.ContainsKey(each.Key)))
         {
             await reading.OrGapAsync(ScanAsync(live[group], keys, reading));
-            await reading.OrGapAsync(jobs.RecognizeAsync(live[group], keys.JobKeys.Take(), reading));
+            await reading.OrGapAsync(jobs.RecognizeAsync(live[group], keys.JobKeys.Take(), keys.Scan.HasCompleted, reading));
         }
 
         foreach (var (group, keys) in _keyspaces)

@@ -35,6 +35,11 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     public bool HasUnreachableSlots =>
         Primaries.SelectMany(server => server.Slots).Sum(range => range.Last - range.First + 1) is > 0 and < 16384;
 
+    /// <summary>Whether some keys are on a primary that did not respond. Only a poll may read it.</summary>
+    public bool LacksAPrimary => Primaries.Any(server => server.IsCluster)
+        ? HasUnreachableSlots
+        : Groups.Except(_servers.Values.Where(server => server is { IsUp: true, Role: "primary" }).Select(GroupOf)).Any();
+
     /// <summary>The primaries whose keys belong together. What Sentinel watches under several names does not.</summary>
     public IEnumerable<RedisNode> Stores => _up.Select(server => server.Watched).OfType<string>().Distinct().ToList() is { Count: > 1 } names
         ? throw new SystemFailure(new("Reading keys", $"Sentinel monitors {string.Join(", ", names)}. Add one system for each, with the option 'master'."))

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using static Quorate.Gateway.Systems.JobEndpoints;
 
@@ -53,7 +54,10 @@ internal static class JobSystemEndpoints
         var state = FailureState(context);
         var byPattern = GroupsByPattern(context);
         var scope = ScopeOf(name, null, context);
-        return ReadAsync(systems.Require(name.Value), jobs => jobs.GroupFailuresAsync(scope, state, byPattern), context);
+        return ReadAsync(
+            systems.Require(name.Value),
+            async jobs => await jobs.GroupFailuresAsync(scope, state, byPattern) with { Gaps = jobs.GapsOf(scope) },
+            context);
     }
 
     /// <summary>
@@ -67,7 +71,7 @@ internal static class JobSystemEndpoints
         var scope = ScopeOf(name, null, context);
         return ReadAsync(
             systems.Require(name.Value),
-            async jobs => scope.Readable(await jobs.ListAsync(scope, filter, page.Limit, page.Cursor)),
+            async jobs => scope.Readable(await jobs.ListAsync(scope, filter, page.Limit, page.Cursor)) with { Gaps = jobs.GapsOf(scope) },
             context);
     }
 
@@ -79,13 +83,26 @@ internal static class JobSystemEndpoints
         SegmentName name, PageQuery page, SystemSet systems, HttpContext context)
     {
         var scope = ScopeOf(name, QueryFilters.Text(context, "queue"), context);
-        return ReadAsync(systems.Require(name.Value), jobs => jobs.ListSchedulesAsync(scope, page.Limit, page.Cursor), context, scope.Queue);
+        var region = context.RequestServices.GetRequiredService<Region>().Id;
+        return ReadAsync(systems.Require(name.Value), ListAsync, context, scope.Queue);
+
+        async Task<Page<JobSchedule>> ListAsync(IJobCatalog jobs)
+        {
+            var missing = jobs.GapsOf(scope)?.Select(gap => new MissingRegion(region, gap.Why) { System = name.Value }).ToList();
+            return await jobs.ListSchedulesAsync(scope, page.Limit, page.Cursor) with { Missing = missing };
+        }
     }
 
     /// <summary>Lists the workers of job queues by host, with the jobs that they are running.</summary>
     private static Task<Ok<JobWorkers>> ListJobWorkers(SegmentName name, SystemSet systems, HttpContext context)
     {
         var scope = ScopeOf(name, QueryFilters.Text(context, "queue"), context);
-        return ReadAsync(systems.Require(name.Value), jobs => jobs.ListWorkersAsync(scope), context, scope.Queue);
+        return ReadAsync(systems.Require(name.Value), ListAsync, context, scope.Queue);
+
+        async Task<JobWorkers> ListAsync(IJobCatalog jobs)
+        {
+            var workers = await jobs.ListWorkersAsync(scope);
+            return workers with { Gaps = [.. workers.Gaps, .. jobs.GapsOf(scope) ?? []] };
+        }
     }
 }

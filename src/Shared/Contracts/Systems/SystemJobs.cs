@@ -190,6 +190,10 @@ public sealed record JobView(string Id, string State, string? Name, JsonElement 
 /// <param name="Actions">The actions that apply to all jobs in this state at once, with <c>all</c> or <c>errorGroup</c>.</param>
 public sealed record JobPage(IReadOnlyList<JobView> Items, string? NextCursor, int Scanned, IReadOnlyList<string> Actions)
 {
+    /// <summary>Across all queues: why some queues can be missing, such as an unreachable shard. Absent if all were read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SystemGap>? Gaps { get; init; }
+
     /// <summary>One of <see cref="PayloadPolicies"/>: the setting that hides the data of the jobs from the caller. Absent if nothing is hidden.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PayloadsHidden { get; init; }
@@ -203,6 +207,10 @@ public sealed record JobPage(IReadOnlyList<JobView> Items, string? NextCursor, i
 /// <param name="IsComplete">If false, the counts are lower bounds. Repeat the request to continue the count.</param>
 public sealed record JobFailures(IReadOnlyList<JobErrorGroup> Groups, long Others, long Scanned, long Total, bool IsComplete)
 {
+    /// <summary>Across all queues: why some queues can be missing, such as an unreachable shard. Absent if all were read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SystemGap>? Gaps { get; init; }
+
     /// <summary>One of <see cref="PayloadPolicies"/>: the setting that hides the errors and the ids of their groups from the caller. Absent if nothing is hidden.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PayloadsHidden { get; init; }

@@ -57,6 +57,70 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task AnRqId_ThatAnotherQueueReused_ShowsNothingOfThatJob()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(
+            "SADD rq:queues rq:queue:mail rq:queue:pay", "ZADD rq:failed:mail -1 a", "ZADD rq:failed:pay -1 a",
+            "HSET rq:job:a status failed created_at 1 origin pay description secret() data secret exc_info secret",
+            "XADD rq:results:a * exc_string secret");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "rq:mail", [redis]);
+        var preview = await queue.PreviewAsync(SystemActions.DeleteJobs, AllFailed);
+        object[] reads =
+        [
+            Assert.Single((await queue.ListAsync(JobStates.Failed)).Items), await queue.GetAsync("a"), await queue.FailuresAsync(),
+            Assert.Single(await queue.ExportAsync(AllFailed, preview)),
+        ];
+
+        Assert.DoesNotContain("secret", JsonSerializer.Serialize(reads));
+        Assert.Empty((await queue.ListAsync(JobStates.Failed, text: "secret")).Items);
+        await queue.ActAsync(SystemActions.DeleteJobs, AllFailed, preview);
+        Assert.Equal("secret", (await gateways.Admin.GetJobAsync(queue.System.Name, "rq:pay", "a")).Name);
+    }
+
+    [RedisFact]
+    public async Task AnRqQueue_WithOnlyDeferredJobs_IsFoundByName_AndAPreviewNamesIndirectDependents()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(
+            "SADD rq:queues rq:queue:mail", "ZADD rq:failed:mail -1 a", "HSET rq:job:a status failed created_at 1 origin mail",
+            "ZADD rq:deferred:new -1 b -1 c", "SADD rq:job:a:dependents b", "SADD rq:job:b:dependents c",
+            "HSET rq:job:b status deferred created_at 1 origin new", "HSET rq:job:c status deferred created_at 1 origin new");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "rq:mail", [redis]);
+        var deferred = new AttachedQueue(gateways.Admin, queue.System, "rq:new");
+
+        var preview = await queue.PreviewAsync(SystemActions.DeleteJobs, AllFailed);
+
+        Assert.Contains(preview.Consequences!, each => each.EndsWith(": b, c.", StringComparison.Ordinal));
+        await deferred.ChangeOneAsync(SystemActions.DeleteJobs, "c");
+        await deferred.RowAsync(jobs => jobs.Blocked == 1);
+    }
+
+    [RedisFact]
+    public async Task AJob_ThatGainsARelativeAfterThePreview_IsNotDeleted()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(
+            "SADD rq:queues rq:queue:mail", "ZADD rq:failed:mail -1 1", "HSET rq:job:1 status failed created_at 1 origin mail",
+            "HSET bull:mail:meta version bullmq:5.0.0", "ZADD bull:mail:failed 5 1", "HSET bull:mail:1 name a deid d", "SET bull:mail:de:d 1");
+        await using var rq = await AttachedQueue.AddAsync(gateways, "rq:mail", [redis]);
+        var bull = new AttachedQueue(gateways.Admin, rq.System, "bull:mail");
+        (AttachedQueue Queue, string Change)[] cases =
+            [(rq, "SADD rq:job:1:dependents 2"), (bull, "HSET bull:mail:1 parentKey bull:mail:2"), (bull, "HSET bull:mail:dn:d jid 3")];
+        foreach (var (queue, change) in cases)
+        {
+            var listed = new SystemActionRequest { Jobs = ["1"] };
+            var one = await queue.PreviewAsync(SystemActions.DeleteJobs, listed);
+            var all = await queue.PreviewAsync(SystemActions.DeleteJobs, AllFailed);
+            await redis.SayAsync(change);
+
+            await Assert.ThrowsAsync<Client.QuorateException>(() => queue.ActAsync(SystemActions.DeleteJobs, listed, one));
+            await Record.ExceptionAsync(() => queue.ActAsync(SystemActions.DeleteJobs, AllFailed, all));
+            Assert.Single((await queue.ListAsync(JobStates.Failed)).Items);
+        }
+    }
+
+    [RedisFact]
     public async Task TheGuard_RecognizesAnUnconfiguredPrefix_AndStillAcceptsValidJobs()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -90,7 +154,9 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
             {"jid":"1","class":"Wrapper","wrapped":"ActionMailer::MailDeliveryJob","args":{{Mail}},"queue":"mail","retry_for":60,"bid":"b",
             "cattr":{"tenant":"acme"},"retry_count":3}
             """);
-        await redis.ExecuteAsync("RPUSH", "mail:6", CeleryTask($$"""[["{{new string('x', 3000)}}needle"],{},{"chain":[{"task":"notify"}]}]"""));
+        await redis.ExecuteAsync("RPUSH", "mail:6", CeleryTask($$"""
+            [["{{new string('x', 3000)}}needle"],{},{"chain":[{"task":"notify"},{"task":"ship"}],"errbacks":[{"task":"alarm"}]}]
+            """));
         await using var sidekiq = await AttachedQueue.AddAsync(gateways, "sidekiq:mail", [redis], Allow);
         var celery = new AttachedQueue(gateways.Admin, sidekiq.System, "celery:mail");
         await celery.RowAsync(jobs => jobs.Ready == 1);
@@ -108,10 +174,14 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
 
         Assert.Single((await celery.ListAsync(JobStates.Ready, text: "needle")).Items);
         var deletion = await celery.PreviewAsync(SystemActions.DeleteJobs, new() { All = true, State = JobStates.Ready });
-        Assert.Contains(deletion.Consequences!, each => each.EndsWith("do not run: notify.", StringComparison.Ordinal));
+        Assert.Contains(deletion.Consequences!, each => each.EndsWith("do not run: ship, notify.", StringComparison.Ordinal));
         var request = new SystemActionRequest(Value: "[[],{}]") { Jobs = ["1"] };
-        Assert.DoesNotContain("deleted", string.Join(' ', (await celery.PreviewAsync(SystemActions.AddJob, request)).Consequences!));
+        var consequences = string.Join(' ', (await celery.PreviewAsync(SystemActions.AddJob, request)).Consequences!);
+        Assert.DoesNotContain("deleted", consequences);
+        Assert.Contains("not copied: compression, chain.", consequences);
         await celery.ActAsync(SystemActions.AddJob, request);
+        var body = JsonElement.Parse(await redis.SayAsync("LINDEX mail:6 0")).GetProperty("body").GetBytesFromBase64();
+        Assert.Equal("""[[],{},{"callbacks":null,"errbacks":[{"task":"alarm"}]}]""", Encoding.UTF8.GetString(body));
         Assert.Matches("""^(?!.*compression).*"timelimit":\[9,5\].*"priority":6""", await redis.SayAsync("LINDEX mail:6 0"));
     }
 

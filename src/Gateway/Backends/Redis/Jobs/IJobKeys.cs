@@ -9,7 +9,8 @@ internal interface IJobKeys
     IReadOnlyList<string> Patterns { get; }
 
     /// <summary>Recognises libraries from their registries and from scan results. Call it before <see cref="Owns"/>. A failure becomes a gap.</summary>
-    Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, Reading reading);
+    /// <param name="hasScanned">Whether a scan has covered all keys.</param>
+    Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, bool hasScanned, Reading reading);
 
     /// <summary>Whether a key belongs to a recognised library, and so is not a queue or lock of its own. The lock of a job is not included.</summary>
     bool Owns(string key);

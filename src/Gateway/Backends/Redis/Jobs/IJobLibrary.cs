@@ -69,6 +69,9 @@ internal interface IJobLibrary
     /// <param name="isThorough">If false, the result must be empty for an ordinary name.</param>
     IEnumerable<string> CluesFor(string key, bool isThorough);
 
+    /// <summary>The keys that reveal the queue with this row name, if neither a registry nor <see cref="CluesFor"/> does.</summary>
+    IEnumerable<string> MarkersOf(string row) => [];
+
     /// <summary>Everything that <see cref="ReadAsync"/> loads for an entry, and that can be large.</summary>
     IEnumerable<JobPart> PartsOf(JobEntry entry, JobDepth depth) => [];
 

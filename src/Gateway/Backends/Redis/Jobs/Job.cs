@@ -44,6 +44,12 @@ internal sealed partial record Job(JobEntry Entry, string Id)
     /// <summary>The job's real state, if a reused id has left this entry behind; otherwise null.</summary>
     public string? CurrentState { get; init; }
 
+    /// <summary>Whether a job of another queue has reused the id. The keys of that id are not part of this queue.</summary>
+    public bool IsInOtherQueue { get; init; }
+
+    /// <summary>Changes when the job gains a dependent or a successor, which an earlier preview has not named.</summary>
+    public string? Ties { get; init; }
+
     public string? DeduplicationId { get; init; }
 
     /// <summary>Whether a BullMQ job has unfinished children.</summary>

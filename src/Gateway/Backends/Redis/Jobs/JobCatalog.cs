@@ -24,6 +24,8 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
 
     public JobQueue? Find(string queue) => queues.Find(queue);
 
+    public IReadOnlyList<SystemGap>? GapsOf(JobScope scope) => scope.Queue is null ? queues.Gaps() : null;
+
     public Task OpenAsync(string queue) => queues.OpenAsync(queue);
 
     public Task<JobPage> ListAsync(string queue, JobFilter filter, int limit, string? cursor) => JobSearch.ListAsync(Require(queue), filter, limit, cursor);

@@ -12,6 +12,8 @@ internal sealed class JobQueues : IJobKeys
     /// <summary>How long a queue is read in every poll after a request for it. A request also reads a row again that is older.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
 
+    private static readonly SystemGap Unreachable = new(JobSite.Request, "A primary is not reachable, so its job queues are unknown.");
+
     /// <summary>When each row was last requested.</summary>
     private readonly ConcurrentDictionary<string, DateTimeOffset> _opened = new();
 
@@ -28,6 +30,7 @@ internal sealed class JobQueues : IJobKeys
 
     // Replaced as a whole, because requests read it during a poll.
     private volatile JobSite[] _sites = [];
+    private volatile bool _lacksAPrimary;
 
     public JobQueues(ConnectionString address, RedisServers redis, RedisTopology topology)
     {
@@ -42,8 +45,22 @@ internal sealed class JobQueues : IJobKeys
     /// <summary>Every queue that has been read.</summary>
     public IEnumerable<JobQueue> All => _sites.SelectMany(site => site.Queues);
 
-    public Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, Reading reading) =>
-        SiteOf(_topology.GroupOf(primary)!, primary).RecognizeAsync(scanned.Concat(_named.SelectMany(MarkersOf)), reading);
+    public Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, bool hasScanned, Reading reading) =>
+        SiteOf(_topology.GroupOf(primary)!, primary).RecognizeAsync(scanned.Concat(_named.SelectMany(MarkersOf)), hasScanned, reading);
+
+    /// <summary>Why <see cref="All"/> can lack queues; null if it is complete.</summary>
+    /// <exception cref="SystemFailure">No poll has read a primary.</exception>
+    public List<SystemGap>? Gaps()
+    {
+        RequireSites();
+        var gaps = _sites.SelectMany(site => site.Gaps).Distinct().ToList();
+        if (_lacksAPrimary)
+        {
+            gaps.Add(Unreachable);
+        }
+
+        return gaps is [] ? null : gaps;
+    }
 
     public bool Owns(string key) => OwnerOf(key) is { } library && !library.IsLock(key);
 
@@ -78,13 +95,15 @@ internal sealed class JobQueues : IJobKeys
     }
 
     /// <summary>Prepares <see cref="Find"/> for a request, even if no scan has found the queue or its turn has not come.</summary>
+    /// <exception cref="SystemFailure">The queue was not found, but can be among the keys that cannot be read.</exception>
     public async Task OpenAsync(string name)
     {
         var known = Find(name);
+        List<string> denied = [];
         if (known is null)
         {
-            var registries = _templates.SelectMany(library => library.Registries);
-            await FollowCluesAsync([.. MarkersOf(name).Union(CluesFor(name.Split(':')[^1], isThorough: true)).Union(registries)]);
+            var clues = _templates.SelectMany(library => library.Registries).Union(CluesFor(name.Split(':')[^1], isThorough: true));
+            denied = await FollowCluesAsync([.. MarkersOf(name).Union(clues)]);
         }
 
         var isCurrent = _redis.Time.GetUtcNow() - known?.Row.ReadAt < Recent;
@@ -93,7 +112,11 @@ internal sealed class JobQueues : IJobKeys
             await site.ReadNowAsync(name);
         }
 
-        if ((_opened.Count < MaxOpened || _opened.ContainsKey(name)) && (known ?? Find(name)) is not null)
+        if ((known ?? Find(name)) is null)
+        {
+            RequireAbsent(name, denied);
+        }
+        else if (_opened.Count < MaxOpened || _opened.ContainsKey(name))
         {
             _opened[name] = _redis.Time.GetUtcNow();
         }
@@ -106,24 +129,28 @@ internal sealed class JobQueues : IJobKeys
     public string[] CluesFor(string key, bool isThorough) => [.. _templates.SelectMany(library => library.CluesFor(key, isThorough)).Distinct()];
 
     /// <summary>Recognises the libraries that some keys reveal, without waiting for a poll or a scan.</summary>
-    public async Task FollowCluesAsync(string[] clues)
+    /// <returns>The clues that the user may not read.</returns>
+    public async Task<List<string>> FollowCluesAsync(string[] clues)
     {
-        if (clues is not [] && _sites is [])
+        if (clues is [])
         {
-            throw new SystemFailure(_topology.Stores.Any()
-                ? new("Reading job queues", "The gateway has not yet checked which keys belong to job libraries. Try again.")
-                : new("TYPE", "No primary is reachable."));
+            return [];
         }
 
-        foreach (var site in clues is [] ? [] : LiveSites())
+        RequireSites();
+        var denied = new List<string>();
+        foreach (var site in LiveSites())
         {
-            await site.FollowCluesAsync(clues);
+            denied.AddRange(await site.FollowCluesAsync(clues));
         }
+
+        return denied;
     }
 
     /// <summary>Adds a row for each queue. Call it after <see cref="RecognizeAsync"/>.</summary>
     public async Task ReadAsync(Reading reading)
     {
+        _lacksAPrimary = _topology.LacksAPrimary;
         var groups = _topology.Groups.ToHashSet();
         lock (_gate)
         {
@@ -155,12 +182,35 @@ internal sealed class JobQueues : IJobKeys
             : throw new SystemFailure(new("Reading job queues", $"Several primaries have a queue '{name}'. Add one system for each.")),
     };
 
+    private void RequireSites()
+    {
+        if (_sites is [])
+        {
+            throw new SystemFailure(_topology.Stores.Any()
+                ? new("Reading job queues", "The gateway has not yet checked which keys belong to job libraries. Try again.")
+                : new("TYPE", "No primary is reachable."));
+        }
+    }
+
+    private void RequireAbsent(string name, List<string> denied)
+    {
+        if (_lacksAPrimary)
+        {
+            throw new SystemFailure(Unreachable);
+        }
+
+        if (denied.Intersect(MarkersOf(name)).Any())
+        {
+            throw new SystemFailure(new(JobSite.Request, $"The Redis user may not read the keys of '{name}'.", IsDenied: true));
+        }
+    }
+
     /// <summary>A server's own IsUp is false while a poll waits for its reply.</summary>
     private IEnumerable<JobSite> LiveSites() => _sites.Where(site => _topology.Up.Contains(site.Store.Primary));
 
-    /// <summary>The keys by which a scan would find the queue with this row name.</summary>
-    private IEnumerable<string> MarkersOf(string name) =>
-        CluesFor(name + ":", isThorough: true).Where(clue => clue.StartsWith(name, StringComparison.Ordinal));
+    /// <summary>The keys that reveal the queue with this row name.</summary>
+    private IEnumerable<string> MarkersOf(string name) => CluesFor(name + ":", isThorough: true)
+        .Where(clue => clue.StartsWith(name, StringComparison.Ordinal)).Concat(_templates.SelectMany(library => library.MarkersOf(name)));
 
     private JobSite SiteOf(string group, RedisNode primary)
     {

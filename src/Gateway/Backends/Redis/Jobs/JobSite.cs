@@ -9,12 +9,21 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
     /// <summary>The queues of one library that are listed.</summary>
     public const int MaxQueues = 20_000;
 
+    /// <summary>The name of the request in a gap.</summary>
+    public const string Request = "Finding job queues";
+
     /// <summary>How long a denied registry is not read again. The server logs each denial.</summary>
     private static readonly TimeSpan DeniedPause = TimeSpan.FromMinutes(10);
 
     private readonly JobInstallation[] _installations = [.. libraries.Select(library => new JobInstallation(store, library))];
     private readonly Dictionary<string, DateTimeOffset> _deniedAt = [];
     private Task _recognition = Task.CompletedTask;
+
+    /// <summary>A queue's key that a scan has found, and that the user may not read. Polls test it until the next scan.</summary>
+    private (string? Key, DateTimeOffset ScannedAt) _deniedMarker;
+
+    /// <summary>Why the last poll can have missed queues.</summary>
+    public IReadOnlyList<SystemGap> Gaps { get; private set; } = [];
 
     public string Group => group;
 
@@ -26,20 +35,35 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
 
     public IJobLibrary? OwnerOf(string key) => Array.Find(_installations, each => each.Owns(key))?.Library;
 
-    public Task RecognizeAsync(IEnumerable<string> scanned, Reading reading) => InTurnAsync(async () =>
+    /// <inheritdoc cref="IJobKeys.RecognizeAsync"/>
+    public Task RecognizeAsync(IEnumerable<string> scanned, bool hasScanned, Reading reading) => InTurnAsync(async () =>
     {
-        var registries = await reading.OrGapAsync(FindRegistriesAsync()) ?? [];
-        var (existing, _) = await reading.OrGapAsync(FindAsync(scanned.Where(key => !IsOfListedQueue(key))));
+        var own = new Reading(reading.At);
+        var registries = await own.OrGapAsync(FindRegistriesAsync()) ?? [];
+        var existing = await own.OrGapAsync(FindMarkersAsync([.. scanned.Where(key => !IsOfListedQueue(key))], own));
         HashSet<string> found = [.. registries, .. existing ?? []];
         foreach (var each in _installations)
         {
-            await reading.OrGapAsync(each.RecognizeAsync(each.IsFull ? registries : found, reading));
+            await own.OrGapAsync(each.RecognizeAsync(each.IsFull ? registries : found, reading));
         }
+
+        // These two are no gaps of the system: the scan reports its own, and a denied registry may not exist.
+        reading.Gaps.UnionWith(own.Gaps);
+        own.GapIf(!hasScanned, Request, "No scan of the keys has completed. Queues of BullMQ, Bull and Celery can be missing.");
+        var unknown = libraries.Where(library => library.Registries.Any() && library.Registries.All(_deniedAt.ContainsKey)).ToList();
+        if (unknown.Count > 0)
+        {
+            var titles = string.Join(", ", unknown.Select(library => library.Title).Distinct());
+            own.Gaps.Add(new(Request, $"The Redis user may not read the keys of {titles}. Their queues can be missing.", IsDenied: true));
+        }
+
+        Gaps = [.. own.Gaps];
     });
 
-    public async Task FollowCluesAsync(string[] clues)
+    /// <returns>The clues that the user may not read.</returns>
+    public async Task<List<string>> FollowCluesAsync(string[] clues)
     {
-        var (found, _) = await FindAsync(clues);
+        var (found, denied) = await FindAsync(clues);
         if (found.Count > 0)
         {
             await InTurnAsync(async () =>
@@ -50,6 +74,8 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
                 }
             });
         }
+
+        return denied;
     }
 
     /// <param name="isOpen">Whether the row of this name is read in every poll.</param>
@@ -96,14 +122,34 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
     private async Task<HashSet<string>> FindRegistriesAsync()
     {
         var now = store.Time.GetUtcNow();
-        var registries = libraries.SelectMany(library => library.Registries);
-        var (found, denied) = await FindAsync(registries.Where(key => now - _deniedAt.GetValueOrDefault(key) > DeniedPause));
+        foreach (var (key, _) in _deniedAt.Where(each => now - each.Value > DeniedPause).ToList())
+        {
+            _deniedAt.Remove(key);
+        }
+
+        var (found, denied) = await FindAsync(libraries.SelectMany(library => library.Registries).Except(_deniedAt.Keys));
         foreach (var key in denied)
         {
             _deniedAt[key] = now;
         }
 
         return found;
+    }
+
+    private async Task<HashSet<string>> FindMarkersAsync(List<string> scanned, Reading reading)
+    {
+        var earlier = reading.At - _deniedMarker.ScannedAt < DeniedPause ? _deniedMarker.Key : null;
+        var (existing, denied) = await FindAsync(earlier is null ? scanned : scanned.Union([earlier]));
+
+        // A broad pattern also matches the keys of other applications.
+        var marker = denied.Find(key => libraries.Any(library => library.CluesFor(key, isThorough: false).Contains(key)));
+        _deniedMarker = (marker, marker is not null && scanned.Contains(marker) ? reading.At : _deniedMarker.ScannedAt);
+        if (marker is not null)
+        {
+            reading.Gaps.Add(new(Request, "Job queues that the Redis user may not read are not listed.", IsDenied: true));
+        }
+
+        return existing;
     }
 
     /// <summary>A user can be restricted to the keys of one application.</summary>

@@ -10,7 +10,7 @@ internal sealed record KeyOwner(IJobLibrary Library, string? Option = null)
     /// <summary>A sentence after a space; otherwise empty.</summary>
     public string Advice => Option is null ? "" : $" Its prefix is not configured: add the option jobs={Option} to the connection string.";
 
-    /// <summary>Recognizes a list by its next job, and tries each beginning of the key as the prefix of each library.</summary>
+    /// <summary>Recognizes a list by its next job, and tries each beginning of the key, the longest first, as each library's prefix.</summary>
     public static async Task<KeyOwner?> SearchAsync(JobSite site, string key)
     {
         var ends = await site.Store.ReadEachAsync([key], list => [["LINDEX", list, -1]], omitsDenied: true);
@@ -35,7 +35,7 @@ internal sealed record KeyOwner(IJobLibrary Library, string? Option = null)
     }
 
     private static IEnumerable<KeyOwner> GuessesOf(JobLibraryKind kind, JobStore store, string key) =>
-        from length in Enumerable.Range(1, Math.Clamp(key.Length - 1, 0, MaxPrefix))
+        from length in Enumerable.Range(1, Math.Clamp(key.Length - 1, 0, MaxPrefix)).Reverse()
         let prefix = key[..length]
         where prefix.EndsWith(kind.Separator, StringComparison.Ordinal)
         from library in kind.Open(store, [prefix])

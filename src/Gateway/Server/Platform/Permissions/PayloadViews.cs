@@ -30,7 +30,7 @@ internal static class PayloadViews
         Declare<JobView>(Hide),
         Declare<JobPage>(Hide),
         Declare<JobFailures>(Hide),
-        Declare<Page<JobSchedule>>((page, _) => new([.. page.Items.Select(Hide)], page.NextCursor)),
+        Declare<Page<JobSchedule>>((page, _) => new([.. page.Items.Select(Hide)], page.NextCursor) { Missing = page.Missing }),
         Declare<JobOperation>((operation, _) => Hide(operation)),
         Declare<Page<JobOperation>>((page, _) => new([.. page.Items.Select(Hide)], page.NextCursor)),
     }.ToFrozenDictionary();
@@ -149,7 +149,11 @@ internal static class PayloadViews
     };
 
     private static JobPage Hide(JobPage page, string policy) =>
-        new([.. page.Items.Select(job => Hide(job, policy))], page.NextCursor, page.Scanned, page.Actions) { PayloadsHidden = policy };
+        new([.. page.Items.Select(job => Hide(job, policy))], page.NextCursor, page.Scanned, page.Actions)
+        {
+            PayloadsHidden = policy,
+            Gaps = page.Gaps,
+        };
 
     private static JobFailures Hide(JobFailures failures, string policy)
     {
@@ -159,7 +163,11 @@ internal static class PayloadViews
                 {
                     Queues = group.Queues,
                 });
-        return new([.. groups], failures.Others, failures.Scanned, failures.Total, failures.IsComplete) { PayloadsHidden = policy };
+        return new([.. groups], failures.Others, failures.Scanned, failures.Total, failures.IsComplete)
+        {
+            PayloadsHidden = policy,
+            Gaps = failures.Gaps,
+        };
     }
 
     private static JobSchedule Hide(JobSchedule each) => new(each.Queue, each.Id, each.Name, each.NextRunAt, each.LastRunAt)

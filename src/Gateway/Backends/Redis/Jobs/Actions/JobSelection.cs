@@ -32,15 +32,15 @@ internal sealed record JobSelection(string[] States, long Skipped, long[] Counts
         : [.. Proof.Chunk(sizeof(long)).Select(bytes => BinaryPrimitives.ReadInt64LittleEndian(bytes))];
 
     /// <summary>
-    /// Identifies one stay of a job in a state. A job that fails again, or that is added again under its id, has another stamp.
-    /// Times are only compared for equality.
+    /// Identifies one stay of a job in a state. A job that fails again, is added again under its id, or gains a relative has another
+    /// stamp. Times are only compared for equality.
     /// </summary>
     public static long StampOf(Job job)
     {
         var text = string.Create(
             CultureInfo.InvariantCulture,
             $"{job.State} {job.Entry.Fingerprint} {job.Entry.Number} {job.Attempts} {job.CreatedAt?.UtcTicks} "
-            + $"{job.StartedAt?.UtcTicks} {job.FinishedAt?.UtcTicks}{job.Flow?.Digest}{job.CurrentState}");
+            + $"{job.StartedAt?.UtcTicks} {job.FinishedAt?.UtcTicks}{job.Flow?.Digest}{job.CurrentState}{job.ParentKey}{job.Ties}");
         return BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
     }
 

@@ -12,7 +12,10 @@ internal sealed class JobWriter(ConnectionString address, Budget budget, RedisSe
 
     private const int ScriptsPerRequest = 20;
 
-    /// <summary>Redis executes a script that it has received even after a timeout. Only the reply tells what was changed.</summary>
+    /// <summary>
+    /// Redis executes a script that it has received even after a timeout. Only the reply tells what was changed. The arguments of a
+    /// preview can also take long to send, because they contain whole jobs.
+    /// </summary>
     private readonly RedisServers _patient = new(address, budget) { Timeout = TimeSpan.FromSeconds(30) };
 
     /// <summary>Makes the queue's store read from the current primary.</summary>
@@ -58,7 +61,7 @@ internal sealed class JobWriter(ConnectionString address, Budget budget, RedisSe
         foreach (var some in calls.Chunk(ScriptsPerRequest))
         {
             var commands = some.Select(arguments => redis.EvalArguments(script, [queue.Layout.Sets[0].Key], arguments));
-            replies.AddRange(await redis.AskEachAsync(queue.Store.Primary.Address, "EVAL", commands));
+            replies.AddRange(await _patient.AskEachAsync(queue.Store.Primary.Address, "EVAL", commands));
         }
 
         return replies;

@@ -26,6 +26,18 @@ internal sealed class BullEditor(string? defaultName) : IJobEditor
         "failParentOnFailure", "continueParentOnFailure", "ignoreDependencyOnFailure", "removeDependencyOnFailure",
     ];
 
+    /// <summary>BullMQ abbreviates these options when it stores them.</summary>
+    public string PublicNameOf(string option) => option switch
+    {
+        "de" => "deduplication",
+        "fpof" => "failParentOnFailure",
+        "cpof" => "continueParentOnFailure",
+        "idof" => "ignoreDependencyOnFailure",
+        "rdof" => "removeDependencyOnFailure",
+        "tm" => "telemetry",
+        _ => option,
+    };
+
     public (string Id, object Given) Create(NewJob job)
     {
         var id = $"quorate-{job.Nonce:N}";

@@ -29,11 +29,12 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     private const double ScorePerMs = 4096;
 
     private static readonly string[] Times = ["opts", "timestamp", "processedOn", "retriedOn"];
-    private static readonly string[] Brief = [.. Times, "name", "priority", "finishedOn", "attemptsMade", "atm", "failedReason", "parentKey", "pb"];
+    private static readonly string[] Brief =
+        [.. Times, "name", "priority", "finishedOn", "attemptsMade", "atm", "failedReason", "parentKey", "pb", "deid"];
     private static readonly string[] Payloads = ["data", "progress", "returnvalue"];
 
     /// <summary>By <see cref="JobDepth"/>.</summary>
-    private static readonly string[][] Fields = [Times, Brief, [.. Brief, .. Payloads], [.. Brief, .. Payloads, "stacktrace", "deid"]];
+    private static readonly string[][] Fields = [Times, Brief, [.. Brief, .. Payloads], [.. Brief, .. Payloads, "stacktrace"]];
 
     private static readonly string[] QueueKeys = ["wait", "paused", "active", "delayed", "prioritized", "failed", "completed", "events", "id", "meta"];
 
@@ -123,10 +124,14 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         var replies = await store.ReadEachAsync(entries, entry => HasFlows && depth != JobDepth.Times
             ? [JobFields.Command(KeyOf(entry), names, entry), ["EXISTS", KeyOf(entry) + ":dependencies"]]
             : [JobFields.Command(KeyOf(entry), names, entry)]);
-        return replies.ConvertAll(each => JobOf(each.Item, new(names, each.Replies[0]) { Cuts = each.Item.Cuts }, depth) with
+        var jobs = replies.ConvertAll(each => JobOf(each.Item, new(names, each.Replies[0]) { Cuts = each.Item.Cuts }, depth) with
         {
             HasChildren = each.Replies is [_, var children] && (long?)children == 1,
         });
+        var successors = await store.ReadEachAsync(jobs, SuccessorCommandsOf);
+        return successors.ConvertAll(each => each.Replies is [var holder, var waits] && $"{holder}" == each.Item.Id && (long?)waits == 1
+            ? each.Item with { Ties = "successor" }
+            : each.Item);
     }
 
     public string[] ActionsOf(string state) => state switch
@@ -171,6 +176,17 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     /// <returns>The layouts of the candidates that are queues of this library.</returns>
     protected abstract Task<List<JobLayout>> DescribeAsync(List<string> candidates);
+
+    /// <summary>Reads which job holds a deduplication id, and whether another one waits to follow it.</summary>
+    private object[][] SuccessorCommandsOf(Job job)
+    {
+        if (!HasFlows || job.DeduplicationId is not { } id)
+        {
+            return [];
+        }
+
+        return [["GET", $"{job.Entry.Set.Queue}:de:{id}"], ["EXISTS", $"{job.Entry.Set.Queue}:dn:{id}"]];
+    }
 
     private async Task UpdateAsync(List<string> asked)
     {

@@ -13,9 +13,10 @@ internal sealed class CeleryEditor : IJobEditor
     public string? EditScript => null;
 
     public string AddConsequence => "A worker discards the task if it does not know the name, or does not accept unsigned JSON. "
-        + "The task waits in the list of the highest priority, unless its template is ready.";
+        + "The task waits in the list of the highest priority, unless its template is ready. Only a JSON template passes on its callbacks.";
 
-    public string[] OwnOptions => ["eta", "expires", "group", "group_index", "compression"];
+    /// <summary>The tasks of a chain or chord already have their ids, so a copy would overwrite their results.</summary>
+    public string[] OwnOptions => ["eta", "expires", "group", "group_index", "compression", "chain", "chord"];
 
     public (string Id, object Given) Create(NewJob job)
     {
@@ -27,10 +28,12 @@ internal sealed class CeleryEditor : IJobEditor
             "must be [args, kwargs] for Celery, such as [[1, 2], {}], without a chain, a chord or callbacks");
         var id = $"{job.Nonce}";
         var route = new { exchange = "", routing_key = job.Queue.Layout.Queue };
-        var body = IJobEditor.Json(new object[] { parts[0], parts[1], new { } });
         var headers = job.OptionsWith(
             new() { ["lang"] = "py", ["task"] = job.RequiredName, ["id"] = id, ["root_id"] = id, ["retries"] = 0, ["origin"] = "quorate" });
         headers.Remove("priority", out var priority);
+        headers.Remove("link", out var callbacks);
+        headers.Remove("link_error", out var errbacks);
+        var body = IJobEditor.Json(new object[] { parts[0], parts[1], new { callbacks, errbacks } });
         var message = new Dictionary<string, object>
         {
             ["body"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(body)),

@@ -135,7 +135,10 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     public string? LossOf(Job job)
     {
         var workflow = JobData.Json(job.Arguments).Elements().ElementAtOrDefault(2);
-        var successors = workflow.Member("chain").Elements().Concat(workflow.Member("callbacks").Elements()).Append(workflow.Member("chord"));
+
+        // A chain is stored with its last task first.
+        var chain = Enumerable.Reverse(workflow.Member("chain").Elements());
+        var successors = chain.Concat(workflow.Member("callbacks").Elements()).Append(workflow.Member("chord"));
         var names = successors.Select(signature => signature.TextOf("task")).OfType<string>().Distinct().ToList();
         return names is [] ? null : $"These tasks follow it, and do not run: {JobData.Cut(string.Join(", ", names), Job.ListedBytes)}.";
     }
@@ -151,6 +154,20 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     private static bool IsBookkeeping(string name) => Fixed.Contains(name) || name.StartsWith("_kombu.", StringComparison.Ordinal)
         || name.StartsWith("celery-task", StringComparison.Ordinal) || name.Contains(".celery.pidbox", StringComparison.Ordinal);
+
+    /// <summary>Adds the signatures in the third part of a body, under the names that <c>apply_async</c> has for them.</summary>
+    private static void AddWorkflow(Dictionary<string, JsonElement> options, byte[]? body)
+    {
+        var workflow = JobData.Json(body).Elements().ElementAtOrDefault(2);
+        foreach (var (member, option) in new[] { ("callbacks", "link"), ("errbacks", "link_error"), ("chain", "chain"), ("chord", "chord") })
+        {
+            var signatures = workflow.Member(member);
+            if (signatures.ValueKind == JsonValueKind.Object || signatures.Elements() is not [])
+            {
+                options[option] = signatures;
+            }
+        }
+    }
 
     private IEnumerable<string> ListsOf(string queue, string separator) =>
         Enumerable.Range(0, Priorities).Select(priority => priority == 0 ? prefix + queue : $"{prefix}{queue}{separator}{priority}");
@@ -187,6 +204,11 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         if (depth == JobDepth.Full && properties.NumberOf("priority") > 0)
         {
             options["priority"] = properties.Member("priority");
+        }
+
+        if (depth == JobDepth.Full)
+        {
+            AddWorkflow(options, decompress?.Invoke(body ?? []) ?? body);
         }
 
         var eta = JobData.TimeOf(task.TextOf("eta"));

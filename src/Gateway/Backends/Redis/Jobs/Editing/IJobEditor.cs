@@ -24,6 +24,9 @@ internal interface IJobEditor
 
     static string Json(object value) => JsonSerializer.Serialize(value, Unescaped);
 
+    /// <summary>The name that the library's users know for a stored option.</summary>
+    string PublicNameOf(string option) => option;
+
     /// <returns>The job's id, and the value of <c>given</c> in the script.</returns>
     /// <exception cref="InvalidArgumentException">The library cannot run a job with this name or data.</exception>
     (string Id, object Given) Create(NewJob job);

@@ -62,7 +62,8 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
             changes.Add(new("Options", null, Shown(IJobEditor.Json(job.Options), Inspection.ShownBytes)));
         }
 
-        var dropped = editor.OwnOptions.Where(option => template?.Options.GetValueOrDefault(option).AsText() is not (null or "0")).ToList();
+        var dropped = editor.OwnOptions.Where(option => template?.Options.GetValueOrDefault(option).AsText() is not (null or "0"))
+            .Select(editor.PublicNameOf).Distinct().ToList();
         string[] losses = dropped is [] ? [] : [$"These options of the template are not copied: {string.Join(", ", dropped)}."];
         return new(changes, async () => RequireChanged(await script.ChangeQueueAsync(isPreview: false)))
         {

@@ -33,7 +33,7 @@ internal sealed class JobRecords(JobStore store)
         var records = new JobRecords(queue.Store);
         try
         {
-            await (job.IsUnknown ? Task.CompletedTask : queue.Library.Inspector.DescribeAsync(queue, job, records));
+            await (job.IsUnknown || job.IsInOtherQueue ? Task.CompletedTask : queue.Library.Inspector.DescribeAsync(queue, job, records));
         }
         catch (SystemFailure failure)
         {

@@ -28,6 +28,11 @@ internal sealed class RqInspector : IJobInspector
 
     public IEnumerable<(string Key, string Type)> KeysOf(JobQueue queue, Job job)
     {
+        if (job.IsInOtherQueue)
+        {
+            return [];
+        }
+
         var key = $"{queue.Layout.Base}job:{job.Id}";
         return
         [

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The hash of an RQ job. Its data is a compressed pickle, which is only decompressed. Since 1.12, its errors are in a stream of results.</summary>
 internal static class RqJob
 {
-    private static readonly string[] Times = ["created_at", "enqueued_at"];
+    private static readonly string[] Times = ["created_at", "enqueued_at", "origin"];
 
     private static readonly string[] Brief =
         [.. Times, "description", "status", "started_at", "ended_at", "exc_info", "worker_name", "retries_left", "dependency_ids"];
@@ -41,12 +41,48 @@ internal static class RqJob
         var now = store.Time.GetUtcNow().ToUnixTimeSeconds();
         var replies = await store.ReadEachAsync(
             entries.Where(entry => !(entry.Set.Expires && entry.Number >= 0 && entry.Number <= now)),
-            entry => HasError(entry, depth)
-                ? [JobFields.Command($"{prefix}job:{IdOf(entry)}", names, entry), ["XREVRANGE", $"{prefix}results:{IdOf(entry)}", "+", "-", "COUNT", 1]]
-                : [JobFields.Command($"{prefix}job:{IdOf(entry)}", names, entry)]);
-        return replies.ConvertAll(
-            each => JobOf(each.Item, new(names, each.Replies[0]) { Cuts = each.Item.Cuts }, each.Replies.ElementAtOrDefault(1), depth));
+            entry => [.. CommandsOf(prefix, entry, depth)]);
+        return replies.ConvertAll(each =>
+        {
+            var fields = new JobFields(names, each.Replies[0]) { Cuts = each.Item.Cuts };
+            var job = JobOf(each.Item, fields, each.Replies.ElementAtOrDefault(2), depth);
+            if (fields["origin"] is { } origin && origin != QueueOf(prefix, each.Item.Set))
+            {
+                return WithoutContent(job);
+            }
+
+            var dependents = (long?)each.Replies.ElementAtOrDefault(1);
+            return dependents > 0 ? job with { Ties = $"{dependents}" } : job;
+        });
     }
+
+    private static IEnumerable<object[]> CommandsOf(string prefix, JobEntry entry, JobDepth depth)
+    {
+        var key = $"{prefix}job:{IdOf(entry)}";
+        yield return JobFields.Command(key, Fields[(int)depth], entry);
+        if (depth != JobDepth.Times)
+        {
+            yield return ["SCARD", key + ":dependents"];
+        }
+
+        if (HasError(entry, depth))
+        {
+            yield return ["XREVRANGE", $"{prefix}results:{IdOf(entry)}", "+", "-", "COUNT", 1];
+        }
+    }
+
+    private static string QueueOf(string prefix, JobSet set) => set.Key[prefix.Length..].Split(':', 2)[1];
+
+    /// <summary>All queues share one space of ids. A reader of this queue may lack a grant on the one that has reused the id.</summary>
+    private static Job WithoutContent(Job job) => new(job.Entry, job.Id)
+    {
+        IsInOtherQueue = true,
+        CurrentState = job.CurrentState,
+        CreatedAt = job.CreatedAt,
+        ReadyAt = job.ReadyAt,
+        Details = [("data", "in another queue")],
+        Hint = job.Hint,
+    };
 
     private static bool HasError(JobEntry entry, JobDepth depth) => depth != JobDepth.Times && entry.Set.State is JobStates.Failed or JobStates.Delayed;
 

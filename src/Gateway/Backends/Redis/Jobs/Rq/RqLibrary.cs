@@ -3,7 +3,12 @@ namespace Quorate.Gateway.Redis;
 /// <summary>RQ. Each queue has a list of ids and a sorted set for each other state. Workers can be suspended only for all queues together.</summary>
 internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
 {
+    private const string Deferred = "deferred:";
+
     private volatile Installation? _known;
+
+    /// <summary>RQ registers a queue when its first job becomes ready. Until then, only a request by name finds it.</summary>
+    private string[] _unregistered = [];
 
     public string Name => JobLibraries.Rq;
 
@@ -37,16 +42,21 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
             .Union(served.Keys).ToList();
         var version = workers.Select(worker => worker["version"]).OfType<string>().OrderBy(each => WhyReadOnly(each) is null).FirstOrDefault();
         var isSuspended = (long?)(await store.ReadAsync([["EXISTS", prefix + "suspended"]]))[0] == 1;
+        var candidates = found.Select(key => JobData.After(key, prefix + Deferred)).OfType<string>().Union(_unregistered).Except(queues);
+        var sizes = await store.ReadEachAsync(candidates, queue => [["ZCARD", prefix + Deferred + queue]]);
+        _unregistered = [.. sizes.Where(each => (long?)each.Replies[0] > 0).Select(each => each.Item)];
         _known = new(served, version ?? _known?.Version, isSuspended);
-        return queues;
+        return [.. queues, .. _unregistered];
     }
+
+    public IEnumerable<string> MarkersOf(string row) => JobData.After(row, prefix) is { } queue ? [prefix + Deferred + queue] : [];
 
     public JobLayout LayoutOf(string queue) => new(
         prefix + queue, queue, prefix,
         [
             new(JobStates.Ready, $"{prefix}queue:{queue}", JobSetKind.List),
             new(JobStates.Delayed, $"{prefix}scheduled:{queue}", JobSetKind.SortedSet),
-            new(JobStates.Blocked, $"{prefix}deferred:{queue}", JobSetKind.SortedSet),
+            new(JobStates.Blocked, prefix + Deferred + queue, JobSetKind.SortedSet),
             new(JobStates.Active, $"{prefix}wip:{queue}", JobSetKind.SortedSet),
             new(JobStates.Failed, $"{prefix}failed:{queue}", JobSetKind.SortedSet, IsReversed: true) { Expires = true },
             new(JobStates.Completed, $"{prefix}finished:{queue}", JobSetKind.SortedSet, IsReversed: true) { Expires = true },

@@ -29,16 +29,27 @@ internal static class RqScript
             return job.state ~= 'ready' and isQueued(job, enqueuedAt) and 'ready'
         end
 
-        -- Names the jobs that depend on a job and have not finished.
+        -- Names the jobs that depend on a job, also indirectly, and have not finished. It stops counting at about 100.
         local function dependentsOf(key)
-            local some, names = read('SRANDMEMBER', key .. ':dependents', 100), {}
-            for _, id in ipairs(some) do
-                local status = read('HGET', base .. 'job:' .. id, 'status')
-                if status and status ~= 'finished' and status ~= 'canceled' then names[#names + 1] = id end
+            local keys, names, seen, at, isCut = {key}, {}, {}, 1, false
+            while keys[at] and #names < 100 do
+                local some = read('SRANDMEMBER', keys[at] .. ':dependents', 101)
+                isCut = isCut or #some > 100
+                for _, id in ipairs(some) do
+                    local status = not seen[id] and read('HGET', base .. 'job:' .. id, 'status')
+                    seen[id] = true
+                    if status and status ~= 'finished' and status ~= 'canceled' then
+                        names[#names + 1] = id
+                        keys[#keys + 1] = base .. 'job:' .. id
+                    end
+                end
+                at = at + 1
             end
-            local more = (#some == 100 and read('SCARD', key .. ':dependents') - 100 or 0) + math.max(#names - 5, 0)
+            if #names == 0 then return isCut and 'possibly some of more than 100' end
             table.sort(names)
-            return #names + more > 0 and table.concat(names, ', ', 1, math.min(#names, 5)) .. (more > 0 and ' and ' .. more .. ' more' or '')
+            local text = table.concat(names, ', ', 1, math.min(#names, 5))
+            if isCut or keys[at] then return text .. ' and many more' end
+            return #names > 5 and text .. ' and ' .. (#names - 5) .. ' more' or text
         end
 
         local function delete(job, key)
