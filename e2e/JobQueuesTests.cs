@@ -110,7 +110,8 @@ public sealed class JobQueuesTests(Chromium browser)
     [Trait("Category", "Extended")]
     public async Task Demo_hasJobsToRunAndResume_andItsRedisEndsWithAKilledGateway()
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync([Gateway.OwnProcess, "--demo", "--nodes", "1", .. Gateway.StableLeader]);
+        await using var gateway = await Gateway.StartAsDeliveredAsync(
+            [Gateway.OwnProcess, "--demo", "--nodes", "1", .. Gateway.StableLeader]);
         await Deadlines.EventuallyAsync(
             async () => (await gateway.Client.ListSystemRowsAsync<SystemQueue>()).Items.Count(row => row.Jobs is not null) == 2, "the demo has its job queues");
         await LookAtEachPageAsync(gateway, Pages);

@@ -45,6 +45,8 @@ public sealed class OldestSdkTests
     private sealed class OldestSdkFactAttribute : FactAttribute
     {
         public OldestSdkFactAttribute() =>
-            Skip = File.Exists(Path.Combine(Root, "dotnet")) ? null : $"SDK {Version} is not installed; with micromamba on PATH, ./test.sh --extended installs it";
+            Skip = File.Exists(Path.Combine(Root, "dotnet"))
+                ? null
+                : $"SDK {Version} is not installed; with micromamba on PATH, ./test.sh --extended installs it";
     }
 }

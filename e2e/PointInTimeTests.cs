@@ -17,7 +17,8 @@ public sealed class PointInTimeTests(Chromium browser)
         await redis.SayAsync("SET lock:orders worker");
         await using var gateway = await Gateway.StartAsync(
         [
-            Gateway.OwnProcess, "--regions", "eu,us", "--Regions:NodesPerRegion", "3", "--Archive:Enabled", "true", "--Archive:IntervalMs", "100",
+            Gateway.OwnProcess, "--regions", "eu,us", "--Regions:NodesPerRegion", "3", "--Archive:Enabled", "true",
+            "--Archive:IntervalMs", "100",
             $"--Systems:shop=redis://{redis.Address}", .. Gateway.StableLeader,
         ]);
         var us = gateway.Client.In("us");

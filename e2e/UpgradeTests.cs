@@ -185,7 +185,9 @@ public sealed class UpgradeTests : IAsyncLifetime
         _data.Dispose();
     }
 
-    /// <summary>Tries a behavior of today's log format: a collection lists its changes. Replace it when there is a new format.</summary>
+    /// <summary>
+    /// Tries a behavior of today's log format: a collection lists its changes. Replace it when there is a new format.
+    /// </summary>
     private static async Task<bool> UsesNewestFormatAsync(Gateway gateway)
     {
         // A deletion leaves a record only in the new format. The state hashes show whether all nodes agree on that.

@@ -9,7 +9,10 @@ internal sealed class Gateway : IAsyncDisposable
     /// <summary>Arguments for tests that expect the leader to stay: with the defaults, a 250 ms stall of a busy machine causes an election.</summary>
     public static readonly string[] StableLeader = ["--Cluster:HeartbeatMs", "250", "--Cluster:ElectionTimeoutMs", "1500-2500"];
 
-    /// <summary>An argument for tests that kill or freeze the gateway, or depend on a new process. Others get a <see cref="HostedGateway"/>.</summary>
+    /// <summary>
+    /// An argument for tests that kill or freeze the gateway, or depend on a new process. Others get a
+    /// <see cref="HostedGateway"/>.
+    /// </summary>
     public const string OwnProcess = "own process";
 
     private readonly TempDirectory _directory = new();

@@ -25,7 +25,8 @@ public sealed class SignInGateway : SharedGateway
 /// <summary>The same in a process of its own.</summary>
 public sealed class FreezableGateway : SharedGateway
 {
-    private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync([Gateway.OwnProcess, .. Gateway.StableLeader]);
+    private protected override Task<Gateway> StartAsync() =>
+        Gateway.StartAsDeliveredAsync([Gateway.OwnProcess, .. Gateway.StableLeader]);
 }
 
 /// <summary>With an archive that is written five times a second.</summary>

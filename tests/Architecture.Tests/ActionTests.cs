@@ -7,8 +7,10 @@ public sealed partial class ActionTests
 {
     private static readonly string[] Safeguards =
     [
-        "src/Gateway/Server/", "src/Gateway/Backends/Adapters/", "src/Gateway/Backends/Systems/", "src/Gateway/Operations/Incidents/",
-        "src/Shared/Contracts/Audit/", "src/Shared/Contracts/Systems/ActionInfo.cs", "src/Shared/Contracts/Systems/OperationGroups.cs",
+        "src/Gateway/Server/", "src/Gateway/Backends/Adapters/", "src/Gateway/Backends/Systems/",
+        "src/Gateway/Operations/Incidents/",
+        "src/Shared/Contracts/Audit/", "src/Shared/Contracts/Systems/ActionInfo.cs",
+        "src/Shared/Contracts/Systems/OperationGroups.cs",
         "src/Dashboard/Components/Systems/", "src/Dashboard/Components/Pages/Incidents/", "src/Dashboard/Model/",
     ];
 

@@ -26,7 +26,8 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
         var clock = new ManualClock();
         var changes = new ConcurrentQueue<bool>();
         await using var backend = new MemorySyncBackend();
-        await using var elector = new LeaderElector(backend, Name, new() { Ttl = Hour, RetryInterval = Soon, OnError = RecordAndThrow }, clock);
+        await using var elector = new LeaderElector(
+            backend, Name, new() { Ttl = Hour, RetryInterval = Soon, OnError = RecordAndThrow }, clock);
         elector.Changed += _ => throw new OperationCanceledException("handler");
         elector.Changed += changes.Enqueue;
         elector.Start();
@@ -50,7 +51,8 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
     public async Task Elector_WithAnInvalidToken_ReportsEachAttempt(LeaderPrimitive primitive)
     {
         await using var backend = ClusterSyncBackend.Connect(DeadGatewayFirst, options => options.Token = "wrong");
-        await using var elector = new LeaderElector(backend, Name, new() { Primitive = primitive, RetryInterval = Soon, OnError = _errors.Enqueue });
+        await using var elector = new LeaderElector(
+            backend, Name, new() { Primitive = primitive, RetryInterval = Soon, OnError = _errors.Enqueue });
 
         elector.Start();
 
@@ -94,8 +96,10 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
     {
         var clock = new ManualClock();
         var gateway = new LockGateway();
-        gateway.OnRenew = _ => gateway.Count("renew") == 1 ? throw new JsonException() : Task.FromResult<string?>(ErrorCodes.StaleToken);
-        await using var held = await new LockClient(gateway.Client.WithErrorHandler(RecordAndThrow), clock).AcquireAsync("door", new() { Ttl = Hour });
+        gateway.OnRenew = _ =>
+            gateway.Count("renew") == 1 ? throw new JsonException() : Task.FromResult<string?>(ErrorCodes.StaleToken);
+        await using var held = await new LockClient(gateway.Client.WithErrorHandler(RecordAndThrow), clock)
+            .AcquireAsync("door", new() { Ttl = Hour });
 
         await Eventually.HoldsAsync(() => clock.IsAwaited(left => left <= Hour / 3));
         clock.Advance(Hour / 3);
@@ -168,7 +172,8 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
         await Client.EnqueueAsync(Name, [new(One), new(Two)]);
         using var stop = new CancellationTokenSource();
 
-        await Client.WithErrorHandler(_errors.Enqueue).ConsumeAsync(Name, HandleAsync, new() { FinishOnStop = true, Lease = Hour }, stop.Token);
+        await Client.WithErrorHandler(_errors.Enqueue)
+            .ConsumeAsync(Name, HandleAsync, new() { FinishOnStop = true, Lease = Hour }, stop.Token);
 
         await Eventually.HoldsAsync(async () => (await Client.GetQueueAsync(Name)).InFlight == 0);
         var queue = await Client.GetQueueAsync(Name);
@@ -227,7 +232,8 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (exception is not null)
             {

@@ -19,7 +19,9 @@ internal static class CommandReach
     private const int Terminated = 143;
 
     /// <param name="start">A program, or a shell that runs programs.</param>
-    /// <remarks>If <paramref name="start"/> has a <c>QUORATE_URL</c>, commands for other addresses do not count: those may be stubs.</remarks>
+    /// <remarks>
+    /// If <paramref name="start"/> has a <c>QUORATE_URL</c>, commands for other addresses do not count: those may be stubs.
+    /// </remarks>
     public static ProcessStartInfo Observe(ProcessStartInfo start)
     {
         if (Reach.Folder is not null)

@@ -35,7 +35,9 @@ internal static class Reach
         Directory.EnumerateFiles(Folder!, $"{kind}.*").SelectMany(File.ReadLines).ToHashSet();
 }
 
-/// <summary>A guard that reads the records of <see cref="Reach"/>. Its class also needs <c>[Trait("Category", "Reach")]</c>.</summary>
+/// <summary>
+/// A guard that reads the records of <see cref="Reach"/>. Its class also needs <c>[Trait("Category", "Reach")]</c>.
+/// </summary>
 internal sealed class ReachFactAttribute : FactAttribute
 {
     public ReachFactAttribute()

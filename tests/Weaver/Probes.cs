@@ -84,7 +84,9 @@ internal static class Probes
         return report;
     }
 
-    /// <summary>Copies the arguments on entry, because the method may replace a default. Required structs may not be boxable.</summary>
+    /// <summary>
+    /// Copies the arguments on entry, because the method may replace a default. Required structs may not be boxable.
+    /// </summary>
     private static VariableDefinition SaveArguments(MethodDefinition method)
     {
         var saved = new VariableDefinition(method.Module.TypeSystem.Object.MakeArrayType());

@@ -80,7 +80,8 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             {
                 if (!MovesOn() || !(repetition.IsSafe || error is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }))
                 {
-                    throw new HttpRequestException($"No gateway is responding ({string.Join(", ", gateways)}): {ReasonOf(error)}", error);
+                    throw new HttpRequestException(
+                        $"No gateway is responding ({string.Join(", ", gateways)}): {ReasonOf(error)}", error);
                 }
             }
 
@@ -102,7 +103,9 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
         }
     }
 
-    /// <summary>The innermost exception of a timeout only describes how the socket was closed, unless the connect timed out.</summary>
+    /// <summary>
+    /// The innermost exception of a timeout only describes how the socket was closed, unless the connect timed out.
+    /// </summary>
     private static string ReasonOf(Exception error)
     {
         if (error is OperationCanceledException { InnerException: not TimeoutException })

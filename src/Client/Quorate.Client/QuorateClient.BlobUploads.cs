@@ -52,7 +52,9 @@ public sealed partial class QuorateClient
     /// <param name="content">Read once, from its current position to its end.</param>
     /// <param name="expectedSha256">The SHA-256 that the stored blob must have. Null: the blob must not exist.</param>
     /// <param name="progress">Receives the number of durable bytes.</param>
-    /// <exception cref="QuorateException"><c>blob_changed</c>, with the stored blob's <c>sha256</c>, or <c>upload_replaced</c>.</exception>
+    /// <exception cref="QuorateException">
+    /// <c>blob_changed</c>, with the stored blob's <c>sha256</c>, or <c>upload_replaced</c>.
+    /// </exception>
     public Task<PutBlobResponse> ReplaceBlobAsync(
         string id,
         Stream content,
@@ -105,7 +107,8 @@ public sealed partial class QuorateClient
         for (var from = 0L; ; from += buffer.Length)
         {
             var wanted = (int)Math.Min(buffer.Length, (size ?? long.MaxValue) - from);
-            var length = await content.ReadAtLeastAsync(buffer.AsMemory(0, wanted), wanted, throwOnEndOfStream: size is not null, cancellation);
+            var length = await content.ReadAtLeastAsync(
+                buffer.AsMemory(0, wanted), wanted, throwOnEndOfStream: size is not null, cancellation);
             var total = length < wanted ? from + length : size;
             var isLast = from + length == total;
             whole.AppendData(buffer, 0, length);
@@ -135,5 +138,6 @@ public sealed partial class QuorateClient
         }
     }
 
-    private sealed record BlobTarget(string Id, string? ContentType, string? Reason, (string Header, string Value)? Condition = null);
+    private sealed record BlobTarget(
+        string Id, string? ContentType, string? Reason, (string Header, string Value)? Condition = null);
 }

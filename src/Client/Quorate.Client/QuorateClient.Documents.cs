@@ -35,15 +35,24 @@ public sealed partial class QuorateClient
     public Task<DocumentView> GetDocumentAsync(string collection, string key, CancellationToken cancellation = default) =>
         GetAsync<DocumentView>(Routes.Document(collection, key), cancellation);
 
-    /// <summary>Returns a page of the documents that were written or deleted since a position, and of the conflicts that changed.</summary>
+    /// <summary>
+    /// Returns a page of the documents that were written or deleted since a position, and of the conflicts that changed.
+    /// </summary>
     /// <param name="since">The position of the last page that the caller has applied. Null: all documents.</param>
-    /// <exception cref="QuorateException"><c>collection_not_found</c>, or <c>position_expired</c>: list again without a position.</exception>
+    /// <exception cref="QuorateException">
+    /// <c>collection_not_found</c>, or <c>position_expired</c>: list again without a position.
+    /// </exception>
     public Task<DocumentChanges> GetDocumentChangesAsync(
         string collection, string? since = null, int? limit = null, CancellationToken cancellation = default) =>
-        GetAsync<DocumentChanges>(WithQuery(Routes.DocumentChanges(collection), ("since", since), ("limit", Text(limit))), cancellation);
+        GetAsync<DocumentChanges>(
+            WithQuery(Routes.DocumentChanges(collection), ("since", since), ("limit", Text(limit))), cancellation);
 
-    /// <summary>Yields the pages of <see cref="GetDocumentChangesAsync"/>, and then each new change. It resumes after an outage.</summary>
-    /// <exception cref="QuorateException"><c>collection_not_found</c>, or <c>position_expired</c>: list again without a position.</exception>
+    /// <summary>
+    /// Yields the pages of <see cref="GetDocumentChangesAsync"/>, and then each new change. It resumes after an outage.
+    /// </summary>
+    /// <exception cref="QuorateException">
+    /// <c>collection_not_found</c>, or <c>position_expired</c>: list again without a position.
+    /// </exception>
     public IAsyncEnumerable<DocumentChanges> WatchDocumentChangesAsync(
         string collection, string? since = null, CancellationToken cancellation = default) => ReadEventsAsync<DocumentChanges, string?>(
         since,

@@ -27,7 +27,8 @@ public sealed partial class QuorateClient
         var errors = ReporterFor($"Watching {routeAt(position)}");
         for (var isFirst = true; ; isFirst = false)
         {
-            using var response = await (isFirst ? ConnectAsync(cancellation) : Outages.OutlastAsync(ConnectAsync, cancellation, errors.Report));
+            using var response =
+                await (isFirst ? ConnectAsync(cancellation) : Outages.OutlastAsync(ConnectAsync, cancellation, errors.Report));
             using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
             while (await NextAsync(lines) is { } data)
             {

@@ -51,7 +51,8 @@ public sealed partial class QuorateClient
         for (RunView? run = null; run?.EndedAt is null;)
         {
             var seen = run?.Revision ?? 0;
-            run = await Outages.OutlastAsync(cancel => GetRunAsync(workflow, id, Outages.LongPollMs, seen, cancel), cancellation, errors.Report);
+            run = await Outages.OutlastAsync(
+                cancel => GetRunAsync(workflow, id, Outages.LongPollMs, seen, cancel), cancellation, errors.Report);
             if (run.Revision > seen)
             {
                 yield return run;

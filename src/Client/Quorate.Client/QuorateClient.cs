@@ -30,16 +30,22 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     /// <summary>Receives the errors of background loops that have no callback. Dependency injection sets it.</summary>
     internal ILogger? Logger { get; init; }
 
-    /// <summary>A client whose writes happen only while the lock is held, or the election is led, with the token: each is checked in the step that writes.</summary>
+    /// <summary>
+    /// A client whose writes happen only while the lock is held, or the election is led, with the token: each is checked in
+    /// the step that writes.
+    /// </summary>
     /// <remarks>A write that comes too late throws <see cref="QuorateException"/> with <c>stale_token</c>.</remarks>
     public QuorateClient With(LockFence fence) => Copy(copy => copy._fence = fence);
 
     /// <summary>A client that passes the errors that its renewals, consumers, workers and watches survive to a callback.</summary>
-    /// <remarks>Without one, a client from dependency injection logs them, and any other client writes them to standard error.</remarks>
+    /// <remarks>
+    /// Without one, a client from dependency injection logs them, and any other client writes them to standard error.
+    /// </remarks>
     public QuorateClient WithErrorHandler(Action<Exception> onError) => Copy(copy => copy._onError = onError);
 
     /// <param name="callback">Takes precedence over the client's callback.</param>
-    internal ErrorReporter ReporterFor(string activity, Action<Exception>? callback = null) => new(activity, callback ?? _onError, Logger);
+    internal ErrorReporter ReporterFor(string activity, Action<Exception>? callback = null) =>
+        new(activity, callback ?? _onError, Logger);
 
     /// <summary>A client with the same settings, except for one. A client never changes after it is returned.</summary>
     private QuorateClient Copy(Action<QuorateClient> change)

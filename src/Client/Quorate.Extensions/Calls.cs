@@ -67,7 +67,8 @@ internal static class Calls
         cancellation);
 
     /// <summary>Watches until it is stopped. After any failure, the handler's too, it begins again with a snapshot.</summary>
-    public static async Task FollowAsync(this QuorateClient client, string route, Func<LiveMessage, Task> handle, ErrorReporter errors, CancellationToken stop)
+    public static async Task FollowAsync(
+        this QuorateClient client, string route, Func<LiveMessage, Task> handle, ErrorReporter errors, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {

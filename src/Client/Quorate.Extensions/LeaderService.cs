@@ -3,7 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Quorate.Extensions;
 
-/// <summary>A background service that works in one replica at a time: by default, the one that holds a lock. The others wait in its queue.</summary>
+/// <summary>
+/// A background service that works in one replica at a time: by default, the one that holds a lock. The others wait in its
+/// queue.
+/// </summary>
 /// <param name="name">Of the lock or election.</param>
 /// <param name="ttl">How long a term outlives a leader that fell silent, 100 ms to a day; default 15 s. A leader that cannot renew it is told to stop a fifth of this before its end.</param>
 public abstract class LeaderService(QuorateClient client, string name, ILogger logger, TimeSpan? ttl = null) : BackgroundService

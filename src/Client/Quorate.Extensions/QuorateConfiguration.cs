@@ -8,7 +8,9 @@ public static class QuorateConfiguration
 {
     /// <param name="connection">See <see cref="QuorateConnection.Parse"/>.</param>
     /// <param name="optional">Whether the application starts while Quorate is away; the settings then arrive when it is back.</param>
-    /// <param name="failed">Receives why settings could not be loaded; default: standard error. Those loaded last stay, and it is tried again.</param>
+    /// <param name="failed">
+    /// Receives why settings could not be loaded; default: standard error. Those loaded last stay, and it is tried again.
+    /// </param>
     public static IConfigurationBuilder AddQuorate(this IConfigurationBuilder builder, string connection, string prefix, bool optional = false, Action<Exception>? failed = null)
     {
         var parsed = QuorateConnection.Parse(connection);

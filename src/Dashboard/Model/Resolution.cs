@@ -8,7 +8,8 @@ namespace Quorate.Dashboard.Model;
 public sealed record Resolution(string Kind, string? Region, ResolveConflictRequest? Request, IReadOnlyList<(string Key, string? Value)> Results)
 {
     public static Resolution Take(ConflictView conflict, ConflictVersionView version) => new(
-        "take", version.Region, new ResolveConflictRequest(Region: version.Region, Rev: RevOf(conflict)), [(conflict.Key, Write(version))]);
+        "take", version.Region, new ResolveConflictRequest(Region: version.Region, Rev: RevOf(conflict)),
+        [(conflict.Key, Write(version))]);
 
     public static Resolution Merge(ConflictView conflict, JsonElement value) => new(
         "merge", null, new ResolveConflictRequest(Value: value, Rev: RevOf(conflict)), [(conflict.Key, KeyEditor.Write(value))]);

@@ -104,6 +104,7 @@ public sealed class LeaderPrimitiveTests(MethodGateway shared) : MethodTestBase(
         private readonly QuorateClient _client = quorate;
         private readonly string _key = key;
 
-        protected override Task LeadAsync(LockHandle term, CancellationToken stop) => _client.With(term.Fence).PutKeyAsync(_key, One, cancellation: stop);
+        protected override Task LeadAsync(LockHandle term, CancellationToken stop) =>
+            _client.With(term.Fence).PutKeyAsync(_key, One, cancellation: stop);
     }
 }

@@ -20,7 +20,8 @@ public sealed class AspireTests
         }
 
         Assert.Equal("quorate", resource.Command);
-        Assert.Equal(["dev", "--Auth:Mode=None", "--data", Path.Combine("obj", "quorate", "cluster"), "--urls"], arguments.Args.Take(5));
+        Assert.Equal(
+            ["dev", "--Auth:Mode=None", "--data", Path.Combine("obj", "quorate", "cluster"), "--urls"], arguments.Args.Take(5));
         Assert.Equal("{cluster.bindings.http.url}", resource.ConnectionStringExpression.ValueExpression);
     }
 

@@ -26,7 +26,8 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
         var content = RandomNumberGenerator.GetBytes(size);
 
         var put = await Client.PutBlobAsync(Name, PipeReader.Create(new MemoryStream(content)).AsStream());
-        var replaced = await Client.ReplaceBlobAsync(Name, PipeReader.Create(new MemoryStream([.. content, 1])).AsStream(), put.Sha256);
+        var replaced = await Client.ReplaceBlobAsync(
+            Name, PipeReader.Create(new MemoryStream([.. content, 1])).AsStream(), put.Sha256);
 
         Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(content)), put.Sha256);
         Assert.Equal(SHA256.HashData([.. content, 1]), SHA256.HashData(await DownloadAsync(Client)));
@@ -91,7 +92,8 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
     {
         await Client.PutBlobAsync(Name, new MemoryStream([7]));
 
-        await Assert.ThrowsAsync<EndOfStreamException>(() => Client.UploadBlobAsync(Name, new MemoryStream(new byte[Part]), Part + 1));
+        await Assert.ThrowsAsync<EndOfStreamException>(
+            () => Client.UploadBlobAsync(Name, new MemoryStream(new byte[Part]), Part + 1));
 
         var upload = await Client.GetBlobUploadAsync(Name);
         Assert.Equal((Part, Part + 1), (upload.Received, upload.Size));

@@ -28,7 +28,8 @@ public sealed class OperatorTests(MethodGateway shared) : MethodTestBase(shared)
 
         await Eventually.HoldsAsync(async () => await StateAsync() is null && Gateway.Nodes.Count == 3);
 
-        async Task<string?> StateAsync() => (await Client.ListMembersAsync()).Items.SingleOrDefault(member => member.Id == "n4")?.State;
+        async Task<string?> StateAsync() =>
+            (await Client.ListMembersAsync()).Items.SingleOrDefault(member => member.Id == "n4")?.State;
     }
 
     [Fact]

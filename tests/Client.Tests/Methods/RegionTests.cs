@@ -91,7 +91,8 @@ public sealed class RegionTests(TwoRegions regions) : IClassFixture<TwoRegions>
         await Eventually.HoldsAsync(async () =>
             (await _eu.ListConflictsAsync()).Items.Any(conflict => conflict.Collection == _collection && conflict.Key == "both"));
         var id = (await _eu.ListConflictsAsync(collection: _collection)).Items.Single().Id;
-        await Eventually.HoldsAsync(async () => (await _eu.ListSystemRowsAsync<SystemConflict>()).Items.Any(row => row.ConflictId == id));
+        await Eventually.HoldsAsync(
+            async () => (await _eu.ListSystemRowsAsync<SystemConflict>()).Items.Any(row => row.ConflictId == id));
     }
 
     private async Task CreateAsync()

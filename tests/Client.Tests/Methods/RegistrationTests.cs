@@ -124,7 +124,8 @@ public sealed class RegistrationTests(MethodGateway shared) : MethodTestBase(sha
         await limiter.AcquireAsync(request, 2);
 
         var statistics = limiter.GetStatistics(request)!;
-        Assert.Equal((1, 1, 1), (statistics.TotalSuccessfulLeases, statistics.TotalFailedLeases, statistics.CurrentAvailablePermits));
+        Assert.Equal(
+            (1, 1, 1), (statistics.TotalSuccessfulLeases, statistics.TotalFailedLeases, statistics.CurrentAvailablePermits));
         Assert.Equal(2, (await Client.GetLimitAsync(Name)).Used);
     }
 

@@ -91,7 +91,8 @@ public sealed class WorkTests(MethodGateway shared) : MethodTestBase(shared)
     public async Task Run_ThatFailed_IsResumed_AndDeletedOnceItHasEnded()
     {
         var failing = await StartAndTakeAsync();
-        Assert.Equal(RunStatuses.Failed, (await Client.FailTaskAsync(Name, new(failing.FencingToken, "declined", Retry: false))).Status);
+        Assert.Equal(
+            RunStatuses.Failed, (await Client.FailTaskAsync(Name, new(failing.FencingToken, "declined", Retry: false))).Status);
 
         await Client.ResumeRunAsync(Name, "run");
         var resumed = await Client.TakeTaskAsync(Name, new("worker", Minute));

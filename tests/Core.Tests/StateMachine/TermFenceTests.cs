@@ -70,5 +70,6 @@ public sealed class TermFenceTests
 
     private static ElectionCampaign Campaign(string candidate) => new(Name, candidate, default, TtlMs, null);
 
-    private CommandResult Put(long token) => _replica.Apply(new KvPut("key", null, null, "1"u8.ToArray()), fence: new Fence(Name, token));
+    private CommandResult Put(long token) =>
+        _replica.Apply(new KvPut("key", null, null, "1"u8.ToArray()), fence: new Fence(Name, token));
 }

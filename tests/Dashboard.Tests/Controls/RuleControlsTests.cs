@@ -10,7 +10,8 @@ public class RuleControlsTests : ConsoleContext
     public void Pickers_WriteTheExpression_AndKeepTheLabelsThatAnotherMetricAlsoHas()
     {
         var queue = new AlertMetricLabel("queue", ["mail"], Closed: false);
-        AlertMetricView[] metrics = [new("depth", "", [queue, new("state", ["dead"], Closed: true)]), new("sent_total", "", [queue])];
+        AlertMetricView[] metrics =
+            [new("depth", "", [queue, new("state", ["dead"], Closed: true)]), new("sent_total", "", [queue])];
         string? expression = null;
         var pickers = Render<RulePickers>(parameters => parameters
             .Add(each => each.Metrics, metrics).Add(each => each.ExpressionChanged, changed => expression = changed));

@@ -89,7 +89,8 @@ public class LedgerPageTests : ConsoleContext
         Gateway.List(Routes.LedgerMeters, () => (LedgerMeterView[])[meter]);
         Gateway.Answer("DELETE", path, new DeletedResponse("acme/", Existed: true));
         var page = Open<LedgerMetersPage>("/meters");
-        Eventually(page, () => Assert.Matches("(?s)acme/.*team.*revenue.*512.*1,024", Line(Find(page, "ledger-meter-row")).TextContent));
+        Eventually(
+            page, () => Assert.Matches("(?s)acme/.*team.*revenue.*512.*1,024", Line(Find(page, "ledger-meter-row")).TextContent));
 
         Press(page, "ledger-meter-delete");
         Assert.Matches("stops charging team.*512.B metered, 1,024 charged", Find(page, "confirm-consequences").TextContent);

@@ -205,7 +205,8 @@ public sealed class AccessTests : IAsyncLifetime
 
         await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, client.GetDocumentChangesAsync("secrets"));
         await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, client.WatchDocumentChangesAsync("secrets").FirstAsync().AsTask());
-        var denied = await Assert.ThrowsAsync<HubException>(() => hub.StreamAsync<DocumentChanges>("WatchDocumentChanges", "secrets").FirstAsync().AsTask());
+        var denied = await Assert.ThrowsAsync<HubException>(
+            () => hub.StreamAsync<DocumentChanges>("WatchDocumentChanges", "secrets").FirstAsync().AsTask());
         Assert.Contains(ErrorCodes.Forbidden, denied.Message);
     }
 

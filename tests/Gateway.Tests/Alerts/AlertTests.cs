@@ -38,7 +38,8 @@ public sealed class AlertTests(Databases databases) : IDisposable
         await first.Api.PutAsync(Routes.Key("k"), """{"value":1}""");
         await _time.UntilAsync(AwaitAsync(first, Routes.AlertChannels, "503"));
         _receiver.Refuses = false;
-        await _time.UntilAsync(() => AlertLedger.Alerts.Read(nodes.Cluster).Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Firing)));
+        await _time.UntilAsync(
+            () => AlertLedger.Alerts.Read(nodes.Cluster).Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Firing)));
         (await first.Api.PostAsync(Routes.Acknowledge(Told().Single().Id))).Ok();
 
         // Of a second one it gets no word out before it dies.

@@ -32,7 +32,8 @@ public sealed class ConsortiumAlertTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task StoppedAndSilentMembers_UseUpTheToleranceAndHaltConsensus()
     {
-        string[] delayed = [ProblemKinds.MemberMissingVotes, ProblemKinds.NoSpareVoter, ProblemKinds.NodeAway, ProblemKinds.NoQuorum];
+        string[] delayed =
+            [ProblemKinds.MemberMissingVotes, ProblemKinds.NoSpareVoter, ProblemKinds.NodeAway, ProblemKinds.NoQuorum];
         foreach (var rule in delayed)
         {
             await Client.UpdateAlertRuleAsync(rule, new(ForMs: 500));

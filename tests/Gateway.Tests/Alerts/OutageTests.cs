@@ -30,7 +30,8 @@ public sealed class OutageTests : IDisposable
         var client = cluster.Token is { } token ? new QuorateClient(http, token) : new QuorateClient(http);
         (await cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.NoQuorum), """{"forMs":1000}""")).Ok();
         var ended = await client.SilenceAsync(new(ProblemKinds.DiskSlow, Hour));
-        await _time.UntilAsync(() => cluster.Service<AlertLedger>().ReadSilences().GetValueOrDefault(ended.Id) is { Unreplicated: false });
+        await _time.UntilAsync(
+            () => cluster.Service<AlertLedger>().ReadSilences().GetValueOrDefault(ended.Id) is { Unreplicated: false });
 
         cluster.UseProductionTimeout();
         await Task.WhenAll(nodes.Split(' ').Select(node => client.ActOnNodeAsync(node, FaultActions.Stop)));
@@ -82,13 +83,15 @@ public sealed class OutageTests : IDisposable
 
         // The fixture's restart ends only when there is a leader.
         var restart = gateway.RestartAsync();
-        await _time.UntilAsync(() => Sent().Exists(alert => alert.Rule == ProblemKinds.NoQuorum) && Sent().Exists(alert => alert.Rule == "loading"));
+        await _time.UntilAsync(
+            () => Sent().Exists(alert => alert.Rule == ProblemKinds.NoQuorum) && Sent().Exists(alert => alert.Rule == "loading"));
         stopped.ForEach(node => node.Start());
         await restart;
 
         Assert.Equal("Call us.", Sent().First(alert => alert.Rule == ProblemKinds.NoQuorum).Problem.Advice);
         Assert.DoesNotContain(Sent(), alert => alert is { Rule: ProblemKinds.NodeAway, Problem.Subject: "n1" or "n2" });
-        await _time.UntilAsync(() => AlertLedger.Silences.Read(nodes.Cluster).Values.Any(silence => silence.Value.Rule == ProblemKinds.DiskSlow));
+        await _time.UntilAsync(
+            () => AlertLedger.Silences.Read(nodes.Cluster).Values.Any(silence => silence.Value.Rule == ProblemKinds.DiskSlow));
 
         string Cached(string name) =>
             Path.Combine(gateway.Service<ClusterOptions>().DataDirectory, "alert-state", $"{name}.json") is var file && File.Exists(file)

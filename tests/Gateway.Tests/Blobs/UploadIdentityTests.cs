@@ -29,8 +29,10 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
         (await PartAsync(_a, 1, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
         (await PartAsync(_b, 1, second)).Ok(HttpStatusCode.Accepted);
         (await PartAsync(_a, 2, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
-        (await cluster.Api.SendAsync(HttpMethod.Delete, Routes.BlobUpload(_id), null, first)).Problem(HttpStatusCode.NotFound, ErrorCodes.UploadNotFound);
-        (await cluster.Api.SendAsync(HttpMethod.Get, Routes.BlobUpload(_id), null, first)).Problem(HttpStatusCode.NotFound, ErrorCodes.UploadNotFound);
+        (await cluster.Api.SendAsync(HttpMethod.Delete, Routes.BlobUpload(_id), null, first))
+            .Problem(HttpStatusCode.NotFound, ErrorCodes.UploadNotFound);
+        (await cluster.Api.SendAsync(HttpMethod.Get, Routes.BlobUpload(_id), null, first))
+            .Problem(HttpStatusCode.NotFound, ErrorCodes.UploadNotFound);
         (await PartAsync(_b, 2, second)).Ok(HttpStatusCode.Created);
 
         (await PartAsync(_a, 1, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
@@ -95,7 +97,8 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     {
         byte[] content = [1, 2, 3];
 
-        (await PutAsync(content, (Headers.ContentSha256, Hex(content)), Of([9]))).Problem(HttpStatusCode.UnprocessableEntity, ErrorCodes.WrongChecksum, header);
+        (await PutAsync(content, (Headers.ContentSha256, Hex(content)), Of([9])))
+            .Problem(HttpStatusCode.UnprocessableEntity, ErrorCodes.WrongChecksum, header);
         (await PutAsync(content, (Headers.ContentSha256, Hex(content)), Of(content))).Ok(HttpStatusCode.Created);
 
         (string, string) Of(byte[] bytes) =>
@@ -113,7 +116,8 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     [Fact]
     public async Task LastPart_ThatIsShorterThanItsRange_CompletesNothing()
     {
-        (await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*"))).Ok(HttpStatusCode.Accepted);
+        (await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*")))
+            .Ok(HttpStatusCode.Accepted);
 
         var last = await SendAsync(new ByteArrayContent([1]), ("Content-Range", $"bytes {Chunk}-{Chunk + 9}/{Chunk + 10}"), ("Transfer-Encoding", "chunked"));
 
@@ -140,7 +144,8 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
             Assert.Equal((ErrorCodes.BlobChanged, second.Sha256), (problem.Code, problem.Extensions!["sha256"].GetString()));
         }
 
-        (await cluster.Api.SendAsync(HttpMethod.Get, Routes.Blob(_id), null, ("If-Match", first.Sha256))).Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.BlobChanged);
+        (await cluster.Api.SendAsync(HttpMethod.Get, Routes.Blob(_id), null, ("If-Match", first.Sha256)))
+            .Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.BlobChanged);
         Assert.Equal([2], await ReadAsync());
         Assert.Equal(1, (await client.DeleteBlobIfUnchangedAsync(_id, second.Sha256)).Size);
     }
@@ -160,15 +165,18 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
 
     private static string Hex(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));
 
-    private static (string, string) NameOf(Answer first) => (Headers.UploadId, first.Ok(HttpStatusCode.Accepted)["upload"].GetRawText());
+    private static (string, string) NameOf(Answer first) =>
+        (Headers.UploadId, first.Ok(HttpStatusCode.Accepted)["upload"].GetRawText());
 
-    private Task<Answer> PutAsync(byte[] content, params (string Name, string Value)[] headers) => SendAsync(new ByteArrayContent(content), headers);
+    private Task<Answer> PutAsync(byte[] content, params (string Name, string Value)[] headers) =>
+        SendAsync(new ByteArrayContent(content), headers);
 
     private Task<Answer> PartAsync(byte[] content, int part, params (string Name, string Value)[] headers)
     {
         var from = part * Chunk;
         var to = Math.Min(from + Chunk, content.Length);
-        return SendAsync(new ByteArrayContent(content[from..to]), [("Content-Range", $"bytes {from}-{to - 1}/{content.Length}"), .. headers]);
+        return SendAsync(
+            new ByteArrayContent(content[from..to]), [("Content-Range", $"bytes {from}-{to - 1}/{content.Length}"), .. headers]);
     }
 
     private Task<Answer> SendAsync(HttpContent body, params (string Name, string Value)[] headers)

@@ -11,11 +11,13 @@ public sealed class ClusterCommandTests(CommandGateway fixture) : CommandTestBas
         Assert.Matches(@"(?s)sign-in +warning +Authentication is disabled.*quorum +warning +1 of 1 voters", (await gateway.QuorateAsync("doctor")).Succeeded());
 
         (await gateway.QuorateAsync("members add n2")).Succeeded();
-        await Eventually.HoldsAsync(async () => (await gateway.QuorateAsync("status")).Output.StartsWith("2 of 2 voters", StringComparison.Ordinal));
+        await Eventually.HoldsAsync(
+            async () => (await gateway.QuorateAsync("status")).Output.StartsWith("2 of 2 voters", StringComparison.Ordinal));
         Assert.Contains("\nn2 ", (await gateway.QuorateAsync("members remove n2 --dry-run\nmembers")).Succeeded());
 
         (await gateway.QuorateAsync("members remove n2")).Succeeded();
-        await Eventually.HoldsAsync(async () => !(await gateway.QuorateAsync("members")).Succeeded().Contains("\nn2 ", StringComparison.Ordinal));
+        await Eventually.HoldsAsync(
+            async () => !(await gateway.QuorateAsync("members")).Succeeded().Contains("\nn2 ", StringComparison.Ordinal));
     }
 
     [Fact]

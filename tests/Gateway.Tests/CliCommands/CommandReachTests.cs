@@ -52,7 +52,8 @@ public sealed class CommandReachTests
     private static int OptionalsIn(SymbolResult result) => result switch
     {
         CommandResult command => command.Children.Sum(OptionalsIn),
-        OptionResult { Implicit: false, Option: { Required: false } option } when option != Call.Url && option != Call.ContextName => 1,
+        OptionResult { Implicit: false, Option: { Required: false } option } when option != Call.Url
+            && option != Call.ContextName => 1,
         ArgumentResult { Argument.Arity.MinimumNumberOfValues: 0, Tokens.Count: > 0 } => 1,
         _ => 0,
     };

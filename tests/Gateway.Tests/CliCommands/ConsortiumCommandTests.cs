@@ -20,7 +20,8 @@ public sealed class ConsortiumCommandTests
         var genesis = new Genesis("test", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), [member], format: FormatTable.Newest - 1);
         await File.WriteAllTextAsync(data.Sub("cluster.json"), genesis.ToJson());
         await using var gateway = await ClusterFixture.StartAsync(
-            $"--Consensus:Genesis={data.Sub("cluster.json")}", "--Deployment:Listen=127.0.0.1:0", $"--Cluster:DataDirectory={data.Path}");
+            $"--Consensus:Genesis={data.Sub("cluster.json")}", "--Deployment:Listen=127.0.0.1:0",
+            $"--Cluster:DataDirectory={data.Path}");
         Assert.Equal(genesis.Hash, Genesis.Parse((await gateway.QuorateAsync("genesis fetch")).Succeeded()).Hash);
         var key = (await gateway.QuorateAsync($"consortium init '{data.Sub("second")}'")).Succeeded().Trim();
 

@@ -73,7 +73,8 @@ public sealed class LedgerCommandTests(CommandGateway fixture) : CommandTestBase
 
         Assert.True(charged > 0);
         Assert.Matches($@"metered/ +metered/team +metered/bank +2 +\S+ +{charged / 2} +{charged}\b", await OutputOfAsync("ledger meter list"));
-        Assert.Equal("Deleted.\nIt did not exist.\n", await OutputOfAsync("ledger meter delete metered/\nledger meter delete metered/"));
+        Assert.Equal(
+            "Deleted.\nIt did not exist.\n", await OutputOfAsync("ledger meter delete metered/\nledger meter delete metered/"));
         await OutputOfAsync("kv put metered/b 1");
         Assert.Equal(1000 - charged, (await Client.GetLedgerAccountAsync("metered/team")).Balance);
 

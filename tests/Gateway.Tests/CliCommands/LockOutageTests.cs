@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Quorate.Gateway.Tests.CliCommands;
 
-/// <summary><c>quorate lock</c> at a gateway that fails. The stub's status 500 is one that the HTTP client does not retry.</summary>
+/// <summary>
+/// <c>quorate lock</c> at a gateway that fails. The stub's status 500 is one that the HTTP client does not retry.
+/// </summary>
 [Trait("Category", "Slow")]
 [Collection(CommandGateway.Name)]
 public sealed class LockOutageTests(CommandGateway fixture) : CommandTestBase(fixture)

@@ -160,5 +160,6 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
     }
 
     private async Task<string> ChangeOfAsync(string command) =>
-        (await members.Api.GetAsync($"{Routes.Motions}/{(await members.Gateway.QuorateAsync(command)).Succeeded().Trim()}")).Ok()["change"].GetRawText();
+        (await members.Api.GetAsync($"{Routes.Motions}/{(await members.Gateway.QuorateAsync(command)).Succeeded().Trim()}"))
+            .Ok()["change"].GetRawText();
 }

@@ -8,7 +8,8 @@ namespace Quorate.Gateway.Tests.CliCommands;
 [Trait("Category", "Slow")]
 public sealed class PagingTests(CommandGateway fixture) : CommandTestBase(fixture)
 {
-    private static readonly string[] Names = [.. Enumerable.Range(0, Answers.PageSize + 1).Select(number => $"paged-{number:0000}")];
+    private static readonly string[] Names =
+        [.. Enumerable.Range(0, Answers.PageSize + 1).Select(number => $"paged-{number:0000}")];
 
     [Fact]
     public async Task Keys_AreAllImportedListedAndExported()

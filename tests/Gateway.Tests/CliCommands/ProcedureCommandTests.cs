@@ -32,7 +32,8 @@ public sealed class ProcedureCommandTests(CommandGateway fixture) : CommandTestB
     {
         const string Text = "function run(tx, args) { return [tx.add('bare/calls', 1), args]; }\n";
 
-        var outcome = await Shell.RunAsync("quorate procedure put bare; quorate procedure get bare | quorate procedure put bare", Text);
+        var outcome = await Shell.RunAsync(
+            "quorate procedure put bare; quorate procedure get bare | quorate procedure put bare", Text);
 
         Assert.Equal("Version 1.\nVersion 1 is unchanged.\n", outcome.Succeeded());
         Assert.Equal(Text, await OutputOfAsync("procedure get bare --number 1"));

@@ -30,7 +30,8 @@ internal sealed class Shell(ClusterFixture cluster) : IDisposable
 
     public Process Start(string script) => Process.Start(CommandReach.Observe(StartInfo(script)))!;
 
-    private ProcessStartInfo StartInfo(string script) => new("/bin/sh", ["-ec", $"quorate() {{ dotnet \"$CLI\" \"$@\"; }}\n{script}"])
+    private ProcessStartInfo StartInfo(string script) =>
+        new("/bin/sh", ["-ec", $"quorate() {{ dotnet \"$CLI\" \"$@\"; }}\n{script}"])
     {
         WorkingDirectory = Home,
         RedirectStandardInput = true,

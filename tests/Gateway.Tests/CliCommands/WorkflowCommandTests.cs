@@ -67,7 +67,8 @@ public sealed class WorkflowCommandTests(CommandGateway fixture) : CommandTestBa
     {
         (await Api.PutAsync(Routes.Workflow("cli-shown"), """{"steps":[{"name":"a"},{"name":"b","after":["a"]}]}""")).Ok();
 
-        var outcome = await Shell.RunAsync("quorate workflow put cli-shown", await OutputOfAsync("workflow show cli-shown -o json"));
+        var outcome = await Shell.RunAsync(
+            "quorate workflow put cli-shown", await OutputOfAsync("workflow show cli-shown -o json"));
 
         Assert.Equal("Version 1.\n", outcome.Succeeded());
     }

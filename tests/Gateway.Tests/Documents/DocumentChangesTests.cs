@@ -74,7 +74,8 @@ public sealed class DocumentChangesTests(ClusterFixture cluster) : IAsyncLifetim
 
         async Task<IEnumerable<string>> NextAsync() => await pages.MoveNextAsync() ? Of(pages.Current) : [];
 
-        static string CodeOf(Exception error) => error is HubException ? error.Message : Assert.IsType<QuorateException>(error).Code;
+        static string CodeOf(Exception error) =>
+            error is HubException ? error.Message : Assert.IsType<QuorateException>(error).Code;
     }
 
     [Fact]
@@ -90,12 +91,14 @@ public sealed class DocumentChangesTests(ClusterFixture cluster) : IAsyncLifetim
 
         (await cluster.Api.GetAsync($"{path}?since={foreign}")).Problem(HttpStatusCode.Gone, ErrorCodes.PositionExpired, "since");
         (await cluster.Api.GetAsync($"{path}?since=12")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "since");
-        (await cluster.Api.GetAsync(Routes.DocumentChanges("_system/_blobs"))).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "collection");
+        (await cluster.Api.GetAsync(Routes.DocumentChanges("_system/_blobs")))
+            .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "collection");
     }
 
     private static IEnumerable<string> Of(DocumentChanges page) => page.Items.Select(item => $"{item.Kind} {item.Key}");
 
-    private Task<PutDocumentResponse> PutAsync(string key, string value) => Client.PutDocumentAsync(_name, key, JsonSerializer.SerializeToElement(value));
+    private Task<PutDocumentResponse> PutAsync(string key, string value) =>
+        Client.PutDocumentAsync(_name, key, JsonSerializer.SerializeToElement(value));
 
     private async Task<IAsyncEnumerable<DocumentChanges>> WatchAsync(bool overHub, string position)
     {

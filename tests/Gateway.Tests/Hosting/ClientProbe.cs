@@ -18,7 +18,9 @@ internal static class ClientProbe
     private const string WeaverName = "QuorateProbe";
     private const BindingFlags OwnFields = BindingFlags.Instance | BindingFlags.NonPublic;
 
-    /// <summary>The longest chain of fields to a connection: a lock provider, its lock client, its client, its HttpClient.</summary>
+    /// <summary>
+    /// The longest chain of fields to a connection: a lock provider, its lock client, its client, its HttpClient.
+    /// </summary>
     private const int MaxDepth = 3;
 
     private static readonly FieldInfo Handler = typeof(HttpMessageInvoker).GetField("_handler", OwnFields)!;
@@ -32,7 +34,8 @@ internal static class ClientProbe
            select metadata.Key,
     ];
 
-    public static bool IsProbed(MethodBase method) => method.GetCustomAttribute<CategoryAttribute>(inherit: false)?.Category == WeaverName;
+    public static bool IsProbed(MethodBase method) =>
+        method.GetCustomAttribute<CategoryAttribute>(inherit: false)?.Category == WeaverName;
 
     /// <summary>The record of any call.</summary>
     public static string NameOf(MethodBase method) =>

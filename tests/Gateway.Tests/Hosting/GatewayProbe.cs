@@ -31,7 +31,8 @@ internal sealed class GatewayProbe : IStartupFilter
     {
         var addresses = app.ServerFeatures.Get<IServerAddressesFeature>()!.Addresses;
         var lifetime = app.ApplicationServices.GetRequiredService<IHostApplicationLifetime>();
-        lifetime.ApplicationStarted.Register(() => Ports[app] = [.. addresses.Select(address => BindingAddress.Parse(address).Port)]);
+        lifetime.ApplicationStarted.Register(
+            () => Ports[app] = [.. addresses.Select(address => BindingAddress.Parse(address).Port)]);
         lifetime.ApplicationStopped.Register(() => Ports.TryRemove(app, out _));
         app.Use((context, serve) =>
         {

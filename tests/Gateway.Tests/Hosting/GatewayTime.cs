@@ -27,7 +27,9 @@ internal sealed class GatewayTime
     /// <summary>Creates a clock that skips the wait for the next refill of a request budget.</summary>
     public static FastClock WithoutBudgetWaits() => new() { LongestSkippedPause = BudgetRefill };
 
-    /// <summary>Pass this to <see cref="ClusterFixture"/>. It applies to the first region, and to the alert round of all regions.</summary>
+    /// <summary>
+    /// Pass this to <see cref="ClusterFixture"/>. It applies to the first region, and to the alert round of all regions.
+    /// </summary>
     public void Register(IServiceCollection services)
     {
         Use<SystemSet>(Systems);
@@ -36,7 +38,8 @@ internal sealed class GatewayTime
         Use<AlertSender>(new AheadClock(_rounds, timers: TimeProvider.System));
 
         void Use<TService>(TimeProvider time)
-            where TService : class => services.AddSingleton(provider => ActivatorUtilities.CreateInstance<TService>(provider, time));
+            where TService : class =>
+                services.AddSingleton(provider => ActivatorUtilities.CreateInstance<TService>(provider, time));
     }
 
     /// <summary>Starts the next alert round without waiting for it.</summary>

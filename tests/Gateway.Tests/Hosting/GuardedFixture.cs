@@ -30,7 +30,8 @@ public sealed class GuardedFixture : IAsyncLifetime
     {
         Plain = await ClusterFixture.StartAsync(Time.Register, "--Auth:Mode=Tokens");
         Strict = await ClusterFixture.JoinAsync(
-            Plain, Time.Register, "--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock,purgeQueue,removeMember,resolveConflicts");
+            Plain, Time.Register, "--Auth:Mode=Tokens",
+            "--Approvals:Operations=forceReleaseLock,purgeQueue,removeMember,resolveConflicts");
         _clients.Add(new HttpClient(new AccessChangeWait(Strict)) { BaseAddress = Plain.Address });
         Admin = new QuorateClient(_clients[^1], Plain.Token);
     }
@@ -62,10 +63,12 @@ public sealed class GuardedFixture : IAsyncLifetime
 
     private sealed class AccessChangeWait(ClusterFixture other) : DelegatingHandler(new HttpClientHandler())
     {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var response = await base.SendAsync(request, cancellationToken);
-            if (request.Method != HttpMethod.Get && request.RequestUri!.AbsolutePath.StartsWith(Routes.Access, StringComparison.Ordinal))
+            if (request.Method != HttpMethod.Get
+                && request.RequestUri!.AbsolutePath.StartsWith(Routes.Access, StringComparison.Ordinal))
             {
                 await other.Cluster.ReadAsync(state => state.AppliedIndex, cancellationToken);
             }

@@ -86,7 +86,8 @@ public sealed class IncidentRecordTests : IDisposable
 
         foreach (var path in (string[])["/file", "/quiet"])
         {
-            await _time.UntilAsync(() => _receiver.Bodies(path).Exists(body => body.Contains("had 5 failed jobs", StringComparison.Ordinal)));
+            await _time.UntilAsync(
+                () => _receiver.Bodies(path).Exists(body => body.Contains("had 5 failed jobs", StringComparison.Ordinal)));
             Assert.DoesNotContain(Error, string.Concat(_receiver.Bodies(path)));
         }
 

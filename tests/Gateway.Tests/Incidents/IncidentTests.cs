@@ -109,7 +109,8 @@ public sealed class IncidentTests : IDisposable
     public async Task AlertOnASystem_ThatARestartedGatewayCannotRead_KeepsFiring_UntilTheSystemIsDetachedOrTheRuleIsDisabled()
     {
         await using var redis = await RedisServer.StartAsync();
-        await using var cluster = await ClusterFixture.StartAsync(_time.Register, "--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1");
+        await using var cluster = await ClusterFixture.StartAsync(
+            _time.Register, "--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1");
         var admin = Client(cluster);
         await redis.SayAsync("CONFIG SET maxmemory 1");
         await admin.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(ForMs: 0));
@@ -121,7 +122,8 @@ public sealed class IncidentTests : IDisposable
         await cluster.RestartAsync();
         await Eventually.HoldsAsync(() => cluster.Cluster.IsCurrent());
         admin = Client(cluster);
-        await _time.UntilAsync(async () => (await admin.ListSystemsAsync()).Items.Count(system => system.Freshness == SystemFreshness.Denied) == 2);
+        await _time.UntilAsync(
+            async () => (await admin.ListSystemsAsync()).Items.Count(system => system.Freshness == SystemFreshness.Denied) == 2);
         await admin.DeleteSystemAsync("detached");
 
         await _time.UntilAsync(async () => !await FiringAsync("detached"));
@@ -158,7 +160,8 @@ public sealed class IncidentTests : IDisposable
 
         first.UseLongTimeout();
         await ActAsync("start");
-        await _time.UntilAsync(async () => (await client.GetIncidentAsync(id)).Incident is { State: IncidentStates.Resolved, IsReplicated: true });
+        await _time.UntilAsync(
+            async () => (await client.GetIncidentAsync(id)).Incident is { State: IncidentStates.Resolved, IsReplicated: true });
         await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens");
         await Eventually.HoldsAsync(() =>
             second.Service<IncidentStore>().Find(id)?.Incident is { Notes: [{ Text: "Starting both nodes." }], Acknowledgements.Count: 1 });

@@ -81,7 +81,8 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.All(await ReadAsync(_cluster, seen, 2), topic => Assert.Equal([LiveKinds.Missed, LiveKinds.Snapshot], topic.Select(each => each.Kind)));
         Assert.Equal(LiveKinds.Missed, (await FirstEventAsync(_cluster, $"&after={id}")).Message.Kind);
         Assert.Equal(LiveKinds.Missed, (await FirstEventAsync(_cluster, $"&after={last.Version}", last.Cluster)).Message.Kind);
-        (await _cluster.Api.GetAsync($"{Routes.DocumentChanges("c")}?since={position}")).Problem(HttpStatusCode.Gone, ErrorCodes.PositionExpired, "since");
+        (await _cluster.Api.GetAsync($"{Routes.DocumentChanges("c")}?since={position}"))
+            .Problem(HttpStatusCode.Gone, ErrorCodes.PositionExpired, "since");
 
         // A position of 0.4.0 is a version alone.
         var (plainId, delta) = await FirstEventAsync(_cluster, $"&after={last.Version}");
@@ -187,7 +188,8 @@ public sealed class RestoreTests : IAsyncLifetime
         return messages.ToLookup(message => message.Topic);
     }
 
-    private async Task<(string? Id, LiveMessage Message)> FirstEventAsync(ClusterFixture gateway, string query, long? cluster = null)
+    private async Task<(string? Id, LiveMessage Message)> FirstEventAsync(
+        ClusterFixture gateway, string query, long? cluster = null)
     {
         using var http = new HttpClient { BaseAddress = gateway.Address };
         http.DefaultRequestHeaders.Add(Headers.LastEventCluster, $"{cluster}");

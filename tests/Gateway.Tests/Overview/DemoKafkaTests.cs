@@ -15,7 +15,8 @@ public sealed class DemoKafkaTests
     public async Task Demo_HasASimulatedKafka_WithAHealthyAndALaggingGroup_AlsoAfterItsWorkerRestarts()
     {
         var time = new GatewayTime();
-        await using var cluster = await ClusterFixture.StartAsync(time.Register, "--Demo:Enabled=true", "--Cluster:Embedded:Nodes=1");
+        await using var cluster = await ClusterFixture.StartAsync(
+            time.Register, "--Demo:Enabled=true", "--Cluster:Embedded:Nodes=1");
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
         var first = await AwaitLiveAsync(except: null);

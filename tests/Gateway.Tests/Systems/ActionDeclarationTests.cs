@@ -26,7 +26,8 @@ public sealed class ActionDeclarationTests
 
         Assert.Equal(ActionMember.All.Select(member => member.Name).Order(), declared.Distinct().Order());
         Assert.All(ActionInfo.All, action => Assert.Empty(action.Audited.Except(action.Members)));
-        Assert.All(typeof(SystemActionRequest).GetProperties(), member => Assert.True(member.IsDefined(typeof(ActionMemberAttribute))));
+        Assert.All(
+            typeof(SystemActionRequest).GetProperties(), member => Assert.True(member.IsDefined(typeof(ActionMemberAttribute))));
     }
 
     [Fact]

@@ -128,7 +128,8 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
     {
         List<HealthProblem> found = [];
         await system.RowsAsync<SystemMember>(rows => rows.Any(row => row.Cause == cause));
-        await gateways.Time.UntilAsync(() => (found = Findings(system)) is [_, ..] && found.TrueForAll(problem => problem.Cause == cause));
+        await gateways.Time.UntilAsync(
+            () => (found = Findings(system)) is [_, ..] && found.TrueForAll(problem => problem.Cause == cause));
         var critical = Assert.Single(found, problem => problem.Severity == ProblemSeverities.Critical);
         Assert.Equal(($"{system.Name}/writes", 1), (critical.Subject, critical.Value));
         Assert.Contains(advice, critical.Advice);

@@ -119,7 +119,8 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
         using var servers = new RedisServers(address, budget);
         var topology = new RedisTopology(address, servers);
         var tracker = new RedisKeyTracker(
-            servers, topology, new(address, servers, topology), new(address, servers, new(servers)), new FakeJobLibrary(), new(budget.Time, stop.Token));
+            servers, topology, new(address, servers, topology), new(address, servers, new(servers)), new FakeJobLibrary(),
+            new(budget.Time, stop.Token));
 
         await Eventually.HoldsAsync(async () =>
         {

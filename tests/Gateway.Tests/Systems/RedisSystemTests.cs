@@ -198,6 +198,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         (await gateways.Plain.Api.PostAsync(publish, "{}", (Headers.Reason, "why"))).Problem(System.Net.HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "preview");
         await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => gateways.Admin.ListSystemRowsAsync<SystemQueue>()));
         Assert.InRange(system.Watch.View.Commands, 1, 99);
-        await gateways.Time.UntilAsync(() => gateways.Strict.Service<Gateway.Systems.SystemSet>().Find(system.Name)?.View.Freshness == SystemFreshness.Live);
+        await gateways.Time.UntilAsync(
+            () => gateways.Strict.Service<Gateway.Systems.SystemSet>().Find(system.Name)?.View.Freshness == SystemFreshness.Live);
     }
 }

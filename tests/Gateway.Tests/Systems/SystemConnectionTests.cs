@@ -110,6 +110,7 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
 
         (await first.Api.PutAsync(Routes.OfSystem("s"), $$"""{"connectionString":"redis://{{redis.Address}}?allow=get"}""")).Ok();
 
-        await Eventually.HoldsAsync(async () => (await second.Api.GetAsync(Routes.OfSystem("s", "values", "greeting"))).Text.Contains("hello"));
+        await Eventually.HoldsAsync(
+            async () => (await second.Api.GetAsync(Routes.OfSystem("s", "values", "greeting"))).Text.Contains("hello"));
     }
 }

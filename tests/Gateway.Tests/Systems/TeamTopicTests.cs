@@ -86,7 +86,8 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
         await gateways.Admin.PutAlertRuleAsync(Name, new(ProblemSeverities.Warning, "Look.", 0, $$"""quorate_system_lag{system="{{Name}}"} > 1"""));
         try
         {
-            await gateways.Time.UntilAsync(async () => (await _team.ListAlertsAsync()).Items.Count(alert => alert.Rule == Name) == 2);
+            await gateways.Time.UntilAsync(
+                async () => (await _team.ListAlertsAsync()).Items.Count(alert => alert.Rule == Name) == 2);
             await gateways.Time.UntilAsync(async () => (await _team.ListIncidentsAsync(search: "mail")).Items.Count > 0);
 
             Assert.All((await _team.ListAlertsAsync()).Items, alert => Assert.Contains(Own, alert.Problem.Subject));

@@ -16,7 +16,8 @@ internal sealed class TestCluster : IDisposable
     private readonly string? _secret;
 
     /// <param name="fill">Puts data into the directory that has one for each node.</param>
-    public TestCluster(ClientLimits? limits = null, string? secret = null, Action<string>? fill = null, SnapshotPolicy? snapshots = null)
+    public TestCluster(
+        ClientLimits? limits = null, string? secret = null, Action<string>? fill = null, SnapshotPolicy? snapshots = null)
     {
         _secret = secret;
         fill?.Invoke(_data.Path);

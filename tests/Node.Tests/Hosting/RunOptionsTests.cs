@@ -18,7 +18,8 @@ public sealed class RunOptionsTests : IDisposable
 
         Assert.Empty(_errors);
         Assert.Empty(settings.Node.Founders);
-        Assert.True(settings.Node is { LeaseReads: true, QuotaBytes: 2 << 20, ElectionTimeoutMinMs: 1000, ElectionTimeoutMaxMs: 2000 });
+        Assert.True(
+            settings.Node is { LeaseReads: true, QuotaBytes: 2 << 20, ElectionTimeoutMinMs: 1000, ElectionTimeoutMaxMs: 2000 });
         Assert.Equal(LogLevel.Debug, settings.LogLevel);
     }
 

@@ -35,7 +35,8 @@ public static class QuorateServices
     {
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<QuorateOptions>, Validation>());
         services.AddOptions<QuorateOptions>().Configure(configure).ValidateOnStart();
-        return services.AddOver(provider => Connection(provider).CreateHttpClient(Options(provider)), provider => Options(provider).EffectiveToken);
+        return services.AddOver(
+            provider => Connection(provider).CreateHttpClient(Options(provider)), provider => Options(provider).EffectiveToken);
 
         static QuorateOptions Options(IServiceProvider provider) => provider.GetRequiredService<IOptions<QuorateOptions>>().Value;
         static QuorateConnection Connection(IServiceProvider provider) => QuorateConnection.Parse(Options(provider).Connection!);

@@ -1,11 +1,15 @@
 namespace Quorate.Client;
 
-/// <summary>A candidate in an election. Each campaign waits for a third of the TTL, so that the next one keeps the place in the queue.</summary>
+/// <summary>
+/// A candidate in an election. Each campaign waits for a third of the TTL, so that the next one keeps the place in the queue.
+/// </summary>
 internal sealed class Candidacy(QuorateClient client, string election, string owner, TimeSpan ttl) : ICandidate, IAsyncDisposable
 {
     private static readonly TimeSpan ResignPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Null while this process is not waiting. Each term has another name, so that a term that was lost is never resumed.</summary>
+    /// <summary>
+    /// Null while this process is not waiting. Each term has another name, so that a term that was lost is never resumed.
+    /// </summary>
     private string? _waitingAs;
 
     public static string DefaultOwner => $"{Environment.MachineName}/{Environment.ProcessId}";

@@ -14,7 +14,8 @@ internal interface ICandidate
 
 internal sealed class LockCandidate(ISyncBackend backend, string name, string owner, TimeSpan ttl) : ICandidate
 {
-    public Task<SyncLock?> TryAcquireAsync(CancellationToken cancellation) => backend.TryAcquireLockAsync(name, owner, ttl, cancellation);
+    public Task<SyncLock?> TryAcquireAsync(CancellationToken cancellation) =>
+        backend.TryAcquireLockAsync(name, owner, ttl, cancellation);
 
     public Task<bool> RenewAsync(SyncLock term, CancellationToken cancellation) => backend.RenewLockAsync(term, ttl, cancellation);
 

@@ -85,7 +85,8 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
         await _standing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private TimeSpan RetryPause => TimeSpan.FromTicks(Math.Min((_options.RetryInterval ?? _options.Ttl / 5).Ticks, LongestPause.Ticks));
+    private TimeSpan RetryPause =>
+        TimeSpan.FromTicks(Math.Min((_options.RetryInterval ?? _options.Ttl / 5).Ticks, LongestPause.Ticks));
 
     private ICandidate NewCandidate()
     {
@@ -97,7 +98,8 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
 
         if (backend is not ClusterSyncBackend cluster)
         {
-            throw new NotSupportedException($"The backend '{backend.Name}' has no elections. Use a ClusterSyncBackend, or LeaderPrimitive.Lock.");
+            throw new NotSupportedException(
+                $"The backend '{backend.Name}' has no elections. Use a ClusterSyncBackend, or LeaderPrimitive.Lock.");
         }
 
         return new Candidacy(cluster.Client, name, owner, _options.Ttl);

@@ -15,10 +15,15 @@ public sealed record LeaderElectorOptions
     /// <summary>How often somebody who does not lead tries to; null (default): a fifth of <see cref="Ttl"/>.</summary>
     public TimeSpan? RetryInterval { get; init; }
 
-    /// <summary>Must be the same for all candidates; default: a lock. An election requires a <see cref="ClusterSyncBackend"/>.</summary>
+    /// <summary>
+    /// Must be the same for all candidates; default: a lock. An election requires a <see cref="ClusterSyncBackend"/>.
+    /// </summary>
     public LeaderPrimitive Primitive { get; init; }
 
-    /// <summary>Receives failed requests, lost terms and the exceptions of handlers. The elector continues. Null (default): standard error.</summary>
+    /// <summary>
+    /// Receives failed requests, lost terms and the exceptions of handlers. The elector continues. Null (default): standard
+    /// error.
+    /// </summary>
     public Action<Exception>? OnError { get; init; }
 
     internal LeaseTiming Timing => DriftMargin is { } margin ? new LeaseTiming(Ttl, margin) : new LeaseTiming(Ttl);

@@ -12,7 +12,9 @@ public interface ILiveFeed
     /// Messages of the topics, for ever: a lost connection is opened again and the topics resume from the last version seen.
     /// Ends only by cancellation. One enumeration at a time.
     /// </summary>
-    /// <param name="resumeFrom">Filled by <see cref="LiveMessage.RecordIn"/>. A topic that is absent starts with a snapshot.</param>
+    /// <param name="resumeFrom">
+    /// Filled by <see cref="LiveMessage.RecordIn"/>. A topic that is absent starts with a snapshot.
+    /// </param>
     IAsyncEnumerable<LiveMessage> Subscribe(
         string[] topics, IDictionary<string, long>? resumeFrom = null, CancellationToken cancellation = default);
 

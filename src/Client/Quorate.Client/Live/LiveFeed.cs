@@ -22,7 +22,10 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
 
     public event Action<FeedStatus>? StatusChanged;
 
-    /// <summary>Receives the exceptions of <see cref="StatusChanged"/> handlers, and connection failures while that event has no handler.</summary>
+    /// <summary>
+    /// Receives the exceptions of <see cref="StatusChanged"/> handlers, and connection failures while that event has no
+    /// handler.
+    /// </summary>
     internal ErrorReporter Errors { get; init; } = new("Following the live feed");
 
     public async IAsyncEnumerable<LiveMessage> Subscribe(

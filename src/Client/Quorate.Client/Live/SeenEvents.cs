@@ -11,7 +11,8 @@ internal sealed class SeenEvents(long? lastId, DateTimeOffset lastAt)
     {
         var events = message.Payload.Deserialize(ClientJson.Of<BusPayload>())!.Events;
 
-        // Local events have no id. A cluster that started on empty data reuses ids, so only their times show that its events are new.
+        // Local events have no id. A cluster that started on empty data reuses ids, so only their times show that its events
+        // are new.
         var isAfterGap = message.Kind == LiveKinds.Snapshot && lastId is not null;
         var unseen = events.Where(item => item.Id is null || item.Id > lastId || (isAfterGap && item.At > lastAt)).ToList();
         lastId = message.Version;

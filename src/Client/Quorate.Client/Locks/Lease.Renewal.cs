@@ -94,7 +94,8 @@ public abstract partial class Lease
         catch (Exception error)
         {
             _ended.Token.ThrowIfCancellationRequested();
-            Errors.Report(patience.IsCancellationRequested ? new TimeoutException("The renewal got no response in time.", error) : error);
+            Errors.Report(
+                patience.IsCancellationRequested ? new TimeoutException("The renewal got no response in time.", error) : error);
             return false;
         }
     }

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Quorate.Client;
 
-/// <summary>A lock or election, and the fencing token of a grant or term: what a protected resource needs to tell an old holder from the present one.</summary>
+/// <summary>
+/// A lock or election, and the fencing token of a grant or term: what a protected resource needs to tell an old holder from
+/// the present one.
+/// </summary>
 /// <param name="Token">Strictly increasing per lock; larger means later.</param>
 public readonly record struct LockFence(string Lock, long Token)
 {

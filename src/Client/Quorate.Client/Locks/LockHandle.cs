@@ -1,6 +1,9 @@
 namespace Quorate.Client;
 
-/// <summary>A lock that is held, or the term of an election that a leader service has won. It renews itself in the background and is given back when disposed.</summary>
+/// <summary>
+/// A lock that is held, or the term of an election that a leader service has won. It renews itself in the background and is
+/// given back when disposed.
+/// </summary>
 public sealed class LockHandle : Lease
 {
     private readonly QuorateClient _client;
@@ -73,7 +76,9 @@ public sealed class LockHandle : Lease
         {
             if (_candidate is not null)
             {
-                return await _candidate.RenewAsync(new SyncLock(Name, Owner, Fence.Token), cancellation) ? Renewal.Renewed : Renewal.Refused;
+                return await _candidate.RenewAsync(new SyncLock(Name, Owner, Fence.Token), cancellation)
+                    ? Renewal.Renewed
+                    : Renewal.Refused;
             }
 
             var ttlMs = _atLeast > _ttl ? Math.Max(MinimumMs, _longerMs ?? (long)_ttl.TotalMilliseconds) : _longerMs;

@@ -20,7 +20,8 @@ public sealed partial class DistributedSync<T>
         await SubscribeAsync(cancellation);
         await RefreshAsync(cancellation);
         _seen = _now.Number;
-        _following = Task.WhenAll(Task.Run(ListenAsync, CancellationToken.None), Task.Run(() => KeepFreshAsync(interval), CancellationToken.None));
+        _following = Task.WhenAll(
+            Task.Run(ListenAsync, CancellationToken.None), Task.Run(() => KeepFreshAsync(interval), CancellationToken.None));
     }
 
     private async Task SubscribeAsync(CancellationToken cancellation)

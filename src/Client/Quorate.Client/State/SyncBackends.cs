@@ -7,11 +7,15 @@ public sealed record SyncProvider(string Scheme, Func<string, ISyncBackend> Open
 /// <summary>Lets the configuration choose the backend.</summary>
 public static class SyncBackends
 {
-    /// <param name="connectionString"><c>memory://</c>, a gateway as <c>https://token@host:port</c>, gateways as <c>AddQuorate</c> takes them, or one of a provider.</param>
+    /// <param name="connectionString">
+    /// <c>memory://</c>, a gateway as <c>https://token@host:port</c>, gateways as <c>AddQuorate</c> takes them, or one of a
+    /// provider.
+    /// </param>
     /// <exception cref="FormatException">It is none of these.</exception>
     public static ISyncBackend Open(string connectionString, params IEnumerable<SyncProvider> providers)
     {
-        SyncProvider[] all = [new(StateBackends.Memory, _ => new MemorySyncBackend()), new(Uri.UriSchemeHttp, OpenCluster), .. providers];
+        SyncProvider[] all =
+            [new(StateBackends.Memory, _ => new MemorySyncBackend()), new(Uri.UriSchemeHttp, OpenCluster), .. providers];
         var scheme = connectionString.Split("://")[0].TrimStart();
         return Array.Find(all, provider => scheme == provider.Scheme || scheme == provider.Scheme + "s")?.Open(connectionString)
             ?? throw new FormatException(

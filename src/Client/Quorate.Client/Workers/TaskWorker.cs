@@ -33,7 +33,8 @@ public static class TaskWorker
     }
 
     private static async Task WorkOnAsync(
-        QuorateClient client, WorkflowTask task, long sentAt, Func<WorkflowTask, CancellationToken, Task<JsonElement?>> handler, WorkerOptions options,
+        QuorateClient client, WorkflowTask task, long sentAt, Func<WorkflowTask, CancellationToken, Task<JsonElement?>> handler,
+        WorkerOptions options,
         ErrorReporter errors, CancellationToken stop)
     {
         var (queue, token) = (task.Queue, task.FencingToken);

@@ -18,7 +18,10 @@ public sealed record WorkerOptions
     /// </summary>
     public bool FinishOnStop { get; init; }
 
-    /// <summary>Receives the exceptions of handlers, and failed requests. The worker continues. Null (default): see <see cref="QuorateClient.WithErrorHandler"/>.</summary>
+    /// <summary>
+    /// Receives the exceptions of handlers, and failed requests. The worker continues. Null (default): see
+    /// <see cref="QuorateClient.WithErrorHandler"/>.
+    /// </summary>
     public Action<Exception>? OnError { get; init; }
 
     internal long LeaseMs => (long)Lease.TotalMilliseconds;

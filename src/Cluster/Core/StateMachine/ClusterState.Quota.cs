@@ -109,7 +109,8 @@ public sealed partial class ClusterState
 
     /// <summary>Nothing is refused as long as something is left that can give way.</summary>
     private bool Fits(long growth, long reserve) =>
-        growth <= 0 || Bytes + growth - Cache.Size - Kv.HistoryBytes - Sync.Bytes - Documents.EvictableBytes <= Quota.Bytes + reserve;
+        growth <= 0
+            || Bytes + growth - Cache.Size - Kv.HistoryBytes - Sync.Bytes - Documents.EvictableBytes <= Quota.Bytes + reserve;
 
     /// <summary>Closes an entry: from some point on, what is kept only for convenience leaves its room to what was stored.</summary>
     private void KeepQuota(in ApplyContext context)
@@ -139,7 +140,10 @@ public sealed partial class ClusterState
         Quota.Judge(size, context);
     }
 
-    /// <summary>Forgets cached values, earlier revisions of keys, changes kept for followers and records of deletions, the oldest first, down to this size.</summary>
+    /// <summary>
+    /// Forgets cached values, earlier revisions of keys, changes kept for followers and records of deletions, the oldest
+    /// first, down to this size.
+    /// </summary>
     /// <param name="least">What each of them keeps in any case.</param>
     private void GiveWay(long size, long least, in ApplyContext context)
     {

@@ -226,7 +226,9 @@ public sealed partial class ClusterState
     private CommandResult ApplyFenced(CommandEnvelope envelope, in ApplyContext context) =>
         envelope.Fence is { } fence && Check(fence, context) is { } stale ? stale : AdmitFor(Signer, envelope.Command, context);
 
-    /// <summary>The result of a write whose fence is stale; null while the lock is held, or the election is led, with the token.</summary>
+    /// <summary>
+    /// The result of a write whose fence is stale; null while the lock is held, or the election is led, with the token.
+    /// </summary>
     internal CommandResult.FenceStale? Check(Fence fence, in ApplyContext context)
     {
         var term = TermTokenOf(fence.Lock);
@@ -239,8 +241,11 @@ public sealed partial class ClusterState
         return stale is { Newest: null } ? stale with { Newest = term } : stale;
     }
 
-    /// <summary>The token of an election's current term; null if it has no leader, or if the format does not accept it in a fence.</summary>
-    internal long? TermTokenOf(string election) => Formats.Version >= FormatTable.FencesTerms ? Elections.Get(election)?.Leader?.Token : null;
+    /// <summary>
+    /// The token of an election's current term; null if it has no leader, or if the format does not accept it in a fence.
+    /// </summary>
+    internal long? TermTokenOf(string election) =>
+        Formats.Version >= FormatTable.FencesTerms ? Elections.Get(election)?.Leader?.Token : null;
 
     /// <summary>Carries a command out, whatever room there is.</summary>
     internal CommandResult Carry(Command command, in ApplyContext context) => Rules.Apply(command, this, context);

@@ -179,7 +179,9 @@ public sealed class KafkaConnection : IDisposable
         Close();
     }
 
-    /// <summary>The library does not keep its native client alive during this call, so closing it would crash the process.</summary>
+    /// <summary>
+    /// The library does not keep its native client alive during this call, so closing it would crash the process.
+    /// </summary>
     private Metadata GetMetadata(string? topic, TimeSpan timeout)
     {
         lock (_gate)

@@ -16,8 +16,11 @@ internal interface ISystemInspector
 /// <summary>Plans administrative actions. The endpoint adds the preview, the approval and the audit record.</summary>
 internal interface ISystemActions
 {
-    /// <param name="action">An action that the connection string allows. <see cref="ActionRequests"/> has validated the request.</param>
-    Task<Plan> PlanAsync(ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history);
+    /// <param name="action">
+    /// An action that the connection string allows. <see cref="ActionRequests"/> has validated the request.
+    /// </param>
+    Task<Plan> PlanAsync(
+        ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history);
 }
 
 /// <summary>Detects a failover that the last poll has not seen. A write to the former primary would succeed and then be lost.</summary>

@@ -10,7 +10,8 @@ namespace Quorate.Gateway.Own;
 
 /// <summary>Lists a region's own cluster as rows. It reads this gateway's mirror of the state, so it also works without a quorum.</summary>
 internal sealed class OwnCluster(
-    ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions, QueueSampler queues, TimeProvider time)
+    ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions, QueueSampler queues,
+    TimeProvider time)
     : ISystemMonitor
 {
     /// <summary>The name of the leader row.</summary>
@@ -103,7 +104,8 @@ internal sealed class OwnCluster(
             with { Region = link.To };
     }
 
-    private SystemLag Lag(string name, string type, string source, string state, bool isConnected, long position, long behind, double seconds) =>
+    private SystemLag Lag(
+        string name, string type, string source, string state, bool isConnected, long position, long behind, double seconds) =>
         new(name, type, state, source, "records", isConnected ? 1 : 0, [new(0, position, position + behind, time.GetUtcNow().AddSeconds(-seconds))])
         {
             BehindSeconds = seconds,

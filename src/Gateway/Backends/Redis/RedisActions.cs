@@ -5,7 +5,8 @@ namespace Quorate.Gateway.Redis;
 
 /// <summary>Routes each action to its planner. A raw action must not corrupt the keys of a job library.</summary>
 internal sealed class RedisActions(
-    RedisLockRelease release, RedisQueueActions queues, RedisFailover failover, JobActions jobs, JobKeyGuard guard, JobQueues jobQueues,
+    RedisLockRelease release, RedisQueueActions queues, RedisFailover failover, JobActions jobs, JobKeyGuard guard,
+    JobQueues jobQueues,
     RedisKeyActions keys, RedisGroupReset reset) : ISystemActions
 {
     public Task<Plan> PlanAsync(

@@ -76,7 +76,8 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
     private async Task<string?> ReadEntriesAsync(string server, string from, Inspection into)
     {
         var isNewest = into.WantsNewest && from == "0";
-        var page = await redis.Pager.ReadAsync(server, new RedisRange(isNewest ? "XREVRANGE" : "XRANGE", into.Target, isNewest ? "+" : from, CountOf(into)));
+        var page = await redis.Pager.ReadAsync(
+            server, new RedisRange(isNewest ? "XREVRANGE" : "XRANGE", into.Target, isNewest ? "+" : from, CountOf(into)));
         foreach (var entry in isNewest ? Enumerable.Reverse(page.Rows) : page.Rows)
         {
             if (into.IsDone)

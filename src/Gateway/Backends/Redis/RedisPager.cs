@@ -99,7 +99,9 @@ internal sealed class RedisPager(RedisServers redis)
     public async Task<RedisPage> ReadAsync(string server, RedisRange range) => (await ReadAsync(server, [range]))[0];
 
     /// <summary>Returns one page for each range.</summary>
-    /// <param name="abbreviates">Whether a large element can be returned as an array of its beginning, its end and its size.</param>
+    /// <param name="abbreviates">
+    /// Whether a large element can be returned as an array of its beginning, its end and its size.
+    /// </param>
     /// <param name="sought">An element that contains this text is never abbreviated.</param>
     public async Task<List<RedisPage>> ReadAsync(
         string server, IReadOnlyList<RedisRange> ranges, bool abbreviates = false, string? sought = null)
@@ -110,13 +112,15 @@ internal sealed class RedisPager(RedisServers redis)
             var some = ranges.Skip(pages.Count).Take(MaxRanges).ToList();
             var words = some.SelectMany(
                 range => new object[] { range.Command, range.From, range.Count, range.Overlaps ? 1 : 0, range.Match, range.Min, range.Max });
-            var reply = await TryScriptAsync(server, Script, some.Select(range => range.Key), [abbreviates ? 1 : 0, sought ?? "", .. words]);
+            var reply = await TryScriptAsync(
+                server, Script, some.Select(range => range.Key), [abbreviates ? 1 : 0, sought ?? "", .. words]);
             pages.AddRange(reply is null ? await StepAsync(server, some) : some.Zip(RedisServers.Items(reply), PageOf));
         }
 
         return pages;
 
-        static RedisPage PageOf(RedisRange range, RedisResult page) => new(range.RowsOf(RedisServers.Items(page[0])), (string?)page[1]);
+        static RedisPage PageOf(RedisRange range, RedisResult page) =>
+            new(range.RowsOf(RedisServers.Items(page[0])), (string?)page[1]);
     }
 
     /// <summary>Runs a script that only reads.</summary>

@@ -2,7 +2,9 @@ using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
-/// <param name="Rows">For each element: the element, a member and its score, a field and its value, or an id and its fields.</param>
+/// <param name="Rows">
+/// For each element: the element, a member and its score, a field and its value, or an id and its fields.
+/// </param>
 /// <param name="Next">The position of the next page; null at the end.</param>
 internal sealed record RedisPage(List<RedisResult[]> Rows, string? Next);
 

@@ -85,7 +85,8 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         List<Message> messages = [];
         for (var next = "0"; next is not null && messages.Count < count;)
         {
-            var page = await redis.Pager.ReadAsync(server.Address, new RedisRange(isStream ? "XRANGE" : "LRANGE", key, next, count - messages.Count));
+            var page = await redis.Pager.ReadAsync(
+                server.Address, new RedisRange(isStream ? "XRANGE" : "LRANGE", key, next, count - messages.Count));
             foreach (var row in page.Rows)
             {
                 var bytes = RedisPager.SizeOf(row[^1]);

@@ -41,7 +41,8 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     public static RedisResult[] Items(RedisResult? answer) => answer is { Length: > 0 } ? (RedisResult[])answer! : [];
 
     /// <summary>Whether the user may not run a command, or the server has disabled it.</summary>
-    public static bool IsUnavailable(SystemGap gap) => gap.IsDenied || gap.Why.Contains("unknown command", StringComparison.Ordinal);
+    public static bool IsUnavailable(SystemGap gap) =>
+        gap.IsDenied || gap.Why.Contains("unknown command", StringComparison.Ordinal);
 
     public static string AddressOf(string host, string port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
 
@@ -100,7 +101,8 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
             {
                 var connected = await ConnectAsync(server);
                 await SelectAsync(connected).WaitAsync(limit);
-                return await converse(each => SendAsync(server, connected, (string)each[0], each[1..], omitsDenied)).WaitAsync(limit);
+                return await converse(each => SendAsync(server, connected, (string)each[0], each[1..], omitsDenied))
+                    .WaitAsync(limit);
             },
             commands);
 
@@ -178,7 +180,8 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
         {
             var slot = int.Parse(redirect.Groups["slot"].Value, CultureInfo.InvariantCulture);
             return IsExpectedRedirect(name, slot, redirect.Groups["to"].Value) ? RedisResult.Create(RedisValue.Null)
-                : throw new IOException($"The hash slot {slot} has MOVED to {redirect.Groups["to"]} since the last poll. Try again.", moved);
+                : throw new IOException(
+                    $"The hash slot {slot} has MOVED to {redirect.Groups["to"]} since the last poll. Try again.", moved);
         }
         catch (RedisServerException denied) when (omitsDenied && IsKeyDenied(denied.Message))
         {

@@ -94,7 +94,8 @@ internal sealed class RedisStreams(RedisServers redis)
         reading.GapIf(all.Count > MaxGroups, SystemFacets.Lag, $"Only {MaxGroups} of the {all.Count} consumer groups at {server.Address} are listed.");
         reading.Gaps.UnionWith(groups.Where(each => unread[each].Next is not null)
             .Select(each => new SystemGap(SystemFacets.Lag, $"Redis does not report the lag of '{each.Name}' in '{each.Key}'. It is at least {unread[each].Rows.Count}.")));
-        var lags = groups.Select((group, i) => LagOf(group, unread[group], pending[i], consumers.GetValueOrDefault(group))).ToList();
+        var lags =
+            groups.Select((group, i) => LagOf(group, unread[group], pending[i], consumers.GetValueOrDefault(group))).ToList();
         var (readers, unlisted) = (lags.ToLookup(lag => lag.Reads), all.Skip(MaxGroups).Select(group => group.Key).ToHashSet());
         unlisted.UnionWith(streams.Keys.Except(listable));
         return [.. streams.Select(each => QueueOf(each.Key, each.Value, unlisted.Contains(each.Key) ? null : [.. readers[each.Key]])), .. lags];
@@ -107,7 +108,8 @@ internal sealed class RedisStreams(RedisServers redis)
         var next = await redis.AskEachAsync(
             server.Address, "XRANGE", reported.Select(group => new object[] { group.Key, NextId(group.LastId), "+", "COUNT", 1 }));
         var counted = groups.FindAll(group => group.Lag is null);
-        var ranges = counted.ConvertAll(group => new RedisRange("XRANGE", group.Key, NextId(group.LastId), MaxCounted / counted.Count));
+        var ranges = counted.ConvertAll(
+            group => new RedisRange("XRANGE", group.Key, NextId(group.LastId), MaxCounted / counted.Count));
         var pages = next.Select(reply => new RedisPage([.. RedisServers.Items(reply).Select(RedisServers.Items)], null))
             .Concat(await redis.Pager.ReadAsync(server.Address, ranges));
         return reported.Concat(counted).Zip(pages).ToDictionary();

@@ -50,7 +50,9 @@ internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string t
     }
 
     /// <summary>Checks the request before the system is asked, because the errors of a plan describe the objects.</summary>
-    /// <exception cref="RefusedRequestException">The caller lacks the level for an object, or the action would reveal payloads.</exception>
+    /// <exception cref="RefusedRequestException">
+    /// The caller lacks the level for an object, or the action would reveal payloads.
+    /// </exception>
     public void Require(HttpContext context)
     {
         var rights = context.Rights();

@@ -71,7 +71,8 @@ internal static class JobSystemEndpoints
         var scope = ScopeOf(name, null, context);
         return ReadAsync(
             systems.Require(name.Value),
-            async jobs => scope.Readable(await jobs.ListAsync(scope, filter, page.Limit, page.Cursor)) with { Gaps = jobs.GapsOf(scope) },
+            async jobs =>
+                scope.Readable(await jobs.ListAsync(scope, filter, page.Limit, page.Cursor)) with { Gaps = jobs.GapsOf(scope) },
             context);
     }
 

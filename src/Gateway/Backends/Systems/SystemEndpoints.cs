@@ -132,7 +132,8 @@ internal static class SystemEndpoints
     private static async Task<SystemView?> FindMatchAsync(string name, string? text, SystemSet systems, CancellationToken cancel)
     {
         var stored = await systems.ReadStoredAsync(name, cancel);
-        if (stored is null || string.IsNullOrWhiteSpace(text) || ConnectionText.Canonical(stored.Value) != ConnectionText.Canonical(text))
+        if (stored is null || string.IsNullOrWhiteSpace(text)
+            || ConnectionText.Canonical(stored.Value) != ConnectionText.Canonical(text))
         {
             return null;
         }

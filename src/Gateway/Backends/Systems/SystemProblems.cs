@@ -8,7 +8,8 @@ internal static class SystemProblems
     public static readonly ProblemKind Unavailable = new(
         ErrorCodes.SystemUnavailable, StatusCodes.Status424FailedDependency, "The system is unavailable or denied the request");
     public static readonly ProblemKind NotAllowed = new(ErrorCodes.ActionNotAllowed, StatusCodes.Status409Conflict, "The action is not allowed for this system");
-    public static readonly ProblemKind[] OfReads = [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, NotFound, Unavailable];
+    public static readonly ProblemKind[] OfReads =
+        [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, NotFound, Unavailable];
 
     public static RefusedRequestException Of(SystemGap gap) =>
         new(new ProblemResult(Unavailable, $"{gap.Request}{(gap.IsDenied ? SystemGap.DeniedMark : " failed: ")}{gap.Why}"));

@@ -90,7 +90,8 @@ internal static class SystemUseEndpoints
         var declared = ActionInfo.Of(action.Value);
         do
         {
-            preview = await PlanAsync(systems, systems.Require(name.Value), declared, target.Value, request with { Preview = null }, context);
+            preview = await PlanAsync(
+                systems, systems.Require(name.Value), declared, target.Value, request with { Preview = null }, context);
         }
         while (preview.Value!.Count is { IsComplete: false } && request.ReportsCount != true);
         return preview;

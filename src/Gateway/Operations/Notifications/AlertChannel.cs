@@ -96,7 +96,8 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
 
             RetryAt = now + (deadline.IsCancellationRequested ? Timeout : TimeSpan.Zero)
                 + Backoff.After(_failures++, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
-            if (error is RetryAfterException asked && now + time.GetElapsedTime(began) + asked.Delay is var allowedAt && allowedAt > RetryAt)
+            if (error is RetryAfterException asked && now + time.GetElapsedTime(began) + asked.Delay is var allowedAt
+                && allowedAt > RetryAt)
             {
                 RetryAt = allowedAt;
             }

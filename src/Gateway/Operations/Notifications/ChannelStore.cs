@@ -6,7 +6,8 @@ using Quorate.Gateway.Hosting;
 namespace Quorate.Gateway.Notifications;
 
 /// <param name="Address">Encrypted like the connection strings of systems.</param>
-internal sealed record StoredChannel(string Kind, string Host, string Severity, string Address, string? View = null, bool? ErrorTexts = null);
+internal sealed record StoredChannel(
+    string Kind, string Host, string Severity, string Address, string? View = null, bool? ErrorTexts = null);
 
 /// <summary>
 /// The channels that were added through the API. They are stored in the process's first region and serve all its regions. A gateway that starts without

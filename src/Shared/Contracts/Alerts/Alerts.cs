@@ -248,7 +248,9 @@ public sealed record AlertChannelView(string Name, string Kind, string Host, str
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? View { get; init; }
 
-    /// <summary>Whether notifications contain the error texts of failed jobs. Absent if it was never set, which counts as true.</summary>
+    /// <summary>
+    /// Whether notifications contain the error texts of failed jobs. Absent if it was never set, which counts as true.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? ErrorTexts { get; init; }
 }

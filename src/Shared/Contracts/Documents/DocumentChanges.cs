@@ -19,7 +19,9 @@ public sealed record DocumentChanges(IReadOnlyList<DocumentChange> Items, string
 /// <param name="Rev">The revision of the document or of its deletion; null for a conflict.</param>
 /// <param name="Document">For <c>put</c>: the document with its whole value.</param>
 /// <param name="ConflictId">For <c>conflict</c>: the conflict's id.</param>
-/// <param name="Conflict">For <c>conflict</c>: the conflict with its status and versions; null if it has left the conflict log.</param>
+/// <param name="Conflict">
+/// For <c>conflict</c>: the conflict with its status and versions; null if it has left the conflict log.
+/// </param>
 public sealed record DocumentChange(
     string Kind, string Key, string? Rev, DocumentView? Document, string? ConflictId, ConflictView? Conflict);
 

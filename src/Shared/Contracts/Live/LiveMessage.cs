@@ -46,7 +46,10 @@ public static class LiveKinds
     /// <summary>What changed since the previous message of the topic.</summary>
     public const string Delta = "delta";
 
-    /// <summary>The subscriber was too slow or away too long, or the cluster was replaced; see <see cref="Missed"/>. A snapshot follows.</summary>
+    /// <summary>
+    /// The subscriber was too slow or away too long, or the cluster was replaced; see <see cref="Missed"/>. A snapshot
+    /// follows.
+    /// </summary>
     public const string Missed = "missed";
 }
 

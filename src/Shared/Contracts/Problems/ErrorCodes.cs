@@ -95,13 +95,18 @@ public static class ErrorCodes
     /// <summary>The part does not continue the upload, or has a different total. Resume at <c>received</c>.</summary>
     public const string UploadMismatch = "upload_mismatch";
 
-    /// <summary>Another upload of the blob replaced this one, or a part without <c>Upload-Id</c> could belong to either. Start again.</summary>
+    /// <summary>
+    /// Another upload of the blob replaced this one, or a part without <c>Upload-Id</c> could belong to either. Start again.
+    /// </summary>
     public const string UploadReplaced = "upload_replaced";
 
     /// <summary>The blob fails <c>If-Match</c> or <c>If-None-Match</c>. <c>sha256</c> is its digest, if it exists.</summary>
     public const string BlobChanged = "blob_changed";
 
-    /// <summary>The changes since the position are no longer complete, or it belongs to another cluster. List again without <c>since</c>.</summary>
+    /// <summary>
+    /// The changes since the position are no longer complete, or it belongs to another cluster. List again without
+    /// <c>since</c>.
+    /// </summary>
     public const string PositionExpired = "position_expired";
 
     /// <summary>The content does not match the checksum in the header. <c>actual</c> is its digest.</summary>

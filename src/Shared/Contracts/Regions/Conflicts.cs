@@ -35,7 +35,9 @@ public sealed record ConflictView(
     DocumentView? Current,
     bool CanUndo) : RegionalItem
 {
-    /// <summary>The <c>rev</c> for a resolution. It changes with the document, and when a version joins. Null before log format 9.</summary>
+    /// <summary>
+    /// The <c>rev</c> for a resolution. It changes with the document, and when a version joins. Null before log format 9.
+    /// </summary>
     public string? Rev { get; init; }
 }
 

@@ -165,7 +165,9 @@ internal sealed class ActionAttribute(ActionObject about) : AllowAttribute
 
     public RepairCondition Repairs { get; set; }
 
-    /// <summary>The job state in which the console has the button even if the library lacks the action, or <c>*</c> for all.</summary>
+    /// <summary>
+    /// The job state in which the console has the button even if the library lacks the action, or <c>*</c> for all.
+    /// </summary>
     public string? ExpectedIn { get; set; }
 
     /// <summary>Whether the side panel of the target's row offers the action.</summary>
@@ -181,7 +183,9 @@ internal sealed class ActionAttribute(ActionObject about) : AllowAttribute
     public string? Verb { get; set; }
 }
 
-/// <summary>Declares a member of <see cref="SystemActionRequest"/>. An undeclared one is a <see cref="MemberContent.Probe"/>.</summary>
+/// <summary>
+/// Declares a member of <see cref="SystemActionRequest"/>. An undeclared one is a <see cref="MemberContent.Probe"/>.
+/// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class ActionMemberAttribute(MemberContent content) : Attribute
 {

@@ -37,7 +37,8 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
     public static string Canonical(string text)
     {
         var parsed = Parse(text);
-        var address = Hosts().Replace(parsed.WithPassword(Reencode(parsed.Password)).Address, hosts => SetOf(hosts.Value.Split(',')));
+        var address = Hosts()
+            .Replace(parsed.WithPassword(Reencode(parsed.Password)).Address, hosts => SetOf(hosts.Value.Split(',')));
         var options = parsed.Options.GroupBy(NameOf, ValueOf).Select(CanonicalOption).Except(["allow=", "payloads=open"]);
         return new ConnectionText(address, [.. options.Order(StringComparer.Ordinal)]).ToString();
     }

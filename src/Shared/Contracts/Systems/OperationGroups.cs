@@ -9,7 +9,8 @@ internal sealed record OperationGroup(string Id, IReadOnlyList<string> Operation
 /// <summary>The values of the option <c>allow</c>, as their <see cref="AllowAttribute"/> declares them.</summary>
 internal static class OperationGroups
 {
-    private static readonly FieldInfo[] Constants = [.. typeof(SystemActions).GetFields(), .. typeof(SystemCapabilities).GetFields()];
+    private static readonly FieldInfo[] Constants =
+        [.. typeof(SystemActions).GetFields(), .. typeof(SystemCapabilities).GetFields()];
 
     /// <summary>All values that a kind of system accepts.</summary>
     public static string[] Allowable(string kind) => [.. Of(kind).SelectMany(group => group.Operations)];

@@ -35,7 +35,9 @@ public sealed record JobValue(JsonElement Value, string Encoding, long Bytes, bo
 /// <summary>One element of a job's keys, as Redis stores it.</summary>
 /// <param name="Key">The Redis key.</param>
 /// <param name="Type">The Redis type of the key.</param>
-/// <param name="Name">The field of a hash, the score in a sorted set, or a stream entry's id, a space and its field; otherwise null.</param>
+/// <param name="Name">
+/// The field of a hash, the score in a sorted set, or a stream entry's id, a space and its field; otherwise null.
+/// </param>
 /// <param name="Value">The complete value or member.</param>
 /// <param name="Encoding">One of <c>text</c>, <c>base64</c>.</param>
 public sealed record JobRecordItem(string Key, string Type, string? Name, string Value, string Encoding);

@@ -179,7 +179,10 @@ public sealed record JobView(string Id, string State, string? Name, JsonElement 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SystemGap>? Gaps { get; init; }
 
-    /// <summary>In a download: every element of the keys that the deletion removes, such as options, logs and results; otherwise absent.</summary>
+    /// <summary>
+    /// In a download: every element of the keys that the deletion removes, such as options, logs and results; otherwise
+    /// absent.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<JobRecordItem>? Record { get; init; }
 }

@@ -121,7 +121,8 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
         async Task ActAsync(QuorateClient client, Move move)
         {
             var preview = await client.PreviewSystemActionAsync(system.Name, move.Action, move.Target, move.Request);
-            await client.ActOnSystemAsync(system.Name, move.Action, move.Target, move.Request with { Preview = preview.Id }, "a test");
+            await client.ActOnSystemAsync(
+                system.Name, move.Action, move.Target, move.Request with { Preview = preview.Id }, "a test");
         }
     }
 
@@ -171,7 +172,8 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
     /// <param name="Readable">The prefix of red's grant on payloads.</param>
     /// <param name="Route">Where the content arrives, below the system.</param>
     /// <param name="Plant">The command that stores blue's content.</param>
-    private sealed record Move(string Action, string Target, SystemActionRequest Request, string Readable, string Route, string Plant)
+    private sealed record Move(
+        string Action, string Target, SystemActionRequest Request, string Readable, string Route, string Plant)
     {
         public bool IsAllowed { get; init; }
 

@@ -126,7 +126,8 @@ public sealed class ConfigCommandTests
     {
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync("ACL SETUSER quorate on >right ~* &* +@all", "ACL SETUSER default off");
-        await using var judge = await ConnectionMultiplexer.ConnectAsync($"{redis.Address},user=quorate,password=right,connectTimeout=60000");
+        await using var judge = await ConnectionMultiplexer.ConnectAsync(
+            $"{redis.Address},user=quorate,password=right,connectTimeout=60000");
         await using var site = await Site.StartAsync();
         foreach (var policy in (string[])[PayloadPolicies.Open, PayloadPolicies.Granted, PayloadPolicies.None])
         {

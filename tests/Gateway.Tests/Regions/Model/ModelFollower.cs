@@ -3,7 +3,9 @@ using Quorate.Gateway.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 
-/// <summary>An application that keeps a copy of a collection, and of its unresolved conflicts, from the collection's changes.</summary>
+/// <summary>
+/// An application that keeps a copy of a collection, and of its unresolved conflicts, from the collection's changes.
+/// </summary>
 internal sealed class ModelFollower(ModelRegion region, string collection)
 {
     private readonly SortedDictionary<string, string> _documents = new(StringComparer.Ordinal);
@@ -17,7 +19,8 @@ internal sealed class ModelFollower(ModelRegion region, string collection)
         if (page is null)
         {
             Assert.Contains(problem!.Kind.Code, (string[])[ErrorCodes.PositionExpired, ErrorCodes.CollectionNotFound]);
-            Assert.True(_position is not null || problem.Kind.Code == ErrorCodes.CollectionNotFound, "A new listing must not expire.");
+            Assert.True(
+                _position is not null || problem.Kind.Code == ErrorCodes.CollectionNotFound, "A new listing must not expire.");
             _documents.Clear();
             _conflicts.Clear();
             _position = null;
@@ -43,9 +46,11 @@ internal sealed class ModelFollower(ModelRegion region, string collection)
         Assert.Equal(
             stored?.Range("").Select(document => $"{document.Key} {document.Rev} {ModelRegion.Text(document.Value)}") ?? [],
             _documents.Select(pair => $"{pair.Key} {pair.Value}"));
-        var conflicts = region.State.Regions.Conflicts.All().Where(conflict => stored is not null && conflict.Collection == collection);
+        var conflicts = region.State.Regions.Conflicts.All()
+            .Where(conflict => stored is not null && conflict.Collection == collection);
         Assert.Equal(
-            conflicts.Where(conflict => conflict.IsCurrent).Select(conflict => $"{conflict.Id} {ConflictViews.Of(conflict.Status)}"),
+            conflicts.Where(conflict => conflict.IsCurrent)
+                .Select(conflict => $"{conflict.Id} {ConflictViews.Of(conflict.Status)}"),
             _conflicts.Select(pair => $"{pair.Key} {pair.Value}"));
     }
 

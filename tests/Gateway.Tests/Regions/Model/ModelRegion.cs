@@ -9,7 +9,9 @@ using Quorate.Core.StateMachine.Regions.Exchange;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 
-/// <summary>A region's state machine, with its real outbox and inbox, in virtual time. A list stands in for the coordinator.</summary>
+/// <summary>
+/// A region's state machine, with its real outbox and inbox, in virtual time. A list stands in for the coordinator.
+/// </summary>
 internal sealed class ModelRegion
 {
     public static readonly string[] Names = ["ap", "eu", "us"];

@@ -32,7 +32,8 @@ internal sealed class ModelUploader(ModelRegion region, string id, ulong content
         var match = UploadMatch.Of(region.State, id);
         if (request.IsFirst)
         {
-            _number = Assert.IsType<BlobResult.UploadStarted>(region.Apply(new BlobUploadStart(id, Size, request.ContentType))).Number;
+            _number =
+                Assert.IsType<BlobResult.UploadStarted>(region.Apply(new BlobUploadStart(id, Size, request.ContentType))).Number;
         }
         else if (match.Refuse(request) is not null)
         {
@@ -42,7 +43,8 @@ internal sealed class ModelUploader(ModelRegion region, string id, ulong content
         }
 
         var number = region.State.Blobs.GetUpload(id)!.Number;
-        Assert.IsType<BlobResult.UploadAt>(region.Apply(new BlobUploadAdvance(id, number, _part, ChunkList.Of([ChunkOf(content, _part)]))));
+        Assert.IsType<BlobResult.UploadAt>(
+            region.Apply(new BlobUploadAdvance(id, number, _part, ChunkList.Of([ChunkOf(content, _part)]))));
         _part++;
         if (_part == Parts)
         {

@@ -67,9 +67,11 @@ internal sealed class SyncModel
         var documents = region.State.Documents.Range("").SelectMany(collection => collection.Range(""));
         var conflicts = region.State.Regions.Conflicts.All().Select(conflict => ConflictViews.Of(region.State, conflict)).ToList();
         var settlements = conflicts.SelectMany(conflict => conflict.Settlements).ToList();
-        var versions = conflicts.SelectMany(conflict => conflict.Versions).Concat(settlements.SelectMany(each => each.EarlierVersions));
+        var versions = conflicts.SelectMany(conflict => conflict.Versions)
+            .Concat(settlements.SelectMany(each => each.EarlierVersions));
         var logged = versions.Select(version => version.Value).Concat(settlements.Select(settlement => settlement.Value));
-        return documents.Select(document => ModelRegion.Text(document.Value)).Concat(logged.Select(value => value?.GetRawText() ?? ""));
+        return documents.Select(document => ModelRegion.Text(document.Value))
+            .Concat(logged.Select(value => value?.GetRawText() ?? ""));
     }
 
     private ModelRegion NewRegion(string name, bool hasGuard)
@@ -172,7 +174,8 @@ internal sealed class SyncModel
     private void ReadAConflict(ModelRegion region)
     {
         var conflicts = region.State.Regions.Conflicts.All().Where(conflict => Collections.Contains(conflict.Collection)).ToList();
-        if (conflicts.Count > 0 && Any(conflicts) is { } conflict && region.State.Documents.Get(conflict.Collection) is { } collection)
+        if (conflicts.Count > 0 && Any(conflicts) is { } conflict
+            && region.State.Documents.Get(conflict.Collection) is { } collection)
         {
             _read.Add(new ReadConflict(conflict.Id, DocumentTable.RevOf(collection, conflict.Key), region.Value(collection.Name, conflict.Key)));
         }

@@ -2,10 +2,13 @@ using System.Globalization;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 
-/// <summary>No acknowledged write is lost, whatever the regions and their clients do. <c>SYNC_SEEDS</c> sets the number of seeds.</summary>
+/// <summary>
+/// No acknowledged write is lost, whatever the regions and their clients do. <c>SYNC_SEEDS</c> sets the number of seeds.
+/// </summary>
 public sealed class SyncModelTests
 {
-    private static readonly int Seeds = int.Parse(Environment.GetEnvironmentVariable("SYNC_SEEDS") ?? "150", CultureInfo.InvariantCulture);
+    private static readonly int Seeds = int.Parse(
+        Environment.GetEnvironmentVariable("SYNC_SEEDS") ?? "150", CultureInfo.InvariantCulture);
 
     [Fact]
     public void Regions_Converge_KeepUnseenWrites_StoreWholeUploads_AndCanBeFollowed()
@@ -21,7 +24,8 @@ public sealed class SyncModelTests
         }
 
         Assert.True(failures.Count == 0, $"{failures.Count} of {Seeds} seeds failed.\n{string.Join('\n', failures.Take(6))}");
-        string[] played = ["ConflictSettled", "DocumentMoved", "CollectionDropped", "DeletionGuardMoved", "UploadCompleted", "UploadRefused"];
+        string[] played =
+            ["ConflictSettled", "DocumentMoved", "CollectionDropped", "DeletionGuardMoved", "UploadCompleted", "UploadRefused"];
         Assert.All(played, outcome => Assert.InRange(counts.GetValueOrDefault(outcome), 20, int.MaxValue));
     }
 }

@@ -14,7 +14,9 @@ using Quorate.Gateway.Regions;
 
 namespace Quorate.Gateway.Tests.Regions.Model;
 
-/// <summary>The outcomes that <see cref="SyncModelTests"/> allows several of, and those that need time or an earlier log format.</summary>
+/// <summary>
+/// The outcomes that <see cref="SyncModelTests"/> allows several of, and those that need time or an earlier log format.
+/// </summary>
 public sealed class UnseenWriteTests
 {
     private const string Name = "c";
@@ -101,7 +103,8 @@ public sealed class UnseenWriteTests
     [InlineData(ConflictStrategy.Manual, ConflictStrategy.Fork, ConflictStrategy.Manual)]
     [InlineData(ConflictStrategy.Fork, ConflictStrategy.LastWriterWins, ConflictStrategy.Fork)]
     [InlineData(ConflictStrategy.LastWriterWins, ConflictStrategy.Manual, ConflictStrategy.Manual)]
-    public void ConcurrentCreations_KeepTheSaferStrategy_UntilADropThatSawIt(ConflictStrategy first, ConflictStrategy later, ConflictStrategy kept)
+    public void ConcurrentCreations_KeepTheSaferStrategy_UntilADropThatSawIt(
+        ConflictStrategy first, ConflictStrategy later, ConflictStrategy kept)
     {
         _eu.Apply(new CollectionCreate(Name, first));
         _us.Apply(new CollectionCreate(Name, later));
@@ -324,7 +327,8 @@ public sealed class UnseenWriteTests
 
     private ModelRegion NewRegion(string name, int? format = null) => new(name, Tick, format: format);
 
-    private ChangeReader.Reading Changes(string? since) => ChangeReader.Read(_eu.State, Name, ChangeCursor.Parse(since), limit: 100);
+    private ChangeReader.Reading Changes(string? since) =>
+        ChangeReader.Read(_eu.State, Name, ChangeCursor.Parse(since), limit: 100);
 
     private void Create(ConflictStrategy strategy, params string[] keys)
     {

@@ -35,7 +35,8 @@ internal sealed class JobEntanglements(Random random, ScriptedJobDriver library,
 
     private Task RunsOnceAsync(string label) => Eventually.HoldsAsync(() => library.Runs.Count(run => run == label + "|") == 1);
 
-    private Task CountsAsync(Predicate<JobCounts> expected) => Eventually.HoldsAsync(async () => expected(await library.CountAsync()));
+    private Task CountsAsync(Predicate<JobCounts> expected) =>
+        Eventually.HoldsAsync(async () => expected(await library.CountAsync()));
 
     private async Task ActUnlessRefusedAsync(string action, SystemPreview? preview)
     {
@@ -96,7 +97,8 @@ internal sealed class JobEntanglements(Random random, ScriptedJobDriver library,
 
     private async Task RepeatAsync()
     {
-        await library.CallAsync(new { command = "failing", label = name, options = new { repeat = new { every = 100, limit = 1 } } });
+        await library.CallAsync(
+            new { command = "failing", label = name, options = new { repeat = new { every = 100, limit = 1 } } });
         await CountsAsync(counts => counts.Failed == 1);
         var run = Assert.Single((await queue.ListAsync(JobStates.Failed)).Items);
 
@@ -105,7 +107,9 @@ internal sealed class JobEntanglements(Random random, ScriptedJobDriver library,
         await queue.ChangeOneAsync(SystemActions.DeleteJobs, run.Id);
     }
 
-    /// <summary>A root, a blocked child, and grandchildren in two queues. A selection of all blocked jobs has both parents.</summary>
+    /// <summary>
+    /// A root, a blocked child, and grandchildren in two queues. A selection of all blocked jobs has both parents.
+    /// </summary>
     private async Task CancelFlowAsync()
     {
         SystemActionRequest[] requests = [new() { All = true, State = JobStates.Blocked }, new()];

@@ -42,13 +42,15 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
     {
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync(
-            "SADD rq:queues rq:queue:mail", "HSET rq:job:a status failed created_at 1 origin mail", "ZADD rq:failed:mail -1 a", "RPUSH rq:queue:mail a",
+            "SADD rq:queues rq:queue:mail", "HSET rq:job:a status failed created_at 1 origin mail", "ZADD rq:failed:mail -1 a",
+            "RPUSH rq:queue:mail a",
             "SET bull:mail:id 1", "HSET bull:mail:1 data {}", "ZADD bull:mail:failed 5 1", "RPUSH bull:mail:wait 1");
         await using var rq = await AttachedQueue.AddAsync(gateways, "rq:mail", [redis]);
         foreach (var queue in new[] { rq, new(gateways.Admin, rq.System, "bull:mail") })
         {
             await queue.RowAsync(jobs => jobs.Failed == 1);
-            Assert.Contains("also ready", Assert.Single((await queue.PreviewAsync(SystemActions.RetryJobs, AllFailed)).Skipped!).Why);
+            Assert.Contains(
+                "also ready", Assert.Single((await queue.PreviewAsync(SystemActions.RetryJobs, AllFailed)).Skipped!).Why);
             await queue.ActAsync(SystemActions.DeleteJobs, AllFailed);
             await queue.RowAsync(jobs => jobs is { Failed: 0, Ready: 1 });
         }
@@ -102,7 +104,8 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync(
             "SADD rq:queues rq:queue:mail", "ZADD rq:failed:mail -1 1", "HSET rq:job:1 status failed created_at 1 origin mail",
-            "HSET bull:mail:meta version bullmq:5.0.0", "ZADD bull:mail:failed 5 1", "HSET bull:mail:1 name a deid d", "SET bull:mail:de:d 1");
+            "HSET bull:mail:meta version bullmq:5.0.0", "ZADD bull:mail:failed 5 1", "HSET bull:mail:1 name a deid d",
+            "SET bull:mail:de:d 1");
         await using var rq = await AttachedQueue.AddAsync(gateways, "rq:mail", [redis]);
         var bull = new AttachedQueue(gateways.Admin, rq.System, "bull:mail");
         (AttachedQueue Queue, string Change)[] cases =
@@ -126,7 +129,8 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
         await using var redis = await RedisServer.StartAsync();
         await redis.ExecuteAsync("RPUSH", "app:mail", CeleryTask("[[],{},{}]"));
         await redis.SayAsync(
-            $"RPUSH shop:queue:mail {SidekiqJob}", "SET b:mail:id 1", "HSET b:mail:1 timestamp 1700000000000", "RPUSH b:mail:wait 1",
+            $"RPUSH shop:queue:mail {SidekiqJob}", "SET b:mail:id 1", "HSET b:mail:1 timestamp 1700000000000",
+            "RPUSH b:mail:wait 1",
             "SADD r:queues r:queue:mail", "RPUSH r:queue:mail a", "HSET r:job:a created_at 2026-01-01T00:00:00Z",
             "SADD h.queues mail", "RPUSH h.queue:mail a", "HSET h.job:a Method Send CreatedAt 1700000000000",
             "SET user:1:id 7", "RPUSH user:1:wait a", "SADD user:queues a");
@@ -198,7 +202,8 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
 
         await queue.ActAsync(SystemActions.AddJob, new(Value: "{}") { Jobs = [template] });
 
-        var copy = await library.CallAsync(new { command = "options", id = await redis.SayAsync("ZRANGE bull:mail:prioritized 0 0") });
+        var copy = await library.CallAsync(
+            new { command = "options", id = await redis.SayAsync("ZRANGE bull:mail:prioritized 0 0") });
         Assert.Equal("4 900 7", $"{copy.GetProperty("attempts")} {copy.GetProperty("backoff").GetProperty("delay")} {copy.GetProperty("removeOnComplete")}");
     }
 

@@ -54,8 +54,10 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
         await queue.RowAsync(jobs => jobs.Ready == 300);
         var other = gateways.At(gateways.Strict, gateways.Plain.Token!);
         await gateways.Strict.Cluster.ReadAsync(state => state.AppliedIndex, default);
-        await gateways.Time.UntilAsync(async () => (await other.ListSystemsAsync()).Items.Any(each => each.Name == queue.System.Name));
-        await gateways.Time.UntilAsync(async () => (await other.ListSystemRowsAsync<SystemQueue>(queue.System.Name)).Items.Count > 0);
+        await gateways.Time.UntilAsync(
+            async () => (await other.ListSystemsAsync()).Items.Any(each => each.Name == queue.System.Name));
+        await gateways.Time.UntilAsync(
+            async () => (await other.ListSystemRowsAsync<SystemQueue>(queue.System.Name)).Items.Count > 0);
         Task<SystemPreview> ActAsync(SystemActionRequest request, SystemPreview preview) => other.ActOnSystemAsync(
             queue.System.Name, SystemActions.DeleteJobs, "sidekiq:mail", request with { Preview = preview.Id }, "a test");
 

@@ -26,7 +26,8 @@ public sealed class JobReplySizeTests(GuardedFixture gateways)
         RedisRange[] ranges =
         [
             .. SystemKeyTypes.All.Where(type => type != SystemKeyTypes.Text).Select(type => RedisRange.Of(type, type, "0", 1000)),
-            new(RedisRange.ListFromEnd, "list", "0", 1000), new("XREVRANGE", "stream", "+", 1000), new("ZRANGEBYSCORE", "zset", "0", 1000),
+            new(RedisRange.ListFromEnd, "list", "0", 1000), new("XREVRANGE", "stream", "+", 1000),
+            new("ZRANGEBYSCORE", "zset", "0", 1000),
         ];
         foreach (var user in new[] { "", "reader:secret@" })
         {

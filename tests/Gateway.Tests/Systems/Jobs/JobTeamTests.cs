@@ -26,13 +26,15 @@ public sealed class JobTeamTests(GuardedFixture gateways)
         var team = await TeamAsync(system, "a", new AccessGrant(AccessAreas.Systems, AccessLevels.Manage, $"{system}/{Own}"));
         var request = new SystemActionRequest { Jobs = ["2", "3"] };
         await redis.SayAsync($"HSET {Other}:2 parentKey {Own}:3");
-        await ForbiddenAsync(team.PreviewSystemActionAsync(system, SystemActions.DeleteJobs, Own, request), "The job 3 has a child");
+        await ForbiddenAsync(
+            team.PreviewSystemActionAsync(system, SystemActions.DeleteJobs, Own, request), "The job 3 has a child");
         await redis.SayAsync($"SET {Other}:2:lock worker");
         var preview = await team.PreviewSystemActionAsync(system, SystemActions.DeleteJobs, Own, request);
         using var export = new MemoryStream();
         await team.ExportJobsAsync(system, Own, request with { Preview = preview.Id }, export);
 
-        Assert.Equal("A worker is running a child of the job. Pause its queue, and wait for it.", Assert.Single(preview.Skipped!).Why);
+        Assert.Equal(
+            "A worker is running a child of the job. Pause its queue, and wait for it.", Assert.Single(preview.Skipped!).Why);
         Assert.NotEqual(0, export.Length);
         Assert.DoesNotContain(Other, System.Text.Encoding.UTF8.GetString(export.ToArray()));
         JobView[] jobs =

@@ -173,7 +173,8 @@ internal sealed partial class JobWorkload(Random random, JobDriver library, Atta
     {
         Assert.False(line.IsTruncated);
         Assert.InRange(line.Bytes, _paddings.GetValueOrDefault(LabelOf(line)), long.MaxValue);
-        Assert.True(line.Entry is not null || line.Record is [_, ..] || line.Details.ContainsKey("data"), $"{line.Id} lacks its record");
+        Assert.True(
+            line.Entry is not null || line.Record is [_, ..] || line.Details.ContainsKey("data"), $"{line.Id} lacks its record");
     }
 
     /// <summary>Each script is bounded, and takes only previewed jobs out of their sets. A released parent is an announced effect.</summary>

@@ -23,10 +23,12 @@ public sealed class JobWorkloadTests(GuardedFixture gateways, ITestOutputHelper 
     private static readonly string BullPrefix = HasPrefix ? "shop:jobs" : "bull";
 
     [JobLibraryFact(BullMq5)]
-    public Task BullMq5_LosesNoJob() => RunAsync($"{BullPrefix}:mail", redis => new ScriptedJobDriver(BullMq5, redis.Port, BullPrefix));
+    public Task BullMq5_LosesNoJob() =>
+        RunAsync($"{BullPrefix}:mail", redis => new ScriptedJobDriver(BullMq5, redis.Port, BullPrefix));
 
     [JobLibraryFact(BullMq6)]
-    public Task BullMq6_LosesNoJob() => RunAsync($"{BullPrefix}:mail", redis => new ScriptedJobDriver(BullMq6, redis.Port, BullPrefix));
+    public Task BullMq6_LosesNoJob() =>
+        RunAsync($"{BullPrefix}:mail", redis => new ScriptedJobDriver(BullMq6, redis.Port, BullPrefix));
 
     [JobLibraryFact(Bull)]
     public Task Bull_LosesNoJob() =>

@@ -71,7 +71,9 @@ internal sealed partial class ScriptMonitor : IDisposable
                 continue;
             }
 
-            current = line.Contains("isPreview", StringComparison.Ordinal) ? new(line.Length, []) { Jobs = Word().Count(line) / 10 - 1 } : null;
+            current = line.Contains("isPreview", StringComparison.Ordinal)
+                ? new(line.Length, []) { Jobs = Word().Count(line) / 10 - 1 }
+                : null;
             if (current is not null)
             {
                 _scripts.Enqueue(current);

@@ -13,7 +13,8 @@ public sealed class UnreadJobTests(GuardedFixture gateways)
     public async Task DeniedQueue_IsAGap_UntilItIsGranted()
     {
         await using var redis = await RedisServer.StartAsync();
-        await redis.SayAsync([.. FailedJobIn("bull:mail"), .. FailedJobIn("bull:pay"), "ACL SETUSER u on >p &* ~bull:mail:* +@all"]);
+        await redis.SayAsync(
+            [.. FailedJobIn("bull:mail"), .. FailedJobIn("bull:pay"), "ACL SETUSER u on >p &* ~bull:mail:* +@all"]);
         await using var system = await Fronted.AddAsync(gateways, $"redis://u:p@{redis.Address}");
         await system.UntilAsync(view => view.Gaps.Any(gap => gap.Why.StartsWith("Job queues", StringComparison.Ordinal)));
 
@@ -24,7 +25,8 @@ public sealed class UnreadJobTests(GuardedFixture gateways)
         await redis.SayAsync("ACL SETUSER u ~bull:*");
         await system.UntilAsync(view => view.Gaps.Count == 0);
         Assert.Equal(2, (await Admin.ListFailedJobsAsync(system.Name)).Items.Count);
-        var absent = await Assert.ThrowsAsync<QuorateException>(() => Admin.ListJobsAsync(system.Name, "bull:other", JobStates.Failed));
+        var absent = await Assert.ThrowsAsync<QuorateException>(
+            () => Admin.ListJobsAsync(system.Name, "bull:other", JobStates.Failed));
         Assert.Equal(ErrorCodes.NotFound, absent.Code);
     }
 
@@ -57,7 +59,8 @@ public sealed class UnreadJobTests(GuardedFixture gateways)
         await using var cluster = await ClusterFixture.StartAsync($"--Systems:down=redis://127.0.0.1:{FreePort.Next()}");
         foreach (var list in (string[])["failed-jobs", "job-failures", "job-schedules", "job-workers"])
         {
-            (await cluster.Api.GetAsync(Routes.OfSystem("down", list))).Problem(HttpStatusCode.FailedDependency, ErrorCodes.SystemUnavailable);
+            (await cluster.Api.GetAsync(Routes.OfSystem("down", list)))
+                .Problem(HttpStatusCode.FailedDependency, ErrorCodes.SystemUnavailable);
         }
     }
 

@@ -41,7 +41,8 @@ internal static class BlobFormat
                 since: ConditionsSince);
         AddConditional(commands, 213, ReadPut, WritePut);
         AddConditional(commands, 214, ReadCommit, WriteCommit);
-        AddConditional(commands, 215, (ref reader) => new BlobDelete(reader.String()), (writer, delete) => writer.String(delete.Id));
+        AddConditional(
+            commands, 215, (ref reader) => new BlobDelete(reader.String()), (writer, delete) => writer.String(delete.Id));
         results
             .Add(200, (ref reader) => new BlobResult.Written(reader.VarInt(), reader.Bool()), (writer, written) => writer.VarInt(written.Index).Bool(written.Created))
             .Add(201, (ref reader) => new BlobResult.Deleted(reader.VarInt()), (writer, deleted) => writer.VarInt(deleted.Size))
@@ -84,10 +85,12 @@ internal static class BlobFormat
     }
 
     private static BlobPut ReadPut(ref ByteReader reader) => Complete(new BlobPut(
-        reader.String(), ManifestFormat.ReadSize(ref reader), ManifestFormat.ReadDigest(ref reader), ManifestFormat.ReadChunks(ref reader), reader.String()));
+        reader.String(), ManifestFormat.ReadSize(ref reader), ManifestFormat.ReadDigest(ref reader),
+        ManifestFormat.ReadChunks(ref reader), reader.String()));
 
     private static void WritePut(ByteWriter writer, BlobPut put) =>
-        writer.String(put.Id).VarInt(put.Size).Item(put.Sha256, ManifestFormat.Write).Bytes(put.Chunks.Packed.Span).String(put.ContentType);
+        writer.String(put.Id).VarInt(put.Size).Item(put.Sha256, ManifestFormat.Write).Bytes(put.Chunks.Packed.Span)
+            .String(put.ContentType);
 
     private static BlobUploadCommit ReadCommit(ref ByteReader reader) =>
         new(reader.String(), reader.VarInt(), ManifestFormat.ReadSize(ref reader), ManifestFormat.ReadDigest(ref reader));

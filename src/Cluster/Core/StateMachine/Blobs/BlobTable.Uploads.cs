@@ -3,7 +3,9 @@ using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Blobs;
 
-/// <summary>What keeps a blob equal to one upload, from log format 9 on: conditions, an upload's headers, and replaced uploads.</summary>
+/// <summary>
+/// What keeps a blob equal to one upload, from log format 9 on: conditions, an upload's headers, and replaced uploads.
+/// </summary>
 public sealed partial class BlobTable
 {
     /// <summary>Uploads that a later one replaced, by the log index of the replacement. Their chunks are not retained.</summary>
@@ -87,7 +89,8 @@ public sealed partial class BlobTable
         switch (tag)
         {
             case BlobFormat.BlobUploadHeadersTag:
-                var upload = GetUpload(reader.String()) ?? throw new FormatException("the headers of an upload come before the upload");
+                var upload = GetUpload(reader.String())
+                    ?? throw new FormatException("the headers of an upload come before the upload");
                 _uploads.Set(upload.Id, upload with { Headers = reader.List(BlobFormat.ReadText) });
                 return true;
             case BlobFormat.ReplacedUploadTag:

@@ -7,7 +7,8 @@ namespace Quorate.Core.StateMachine.Documents;
 internal sealed class DocumentSet
 {
     private readonly CowTree<string, DroppedCollection> _dropped = new(StringComparer.Ordinal, dropped => StateSize.Of(dropped.Name));
-    private readonly CowTree<string, StrategyHistory> _histories = new(StringComparer.Ordinal, history => StateSize.Of(history.Collection));
+    private readonly CowTree<string, StrategyHistory> _histories = new(
+        StringComparer.Ordinal, history => StateSize.Of(history.Collection));
     private CowTree<string, DocumentCollection> _collections = New();
     private ByteCount _size = new();
 
@@ -60,7 +61,8 @@ internal sealed class DocumentSet
     /// <summary>Takes over everything that another set holds.</summary>
     public void ReplaceWith(DocumentSet other) => (_collections, _size) = (other._collections, other._size);
 
-    public FrozenDocuments Freeze() => new([.. All().Select(collection => collection.Freeze())], _dropped.Freeze(), _histories.Freeze());
+    public FrozenDocuments Freeze() =>
+        new([.. All().Select(collection => collection.Freeze())], _dropped.Freeze(), _histories.Freeze());
 
     /// <summary>Carries out a change. One that is older than what is there changes nothing: the later time wins.</summary>
     public void Apply(SyncEntry entry)

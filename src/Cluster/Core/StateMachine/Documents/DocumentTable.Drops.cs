@@ -62,7 +62,9 @@ public sealed partial class DocumentTable
         Follow(history, context);
         if (!isDropped)
         {
-            return change.Version is null ? AcceptOutcome.Applied : AcceptVersion(Get(change.Collection)!, change, guarded, context);
+            return change.Version is null
+                ? AcceptOutcome.Applied
+                : AcceptVersion(Get(change.Collection)!, change, guarded, context);
         }
 
         return _ownDrops.Judge(change) is { } droppedAt ? KeepAfter(droppedAt, change, context) : AcceptOutcome.Stale;
@@ -128,7 +130,9 @@ public sealed partial class DocumentTable
         }
     }
 
-    /// <summary>No other region can have seen a write that is still in the outbox, so the document need not vanish even briefly.</summary>
+    /// <summary>
+    /// No other region can have seen a write that is still in the outbox, so the document need not vanish even briefly.
+    /// </summary>
     private void KeepUnsent(DocumentCollection collection, HlcTimestamp droppedAt, in ApplyContext context)
     {
         foreach (var change in regions.Unsent(collection.Name))
@@ -156,31 +160,41 @@ public sealed partial class DocumentTable
         }
     }
 
-    /// <summary>A version has returned after a drop, but a later change here covers it. Logs it as a conflict with that drop.</summary>
+    /// <summary>
+    /// A version has returned after a drop, but a later change here covers it. Logs it as a conflict with that drop.
+    /// </summary>
     private void LogCovered(ChangeEvent returned, HlcTimestamp droppedAt, in ApplyContext context)
     {
-        const string Reason = "A concurrent drop had not seen this version. The document changed again before the version returned.";
+        const string Reason =
+            "A concurrent drop had not seen this version. The document changed again before the version returned.";
         var version = returned.Version!;
-        var dropping = returned.Origin != regions.Self ? returned.Origin : regions.Settings!.Regions.First(region => region != regions.Self);
+        var dropping = returned.Origin != regions.Self
+            ? returned.Origin
+            : regions.Settings!.Regions.First(region => region != regions.Self);
         var clock = VectorClock.Empty.Next(dropping, floor: version.Clock[dropping]);
-        var drop = new DocumentVersion(dropping, Revisions.Next(version.Rev, 1, droppedAt, dropping, []), 1, Value: null, droppedAt, droppedAt, clock);
+        var drop = new DocumentVersion(
+            dropping, Revisions.Next(version.Rev, 1, droppedAt, dropping, []), 1, Value: null, droppedAt, droppedAt, clock);
 
         // The revision sets the id apart from those of the document's other conflicts.
         var versions = VersionSet.Of([version, drop]);
         var id = Conflict.IdOf(returned.Collection, $"{returned.Key}\0{version.Rev}", versions);
         var settlement = new Settlement(id, returned.Strategy, SettlementKind.Resolved, versions.Versions, version.Region, Reason);
         regions.Conflicts.Settle(returned.Collection, returned.Key!, settlement, version, context);
-        regions.Offer(returned with { Origin = regions.Self, Number = 0, Settlement = settlement, SentMs = 0, Again = true }, context);
+        regions.Offer(
+            returned with { Origin = regions.Self, Number = 0, Settlement = settlement, SentMs = 0, Again = true }, context);
     }
 
-    /// <summary>Applies and sends a version again with a time just after a drop. Its clock stays, and so do its conflicts.</summary>
+    /// <summary>
+    /// Applies and sends a version again with a time just after a drop. Its clock stays, and so do its conflicts.
+    /// </summary>
     private AcceptOutcome KeepAfter(HlcTimestamp droppedAt, ChangeEvent change, in ApplyContext context)
     {
         var at = new HlcTimestamp(droppedAt.Value + 1);
         var version = change.Version!;
 
         // Regions that keep the same version independently must derive the same revision.
-        var rev = Revisions.Next(version.Clock.ToString(), version.Generation, at, version.Region, version.Value.GetValueOrDefault().Span);
+        var rev = Revisions.Next(
+            version.Clock.ToString(), version.Generation, at, version.Region, version.Value.GetValueOrDefault().Span);
         var kept = change with
         {
             Origin = regions.Self,
@@ -217,7 +231,8 @@ public sealed partial class DocumentTable
                 // A drop carries the creation that it removed, and not a later one.
                 var at = history.DroppedAt(strategy);
                 var createdAt = history.CreatedAt(strategy) <= at ? history.CreatedAt(strategy) : HlcTimestamp.Zero;
-                yield return new ChangeEvent(regions.Self, 0, ChangeKind.DropCollection, at, history.Collection, strategy, createdAt);
+                yield return new ChangeEvent(
+                    regions.Self, 0, ChangeKind.DropCollection, at, history.Collection, strategy, createdAt);
             }
 
             foreach (var strategy in history.Creations().Where(strategy => strategy != Get(history.Collection)?.Strategy))

@@ -3,13 +3,17 @@ using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Core.StateMachine.Documents;
 
-/// <summary>From log format 9 on, a decision replaces no write that it has not seen, and only a resolution ends a Manual conflict.</summary>
+/// <summary>
+/// From log format 9 on, a decision replaces no write that it has not seen, and only a resolution ends a Manual conflict.
+/// </summary>
 public sealed partial class DocumentTable
 {
     /// <summary>Stands for the revision of a document that has neither a value nor a tombstone.</summary>
     private const string NoRev = "0";
 
-    /// <summary>The revision that a resolution names to show that it has seen all versions of the document, also deletions.</summary>
+    /// <summary>
+    /// The revision that a resolution names to show that it has seen all versions of the document, also deletions.
+    /// </summary>
     public static string RevOf(DocumentCollection collection, string key)
     {
         var versions = collection.Versions(key);
@@ -58,10 +62,14 @@ public sealed partial class DocumentTable
             return resolve.Expected == RevOf(collection, conflict.Key) || resolve.Expected == collection.Get(conflict.Key)?.Rev;
         }
 
-        return !WasWrittenSince(conflict, collection.Versions(conflict.Key), record => record.Settlement.Kind != SettlementKind.Overwritten);
+        return !WasWrittenSince(
+            conflict, collection.Versions(conflict.Key), record => record.Settlement.Kind != SettlementKind.Overwritten);
     }
 
-    /// <summary>A key that is used again after a drop can have a second conflict with the same id. An undo must not go back to the first.</summary>
+    /// <summary>
+    /// A key that is used again after a drop can have a second conflict with the same id. An undo must not go back to the
+    /// first.
+    /// </summary>
     private static Conflict WithoutEarlierDocuments(Conflict conflict)
     {
         if (conflict.Last is not { } last)
@@ -73,7 +81,9 @@ public sealed partial class DocumentTable
         return conflict with { Settlements = [.. conflict.Settlements.Where(record => record == last || record.Result.At >= createdAt)] };
     }
 
-    /// <summary>Adds the write that a resolution is about to replace to the conflict's history, so that an undo restores it.</summary>
+    /// <summary>
+    /// Adds the write that a resolution is about to replace to the conflict's history, so that an undo restores it.
+    /// </summary>
     private void LogLaterWrite(DocumentCollection collection, Conflict conflict, in ApplyContext context)
     {
         var versions = collection.Versions(conflict.Key);
@@ -90,7 +100,9 @@ public sealed partial class DocumentTable
         regions.Offer(change with { Key = conflict.Key, Version = write, Settlement = settlement, Again = true }, context);
     }
 
-    /// <summary>The settlement that keeps a Manual conflict open when a refused deletion rewrites its document; null if it has none.</summary>
+    /// <summary>
+    /// The settlement that keeps a Manual conflict open when a refused deletion rewrites its document; null if it has none.
+    /// </summary>
     private Settlement? StillOpen(DocumentCollection collection, string key, in ApplyContext context)
     {
         if (!KeepsUnseen(context) || collection.Strategy != ConflictStrategy.Manual || ConflictOf(collection, key) is not { } id)
@@ -99,6 +111,7 @@ public sealed partial class DocumentTable
         }
 
         var versions = regions.Conflicts.Get(id)!.Versions;
-        return new Settlement(id, collection.Strategy, SettlementKind.Undone, versions.Versions, versions.Latest.Region, context.Reason);
+        return new Settlement(
+            id, collection.Strategy, SettlementKind.Undone, versions.Versions, versions.Latest.Region, context.Reason);
     }
 }

@@ -238,7 +238,9 @@ public sealed partial class DocumentTable
         {
             _set.Remember(new DroppedCollection(collection.Name, at, collection.Strategy, collection.CreatedAt));
             var all = collection.AllVersions().ToList();
-            var isCreatedAgain = _set.HasHistory(collection.Name) ? _set.HistoryOf(collection.Name).Active is not null : collection.CreatedAt > at;
+            var isCreatedAgain = _set.HasHistory(collection.Name)
+                ? _set.HistoryOf(collection.Name).Active is not null
+                : collection.CreatedAt > at;
             var stays = isCreatedAgain || all.Exists(pair => pair.Value.Versions.Any(version => version.At > at));
             foreach (var (key, versions) in all)
             {

@@ -18,7 +18,8 @@ internal sealed class HiddenWrites
     /// <summary>Bounds the work of one log entry.</summary>
     private const int ExpireAtOnce = 100;
 
-    private readonly CowTree<HiddenWrite, HiddenWrite> _byName = new(Comparer<HiddenWrite>.Create(ByName), write => StateSize.Of(write.Key));
+    private readonly CowTree<HiddenWrite, HiddenWrite> _byName = new(
+        Comparer<HiddenWrite>.Create(ByName), write => StateSize.Of(write.Key));
     private readonly SortedSet<HiddenWrite> _byAge = new(Comparer<HiddenWrite>.Create(ByAge));
 
     public long Size => _byName.Bytes;
@@ -102,7 +103,8 @@ internal sealed class HiddenWrites
         return tag == Tag;
     }
 
-    private static HiddenWrite NameOf(string collection, string key, long dot) => new(collection, key, dot, HlcTimestamp.Zero, IsCovered: false);
+    private static HiddenWrite NameOf(string collection, string key, long dot) =>
+        new(collection, key, dot, HlcTimestamp.Zero, IsCovered: false);
 
     private static int ByName(HiddenWrite left, HiddenWrite right)
     {

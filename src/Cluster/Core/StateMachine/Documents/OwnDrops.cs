@@ -3,13 +3,21 @@ using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Core.StateMachine.Documents;
 
-/// <summary>A drop that this region made. It is responsible for the versions that were written in the interval (After, At].</summary>
-/// <param name="After">The latest drop that was known before. The region that made that drop is responsible for earlier versions.</param>
-/// <param name="OtherDrops">For each region, the time of its own concurrent drop. That drop had seen the region's earlier writes.</param>
+/// <summary>
+/// A drop that this region made. It is responsible for the versions that were written in the interval (After, At].
+/// </summary>
+/// <param name="After">
+/// The latest drop that was known before. The region that made that drop is responsible for earlier versions.
+/// </param>
+/// <param name="OtherDrops">
+/// For each region, the time of its own concurrent drop. That drop had seen the region's earlier writes.
+/// </param>
 /// <param name="HasClocks">False after the clocks of the dropped documents have expired or were evicted.</param>
 internal sealed record OwnDrop(string Collection, HlcTimestamp After, HlcTimestamp At, VectorClock OtherDrops, bool HasClocks);
 
-/// <summary>Records which versions this region's drops had seen, so that it can recognize a concurrent write when it arrives.</summary>
+/// <summary>
+/// Records which versions this region's drops had seen, so that it can recognize a concurrent write when it arrives.
+/// </summary>
 internal sealed class OwnDrops
 {
     private const byte DropTag = 161;
@@ -57,7 +65,9 @@ internal sealed class OwnDrops
         }
     }
 
-    /// <summary>Finds the drop of this region that covers a change by its time but had not seen it, and records the verdict.</summary>
+    /// <summary>
+    /// Finds the drop of this region that covers a change by its time but had not seen it, and records the verdict.
+    /// </summary>
     /// <returns>The time of that drop; null if there is none.</returns>
     public HlcTimestamp? Judge(ChangeEvent change)
     {
@@ -72,7 +82,9 @@ internal sealed class OwnDrops
             return IsFirstDelivery(change) ? drop.At : null;
         }
 
-        var known = clocks.ByKey.TryGet(key, out var dropped) ? dropped : new DroppedClock(key, VectorClock.Empty, HasSurvivor: false);
+        var known = clocks.ByKey.TryGet(key, out var dropped)
+            ? dropped
+            : new DroppedClock(key, VectorClock.Empty, HasSurvivor: false);
         if (IsCovered(version.Clock, known.Clock))
         {
             return null;
@@ -136,7 +148,8 @@ internal sealed class OwnDrops
     /// <summary>False for a part of a state copy, and for a change that a region offers again.</summary>
     private static bool IsFirstDelivery(ChangeEvent change) => change is { Number: > 0, Again: false };
 
-    private static bool IsCovered(VectorClock clock, VectorClock by) => clock.CompareTo(by) is ClockOrder.Before or ClockOrder.Equal;
+    private static bool IsCovered(VectorClock clock, VectorClock by) =>
+        clock.CompareTo(by) is ClockOrder.Before or ClockOrder.Equal;
 
     private static void Write(ByteWriter writer, DroppedClock dropped) =>
         writer.String(dropped.Key).Item(dropped.Clock, VectorClock.Write).Bool(dropped.HasSurvivor);

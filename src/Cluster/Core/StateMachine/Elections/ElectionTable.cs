@@ -26,7 +26,9 @@ public sealed partial class ElectionTable : StateTable
     /// <summary>What elections with their candidates and past terms count for; see <see cref="StateSize"/>.</summary>
     internal override long Size => _elections.Bytes;
 
-    /// <summary>The newest token of the lock with a name. A fence names either, so an election must not issue that token too.</summary>
+    /// <summary>
+    /// The newest token of the lock with a name. A fence names either, so an election must not issue that token too.
+    /// </summary>
     internal Func<string, long> NewestLockToken { get; set; } = _ => 0;
 
     public ElectionState? Get(string name) => _elections.TryGet(name, out var state) ? state : null;

@@ -76,7 +76,9 @@ public sealed class FormatTable : StateTable
     /// </summary>
     public const int KeepsUnseenWrites = 9;
 
-    /// <summary>From this version on, a fence may name an election. A lock and an election of one name never issue the same token.</summary>
+    /// <summary>
+    /// From this version on, a fence may name an election. A lock and an election of one name never issue the same token.
+    /// </summary>
     internal const int FencesTerms = 9;
 
     /// <summary>The newest version that this program understands.</summary>

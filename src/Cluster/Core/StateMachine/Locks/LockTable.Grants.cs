@@ -44,7 +44,9 @@ public sealed partial class LockTable
             : again;
     }
 
-    /// <summary>The newest token of the election with a name. A fence names either, so a lock must not issue that token too.</summary>
+    /// <summary>
+    /// The newest token of the election with a name. A fence names either, so a lock must not issue that token too.
+    /// </summary>
     internal Func<string, long> NewestTermToken { get; set; } = _ => 0;
 
     private LockHold NewHold(LockState state, LockHold? before, LockPart part, Terms terms, in ApplyContext context)

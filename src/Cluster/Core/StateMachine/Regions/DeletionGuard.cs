@@ -34,7 +34,8 @@ public sealed class DeletionGuardTable
 
     /// <summary>What waits in a collection; the drop of the collection itself comes first. The table must not change meanwhile.</summary>
     public IEnumerable<ChangeEvent> HeldOf(string collection) =>
-        _held.From(new HeldKey(collection, "", HlcTimestamp.Zero, "", "")).TakeWhile(pair => pair.Key.Collection == collection).Select(pair => pair.Value);
+        _held.From(new HeldKey(collection, "", HlcTimestamp.Zero, "", "")).TakeWhile(pair => pair.Key.Collection == collection)
+            .Select(pair => pair.Value);
 
     /// <summary>Counts deletions that another region asks for. True: they wait, and the change is kept for the operator.</summary>
     /// <param name="documents">What the collection holds.</param>
@@ -115,7 +116,8 @@ public sealed class DeletionGuardTable
 /// <param name="Key">Empty for the drop of the collection.</param>
 internal readonly record struct HeldKey(string Collection, string Key, HlcTimestamp At, string Origin, string Rev) : IComparable<HeldKey>
 {
-    public static HeldKey Of(ChangeEvent change) => new(change.Collection, change.Key ?? "", change.At, change.Origin, change.Version?.Rev ?? "");
+    public static HeldKey Of(ChangeEvent change) =>
+        new(change.Collection, change.Key ?? "", change.At, change.Origin, change.Version?.Rev ?? "");
 
     public int CompareTo(HeldKey other) =>
         string.CompareOrdinal(Collection, other.Collection) is var collection and not 0 ? collection

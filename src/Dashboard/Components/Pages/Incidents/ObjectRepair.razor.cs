@@ -119,7 +119,8 @@ public partial class ObjectRepair
     }
 
     /// <summary>Most backlogs are not dead letters, so their repair is offered only where it is allowed.</summary>
-    private static IEnumerable<ActionInfo> SystemRepairsOf(SystemRow row, SystemView system) => ActionInfo.RepairsOf(row, system.Kind)
+    private static IEnumerable<ActionInfo> SystemRepairsOf(SystemRow row, SystemView system) =>
+        ActionInfo.RepairsOf(row, system.Kind)
         .Where(action => action.Declared.Repairs != RepairCondition.Backlog || system.Actions.Contains(action.Name));
 
     private static string DisabledRepairsOf(SystemRow row, SystemView system) =>

@@ -75,10 +75,14 @@ internal interface IJobLibrary
     /// <summary>Everything that <see cref="ReadAsync"/> loads for an entry, and that can be large.</summary>
     IEnumerable<JobPart> PartsOf(JobEntry entry, JobDepth depth) => [];
 
-    /// <summary>Decodes the jobs of some entries, in their order. Call it through a <see cref="JobReader"/>, which bounds the reply.</summary>
+    /// <summary>
+    /// Decodes the jobs of some entries, in their order. Call it through a <see cref="JobReader"/>, which bounds the reply.
+    /// </summary>
     Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth);
 
-    /// <summary>What else is lost with a deleted job, if its entry records that. The <see cref="Script"/> names all other losses.</summary>
+    /// <summary>
+    /// What else is lost with a deleted job, if its entry records that. The <see cref="Script"/> names all other losses.
+    /// </summary>
     string? LossOf(Job job) => null;
 
     /// <summary>The actions that the library has for a job in this state.</summary>

@@ -149,7 +149,8 @@ internal sealed partial record Job(JobEntry Entry, string Id)
         var data = Arguments;
         var arguments = ValueOf(data, maxBytes);
         var isCut = Entry.Cuts is not null || (Decompress is not null && data.Length >= JobData.MaxInflated);
-        (string Name, string? Value)[] details = [.. Details, (OptionsDetail, Options.Count == 0 ? null : IJobEditor.Json(Options))];
+        (string Name, string? Value)[] details =
+            [.. Details, (OptionsDetail, Options.Count == 0 ? null : IJobEditor.Json(Options))];
         var trace = maxBytes == ListedBytes ? null : StackTrace;
         return new(Id, CurrentState ?? State, JobData.Cut(Name, ListedBytes), arguments.Value, arguments.Encoding, CutBytes ?? data.Length)
         {
@@ -164,7 +165,8 @@ internal sealed partial record Job(JobEntry Entry, string Id)
             Error = JobData.Cut(Error, maxBytes),
             ErrorGroup = ErrorGroup,
             StackTrace = JobData.Cut(trace, maxBytes),
-            Details = details.Where(each => !string.IsNullOrEmpty(each.Value)).ToDictionary(each => each.Name, each => JobData.Cut(each.Value, maxBytes)!),
+            Details = details.Where(each => !string.IsNullOrEmpty(each.Value))
+                .ToDictionary(each => each.Name, each => JobData.Cut(each.Value, maxBytes)!),
             Actions = CurrentState is null ? Array.FindAll(actions, Allows) : [],
         };
     }

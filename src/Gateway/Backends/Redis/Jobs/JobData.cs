@@ -104,7 +104,8 @@ internal static class JobData
         return text is not null && Convert.TryFromBase64String(text, bytes, out var length) ? bytes[..length] : null;
     }
 
-    public static byte[]? Inflate(byte[]? compressed) => Decompress(new ZLibStream(new MemoryStream(compressed ?? []), CompressionMode.Decompress));
+    public static byte[]? Inflate(byte[]? compressed) =>
+        Decompress(new ZLibStream(new MemoryStream(compressed ?? []), CompressionMode.Decompress));
 
     /// <summary>Reads up to <see cref="MaxInflated"/> bytes, and disposes the stream.</summary>
     public static byte[]? Decompress(Stream decompressor)

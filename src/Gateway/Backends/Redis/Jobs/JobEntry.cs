@@ -69,7 +69,9 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
 /// <param name="Score">The score as Redis prints it; empty outside of a sorted set.</param>
 internal sealed record JobEntry(JobSet Set, byte[] Member, string Score = "")
 {
-    /// <summary>The distance from the end of the list at which jobs arrive; null unless a <see cref="JobWalk"/> has read it.</summary>
+    /// <summary>
+    /// The distance from the end of the list at which jobs arrive; null unless a <see cref="JobWalk"/> has read it.
+    /// </summary>
     public long? Position { get; init; }
 
     /// <summary>The payloads of which only the beginning was read, by their field or member.</summary>

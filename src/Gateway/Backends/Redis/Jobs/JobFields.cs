@@ -33,7 +33,8 @@ internal sealed class JobFields(string[] names, RedisResult reply)
     }
 
     /// <summary>The fields that have a value, as JSON strings.</summary>
-    public Dictionary<string, JsonElement> Select(Func<string, bool> isWanted) => names.Where(name => isWanted(name) && this[name] is not null)
+    public Dictionary<string, JsonElement> Select(Func<string, bool> isWanted) =>
+        names.Where(name => isWanted(name) && this[name] is not null)
         .Distinct().ToDictionary(name => name, name => JsonSerializer.SerializeToElement(this[name]));
 
     public long? CutBytes(string name) => Cuts?.GetValueOrDefault(name)?.Bytes;
@@ -44,5 +45,6 @@ internal sealed class JobFields(string[] names, RedisResult reply)
 
     public DateTimeOffset? Time(string name) => JobData.TimeOf(this[name]);
 
-    private byte[]? Stored(string name) => Array.IndexOf(names, name) is >= 0 and var at && at < _values.Length ? (byte[]?)_values[at] : null;
+    private byte[]? Stored(string name) =>
+        Array.IndexOf(names, name) is >= 0 and var at && at < _values.Length ? (byte[]?)_values[at] : null;
 }

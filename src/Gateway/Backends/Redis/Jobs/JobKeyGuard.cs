@@ -67,7 +67,8 @@ internal sealed class JobKeyGuard(JobQueues jobs, TimeProvider time)
         RefuseIfOwned(name, kind);
         foreach (var clue in jobs.CluesFor(name, isThorough: false))
         {
-            if ((_dismissed.TryGetValue(clue, out var at) && time.GetTickCount() - at < DismissedMs) || !await ExistsAsync(database, clue))
+            if ((_dismissed.TryGetValue(clue, out var at) && time.GetTickCount() - at < DismissedMs)
+                || !await ExistsAsync(database, clue))
             {
                 continue;
             }

@@ -4,7 +4,8 @@ namespace Quorate.Gateway.Redis;
 
 /// <summary>A job library before its prefixes are known.</summary>
 /// <param name="Separator">What the library appends to a configured prefix.</param>
-internal sealed record JobLibraryKind(string Name, string Separator, string[] Defaults, Func<JobStore, string[], IEnumerable<IJobLibrary>> Open)
+internal sealed record JobLibraryKind(
+    string Name, string Separator, string[] Defaults, Func<JobStore, string[], IEnumerable<IJobLibrary>> Open)
 {
     public static readonly JobLibraryKind[] All =
     [

@@ -12,7 +12,8 @@ internal sealed class JobQueues : IJobKeys
     /// <summary>How long a queue is read in every poll after a request for it. A request also reads a row again that is older.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
 
-    private static readonly SystemGap Unreachable = new(JobSite.Request, "A primary is not reachable, so its job queues are unknown.");
+    private static readonly SystemGap Unreachable = new(
+        JobSite.Request, "A primary is not reachable, so its job queues are unknown.");
 
     /// <summary>When each row was last requested.</summary>
     private readonly ConcurrentDictionary<string, DateTimeOffset> _opened = new();
@@ -46,7 +47,8 @@ internal sealed class JobQueues : IJobKeys
     public IEnumerable<JobQueue> All => _sites.SelectMany(site => site.Queues);
 
     public Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, bool hasScanned, Reading reading) =>
-        SiteOf(_topology.GroupOf(primary)!, primary).RecognizeAsync(scanned.Concat(_named.SelectMany(MarkersOf)), hasScanned, reading);
+        SiteOf(_topology.GroupOf(primary)!, primary)
+            .RecognizeAsync(scanned.Concat(_named.SelectMany(MarkersOf)), hasScanned, reading);
 
     /// <summary>Why <see cref="All"/> can lack queues; null if it is complete.</summary>
     /// <exception cref="SystemFailure">No poll has read a primary.</exception>
@@ -210,7 +212,8 @@ internal sealed class JobQueues : IJobKeys
 
     /// <summary>The keys that reveal the queue with this row name.</summary>
     private IEnumerable<string> MarkersOf(string name) => CluesFor(name + ":", isThorough: true)
-        .Where(clue => clue.StartsWith(name, StringComparison.Ordinal)).Concat(_templates.SelectMany(library => library.MarkersOf(name)));
+        .Where(clue => clue.StartsWith(name, StringComparison.Ordinal))
+        .Concat(_templates.SelectMany(library => library.MarkersOf(name)));
 
     private JobSite SiteOf(string group, RedisNode primary)
     {
@@ -230,5 +233,6 @@ internal sealed class JobQueues : IJobKeys
 
     private JobStore StoreOn(RedisNode primary) => new(_redis, _topology, $"{int.Parse(_address.Path ?? "0", CultureInfo.InvariantCulture)}", primary);
 
-    private IJobLibrary[] LibrariesOn(JobStore store) => [.. JobLibraryKind.All.SelectMany(kind => kind.Open(store, kind.PrefixesIn(_address)))];
+    private IJobLibrary[] LibrariesOn(JobStore store) =>
+        [.. JobLibraryKind.All.SelectMany(kind => kind.Open(store, kind.PrefixesIn(_address)))];
 }

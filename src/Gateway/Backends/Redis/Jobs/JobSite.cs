@@ -50,11 +50,13 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
         // These two are no gaps of the system: the scan reports its own, and a denied registry may not exist.
         reading.Gaps.UnionWith(own.Gaps);
         own.GapIf(!hasScanned, Request, "No scan of the keys has completed. Queues of BullMQ, Bull and Celery can be missing.");
-        var unknown = libraries.Where(library => library.Registries.Any() && library.Registries.All(_deniedAt.ContainsKey)).ToList();
+        var unknown =
+            libraries.Where(library => library.Registries.Any() && library.Registries.All(_deniedAt.ContainsKey)).ToList();
         if (unknown.Count > 0)
         {
             var titles = string.Join(", ", unknown.Select(library => library.Title).Distinct());
-            own.Gaps.Add(new(Request, $"The Redis user may not read the keys of {titles}. Their queues can be missing.", IsDenied: true));
+            own.Gaps.Add(
+                new(Request, $"The Redis user may not read the keys of {titles}. Their queues can be missing.", IsDenied: true));
         }
 
         Gaps = [.. own.Gaps];

@@ -54,7 +54,9 @@ internal sealed class RedisKeyScan(RedisServers redis, RedisTopology topology, s
         }
 
         var keys = new List<(string, SystemKey)>();
-        List<SystemGap> skipped = topology.HasUnreachableSlots ? [new("SCAN", "The keys of unreachable shards are not listed.")] : [];
+        List<SystemGap> skipped = topology.HasUnreachableSlots
+            ? [new("SCAN", "The keys of unreachable shards are not listed.")]
+            : [];
         foreach (var local in found.GroupBy(each => each.Server, each => each.Name))
         {
             keys.AddRange((await DescribeAsync(local.Key, [.. local], skipped))

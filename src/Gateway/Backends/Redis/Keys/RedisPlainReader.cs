@@ -71,7 +71,8 @@ internal sealed class RedisPlainReader(RedisServers redis, string server, byte[]
         var rows = page.Rows.Select((row, index) => type switch
         {
             SystemKeyTypes.List => Row(Encoding.UTF8.GetBytes($"{from + index}"), Cut((byte[])row[0]!, keep)),
-            SystemKeyTypes.Stream => Row((byte[])row[0]!, Nil, Array.ConvertAll(RedisServers.Items(row[1]), word => Cut((byte[])word!, keep))),
+            SystemKeyTypes.Stream =>
+                Row((byte[])row[0]!, Nil, Array.ConvertAll(RedisServers.Items(row[1]), word => Cut((byte[])word!, keep))),
             _ => Row((byte[])row[0]!, Cut((byte[])row[^1]!, keep)),
         });
         var isAtEnd = type is SystemKeyTypes.List or SystemKeyTypes.SortedSet && from + page.Rows.Count >= length;

@@ -79,7 +79,8 @@ internal static class HandlerMetadata
 
         public override bool IsDefined(Type attributeType, bool inherit) => method.IsDefined(attributeType, inherit);
 
-        public override object Invoke(object? obj, BindingFlags invokeAttr, Binder? binder, object?[]? parameters, CultureInfo? culture) =>
+        public override object Invoke(
+            object? obj, BindingFlags invokeAttr, Binder? binder, object?[]? parameters, CultureInfo? culture) =>
             throw new NotSupportedException();
     }
 }

@@ -29,7 +29,8 @@ public sealed partial class LiveHub
         return FollowAsync(WithErrorCodesAsync(pages, cancel), caller, gateway.GetRequiredService<AccessDirectory>());
     }
 
-    private static async IAsyncEnumerable<T> WithErrorCodesAsync<T>(IAsyncEnumerable<T> items, [EnumeratorCancellation] CancellationToken cancel)
+    private static async IAsyncEnumerable<T> WithErrorCodesAsync<T>(
+        IAsyncEnumerable<T> items, [EnumeratorCancellation] CancellationToken cancel)
     {
         await using var each = items.GetAsyncEnumerator(cancel);
         while (await MoveNextAsync())
@@ -50,7 +51,8 @@ public sealed partial class LiveHub
             }
             catch (ClusterUnavailableException error)
             {
-                throw new HubException($"{(error is OverloadedException ? ErrorCodes.Overloaded : ErrorCodes.NoQuorum)}: {error.Message}");
+                throw new HubException(
+                    $"{(error is OverloadedException ? ErrorCodes.Overloaded : ErrorCodes.NoQuorum)}: {error.Message}");
             }
         }
     }

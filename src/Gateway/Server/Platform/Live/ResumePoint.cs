@@ -5,10 +5,14 @@ using Quorate.Gateway.Api.OpenApi;
 
 namespace Quorate.Gateway.Live;
 
-/// <summary>The last event that a client has seen. A browser that reconnects sends it in a header, with the same URL as before.</summary>
+/// <summary>
+/// The last event that a client has seen. A browser that reconnects sends it in a header, with the same URL as before.
+/// </summary>
 /// <param name="Version">Null if the client begins.</param>
 /// <param name="Cluster">Null if the client sent only a version.</param>
-/// <param name="HasClusterInIds">Whether event ids have the form <c>version@cluster</c>. It is opt-in, because clients parse ids as numbers.</param>
+/// <param name="HasClusterInIds">
+/// Whether event ids have the form <c>version@cluster</c>. It is opt-in, because clients parse ids as numbers.
+/// </param>
 internal sealed record ResumePoint(long? Version, long? Cluster, bool HasClusterInIds) : IBindable<ResumePoint>
 {
     private const string Header = "Last-Event-ID";
@@ -90,10 +94,12 @@ internal sealed record ResumePoint(long? Version, long? Cluster, bool HasCluster
 
         return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var cluster)
             ? cluster
-            : throw new InvalidArgumentException(Headers.LastEventCluster, $"'{Headers.LastEventCluster}' must be the cluster of an event, but is '{text}'.");
+            : throw new InvalidArgumentException(
+                Headers.LastEventCluster, $"'{Headers.LastEventCluster}' must be the cluster of an event, but is '{text}'.");
     }
 
-    private static long Read(string field, string part, string id) => long.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+    private static long Read(string field, string part, string id) =>
+        long.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         ? number
         : throw new InvalidArgumentException(field, $"'{field}' must be the id of an event, but is '{id}'.");
 }

@@ -30,7 +30,9 @@ internal sealed class TopicCursor : IDisposable
     /// <summary>The version that the subscriber has; null before its first snapshot.</summary>
     public long? Version { get; set; }
 
-    /// <summary>The cluster that <see cref="Version"/> belongs to; null if the subscriber did not name it, or if the topic has none.</summary>
+    /// <summary>
+    /// The cluster that <see cref="Version"/> belongs to; null if the subscriber did not name it, or if the topic has none.
+    /// </summary>
     public long? Cluster { get; set; }
 
     /// <param name="wasLoading">Whether the mirror was replaying the log before this call.</param>
@@ -46,7 +48,8 @@ internal sealed class TopicCursor : IDisposable
         // The first read is never taken from the cache, so it includes every change that preceded the subscription.
         var cluster = CurrentCluster();
         var isForeign = Topic is IReplicatedTopic && Version is not null && Cluster is not null && Cluster != cluster;
-        var step = _hasBegun && !wasLoading && !isForeign && _view.Subscribers > 1 && Version is { } version && version != _watched?.Version
+        var step = _hasBegun && !wasLoading && !isForeign && _view.Subscribers > 1 && Version is { } version
+            && version != _watched?.Version
             && !_all.PrecedesRestore(Topic, version)
             ? ReadShared(version)
             : Read(wasLoading, isForeign);

@@ -14,7 +14,9 @@ internal sealed class LastPolicies(ClusterClient cluster)
 
     private static readonly SharedRecords<string> Records = new("system-payloads/");
 
-    /// <summary>A gateway records each policy once, so that gateways with different settings do not overwrite each other forever.</summary>
+    /// <summary>
+    /// A gateway records each policy once, so that gateways with different settings do not overwrite each other forever.
+    /// </summary>
     private readonly ConcurrentDictionary<string, string> _recorded = new();
 
     /// <param name="otherwise">The result if the system has no record.</param>
@@ -58,7 +60,8 @@ internal sealed class LastPolicies(ClusterClient cluster)
 
         if (stored is null && records.Count >= MaxRecords)
         {
-            var oldest = records.ExceptBy(systems.Select(system => system.Name), each => each.Key).MinBy(each => each.Value.Revision);
+            var oldest = records.ExceptBy(systems.Select(system => system.Name), each => each.Key)
+                .MinBy(each => each.Value.Revision);
             await Records.TryPutAsync(cluster, oldest.Key, null, oldest.Value.Revision, cancel);
         }
 

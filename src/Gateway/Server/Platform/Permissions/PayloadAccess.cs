@@ -12,7 +12,9 @@ internal interface IPayloadPolicies
     /// <returns>One of <see cref="PayloadPolicies"/>; null if it is <c>open</c>.</returns>
     string? PolicyOf(string system, string? otherwise);
 
-    /// <summary>The policy for payloads that can outlive their system: its current one, or the last one before it was removed.</summary>
+    /// <summary>
+    /// The policy for payloads that can outlive their system: its current one, or the last one before it was removed.
+    /// </summary>
     /// <param name="recorded">The policy when the payloads were stored. It applies if version 0.4.0 has removed the system.</param>
     string? LastPolicyOf(string system, string? recorded);
 }
@@ -51,7 +53,8 @@ internal sealed class PayloadAccess(HttpContext context, IServiceProvider region
     }
 
     /// <summary>For payloads that the gateway has stored. <see cref="IPayloadPolicies.LastPolicyOf"/> applies to them.</summary>
-    public static PayloadAccess OfStored(HttpContext context, IServiceProvider region, string system, string? name, string? recorded) =>
+    public static PayloadAccess OfStored(
+        HttpContext context, IServiceProvider region, string system, string? name, string? recorded) =>
         new(context, region, system, name) { Policy = region.GetService<IPayloadPolicies>()?.LastPolicyOf(system, recorded) };
 
     /// <param name="what">What would reveal payloads, as the subject of a sentence.</param>

@@ -40,7 +40,8 @@ internal static class PayloadViews
         ["region", "limit", "cursor", "position", "from", "state", "encoding", "queue", "groupBy"];
 
     /// <summary>The members of a request that an approver sees without the grant.</summary>
-    private static readonly FrozenSet<string> SafeMembers = ActionMember.All.Where(member => member.Content == MemberContent.Setting)
+    private static readonly FrozenSet<string> SafeMembers = ActionMember.All.Where(
+        member => member.Content == MemberContent.Setting)
         .Select(member => member.Name).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     private static readonly JsonElement Null = JsonElement.Parse("null");

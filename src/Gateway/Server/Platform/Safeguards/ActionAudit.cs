@@ -9,7 +9,8 @@ internal static class ActionAudit
         return action.About switch
         {
             ActionObject.Queue when action.Reads("to") => [Routes.OfSystem(system, "messages", request.To!) + selection],
-            ActionObject.ConsumerGroup when action.Reads("topic") => [Routes.OfSystem(system, "topics", request.Topic!) + selection],
+            ActionObject.ConsumerGroup when action.Reads("topic") =>
+                [Routes.OfSystem(system, "topics", request.Topic!) + selection],
             ActionObject.PendingEntries =>
                 PendingOf(Routes.OfSystem(system, "streams", target, "groups", request.Group!, "pending"), selection, request),
             ActionObject.Key when request.Key is not null || selection != "" =>
@@ -27,7 +28,8 @@ internal static class ActionAudit
     private static string SelectionOf(ActionInfo action, SystemActionRequest request)
     {
         var given = ActionMember.All.Where(member => action.Audited.Contains(member.Name) && member.ValueIn(request) is not null);
-        return QueryString.Create(given.Select(member => KeyValuePair.Create(member.Name, TextOf(member, request)))).ToUriComponent();
+        return QueryString.Create(given.Select(member => KeyValuePair.Create(member.Name, TextOf(member, request))))
+            .ToUriComponent();
     }
 
     /// <summary>The audit log must not contain payloads. The id of an error group is only a digest.</summary>

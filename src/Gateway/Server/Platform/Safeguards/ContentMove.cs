@@ -11,7 +11,9 @@ internal sealed class ContentMove(ActionInfo action, string target, SystemAction
 {
     private ContentDestination Kind => action.Declared.MovesTo;
 
-    /// <summary>The object that receives the content and needs a grant of its own; null if the content stays in the target.</summary>
+    /// <summary>
+    /// The object that receives the content and needs a grant of its own; null if the content stays in the target.
+    /// </summary>
     public string? Destination => Kind switch
     {
         ContentDestination.None or ContentDestination.ReadyJobs => null,
@@ -54,7 +56,9 @@ internal sealed class ContentMove(ActionInfo action, string target, SystemAction
             rights.ReadsIn(view.Name, name) && PayloadPolicies.Allows(view.Payloads, rights.View.Grants, view.Name, name));
     }
 
-    /// <summary>If the caller may read any name with a prefix, it may read that prefix or the prefix of one of its grants.</summary>
+    /// <summary>
+    /// If the caller may read any name with a prefix, it may read that prefix or the prefix of one of its grants.
+    /// </summary>
     private static IEnumerable<string> Candidates(Rights rights, ObjectName name)
     {
         var granted = rights.View.Grants.Select(grant => grant.Prefix.Split('/', 2)[^1]);

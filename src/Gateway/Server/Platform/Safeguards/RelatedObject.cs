@@ -12,7 +12,9 @@ internal sealed record RelatedObject(string Name, string Relation)
 
     public static RelatedObject TopicOf(string group, string topic) => new(topic, $"The group '{group}' has offsets in a topic");
 
-    /// <exception cref="RefusedRequestException">The caller lacks the level. The error names only an object that it may read.</exception>
+    /// <exception cref="RefusedRequestException">
+    /// The caller lacks the level. The error names only an object that it may read.
+    /// </exception>
     public void Require(Rights rights, string level, string system)
     {
         if (rights.AllowsIn(level, system, Name))

@@ -57,7 +57,8 @@ internal sealed class SystemNames(SystemView view, string connection, ILookup<st
 
     private static bool Begins(string name, string prefix) => name.StartsWith(prefix, StringComparison.Ordinal);
 
-    private static bool IsSidekiqSet(string name) => name.Split(':') is ["dead" or "retry" or "schedule"] or [_, .., "work" or "workers"];
+    private static bool IsSidekiqSet(string name) =>
+        name.Split(':') is ["dead" or "retry" or "schedule"] or [_, .., "work" or "workers"];
 
     private IEnumerable<string> QueuesOf(string key) =>
         Lists.Where(list => Begins(key, list.Key)).Select(list => list.Row + key[list.Key.Length..]);

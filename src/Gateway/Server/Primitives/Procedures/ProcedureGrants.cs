@@ -26,7 +26,8 @@ internal static class ProcedureGrants
     }
 
     public static bool Allow(Procedure procedure, string area, string level, string name) =>
-        procedure.Grants.Count == 0 || Parsed.GetValue(procedure, static each => new Rights(null, [], ViewOf(each))).Allows(area, level, name);
+        procedure.Grants.Count == 0
+            || Parsed.GetValue(procedure, static each => new Rights(null, [], ViewOf(each))).Allows(area, level, name);
 
     public static AccessGrant[] ViewOf(Procedure procedure) => [.. procedure.Grants.Select(Rights.Parse)];
 

@@ -97,7 +97,8 @@ internal sealed class ProcedureTransaction(Func<ObjectName, StoredValue> read, P
     public void Fence(string name, long token)
     {
         // A fence does not specify whether it names a lock or an election.
-        var readsElection = rights.Reads(AccessAreas.Elections, name) && ProcedureGrants.Allow(procedure, AccessAreas.Elections, AccessLevels.Read, name);
+        var readsElection = rights.Reads(AccessAreas.Elections, name)
+            && ProcedureGrants.Allow(procedure, AccessAreas.Elections, AccessLevels.Read, name);
         var area = readsElection ? AccessAreas.Elections : AccessAreas.Locks;
         _fences.Add(new Fence(Allowed(area, AccessLevels.Read, "lock", name), token));
         Grow(0);

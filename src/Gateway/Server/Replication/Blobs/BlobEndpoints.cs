@@ -20,7 +20,8 @@ internal static class BlobEndpoints
         "A single byte range, such as `bytes=0-1023`. The response status is then 206.");
 
     private static readonly ParameterDoc UploadIdDoc = new(Headers.UploadId, ParameterLocation.Header,
-        "The `upload` that the first part returned. The request fails if another upload has replaced that one.") { Type = JsonSchemaType.Integer };
+        "The `upload` that the first part returned. The request fails if another upload has replaced that one.") { Type =
+            JsonSchemaType.Integer };
 
     private static readonly ParameterDoc[] PutDocs =
     [
@@ -50,7 +51,8 @@ internal static class BlobEndpoints
         blob.Operations("putBlob", "deleteBlob").Ignores("createOnly nx prevExist");
         ProblemKind[] reading = [ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, BlobProblems.BlobNotFound, BlobProblems.BlobNotHereYet];
         reading = [.. reading, BlobProblems.BlobChanged];
-        blob.MapOperation(HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable]).WithMetadata(ETagDoc, RangeDoc, BlobTerms.IfMatchDoc);
+        blob.MapOperation(HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable])
+            .WithMetadata(ETagDoc, RangeDoc, BlobTerms.IfMatchDoc);
 
         // Before the HEAD that comes with every GET: clients know this one by its name.
         blob.MapOperation(HttpMethods.Head, "", HeadBlob, reading).WithMetadata(ETagDoc, BlobTerms.IfMatchDoc).WithOrder(-1);
@@ -63,7 +65,8 @@ internal static class BlobEndpoints
             .NeedsNodes("Store small values in a key or a document, and large ones in an object store.")
             .Accepts<Stream>("*/*")
             .WithMetadata([new DisableRequestSizeLimitAttribute(), .. PutDocs]);
-        blob.MapCommand(HttpMethods.Delete, "", DeleteBlob, BlobProblems.BlobNotFound, BlobProblems.BlobChanged, ApiProblems.OutboxFull)
+        blob.MapCommand(
+            HttpMethods.Delete, "", DeleteBlob, BlobProblems.BlobNotFound, BlobProblems.BlobChanged, ApiProblems.OutboxFull)
             .WithMetadata(BlobTerms.IfMatchDoc, BlobTerms.IfNoneMatchDoc);
         blob.MapQuery("/upload", GetBlobUpload, BlobProblems.UploadNotFound).WithMetadata(UploadIdDoc);
         blob.MapCommand(HttpMethods.Delete, "/upload", AbortBlobUpload, BlobProblems.UploadNotFound).WithMetadata(UploadIdDoc);

@@ -16,9 +16,11 @@ internal static class BlobProblems
         ErrorCodes.BlobNotHereYet, Status503ServiceUnavailable, "The blob is still being transferred from another region",
         ApiProblems.RetryAfter, ("received", typeof(long)), ("size", typeof(long)), ("region", typeof(string)));
 
-    public static readonly ProblemKind UploadReplaced = new(ErrorCodes.UploadReplaced, Status409Conflict, "Another upload replaced this one");
+    public static readonly ProblemKind UploadReplaced = new(
+        ErrorCodes.UploadReplaced, Status409Conflict, "Another upload replaced this one");
     public static readonly ProblemKind BlobChanged = new(
-        ErrorCodes.BlobChanged, Status412PreconditionFailed, "The blob does not have the expected content", ("sha256", typeof(string)));
+        ErrorCodes.BlobChanged, Status412PreconditionFailed, "The blob does not have the expected content",
+        ("sha256", typeof(string)));
 
     public static readonly ProblemResult ReplacedUpload = new(
         UploadReplaced, "This upload is no longer in progress. Another upload of the blob replaced it, or it has ended. Start again from byte 0.");

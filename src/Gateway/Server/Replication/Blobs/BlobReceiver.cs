@@ -97,15 +97,18 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         if (uploader.Whole.Mismatch() is { } wrongWhole)
         {
             await AbortAsync(id, uploader);
-            return Refused(BlobProblems.WrongChecksum(wrongWhole, "Nothing was changed, and the upload was aborted. Send it again."));
+            return Refused(
+                BlobProblems.WrongChecksum(wrongWhole, "Nothing was changed, and the upload was aborted. Send it again."));
         }
 
         var sha256 = uploader.Whole.Sha256;
-        var result = await _cluster.ExecuteAsync(await CommitOfAsync(id, request, uploader) with { Conditions = terms.Conditions }, options, cancel);
+        var result = await _cluster.ExecuteAsync(
+            await CommitOfAsync(id, request, uploader) with { Conditions = terms.Conditions }, options, cancel);
         if (result is BlobResult.Written written)
         {
             var chunks = BlobLimits.ChunksOf(uploader.Size);
-            return new(new PutBlobResponse(id, uploader.Size, sha256.ToString(), chunks, written.Index, written.Created), null, null);
+            return new(
+                new PutBlobResponse(id, uploader.Size, sha256.ToString(), chunks, written.Index, written.Created), null, null);
         }
 
         if (result is BlobResult.Changed)

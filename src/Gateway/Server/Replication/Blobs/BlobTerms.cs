@@ -12,10 +12,12 @@ internal sealed class BlobTerms
     public static readonly string[] ConditionHeaders = [HeaderNames.IfMatch, HeaderNames.IfNoneMatch];
 
     public static readonly ParameterDoc IfMatchDoc = new(
-        HeaderNames.IfMatch, ParameterLocation.Header, "The SHA-256 that the stored blob must have, as in its ETag. `*`: the blob must exist.");
+        HeaderNames.IfMatch, ParameterLocation.Header,
+        "The SHA-256 that the stored blob must have, as in its ETag. `*`: the blob must exist.");
 
     public static readonly ParameterDoc IfNoneMatchDoc = new(
-        HeaderNames.IfNoneMatch, ParameterLocation.Header, "A SHA-256 that the stored blob must not have. `*`: the blob must not exist.");
+        HeaderNames.IfNoneMatch, ParameterLocation.Header,
+        "A SHA-256 that the stored blob must not have. `*`: the blob must not exist.");
 
     public static readonly BlobTerms None = new([]);
 
@@ -87,7 +89,8 @@ internal sealed class BlobTerms
         {
             if (!Digest.TryParse(Precondition.Unquote(tag), out var digest))
             {
-                throw new InvalidArgumentException(header, $"{header} must be * or a blob's ETag, which is a SHA-256 of 64 hexadecimal digits.");
+                throw new InvalidArgumentException(
+                    header, $"{header} must be * or a blob's ETag, which is a SHA-256 of 64 hexadecimal digits.");
             }
 
             digests.Add(digest);

@@ -19,7 +19,8 @@ internal sealed record Checksum(string Header, HashAlgorithmName Algorithm, stri
     /// <summary>The headers that describe the body of their request.</summary>
     public static readonly string[] OfRequest = [Headers.ContentDigest, ContentMd5];
 
-    private static readonly Dictionary<string, (HashAlgorithmName Name, int Bytes)> Algorithms = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly Dictionary<string, (HashAlgorithmName Name, int Bytes)> Algorithms = new(
+        StringComparer.OrdinalIgnoreCase)
     {
         ["sha-256"] = (HashAlgorithmName.SHA256, 32),
         ["sha-512"] = (HashAlgorithmName.SHA512, 64),
@@ -30,7 +31,9 @@ internal sealed record Checksum(string Header, HashAlgorithmName Algorithm, stri
     /// <summary>A digest as a field of RFC 9530 has it.</summary>
     public static string Field(Digest digest) => $"sha-256=:{Convert.ToBase64String(digest.ToArray())}:";
 
-    /// <exception cref="InvalidArgumentException">The header has no checksum that can be verified. The field is its name.</exception>
+    /// <exception cref="InvalidArgumentException">
+    /// The header has no checksum that can be verified. The field is its name.
+    /// </exception>
     public static IReadOnlyList<Checksum> Parse(string header, string value)
     {
         if (header == Headers.ContentSha256)
@@ -79,7 +82,8 @@ internal sealed record Checksum(string Header, HashAlgorithmName Algorithm, stri
     private static InvalidArgumentException Invalid(string header) => header switch
     {
         ContentMd5 => new(header, $"{header} must be the base64 of 16 bytes."),
-        LegacyDigest => new(header, $"{header} must have the form 'sha-256=base64'. The algorithms are sha-256, sha-512, sha and md5."),
+        LegacyDigest =>
+            new(header, $"{header} must have the form 'sha-256=base64'. The algorithms are sha-256, sha-512, sha and md5."),
         _ => new(header, $"{header} must have the form 'sha-256=:base64:' (RFC 9530). The algorithms are sha-256, sha-512, sha and md5."),
     };
 }

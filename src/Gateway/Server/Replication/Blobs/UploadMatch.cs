@@ -3,7 +3,9 @@ using Quorate.Core.StateMachine.Blobs.Manifests;
 
 namespace Quorate.Gateway.Blobs;
 
-/// <summary>Decides whether a part belongs to the upload in progress. Otherwise the parts of two uploads could form one blob.</summary>
+/// <summary>
+/// Decides whether a part belongs to the upload in progress. Otherwise the parts of two uploads could form one blob.
+/// </summary>
 /// <param name="Current">Null if the blob has no upload in progress.</param>
 /// <param name="Replaced">Recently replaced uploads, whose callers may not know that yet.</param>
 internal sealed record UploadMatch(BlobUpload? Current, IReadOnlyList<BlobUpload> Replaced)
@@ -33,7 +35,8 @@ internal sealed record UploadMatch(BlobUpload? Current, IReadOnlyList<BlobUpload
         return wasReplaced ? new Refusal(BlobProblems.ReplacedUpload) : new Refusal(new BlobResult.UploadUnknown());
     }
 
-    private static bool Fits(UploadRequest part, BlobUpload upload) => part.Total is null || upload.Size is null || part.Total == upload.Size;
+    private static bool Fits(UploadRequest part, BlobUpload upload) =>
+        part.Total is null || upload.Size is null || part.Total == upload.Size;
 
     /// <summary>Whether a part that names no upload could continue a replaced one, and so mix two contents unnoticed.</summary>
     private static bool MayBelongTo(BlobUpload replaced, UploadRequest part, BlobUpload current)

@@ -57,7 +57,8 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
         string[] checksums = [.. Checksum.OfWhole, .. Checksum.OfRequest];
         if (request.GetDeclaredTrailers().Intersect(checksums, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } trailer)
         {
-            throw new InvalidArgumentException(trailer, $"{trailer} cannot be verified as a trailer. Send it as a header, or with the last part.");
+            throw new InvalidArgumentException(
+                trailer, $"{trailer} cannot be verified as a trailer. Send it as a header, or with the last part.");
         }
 
         // The body of a request without Content-Range is the whole blob.
@@ -81,10 +82,12 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
 
         return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new InvalidArgumentException(Headers.UploadId, $"{Headers.UploadId} must be the 'upload' that the first part returned, but is '{text}'.");
+            : throw new InvalidArgumentException(
+                Headers.UploadId, $"{Headers.UploadId} must be the 'upload' that the first part returned, but is '{text}'.");
     }
 
-    public static InvalidArgumentException WrongLength(long bytes) => Invalid($"Content-Range specifies {bytes} bytes, but the body has another length.");
+    public static InvalidArgumentException WrongLength(long bytes) =>
+        Invalid($"Content-Range specifies {bytes} bytes, but the body has another length.");
 
     public static BadHttpRequestException TooLarge() => new("The blob is too large.", StatusCodes.Status413PayloadTooLarge);
 

@@ -46,7 +46,9 @@ internal sealed record ChangeCursor(string Source, ChangePosition After, ChangeP
     public override string ToString()
     {
         var text = string.Create(CultureInfo.InvariantCulture, $"{Source}-{After.Sequence}-{After.Number}");
-        return ListedAt.IsAfter(After) ? string.Create(CultureInfo.InvariantCulture, $"{text}-{ListedAt.Sequence}-{ListedAt.Number}") : text;
+        return ListedAt.IsAfter(After)
+            ? string.Create(CultureInfo.InvariantCulture, $"{text}-{ListedAt.Sequence}-{ListedAt.Number}")
+            : text;
     }
 
     private static long ParseNumber(string text, string field) =>

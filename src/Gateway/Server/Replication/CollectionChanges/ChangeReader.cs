@@ -15,7 +15,8 @@ internal sealed class ChangeReader(ClusterClient cluster, ChangeFeed feed) : IDo
     /// <summary>A page is built while the mirror is locked.</summary>
     private const long MaxPageBytes = 1L << 20;
 
-    private const string ListAgain = $"List the collection again: omit '{ChangeCursor.Field}', and replace your copy with the result.";
+    private const string ListAgain =
+        $"List the collection again: omit '{ChangeCursor.Field}', and replace your copy with the result.";
 
     /// <summary>Changes within this time travel together.</summary>
     private readonly SharedDelay _coalesce = new(TimeSpan.FromMilliseconds(100));
@@ -154,7 +155,8 @@ internal sealed class ChangeReader(ClusterClient cluster, ChangeFeed feed) : IDo
 
         var conflict = state.Regions.Conflicts.Get(id);
         bytes += (conflict?.Cost ?? 0) + (collection.Get(mark.Key)?.Value.Length ?? 0);
-        return new DocumentChange(DocumentChangeKinds.Conflict, mark.Key, null, null, id, conflict is null ? null : ConflictViews.Of(state, conflict));
+        return new DocumentChange(
+            DocumentChangeKinds.Conflict, mark.Key, null, null, id, conflict is null ? null : ConflictViews.Of(state, conflict));
     }
 
     /// <summary>Exactly one member is set.</summary>

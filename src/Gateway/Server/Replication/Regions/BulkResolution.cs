@@ -6,9 +6,12 @@ namespace Quorate.Gateway.Regions;
 /// <summary>Settles several conflicts in the same way, in one entry of the log; what was written since it was looked at is left alone.</summary>
 internal static class BulkResolution
 {
-    private const string WrittenSince = "The document was written after the conflict ended. Resolve this conflict by itself, with its 'rev'.";
+    private const string WrittenSince =
+        "The document was written after the conflict ended. Resolve this conflict by itself, with its 'rev'.";
 
-    /// <param name="Command">Applies only if the document still has the revision that was read. Null if the conflict is skipped.</param>
+    /// <param name="Command">
+    /// Applies only if the document still has the revision that was read. Null if the conflict is skipped.
+    /// </param>
     /// <param name="Plan">What becomes of it.</param>
     public sealed record Step(ConflictResolve? Command, ResolvedConflict Plan);
 

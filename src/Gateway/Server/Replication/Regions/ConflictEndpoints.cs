@@ -104,13 +104,15 @@ internal static class ConflictEndpoints
     {
         if (result is RegionResult.ConflictNotFound && DocumentTable.HasLostItsBlobs(conflict))
         {
-            const string Detail = "The conflict was resolved, or the blob was written since. The losing content is no longer stored.";
+            const string Detail =
+                "The conflict was resolved, or the blob was written since. The losing content is no longer stored.";
             throw new RefusedRequestException(new ProblemResult(DocumentProblems.RevConflict, Detail));
         }
 
         if (result is RegionResult.NoSuchVersion && command is ConflictResolve { Choice: ConflictChoice.Value })
         {
-            throw new InvalidArgumentException("value", "'value' cannot resolve a conflict between blobs. Specify 'region' or 'strategy'.");
+            throw new InvalidArgumentException(
+                "value", "'value' cannot resolve a conflict between blobs. Specify 'region' or 'strategy'.");
         }
 
         return result;

@@ -14,7 +14,8 @@ internal static class RegionProblems
 
     private const int OutboxFullRetryMs = 5000;
 
-    private const string Moved = "The document was written or deleted since. Read the conflict again. To replace that change, resolve with its 'rev'.";
+    private const string Moved =
+        "The document was written or deleted since. Read the conflict again. To replace that change, resolve with its 'rev'.";
 
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {

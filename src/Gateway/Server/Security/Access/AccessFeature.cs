@@ -38,13 +38,17 @@ internal static partial class AccessFeature
         return builder;
     }
 
-    /// <summary>Shares the keys that encrypt browser sessions, connection strings, channel addresses and job errors, in every <c>Auth:Mode</c>.</summary>
+    /// <summary>
+    /// Shares the keys that encrypt browser sessions, connection strings, channel addresses and job errors, in every
+    /// <c>Auth:Mode</c>.
+    /// </summary>
     public static void AddSharedKeys(this WebApplicationBuilder builder)
     {
         // In Byzantine mode, other members could read the encrypted keys and guess the secret offline.
         if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret && !GatewayConfiguration.IsByzantine(builder.Configuration))
         {
-            builder.Services.AddSingleton<RenewableKeys>().AddSingleton<IKeyManager>(provider => provider.GetRequiredService<RenewableKeys>());
+            builder.Services.AddSingleton<RenewableKeys>()
+                .AddSingleton<IKeyManager>(provider => provider.GetRequiredService<RenewableKeys>());
             builder.Services.AddHostedService(provider => ActivatorUtilities.CreateInstance<SharedKeys>(provider, secret));
         }
     }

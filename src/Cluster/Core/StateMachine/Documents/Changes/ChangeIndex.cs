@@ -11,7 +11,9 @@ namespace Quorate.Core.StateMachine.Documents.Changes;
 /// </summary>
 public sealed class ChangeIndex
 {
-    /// <summary>Marks of deletions and of resolved conflicts, in all collections together. Beyond it, the oldest expire early.</summary>
+    /// <summary>
+    /// Marks of deletions and of resolved conflicts, in all collections together. Beyond it, the oldest expire early.
+    /// </summary>
     public const int MaxTombstones = 100_000;
 
     /// <summary>Bounds the work of one log entry.</summary>
@@ -46,7 +48,8 @@ public sealed class ChangeIndex
     internal long TombstoneBytes => _tombstones.Bytes;
 
     /// <summary>The earliest position from which a collection's changes are complete.</summary>
-    public ChangePosition HorizonOf(string collection) => _horizons.TryGet(collection, out var horizon) ? horizon.Position : default;
+    public ChangePosition HorizonOf(string collection) =>
+        _horizons.TryGet(collection, out var horizon) ? horizon.Position : default;
 
     /// <summary>The changes after a position, oldest first. The state must not change meanwhile.</summary>
     public IEnumerable<CollectionChange> After(DocumentCollection collection, ChangePosition position)
@@ -71,7 +74,9 @@ public sealed class ChangeIndex
         }
     }
 
-    /// <summary>Call it after the creation is in the change log. Positions in an earlier collection of this name become too old.</summary>
+    /// <summary>
+    /// Call it after the creation is in the change log. Positions in an earlier collection of this name become too old.
+    /// </summary>
     internal void Created(string collection, in ApplyContext context)
     {
         if (context.Format >= FormatTable.KeepsUnseenWrites)
@@ -169,9 +174,11 @@ public sealed class ChangeIndex
 
     private static CollectionChange Of(Document document) => new(new ChangePosition(document.Sequence, 0), document, Mark: null);
 
-    private static void Write(ByteWriter writer, ChangePosition position) => writer.VarInt(position.Sequence).VarInt(position.Number);
+    private static void Write(ByteWriter writer, ChangePosition position) =>
+        writer.VarInt(position.Sequence).VarInt(position.Number);
 
-    private static void Write(ByteWriter writer, Horizon horizon) => writer.String(horizon.Collection).Item(horizon.Position, Write);
+    private static void Write(ByteWriter writer, Horizon horizon) =>
+        writer.String(horizon.Collection).Item(horizon.Position, Write);
 
     private static void Write(ByteWriter writer, ChangeMark mark) => writer
         .String(mark.Collection)
@@ -185,7 +192,8 @@ public sealed class ChangeIndex
     private static ChangePosition ReadPosition(ref ByteReader reader) => new(reader.VarInt(), reader.VarInt());
 
     private static ChangeMark ReadMark(ref ByteReader reader) => new(
-        reader.String(), reader.String(), ReadPosition(ref reader), reader.Time(), reader.OptionalString(), reader.OptionalString(), reader.Bool());
+        reader.String(), reader.String(), ReadPosition(ref reader), reader.Time(), reader.OptionalString(),
+        reader.OptionalString(), reader.Bool());
 
     private IEnumerable<ChangeMark> MarksOf(string collection, ChangePosition from) =>
         _marks.From(new Place(collection, from)).Select(pair => pair.Value).TakeWhile(mark => mark.Collection == collection);

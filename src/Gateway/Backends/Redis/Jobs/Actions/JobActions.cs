@@ -124,7 +124,9 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
     private async Task<Plan> PlanListedAsync(JobQueue queue, string action, string[] ids, string? state)
     {
         // The states that the action applies to come first, because a library without an index is searched in this order.
-        IEnumerable<string> searched = state is null ? queue.States.OrderBy(each => WhyNot(queue, action, each) is not null) : [state];
+        IEnumerable<string> searched = state is null
+            ? queue.States.OrderBy(each => WhyNot(queue, action, each) is not null)
+            : [state];
         var script = new JobScript(queue, action, writer);
         var found = await script.WithFlowsAsync(await JobSearch.FindAsync(queue, ids, searched, JobDepth.Brief));
         var eligible = found.FindAll(job => job.Allows(action) && WhyNot(queue, action, job.State) is null);

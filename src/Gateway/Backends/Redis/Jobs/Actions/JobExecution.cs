@@ -8,7 +8,9 @@ namespace Quorate.Gateway.Redis;
 /// </summary>
 internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript script, JobWriter writer, JobRun run)
 {
-    /// <summary>Scores can be equal, and those of RQ are expiries. Up to this many jobs are therefore sorted by their own times.</summary>
+    /// <summary>
+    /// Scores can be equal, and those of RQ are expiries. Up to this many jobs are therefore sorted by their own times.
+    /// </summary>
     private const int MaxSorted = 10_000;
 
     private const int MaxSortedBytes = 16 << 20;
@@ -25,7 +27,9 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
     public Task ChangeListedAsync(List<Job> jobs) => SuperviseAsync(() => ChangeAsync(OldestFirst(jobs), isInOrder: false));
 
     /// <summary>Walks the sets, and changes the jobs that have one of the stamps.</summary>
-    /// <param name="caller">Is asked about the queue of each parent and child, because this gateway may not have the preview's findings.</param>
+    /// <param name="caller">
+    /// Is asked about the queue of each parent and child, because this gateway may not have the preview's findings.
+    /// </param>
     public Task ChangeSelectedAsync(long[] stamps, PlanCaller caller) => SuperviseAsync(async () =>
     {
         var claims = new JobClaims(stamps);

@@ -12,7 +12,8 @@ internal sealed class JobExport(JobCatalog catalog, JobWriter writer, JobPreview
     private const int JobsPerRequest = 50;
     private const int ElementsPerRequest = 2000;
 
-    private static readonly SystemGap Unreadable = new("Parents and children", "Some are in queues that you may not read.", IsDenied: true);
+    private static readonly SystemGap Unreadable = new(
+        "Parents and children", "Some are in queues that you may not read.", IsDenied: true);
 
     public async Task<IAsyncEnumerable<JobView>> OpenAsync(
         string name, string preview, JobFilter filter, Func<string, bool> mayRead, CancellationToken cancel)
@@ -34,7 +35,8 @@ internal sealed class JobExport(JobCatalog catalog, JobWriter writer, JobPreview
 
     private static IEnumerable<JobRecordItem> ItemsOf(string key, string type, RedisResult[] row) => type switch
     {
-        SystemKeyTypes.Stream => RedisServers.Items(row[1]).Chunk(2).Select(pair => ItemOf(key, type, $"{row[0]} {pair[0]}", (byte[])pair[1]!)),
+        SystemKeyTypes.Stream =>
+            RedisServers.Items(row[1]).Chunk(2).Select(pair => ItemOf(key, type, $"{row[0]} {pair[0]}", (byte[])pair[1]!)),
         SystemKeyTypes.Hash => [ItemOf(key, type, $"{row[0]}", (byte[])row[1]!)],
         _ => [ItemOf(key, type, row.ElementAtOrDefault(1)?.ToString(), (byte[])row[0]!)],
     };
@@ -47,7 +49,8 @@ internal sealed class JobExport(JobCatalog catalog, JobWriter writer, JobPreview
             .Select(each => (each.Key, each.Type, From: "0")).ToList();
         while (open is not [])
         {
-            var pages = await queue.Store.PagesAsync(open.ConvertAll(each => RedisRange.Of(each.Type, each.Key, each.From, ElementsPerRequest)));
+            var pages = await queue.Store.PagesAsync(
+                open.ConvertAll(each => RedisRange.Of(each.Type, each.Key, each.From, ElementsPerRequest)));
             foreach (var ((key, type, _), page) in open.Zip(pages))
             {
                 items.AddRange(page.Rows.SelectMany(row => ItemsOf(key, type, row)));
@@ -64,7 +67,8 @@ internal sealed class JobExport(JobCatalog catalog, JobWriter writer, JobPreview
         var inspector = queue.Library.Inspector;
         for (var done = 0; done < entries.Count;)
         {
-            var some = await queue.Reader.FitAsync([.. entries.Skip(done).Take(queue.Library.HasIds ? JobsPerRequest : entries.Count)], JobDepth.Full);
+            var some = await queue.Reader.FitAsync(
+                [.. entries.Skip(done).Take(queue.Library.HasIds ? JobsPerRequest : entries.Count)], JobDepth.Full);
             var jobs = await queue.Library.ReadAsync(some, JobDepth.Full);
             var records = await RecordsAsync(queue, jobs.Where(job => !job.IsUnknown));
             done += some.Count;

@@ -99,7 +99,8 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
     {
         var parents = jobs.FindAll(job => job.HasChildren && action == SystemActions.DeleteJobs);
         var flows = parents.Zip(await PreviewAsync(parents)).ToLookup(each => each.First.Id, each => each.Second.Flow);
-        return jobs.ConvertAll(job => flows[job.Id].FirstOrDefault() is { } flow ? job with { Flow = flow, Hint = flow.Digest } : job);
+        return jobs.ConvertAll(
+            job => flows[job.Id].FirstOrDefault() is { } flow ? job with { Flow = flow, Hint = flow.Digest } : job);
     }
 
     /// <param name="removed">The entries in front of these jobs that were removed after the jobs were read.</param>

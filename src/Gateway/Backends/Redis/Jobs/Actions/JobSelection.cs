@@ -81,7 +81,9 @@ internal sealed record JobSelection(string[] States, long Skipped, long[] Counts
         Plan.Refuse("The id is not that of a completely counted preview. Nothing was changed. Request a new preview.");
 }
 
-/// <summary>The selected jobs that a pass has not met yet. Identical entries of a list, and the jobs of one flow, have the same stamp.</summary>
+/// <summary>
+/// The selected jobs that a pass has not met yet. Identical entries of a list, and the jobs of one flow, have the same stamp.
+/// </summary>
 internal sealed class JobClaims(IReadOnlyCollection<long> stamps)
 {
     private readonly Dictionary<long, int> _left = stamps.CountBy(stamp => stamp).ToDictionary();

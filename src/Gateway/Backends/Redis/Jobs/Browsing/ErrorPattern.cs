@@ -13,7 +13,9 @@ internal static partial class ErrorPattern
 
     public static string Of(string? error) => AdjacentMasks().Replace(Variable().Replace(HeadlineOf(error), Mask), Mask);
 
-    /// <summary>The first line. If that only introduces the message, as in indented JSON, the other lines are joined to it.</summary>
+    /// <summary>
+    /// The first line. If that only introduces the message, as in indented JSON, the other lines are joined to it.
+    /// </summary>
     public static string HeadlineOf(string? error)
     {
         var lines = JobData.Cut(error?.TrimStart() ?? "", MaxLength)!.Split('\n', StringSplitOptions.TrimEntries);

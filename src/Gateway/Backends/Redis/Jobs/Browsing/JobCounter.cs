@@ -41,7 +41,8 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         var ready = sizes.Where(each => each is { Key.State: JobStates.Ready, Value: > 0 }).Select(each => each.Key);
         var heads = await new JobReader(store, library).PagesAsync(
             [.. ready.SelectMany(set => HeadsOf(set).Select(range => (set, range)))], abbreviates: true);
-        var next = (await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times)).ToLookup(job => job.Entry.Set);
+        var next = (await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times))
+            .ToLookup(job => job.Entry.Set);
         var lengths = await store.ReadEachAsync(layouts, layout => layout.LengthCommands, omitsDenied: true);
         foreach (var (set, tally) in _tallies)
         {

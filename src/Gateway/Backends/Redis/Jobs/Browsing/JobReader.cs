@@ -38,7 +38,8 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
 
     /// <param name="abbreviates">Whether large entries can lack most of their payload. An action needs the exact entry.</param>
     /// <param name="sought">An entry that contains this text is exact.</param>
-    public async Task<List<EntryPage>> PagesAsync(List<(JobSet Set, RedisRange Range)> ranges, bool abbreviates, string? sought = null)
+    public async Task<List<EntryPage>> PagesAsync(
+        List<(JobSet Set, RedisRange Range)> ranges, bool abbreviates, string? sought = null)
     {
         if (library.HasIds)
         {
@@ -61,7 +62,8 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
     public async Task<(long Count, long Signature)> MeasureAsync(IReadOnlyList<JobSet> sets)
     {
         var count = (await store.ReadAsync(sets.Select(set => set.CountCommand))).Sum(size => (long?)size ?? 0);
-        var ends = await PagesAsync([.. sets.SelectMany(set => new[] { (set, set.Range(0, 1)), (set, set.Backwards.Range(0, 1)) })], abbreviates: true);
+        var ends = await PagesAsync(
+            [.. sets.SelectMany(set => new[] { (set, set.Range(0, 1)), (set, set.Backwards.Range(0, 1)) })], abbreviates: true);
         var entries = ends.SelectMany(page => page.Entries);
         return (count, entries.Aggregate(count, (sum, entry) => unchecked((sum * 31) + entry.Fingerprint + entry.Score.GetHashCode())));
     }
@@ -82,17 +84,22 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
         return jobs;
     }
 
-    /// <summary>Returns the first entries, as many as the library may read in one request. Below the full depth, large payloads are cut.</summary>
+    /// <summary>
+    /// Returns the first entries, as many as the library may read in one request. Below the full depth, large payloads are
+    /// cut.
+    /// </summary>
     /// <param name="least">The number of entries that are returned whatever their sizes.</param>
     public async Task<List<JobEntry>> FitAsync(List<JobEntry> entries, JobDepth depth, int least = 1)
     {
         var parts = entries.SelectMany((entry, index) => library.PartsOf(entry, depth).Select(part => (Index: index, Part: part))).ToList();
         var sizes = await SizesAsync(parts.ConvertAll(each => each.Part));
-        var measured = parts.Zip(sizes, (each, size) => new MeasuredPart(each.Index, each.Part, size, depth)).ToLookup(part => part.Index);
+        var measured = parts.Zip(sizes, (each, size) => new MeasuredPart(each.Index, each.Part, size, depth))
+            .ToLookup(part => part.Index);
         var count = 0;
         for (var bytes = 0L; count < entries.Count; count++)
         {
-            bytes += measured[count].Sum(part => part.IsCut && !part.Part.IsRequired ? part.Bytes / RedisPager.CopyDiscount : part.Bytes);
+            bytes += measured[count].Sum(
+                part => part.IsCut && !part.Part.IsRequired ? part.Bytes / RedisPager.CopyDiscount : part.Bytes);
             if (bytes > MaxBytes && count >= least)
             {
                 break;
@@ -101,7 +108,9 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
 
         var fitting = entries[..count];
         var large = Enumerable.Range(0, count).SelectMany(index => measured[index]).Where(part => part.IsCut).ToList();
-        var heads = large is [] ? null : await store.TryScriptAsync(Heads, large.Select(each => each.Part.Key), [.. large.Select(each => each.Part.Field!)]);
+        var heads = large is []
+            ? null
+            : await store.TryScriptAsync(Heads, large.Select(each => each.Part.Key), [.. large.Select(each => each.Part.Field!)]);
         foreach (var (at, (index, part, size, _)) in large.Index().Where(each => heads is not null || !each.Item.Part.IsRequired))
         {
             var cuts = fitting[index].Cuts?.ToDictionary() ?? [];
@@ -137,7 +146,9 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
     {
         var member = set.Kind == JobSetKind.Hash ? row[1] : row[0];
         var score = set.Kind == JobSetKind.SortedSet ? $"{row[1]}" : "";
-        return member.Length < 0 ? new(set, (byte[])member!, score) : AbbreviatedEntry.Of(set, member, score, library.PayloadMember!);
+        return member.Length < 0
+            ? new(set, (byte[])member!, score)
+            : AbbreviatedEntry.Of(set, member, score, library.PayloadMember!);
     }
 
     /// <param name="Index">The index of the part's entry.</param>

@@ -57,7 +57,8 @@ internal static class JobSearch
 
     /// <summary>Finds jobs in some states, which are searched in their order.</summary>
     /// <exception cref="SystemFailure">The library has no index of ids, and the queue is too long to search.</exception>
-    public static async Task<List<Job>> FindAsync(JobQueue queue, IReadOnlyList<string> ids, IEnumerable<string> states, JobDepth depth)
+    public static async Task<List<Job>> FindAsync(
+        JobQueue queue, IReadOnlyList<string> ids, IEnumerable<string> states, JobDepth depth)
     {
         var sets = states.SelectMany(queue.SetsOf).ToList();
         var found = new Dictionary<string, Job>();
@@ -88,7 +89,8 @@ internal static class JobSearch
         return [.. ids.Where(found.ContainsKey).Select(id => found[id])];
 
         void Add(List<Job> jobs) =>
-            jobs.FindAll(job => queue.Has(job) && job.CurrentState is null && ids.Contains(job.Id)).ForEach(job => found.TryAdd(job.Id, job));
+            jobs.FindAll(job => queue.Has(job) && job.CurrentState is null && ids.Contains(job.Id))
+                .ForEach(job => found.TryAdd(job.Id, job));
     }
 
     private static async Task<List<JobEntry>> LookUpAsync(JobQueue queue, IReadOnlyList<string> ids, List<JobSet> sets)
@@ -122,7 +124,8 @@ internal static class JobSearch
         for (var from = 0L; from < length && missing.Count > 0; from += IdsPerPage * PagesPerRequest)
         {
             var starts = Enumerable.Range(0, PagesPerRequest).Select(page => (ulong)(from + (page * IdsPerPage)));
-            var pages = await reader.PagesAsync([.. starts.Select(start => (list, list.Backwards.Range(start, IdsPerPage)))], abbreviates: false);
+            var pages = await reader.PagesAsync(
+                [.. starts.Select(start => (list, list.Backwards.Range(start, IdsPerPage)))], abbreviates: false);
             var entries = pages.SelectMany(page => page.Entries).Where(entry => missing.Contains(entry.Text)).ToList();
             found.AddRange(entries);
             missing.ExceptWith(entries.Select(entry => entry.Text));

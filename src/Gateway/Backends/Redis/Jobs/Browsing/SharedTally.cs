@@ -80,7 +80,8 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
         _countedSize = size;
     }
 
-    protected void Charge(List<JobEntry> entries) => Spent += Math.Max(entries.Sum(entry => (long)Math.Max(entry.Cuts is null ? entry.Member.Length : RedisPager.LargeBytes, EntryBytes)), 1);
+    protected void Charge(List<JobEntry> entries) => Spent += Math.Max(
+        entries.Sum(entry => (long)Math.Max(entry.Cuts is null ? entry.Member.Length : RedisPager.LargeBytes, EntryBytes)), 1);
 
     /// <returns>The queue of each entry; null for a job that is in another state.</returns>
     protected async Task<List<string?>> QueuesOfAsync(List<JobEntry> entries)

@@ -18,7 +18,8 @@ internal sealed class BullEditor(string? defaultName) : IJobEditor
         write('HSET', base .. job.id, 'data', given.value)
         """;
 
-    public string AddConsequence => "The default job options of your application do not apply. A job without options has one attempt.";
+    public string AddConsequence =>
+        "The default job options of your application do not apply. A job without options has one attempt.";
 
     public string[] OwnOptions =>
     [

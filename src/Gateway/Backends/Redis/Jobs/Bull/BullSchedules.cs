@@ -22,7 +22,8 @@ internal static class BullSchedules
         var finished = places.Select(place => place.Queue).DistinctBy(queue => queue.Name)
             .SelectMany(queue => queue.Layout.Sets.Where(set => set.State is JobStates.Completed or JobStates.Failed)
                 .Select(set => (Queue: queue.Name, Set: set)));
-        var pages = await places[0].Queue.Reader.PagesAsync([.. finished.Select(each => (each.Set, each.Set.Range(0, RecentJobs)))], abbreviates: false);
+        var pages = await places[0].Queue.Reader.PagesAsync(
+            [.. finished.Select(each => (each.Set, each.Set.Range(0, RecentJobs)))], abbreviates: false);
         var recent = finished.Zip(pages).SelectMany(each => each.Second.Entries.Select(entry => (each.First.Queue, Entry: entry)))
             .ToLookup(each => (each.Queue, each.Entry.Text[..(each.Entry.Text.LastIndexOf(':') + 1)]), each => each.Entry);
         var replies = await store.ReadEachAsync(places, place =>

@@ -3,7 +3,10 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The transitions of Bull. A worker schedules the next run of a repeatable job when it takes the current one.</summary>
 internal static class BullScript
 {
-    /// <summary>Lua, also for BullMQ: whether another job has taken the id since the gateway read the job, and whether the job has another entry.</summary>
+    /// <summary>
+    /// Lua, also for BullMQ: whether another job has taken the id since the gateway read the job, and whether the job has
+    /// another entry.
+    /// </summary>
     public const string Checks = """
         local function isReplaced(job, key)
             local created = job.created > 0 and tonumber(read('HGET', key, 'timestamp'))

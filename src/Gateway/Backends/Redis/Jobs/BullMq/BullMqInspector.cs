@@ -6,7 +6,9 @@ internal sealed class BullMqInspector : BullInspector
     public override IEnumerable<(string Key, string Type)> KeysOf(JobQueue queue, Job job)
     {
         var key = BullFamily.KeyOf(job.Entry);
-        (string, string)[] successor = job.DeduplicationId is { } id ? [($"{job.Entry.Set.Queue}:dn:{id}", SystemKeyTypes.Hash)] : [];
+        (string, string)[] successor = job.DeduplicationId is { } id
+            ? [($"{job.Entry.Set.Queue}:dn:{id}", SystemKeyTypes.Hash)]
+            : [];
         return
         [
             .. base.KeysOf(queue, job), .. successor, (key + ":dependencies", SystemKeyTypes.Set), (key + ":processed", SystemKeyTypes.Hash),

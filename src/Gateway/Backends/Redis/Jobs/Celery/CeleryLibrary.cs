@@ -22,7 +22,8 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     private static readonly string[] Fixed = ["unacked", "unacked_index", "unacked_mutex"];
 
     /// <summary>All other headers are options.</summary>
-    private static readonly string[] OfOneRun = ["lang", "task", "id", "root_id", "parent_id", "retries", "origin", "argsrepr", "kwargsrepr"];
+    private static readonly string[] OfOneRun =
+        ["lang", "task", "id", "root_id", "parent_id", "retries", "origin", "argsrepr", "kwargsrepr"];
 
     private readonly string _bindings = prefix + "_kombu.binding.";
 
@@ -140,7 +141,9 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         var chain = Enumerable.Reverse(workflow.Member("chain").Elements());
         var successors = chain.Concat(workflow.Member("callbacks").Elements()).Append(workflow.Member("chord"));
         var names = successors.Select(signature => signature.TextOf("task")).OfType<string>().Distinct().ToList();
-        return names is [] ? null : $"These tasks follow it, and do not run: {JobData.Cut(string.Join(", ", names), Job.ListedBytes)}.";
+        return names is []
+            ? null
+            : $"These tasks follow it, and do not run: {JobData.Cut(string.Join(", ", names), Job.ListedBytes)}.";
     }
 
     public string[] ActionsOf(string state) => state == JobStates.Ready ? [SystemActions.DeleteJobs] : [];
@@ -189,8 +192,12 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
             : (value, null, null);
         var (headers, properties) = (message.Member("headers"), message.Member("properties"));
         var cut = entry.Cuts?.GetValueOrDefault("body");
-        var encoded = cut is null ? message.TextOf("body") : System.Text.Encoding.UTF8.GetString(cut.Head, 1, (cut.Head.Length - 1) / 4 * 4);
-        var body = properties.TextOf("body_encoding") == "base64" ? JobData.FromBase64(encoded) : cut?.Head ?? message.Member("body").AsBytes();
+        var encoded = cut is null
+            ? message.TextOf("body")
+            : System.Text.Encoding.UTF8.GetString(cut.Head, 1, (cut.Head.Length - 1) / 4 * 4);
+        var body = properties.TextOf("body_encoding") == "base64"
+            ? JobData.FromBase64(encoded)
+            : cut?.Head ?? message.Member("body").AsBytes();
         var decompress = DecompressorOf(headers.TextOf("compression"));
 
         // Version 1 of the task protocol has these fields in the body.

@@ -56,7 +56,8 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
             Data = IJobEditor.Json(new[] { $"{nonce:N}", given }),
         };
         RequireChanged(await script.ChangeQueueAsync(isPreview: true));
-        List<SystemChange> changes = [new(id, null, JobStates.Ready), new("Name", null, name), new("Data", null, Shown(request.Value!))];
+        List<SystemChange> changes =
+            [new(id, null, JobStates.Ready), new("Name", null, name), new("Data", null, Shown(request.Value!))];
         if (job.Options.Count > 0)
         {
             changes.Add(new("Options", null, Shown(IJobEditor.Json(job.Options), Inspection.ShownBytes)));
@@ -116,7 +117,8 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
         }
     }
 
-    private static string Shown(string data, int length = Job.ListedBytes) => data.Length > length ? JobData.Cut(data, length) + "…" : data;
+    private static string Shown(string data, int length = Job.ListedBytes) =>
+        data.Length > length ? JobData.Cut(data, length) + "…" : data;
 
     private static void RequireChanged(JobOutcome outcome)
     {

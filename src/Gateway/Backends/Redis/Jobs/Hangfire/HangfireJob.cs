@@ -18,7 +18,8 @@ internal static class HangfireJob
     private static readonly string[] Listed = [.. Brief, "Arguments", "RecurringJobId"];
 
     /// <summary>All other fields are job parameters.</summary>
-    private static readonly string[] OfOneRun = ["Type", "Method", "ParameterTypes", "Arguments", "CreatedAt", "State", "RetryCount", "Fetched", "Checked"];
+    private static readonly string[] OfOneRun =
+        ["Type", "Method", "ParameterTypes", "Arguments", "CreatedAt", "State", "RetryCount", "Fetched", "Checked"];
 
     private static readonly string[] State =
         ["State", "Reason", "EnqueuedAt", "StartedAt", "FailedAt", "SucceededAt", "ExceptionType", "ExceptionMessage", "ServerId", "ParentId"];
@@ -42,7 +43,8 @@ internal static class HangfireJob
         var stateNames = depth == JobDepth.Times ? ["State", "EnqueuedAt"] : State;
         var replies = await store.ReadEachAsync(entries, CommandsOf);
         var jobs = replies.ConvertAll(each => Decode(each.Item, each.Replies, each.Replies.ElementAtOrDefault(2)));
-        var unplaced = Enumerable.Range(0, jobs.Count).Where(at => jobs[at].Hint == "" && replies[at].Replies is [_, _, { Length: History }]);
+        var unplaced = Enumerable.Range(0, jobs.Count)
+            .Where(at => jobs[at].Hint == "" && replies[at].Replies is [_, _, { Length: History }]);
         foreach (var (at, past) in await store.ReadEachAsync(unplaced, at => [["LRANGE", $"{prefix}job:{jobs[at].Id}:history", -LongHistory, -1]]))
         {
             jobs[at] = Decode(jobs[at].Entry, replies[at].Replies, past[0]);

@@ -76,7 +76,8 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
 
     public IEnumerable<JobPart> PartsOf(JobEntry entry, JobDepth depth) => HangfireJob.PartsOf(prefix, entry, depth);
 
-    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) => HangfireJob.ReadAsync(store, prefix, entries, depth);
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
+        HangfireJob.ReadAsync(store, prefix, entries, depth);
 
     public string[] ActionsOf(string state) => state switch
     {

@@ -53,12 +53,15 @@ internal sealed class JobRanges
         return new(parts) { _rank = parts is [var first, ..] && first.Set.Key == fromKey ? fromRank : 0 };
     }
 
-    /// <summary>Returns the next entries, which are all from one installation, and as many as fit into a request of this depth.</summary>
+    /// <summary>
+    /// Returns the next entries, which are all from one installation, and as many as fit into a request of this depth.
+    /// </summary>
     public async Task<List<JobPlace>> NextAsync(int count, JobDepth depth)
     {
         // A page of whole jobs can end early, so only sets of ids share a request.
         var queue = _parts[_part].Queue;
-        var parts = _parts.Skip(_part).TakeWhile(part => part.Queue.Library == queue.Library).Take(queue.Library.HasIds ? MaxSetsPerRequest : 1);
+        var parts = _parts.Skip(_part).TakeWhile(part => part.Queue.Library == queue.Library)
+            .Take(queue.Library.HasIds ? MaxSetsPerRequest : 1);
         var ranges = new List<(Part Part, long From, int Count)>();
         foreach (var part in parts.TakeWhile(_ => count > 0))
         {

@@ -73,7 +73,9 @@ internal static class RqJob
 
     private static string QueueOf(string prefix, JobSet set) => set.Key[prefix.Length..].Split(':', 2)[1];
 
-    /// <summary>All queues share one space of ids. A reader of this queue may lack a grant on the one that has reused the id.</summary>
+    /// <summary>
+    /// All queues share one space of ids. A reader of this queue may lack a grant on the one that has reused the id.
+    /// </summary>
     private static Job WithoutContent(Job job) => new(job.Entry, job.Id)
     {
         IsInOtherQueue = true,
@@ -84,7 +86,8 @@ internal static class RqJob
         Hint = job.Hint,
     };
 
-    private static bool HasError(JobEntry entry, JobDepth depth) => depth != JobDepth.Times && entry.Set.State is JobStates.Failed or JobStates.Delayed;
+    private static bool HasError(JobEntry entry, JobDepth depth) =>
+        depth != JobDepth.Times && entry.Set.State is JobStates.Failed or JobStates.Delayed;
 
     /// <summary>In version 2, the entry of an active job ends with the 32 digits of its execution.</summary>
     private static string IdOf(JobEntry entry) =>

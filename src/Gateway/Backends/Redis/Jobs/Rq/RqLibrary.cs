@@ -24,7 +24,8 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
 
     public IJobEditor? Editor => null;
 
-    public string WhyNoEditor => "Its jobs are pickles that can call any Python function, and the gateway neither reads nor writes a pickle.";
+    public string WhyNoEditor =>
+        "Its jobs are pickles that can call any Python function, and the gateway neither reads nor writes a pickle.";
 
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
@@ -42,7 +43,8 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
             .Union(served.Keys).ToList();
         var version = workers.Select(worker => worker["version"]).OfType<string>().OrderBy(each => WhyReadOnly(each) is null).FirstOrDefault();
         var isSuspended = (long?)(await store.ReadAsync([["EXISTS", prefix + "suspended"]]))[0] == 1;
-        var candidates = found.Select(key => JobData.After(key, prefix + Deferred)).OfType<string>().Union(_unregistered).Except(queues);
+        var candidates = found.Select(key => JobData.After(key, prefix + Deferred)).OfType<string>().Union(_unregistered)
+            .Except(queues);
         var sizes = await store.ReadEachAsync(candidates, queue => [["ZCARD", prefix + Deferred + queue]]);
         _unregistered = [.. sizes.Where(each => (long?)each.Replies[0] > 0).Select(each => each.Item)];
         _known = new(served, version ?? _known?.Version, isSuspended);
@@ -80,7 +82,8 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
 
     public IEnumerable<JobPart> PartsOf(JobEntry entry, JobDepth depth) => RqJob.PartsOf(prefix, entry, depth);
 
-    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) => RqJob.ReadAsync(store, prefix, entries, depth);
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
+        RqJob.ReadAsync(store, prefix, entries, depth);
 
     public string[] ActionsOf(string state) => state switch
     {

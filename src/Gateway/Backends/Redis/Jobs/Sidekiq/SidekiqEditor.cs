@@ -6,7 +6,8 @@ namespace Quorate.Gateway.Redis;
 internal sealed class SidekiqEditor : IJobEditor
 {
     /// <summary>A batch counts its jobs, and the locks of unique jobs are derived from their arguments.</summary>
-    public string[] OwnOptions => ["bid", "expires_at", "lock_digest", "lock_args", "unique_digest", "unique_args", "unique_token", "unlocks_at"];
+    public string[] OwnOptions =>
+        ["bid", "expires_at", "lock_digest", "lock_args", "unique_digest", "unique_args", "unique_token", "unlocks_at"];
 
     public string AddScript => """
         local function add(given)

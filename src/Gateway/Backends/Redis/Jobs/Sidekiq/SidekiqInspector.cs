@@ -53,7 +53,8 @@ internal sealed class SidekiqInspector : IJobInspector
         while (work.Count > 0 && jobs.Count < WorkerList.MaxJobs && jobs.Sum(job => job.Size) < WorkerList.MaxBytes)
         {
             var sets = Enumerable.Range(0, Math.Min(ProcessesPerRequest, work.Count)).Select(_ => work.Dequeue()).ToList();
-            var pages = await any.Reader.PagesAsync(sets.ConvertAll(set => (set, set.Range(0, JobsPerProcess))), abbreviates: false);
+            var pages = await any.Reader.PagesAsync(
+                sets.ConvertAll(set => (set, set.Range(0, JobsPerProcess))), abbreviates: false);
             isCut |= pages.Exists(page => page.Next is not null);
             jobs.AddRange(await any.Library.ReadAsync([.. pages.SelectMany(page => page.Entries)], JobDepth.Brief));
         }

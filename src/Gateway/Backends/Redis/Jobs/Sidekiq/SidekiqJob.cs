@@ -11,7 +11,8 @@ internal static class SidekiqJob
     /// <summary>All other members are options.</summary>
     private static readonly string[] OfOneRun =
     [
-        "class", "args", "queue", "jid", "created_at", "enqueued_at", "at", "retry_count", "retried_at", "failed_at", "discarded_at",
+        "class", "args", "queue", "jid", "created_at", "enqueued_at", "at", "retry_count", "retried_at", "failed_at",
+        "discarded_at",
         "error_class", "error_message", "error_backtrace", "interrupted_count",
     ];
 

@@ -102,7 +102,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
         Task.FromResult(entries.Select(entry => SidekiqJob.Read(entry, depth)).ToList());
 
-    public string? LossOf(Job job) => job.Detail("batch") is { } batch ? $"Its batch {JobData.Cut(batch, 100)} does not succeed without it." : null;
+    public string? LossOf(Job job) =>
+        job.Detail("batch") is { } batch ? $"Its batch {JobData.Cut(batch, 100)} does not succeed without it." : null;
 
     public string[] ActionsOf(string state) => state switch
     {
@@ -123,7 +124,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     {
         var sizes = await store.ReadEachAsync(_sorted.Concat(queues.Select(ReadyOf)), set => [set.CountCommand], omitsDenied: true);
         var filled = sizes.Where(each => (long?)each.Replies[0] > 0).Select(each => each.Item);
-        var heads = await new JobReader(store, this).PagesAsync([.. filled.Take(100).Select(set => (set, set.Range(0, 3)))], abbreviates: true);
+        var heads = await new JobReader(store, this)
+            .PagesAsync([.. filled.Take(100).Select(set => (set, set.Range(0, 3)))], abbreviates: true);
         return heads.SelectMany(page => page.Entries).Any(entry => !SidekiqJob.Read(entry, JobDepth.Times).IsUnknown)
             || (queues is not []
                 && (await store.ReadAsync([["EXISTS", prefix + "stat:processed"], ["EXISTS", prefix + "stat:failed"]])).All(each => (long?)each == 1));

@@ -4,7 +4,9 @@ using Quorate.Gateway.Api.OpenApi;
 
 namespace Quorate.Gateway.Api.Binding;
 
-/// <summary>The lock or election, and the token, that a write depends on: <c>&lt;lock&gt;:&lt;token&gt;</c>, the name percent-encoded.</summary>
+/// <summary>
+/// The lock or election, and the token, that a write depends on: <c>&lt;lock&gt;:&lt;token&gt;</c>, the name percent-encoded.
+/// </summary>
 internal static class FencingHeader
 {
     public static readonly ParameterDoc Doc = new(

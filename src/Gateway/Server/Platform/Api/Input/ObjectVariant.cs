@@ -73,7 +73,9 @@ internal sealed class ObjectVariant
     /// <summary>Whether a member of another variant can be ignored without changing what the caller meant.</summary>
     public bool Tolerates(string name) => _quotedOp is not null && CarriedOver.Contains(name);
 
-    /// <summary>Typed clients send the members of other operations as zero or empty. In a condition, zero is a value to compare with.</summary>
+    /// <summary>
+    /// Typed clients send the members of other operations as zero or empty. In a condition, zero is a value to compare with.
+    /// </summary>
     public bool ToleratesEmpty(string name) => _quotedOp is not null && name is not ("ifValue" or "ifRevision");
 
     /// <summary>Whether the member belongs only to operations with another <c>op</c>.</summary>
