@@ -4,6 +4,7 @@ A note is a list of lines. Run `python3 samples/offline_notes.py` with the clien
 """
 
 from dataclasses import dataclass, field
+from typing import cast
 from uuid import uuid4
 
 from quorate import Quorate, QuorateError, api
@@ -54,17 +55,8 @@ class Device:
                 self.revs[key] = written["rev"]
                 self.outbox.remove(key)
             except QuorateError as error:
-                if error.code not in ("rev_conflict", "conflict_open"):
-                    raise
-                self.resolve_open(key)
+                self.recover(error)
                 self.rebase(key)
-
-    def resolve_open(self, key: str) -> None:
-        """A note with an open conflict accepts no write."""
-        for listed in self.quorate.list_conflicts(collection=self.collection, prefix=key, status="open")["items"]:
-            conflict = self.quorate.get_conflict(listed["id"])  # A list omits large values.
-            if conflict is not None:
-                self.resolve(conflict)
 
     def rebase(self, key: str) -> None:
         """Another device has written or deleted the note since this one read it."""
@@ -94,14 +86,26 @@ class Device:
             self.notes.pop(key, None)
             self.revs.pop(key, None)
         elif change["conflict"] is not None and change["conflict"]["status"] == "open":
-            self.resolve(change["conflict"])
+            self.resolve(change["conflict"]["id"])
 
-    def resolve(self, conflict: api.ConflictView) -> None:
+    def resolve(self, conflict_id: str) -> None:
         """Two regions accepted a write each while they were partitioned."""
-        current = [conflict["current"]["value"]] if conflict["current"] else []
-        merged = merge(current + [version["value"] for version in conflict["versions"] if not version["deleted"]])
-        # After a later write this raises rev_conflict. The position has not advanced, so the next sync reads the conflict again.
-        self.quorate.resolve_conflict(conflict["id"], {"value": merged, "rev": conflict["rev"]})
+        conflict = self.quorate.get_conflict(conflict_id)
+        while conflict is not None and conflict["status"] == "open":
+            current = [conflict["current"]["value"]] if conflict["current"] else []
+            merged = merge(current + [version["value"] for version in conflict["versions"] if not version["deleted"]])
+            try:
+                self.quorate.resolve_conflict(conflict_id, {"value": merged, "rev": conflict["rev"]})
+            except QuorateError as error:
+                self.recover(error)
+            conflict = self.quorate.get_conflict(conflict_id)
+
+    def recover(self, error: QuorateError) -> None:
+        """Returns if the caller can read the note again and retry. An open conflict blocks writes until it is resolved."""
+        if error.code == "conflict_open":
+            self.resolve(cast(dict[str, str], error.problem)["conflict"])
+        elif error.code != "rev_conflict":
+            raise error
 
 
 def main() -> None:

@@ -114,6 +114,21 @@ class DocumentTests(GatewayTest):
         device.sync()
         self.assertEqual(["eu", "offline", "us"], sorted(self.client.get_document(self.name, "note")["value"]))
 
+    def test_sample_resolves_an_undo_that_conflicts_with_an_edit(self):
+        conflict_id = self.make_conflict()["id"]
+        self.client.resolve_conflict(conflict_id, {"value": ["merged"]})
+        wait_until(lambda: self.client.request("GET", f"conflicts?region=us&collection={self.name}&status=resolved")["items"])
+        self.client.request("POST", "lab/links/eu/us/cut")
+        try:
+            self.client.request("PUT", f"collections/{self.name}/docs/note?region=us", {"value": ["edit"]})
+            self.client.request("POST", f"conflicts/{conflict_id}/undo")
+        finally:
+            self.client.request("POST", "lab/links/eu/us/heal")
+        wait_until(lambda: len(self.client.list_conflicts(collection=self.name, status="open")["items"]) == 2)
+        device = SAMPLE["Device"](self.client, self.name)
+        device.sync()
+        self.assertEqual(["edit", "eu", "us"], sorted(device.notes["note"]))
+
     def test_sample_keeps_its_edit_and_lists_again_after_a_drop(self):
         device = SAMPLE["Device"](self.client, self.name)
         device.add_line("dropped", "a")

@@ -41,6 +41,7 @@ public sealed partial class ClusterState
         Blobs = new BlobTable(Sync);
         Documents = new DocumentTable(Sync, Regions, Blobs);
         Regions.Conflicts.OnChanged = Documents.Changes.Changed;
+        Regions.Conflicts.LogFormat = () => Formats.Version;
         BlobExchange = new BlobExchange(Blobs, Documents, Regions);
         SourceCopy = new SourceCopy(Sync, Documents, Blobs);
         Events = new EventTable(GatewayRecords);

@@ -166,6 +166,43 @@ public sealed class UnseenWriteTests
 
         Assert.IsType<RegionResult.DocumentMoved>(_eu.Apply(new ConflictResolve(id, ConflictChoice.Region, "eu")));
         Assert.Equal("4", _eu.Value(Name, "k"));
+        Assert.Null(BulkResolution.PlanOf(_eu.State, _eu.State.Regions.Conflicts.Get(id)!, new(id, ConflictChoice.Latest)).Command);
+    }
+
+    [Theory]
+    [InlineData(ConflictStrategy.LastWriterWins, 1, 0)]
+    [InlineData(ConflictStrategy.LastWriterWins, 60_000, 10 * 3_600_000)]
+    [InlineData(ConflictStrategy.Manual, 1000, 1000)]
+    public void ConflictThatADropHadNotSeen_KeepsItsWinner_AndStaysOpenIfManual(ConflictStrategy strategy, long apartMs, long ageMs)
+    {
+        Create(strategy);
+        Put(_us, "k", "2");
+        _nowMs += apartMs;
+        Put(_eu, "k", "3");
+        ModelRegion.Exchange(_eu, _us);
+        _nowMs += ageMs;
+        _ap.Apply(new CollectionDrop(Name));
+        _ap.Apply(new CollectionCreate(Name, ConflictStrategy.LastWriterWins));
+
+        Exchange();
+
+        Assert.Equal("3", _ap.Value(Name, "k"));
+        Assert.Equal(strategy, Assert.Single(_ap.State.Regions.Conflicts.All()).Strategy);
+    }
+
+    [Fact]
+    public void ConflictThatTwoRegionsReopen_BlocksWrites()
+    {
+        var id = Conflict(ConflictStrategy.Manual);
+        _eu.Apply(new ConflictResolve(id, ConflictChoice.Region, "eu"));
+        Exchange();
+        _eu.Apply(new ConflictUndo(id));
+        _us.Apply(new ConflictUndo(id));
+
+        Exchange();
+
+        Assert.All(All, region => Assert.Equal(new RegionResult.ConflictOpen(id), Put(region, "k", "9")));
+        Assert.IsType<RegionResult.ConflictSettled>(_ap.Apply(new ConflictResolve(id, ConflictChoice.Region, "eu")));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
@@ -15,6 +16,21 @@ public sealed partial class DocumentTable
     private readonly HiddenWrites _hidden = new();
 
     private static bool KeepsUnseen(in ApplyContext context) => context.Format >= FormatTable.KeepsUnseenWrites;
+
+    /// <summary>
+    /// A time less than half a millisecond after a drop. Versions keep their order, so that the last writer still wins: the offset
+    /// shrinks with a version's age, which is rounded to 11 significant bits.
+    /// </summary>
+    private static HlcTimestamp TimeAfter(HlcTimestamp droppedAt, HlcTimestamp writtenAt)
+    {
+        const int FractionBits = 10;
+        const long MaxAgeMs = (1L << 40) - 1;
+        const long MaxOffset = 32 << FractionBits;
+        var ageMs = Math.Clamp(droppedAt.UnixMs - writtenAt.UnixMs, 0, MaxAgeMs);
+        var exponent = Math.Max(BitOperations.Log2((ulong)ageMs) - FractionBits, 0);
+        var rank = ((long)exponent << FractionBits) + (ageMs >> exponent);
+        return new HlcTimestamp(droppedAt.Value + MaxOffset - rank);
+    }
 
     private bool KeepsHistory(string collection, in ApplyContext context) =>
         KeepsUnseen(context) && regions.Settings is not null && !AreManifests(collection);
@@ -189,8 +205,8 @@ public sealed partial class DocumentTable
     /// </summary>
     private AcceptOutcome KeepAfter(HlcTimestamp droppedAt, ChangeEvent change, in ApplyContext context)
     {
-        var at = new HlcTimestamp(droppedAt.Value + 1);
         var version = change.Version!;
+        var at = TimeAfter(droppedAt, version.At);
 
         // Regions that keep the same version independently must derive the same revision.
         var rev = Revisions.Next(
@@ -205,6 +221,13 @@ public sealed partial class DocumentTable
             SentMs = 0,
             Again = true,
         };
+
+        // A write to a Manual collection counts as its creation, so that a concurrent change of the strategy decides no conflict.
+        if (change.Strategy == ConflictStrategy.Manual && !version.IsDeletion)
+        {
+            kept = kept with { StrategyAt = new HlcTimestamp(droppedAt.Value + 1) };
+        }
+
         if (Get(change.Collection)?.Versions(change.Key!).Versions.Any(current => current.Rev == rev) == true)
         {
             return AcceptOutcome.Stale;

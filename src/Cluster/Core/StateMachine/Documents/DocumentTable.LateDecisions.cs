@@ -32,9 +32,12 @@ public sealed partial class DocumentTable
         return versions.IsEmpty ? NoRev : versions.Latest.Rev;
     }
 
-    /// <summary>Whether the document has changed in a way that the conflict's record does not contain.</summary>
-    /// <param name="counts">The settlements whose results count as contained.</param>
-    public static bool WasWrittenSince(Conflict conflict, VersionSet versions, Func<SettlementRecord, bool> counts)
+    /// <summary>Whether the document has a write or deletion that is neither part of the conflict nor a decision about it.</summary>
+    public static bool WasWrittenSince(Conflict conflict, VersionSet versions) =>
+        WasWrittenSince(conflict, versions, record => record.Settlement.Kind != SettlementKind.Overwritten);
+
+    /// <param name="counts">The settlements whose results do not count as later writes.</param>
+    private static bool WasWrittenSince(Conflict conflict, VersionSet versions, Func<SettlementRecord, bool> counts)
     {
         if (conflict.Live is not null)
         {
@@ -62,8 +65,7 @@ public sealed partial class DocumentTable
             return resolve.Expected == RevOf(collection, conflict.Key) || resolve.Expected == collection.Get(conflict.Key)?.Rev;
         }
 
-        return !WasWrittenSince(
-            conflict, collection.Versions(conflict.Key), record => record.Settlement.Kind != SettlementKind.Overwritten);
+        return !WasWrittenSince(conflict, collection.Versions(conflict.Key));
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Regions;
 
@@ -35,6 +36,9 @@ public sealed class ConflictTable
     /// <summary>Runs after every change of a conflict.</summary>
     internal ChangeHandler? OnChanged { get; set; }
 
+    /// <summary>The cluster's log format.</summary>
+    internal Func<int> LogFormat { get; set; } = () => FormatTable.Newest;
+
     public Conflict? Get(string id) => _conflicts.TryGet(id, out var conflict) ? conflict : null;
 
     /// <summary>The conflict for which a document waits since a decision was taken back; null when there is none, or it was written since.</summary>
@@ -43,7 +47,7 @@ public sealed class ConflictTable
         ? null
         : _reopened.GetViewBetween((collection, key, ""), (collection, key, "\uffff"))
             .Select(item => Get(item.Id)!)
-            .FirstOrDefault(conflict => versions.IsOnly(conflict.Last!.Result));
+            .FirstOrDefault(conflict => IsUnchanged(versions, conflict.Last!));
 
     /// <summary>All of them by id. The table must not change meanwhile.</summary>
     public IEnumerable<Conflict> All() => _conflicts.All().Select(pair => pair.Value);
@@ -112,6 +116,10 @@ public sealed class ConflictTable
             _found[i] = reader.VarInt();
         }
     }
+
+    /// <summary>Two regions can reopen a conflict concurrently, and each then writes a version with the same value.</summary>
+    private bool IsUnchanged(VersionSet versions, SettlementRecord reopening) =>
+        LogFormat() >= FormatTable.KeepsUnseenWrites ? versions.Versions.Any(reopening.Made) : versions.IsOnly(reopening.Result);
 
     private void Put(Conflict conflict, in ApplyContext context)
     {

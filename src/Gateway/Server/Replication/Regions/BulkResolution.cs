@@ -18,8 +18,13 @@ internal static class BulkResolution
     /// <param name="choice">As <see cref="ConflictRequests.Choice"/> made it.</param>
     public static Step PlanOf(ClusterState state, Conflict conflict, ConflictResolve choice)
     {
+        if (DocumentTable.HasLostItsBlobs(conflict))
+        {
+            return new Step(null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, RegionProblems.LostBlobs));
+        }
+
         var collection = state.Documents.Get(conflict.Collection);
-        if (collection is not null && DocumentTable.WasWrittenSince(conflict, collection.Versions(conflict.Key), _ => true))
+        if (collection is not null && DocumentTable.WasWrittenSince(conflict, collection.Versions(conflict.Key)))
         {
             return new Step(null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, WrittenSince));
         }

@@ -104,9 +104,7 @@ internal static class ConflictEndpoints
     {
         if (result is RegionResult.ConflictNotFound && DocumentTable.HasLostItsBlobs(conflict))
         {
-            const string Detail =
-                "The conflict was resolved, or the blob was written since. The losing content is no longer stored.";
-            throw new RefusedRequestException(new ProblemResult(DocumentProblems.RevConflict, Detail));
+            throw new RefusedRequestException(new ProblemResult(DocumentProblems.RevConflict, RegionProblems.LostBlobs));
         }
 
         if (result is RegionResult.NoSuchVersion && command is ConflictResolve { Choice: ConflictChoice.Value })
