@@ -8,13 +8,19 @@ internal sealed record RedisClusterNode(string? Address, string[] Flags, long Ep
 {
     private const int SlotCount = 16384;
 
+    /// <summary>Whether the node is importing a hash slot. Only a node's own line shows that.</summary>
+    public bool IsImporting { get; init; }
+
     public static List<RedisClusterNode> Parse(string reply) =>
     [
         .. reply.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')).Select(node => new RedisClusterNode(
             node[1].Split('@')[0] is [not ':', ..] host ? RedisServers.AddressOf(host[..host.LastIndexOf(':')], host.Split(':')[^1]) : null,
             node[2].Split(','),
             long.Parse(node[6], CultureInfo.InvariantCulture),
-            [.. node[8..].Where(range => range[0] != '[').Select(range => Array.ConvertAll(range.Split('-'), int.Parse)).Select(ends => (ends[0], ends[^1]))])),
+            [.. node[8..].Where(range => range[0] != '[').Select(range => Array.ConvertAll(range.Split('-'), int.Parse)).Select(ends => (ends[0], ends[^1]))])
+        {
+            IsImporting = node.Any(word => word.Contains("-<-", StringComparison.Ordinal)),
+        }),
     ];
 
     /// <summary>Why a node with this view of the cluster rejects writes, to all slots or to some; null if it does not.</summary>

@@ -22,6 +22,9 @@ internal sealed class RedisNode(string address)
 
     public (int First, int Last)[] Slots { get; set; } = [];
 
+    /// <summary>Whether the server has keys of a hash slot that it does not serve yet.</summary>
+    public bool IsImporting { get; set; }
+
     /// <summary>The primary that others say it has; its own address when they say that it is one.</summary>
     public string? SaidPrimary { get; set; }
 

@@ -23,7 +23,12 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
 
         // Redis deletes an empty list, so a target list need not exist.
         var other = (string?)await redis.AskAsync(server.Address, "TYPE", to);
-        return other == type || (type, other) is ("list", "none") ? plan : throw Plan.Refuse($"'{to}' is not a {type} at {server.Address}.");
+        if (other != type && (type, other) is not ("list", "none"))
+        {
+            throw Plan.Refuse($"'{to}' is not a {type} at {server.Address}.");
+        }
+
+        return await WithExpiryAsync(plan, server, to);
     }
 
     public async Task<Plan> PlanPublishAsync(string key, SystemActionRequest request)
@@ -35,20 +40,34 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
         try
         {
             await scripts.RequireScriptAsync(server, [key], command);
-            return new Plan(changes, () => scripts.RunAsync(server, Append, [key], command));
+            return await WithExpiryAsync(new Plan(changes, () => scripts.RunAsync(server, Append, [key], command)), server, key);
         }
         catch (SystemFailure failure) when (EvalUnavailable().IsMatch(failure.Gap.Why))
         {
             // A single command needs no script. RPUSH has no form without an effect, so its permission cannot be checked.
             await (type == "stream" ? scripts.RequireCommandAsync(server, "XADD", key, "0-0", "f", "v") : Task.CompletedTask);
-            return new Plan(changes, async () =>
+            var plan = new Plan(changes, async () =>
             {
                 if ((await redis.AskAsync(server.Address, command[0], [.. command.Skip(1)])).IsNull)
                 {
                     throw RedisScripts.Changed(server, key);
                 }
             });
+            return await WithExpiryAsync(plan, server, key);
         }
+    }
+
+    /// <summary>Messages expire with the key that receives them.</summary>
+    private async Task<Plan> WithExpiryAsync(Plan plan, RedisNode server, string target)
+    {
+        if (redis.EndOf(await redis.AskAsync(server.Address, "PTTL", target)) is not { } end)
+        {
+            return plan;
+        }
+
+        var time = end.ToString("u", CultureInfo.InvariantCulture);
+        var loss = $"'{target}' expires at {time}. Redis then deletes the messages that are still in it.";
+        return plan with { Seen = new[] { plan.Seen, "expires" }, Consequences = [.. plan.Consequences, loss] };
     }
 
     private async Task<(RedisNode Server, string Type)> RequireQueueAsync(string key) =>

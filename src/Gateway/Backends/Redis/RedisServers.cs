@@ -183,6 +183,11 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
                 : throw new IOException(
                     $"The hash slot {slot} has MOVED to {redirect.Groups["to"]} since the last poll. Try again.", moved);
         }
+        catch (RedisConnectionException ask) when (ask.Message.Contains("serving hashslot", StringComparison.Ordinal))
+        {
+            // The client library reports an ASK that it may not follow as a failed connection.
+            throw new IOException("The key's hash slot is being migrated (ASK). Try again.", ask);
+        }
         catch (RedisServerException denied) when (omitsDenied && IsKeyDenied(denied.Message))
         {
             return Denied;

@@ -9,6 +9,8 @@ namespace Quorate.Gateway.Redis;
 /// </summary>
 internal sealed class RedisTopology(ConnectionString address, RedisServers redis)
 {
+    public const string Migrating = "A hash slot is being migrated. Its keys can be missing until the migration ends.";
+
     private const int MaxServers = 128;
 
     /// <summary>How long an unreachable server stays listed after the other servers stop reporting it.</summary>
@@ -35,10 +37,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     public bool HasUnreachableSlots =>
         Primaries.SelectMany(server => server.Slots).Sum(range => range.Last - range.First + 1) is > 0 and < 16384;
 
-    /// <summary>Whether some keys are on a primary that did not respond. Only a poll may read it.</summary>
-    public bool LacksAPrimary => Primaries.Any(server => server.IsCluster)
-        ? HasUnreachableSlots
-        : Groups.Except(_servers.Values.Where(server => server is { IsUp: true, Role: "primary" }).Select(GroupOf)).Any();
+    /// <summary>Why the last poll could not read all keys; null if it could.</summary>
+    public string? WhyIncomplete { get; private set; }
 
     /// <summary>The primaries whose keys belong together. What Sentinel watches under several names does not.</summary>
     public IEnumerable<RedisNode> Stores => _up.Select(server => server.Watched).OfType<string>().Distinct().ToList() is { Count: > 1 } names
@@ -80,6 +80,14 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         var servers = _servers.Values.Reverse().DistinctBy(server => server["run_id"] ?? server.Address).Reverse().ToList();
         _up = servers.Exists(server => server.IsUp) ? [.. servers.Where(server => server.IsUp)] : throw new SystemFailure(failures[0].Gap);
         await (Primaries.FirstOrDefault(server => server.Blocked is null) is { } first ? redis.RequireDatabaseAsync(first.Address) : Task.CompletedTask);
+        var isMigrating = Primaries.Any(server => server.IsImporting);
+        reading.GapIf(isMigrating, "CLUSTER NODES", Migrating);
+        WhyIncomplete = isMigrating ? Migrating : null;
+        if (LacksAPrimary())
+        {
+            WhyIncomplete = "A primary is not reachable, so its keys are unknown.";
+        }
+
         var led = Primaries.Select(GroupOf).ToHashSet();
         servers.ForEach(server => server.Rejection = server.Writes.Evaluate(hasPrimary: led.Contains(GroupOf(server))));
         reading.Rows.AddRange(servers.Select(MemberOf));
@@ -160,6 +168,10 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         return server.Role == "sentinel" ? null
             : head.Watched ?? (head.Slots is [] ? head.Address : string.Join(' ', head.Slots.Take(3).Select(range => $"{range.First}-{range.Last}")));
     }
+
+    private bool LacksAPrimary() => Primaries.Any(server => server.IsCluster)
+        ? HasUnreachableSlots
+        : Groups.Except(_servers.Values.Where(server => server is { IsUp: true, Role: "primary" }).Select(GroupOf)).Any();
 
     /// <summary>After a failover, the former primary keeps its role until Sentinel reconfigures it.</summary>
     private bool IsDeposed(RedisNode server) =>
@@ -267,6 +279,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         server.ClusterFault = null;
         var view = RedisClusterNode.Parse($"{await redis.AskAsync(server.Address, "CLUSTER NODES")}");
         server.ClusterFault = RedisClusterNode.FaultOf(view);
+        server.IsImporting = view.Exists(node => node.IsImporting);
         foreach (var node in view)
         {
             var known = node.Flags.Contains("myself") ? server : node.Address is { } host ? Meet(host, reading) : null;

@@ -87,6 +87,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
         await redis.SayAsync(
             "SADD rq:queues rq:queue:mail", "ZADD rq:failed:mail -1 a", "HSET rq:job:a status failed created_at 1 origin mail",
             "ZADD rq:deferred:new -1 b -1 c", "SADD rq:job:a:dependents b", "SADD rq:job:b:dependents c",
+            "SADD rq:job::c:dependencies b",
             "HSET rq:job:b status deferred created_at 1 origin new", "HSET rq:job:c status deferred created_at 1 origin new");
         await using var queue = await AttachedQueue.AddAsync(gateways, "rq:mail", [redis]);
         var deferred = new AttachedQueue(gateways.Admin, queue.System, "rq:new");
@@ -96,6 +97,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
         Assert.Contains(preview.Consequences!, each => each.EndsWith(": b, c.", StringComparison.Ordinal));
         await deferred.ChangeOneAsync(SystemActions.DeleteJobs, "c");
         await deferred.RowAsync(jobs => jobs.Blocked == 1);
+        Assert.Equal("0", await redis.SayAsync("EXISTS rq:job::c:dependencies"));
     }
 
     [RedisFact]
@@ -121,6 +123,35 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
             await Record.ExceptionAsync(() => queue.ActAsync(SystemActions.DeleteJobs, AllFailed, all));
             Assert.Single((await queue.ListAsync(JobStates.Failed)).Items);
         }
+    }
+
+    [RedisFact]
+    public async Task ANamedJob_WhoseDataChangedAfterThePreview_IsNotDeleted()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(
+            "HSET bull:mail:meta version bullmq:5.0.0", "ZADD bull:mail:failed 5 1", "HSET bull:mail:1 name a data 1");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
+        var request = new SystemActionRequest { Jobs = ["1"] };
+        var preview = await queue.PreviewAsync(SystemActions.DeleteJobs, request);
+        await redis.SayAsync("HSET bull:mail:1 data 2");
+
+        await Assert.ThrowsAsync<Client.QuorateException>(() => queue.ActAsync(SystemActions.DeleteJobs, request, preview));
+    }
+
+    [RedisFact]
+    public async Task APreview_NamesTheExpiryOfTheKeyThatReceivesMessages()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("RPUSH dead a", "RPUSH work b", "EXPIRE work 3600");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?{AttachedQueue.Allow}");
+        SystemPreview[] previews =
+        [
+            await gateways.Admin.PreviewSystemActionAsync(system.Name, SystemActions.Replay, "dead", new(To: "work")),
+            await gateways.Admin.PreviewSystemActionAsync(system.Name, SystemActions.Publish, "work", new(Value: "c")),
+        ];
+
+        Assert.All(previews, preview => Assert.StartsWith("'work' expires at", preview.Consequences![^1]));
     }
 
     [RedisFact]

@@ -53,6 +53,24 @@ public sealed class UnreadJobTests(GuardedFixture gateways)
         await AssertGapsAsync(system, "not reachable", failedJobs: 1);
     }
 
+    [RedisFact]
+    public async Task MigratingSlot_IsAGap()
+    {
+        var (low, high) = await RedisServer.StartClusterAsync(RedisServer.Program);
+        await using var target = low;
+        await using var source = high;
+        var slot = await high.SayAsync("CLUSTER KEYSLOT {a}");
+        await low.SayAsync($"CLUSTER SETSLOT {slot} IMPORTING {await high.SayAsync("CLUSTER MYID")}");
+        await high.SayAsync(
+            "SET {a}k 1", $"CLUSTER SETSLOT {slot} MIGRATING {await low.SayAsync("CLUSTER MYID")}",
+            $"MIGRATE 127.0.0.1 {low.Port} {{a}}k 0 60000");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{low.Address}?allow=keys");
+
+        await AssertGapsAsync(system, "migrated", failedJobs: 0);
+        Assert.Contains("migrated", Assert.Single((await Admin.ListSystemKeysAsync(system.Name)).Skipped!).Why);
+        Assert.Contains("(ASK)", (await Assert.ThrowsAsync<QuorateException>(() => Admin.ListJobsAsync(system.Name, "bull:{a}", "ready"))).Message);
+    }
+
     [Fact]
     public async Task ServerThatWasNeverReached_FailsEveryList()
     {

@@ -90,7 +90,7 @@ public sealed partial class DocumentTable
     {
         _ownDrops.NoteOther(drop);
         var known = _set.HistoryOf(drop.Collection);
-        var history = known.WithCreation(drop.Strategy, drop.StrategyAt).WithDrop(drop.Strategy, drop.At);
+        var history = HistoryWith(drop);
         var isSuperseded = drop.At <= _set.Dropped(drop.Collection)?.At;
         if (isSuperseded && ReferenceEquals(history, known))
         {
@@ -107,6 +107,9 @@ public sealed partial class DocumentTable
 
             KeepUnsent(collection, drop.At, context);
             NoteHidden(collection, drop.At);
+
+            // A write that was kept can have added a creation.
+            history = HistoryWith(drop);
         }
 
         _set.Remember(history);
@@ -119,6 +122,9 @@ public sealed partial class DocumentTable
         Follow(history, context);
         return AcceptOutcome.Applied;
     }
+
+    private StrategyHistory HistoryWith(ChangeEvent drop) =>
+        _set.HistoryOf(drop.Collection).WithCreation(drop.Strategy, drop.StrategyAt).WithDrop(drop.Strategy, drop.At);
 
     /// <summary>Gives the collection the strategy that its history determines.</summary>
     private void Follow(StrategyHistory history, in ApplyContext context)

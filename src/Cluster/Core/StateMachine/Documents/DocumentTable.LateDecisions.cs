@@ -32,7 +32,9 @@ public sealed partial class DocumentTable
         return versions.IsEmpty ? NoRev : versions.Latest.Rev;
     }
 
-    /// <summary>Whether the document has a write or deletion that is neither part of the conflict nor a decision about it.</summary>
+    /// <summary>
+    /// Whether the document has a write or deletion that is neither part of the conflict nor a decision about it.
+    /// </summary>
     public static bool WasWrittenSince(Conflict conflict, VersionSet versions) =>
         WasWrittenSince(conflict, versions, record => record.Settlement.Kind != SettlementKind.Overwritten);
 

@@ -12,9 +12,6 @@ internal sealed class JobQueues : IJobKeys
     /// <summary>How long a queue is read in every poll after a request for it. A request also reads a row again that is older.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
 
-    private static readonly SystemGap Unreachable = new(
-        JobSite.Request, "A primary is not reachable, so its job queues are unknown.");
-
     /// <summary>When each row was last requested.</summary>
     private readonly ConcurrentDictionary<string, DateTimeOffset> _opened = new();
 
@@ -31,7 +28,6 @@ internal sealed class JobQueues : IJobKeys
 
     // Replaced as a whole, because requests read it during a poll.
     private volatile JobSite[] _sites = [];
-    private volatile bool _lacksAPrimary;
 
     public JobQueues(ConnectionString address, RedisServers redis, RedisTopology topology)
     {
@@ -56,9 +52,9 @@ internal sealed class JobQueues : IJobKeys
     {
         RequireSites();
         var gaps = _sites.SelectMany(site => site.Gaps).Distinct().ToList();
-        if (_lacksAPrimary)
+        if (_topology.WhyIncomplete is { } why)
         {
-            gaps.Add(Unreachable);
+            gaps.Add(new(JobSite.Request, why));
         }
 
         return gaps is [] ? null : gaps;
@@ -152,7 +148,6 @@ internal sealed class JobQueues : IJobKeys
     /// <summary>Adds a row for each queue. Call it after <see cref="RecognizeAsync"/>.</summary>
     public async Task ReadAsync(Reading reading)
     {
-        _lacksAPrimary = _topology.LacksAPrimary;
         var groups = _topology.Groups.ToHashSet();
         lock (_gate)
         {
@@ -196,9 +191,9 @@ internal sealed class JobQueues : IJobKeys
 
     private void RequireAbsent(string name, List<string> denied)
     {
-        if (_lacksAPrimary)
+        if (_topology.WhyIncomplete is { } why)
         {
-            throw new SystemFailure(Unreachable);
+            throw new SystemFailure(new(JobSite.Request, why));
         }
 
         if (denied.Intersect(MarkersOf(name)).Any())

@@ -88,6 +88,12 @@ internal sealed class RedisKeyScan(RedisServers redis, RedisTopology topology, s
             skipped.Add(new($"TYPE at {server.Address}", "Keys that the Redis user may not read are not listed.", IsDenied: true));
         }
 
+        // A server redirects a request for a key that it has found only while it imports the key's hash slot.
+        if (types.Exists(type => type.IsNull && type != RedisServers.Denied))
+        {
+            skipped.Add(new($"TYPE at {server.Address}", RedisTopology.Migrating));
+        }
+
         // Some hosted services disable MEMORY.
         var memory = await new Reading(default).OrGapAsync(EachAsync("MEMORY USAGE", names));
         var lengths = new Dictionary<string, long?>();

@@ -40,7 +40,7 @@ internal static class LockProblems
         CommandResult.FenceStale stale => new ProblemResult(
                 ApiProblems.StaleToken,
                 $"'{stale.Lock}' is not held with fencing token {stale.Token}, so the write was rejected. "
-                + "Acquire the lock again, or campaign again. The fence of an election requires log format 9.")
+                + "Acquire the lock again, or campaign again.")
             .With("newestToken", stale.Newest),
         _ => null,
     };

@@ -20,7 +20,8 @@ internal static class BulkResolution
     {
         if (DocumentTable.HasLostItsBlobs(conflict))
         {
-            return new Step(null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, RegionProblems.LostBlobs));
+            return new Step(
+                null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, RegionProblems.LostBlobs));
         }
 
         var collection = state.Documents.Get(conflict.Collection);

@@ -12,7 +12,8 @@ internal static class RegionProblems
         ErrorCodes.DeletionGuardNotFound, Status404NotFound, "The deletion guard holds no deletions");
     public static readonly ProblemKind NothingToUndo = new(ErrorCodes.NothingToUndo, Status409Conflict, "There is no resolution to undo");
 
-    public const string LostBlobs = "The conflict was resolved, or the blob was written since. The losing content is no longer stored.";
+    public const string LostBlobs =
+        "The conflict was resolved, or the blob was written since. The losing content is no longer stored.";
 
     private const int OutboxFullRetryMs = 5000;
 

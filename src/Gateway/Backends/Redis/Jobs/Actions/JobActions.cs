@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
@@ -61,6 +62,9 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
     }
 
     private static string? After(string action) => action == SystemActions.DeleteJobs ? null : JobStates.Ready;
+
+    /// <summary>Covers the beginning and the size of large data.</summary>
+    private static string DigestOf(Job job) => $"{Convert.ToHexString(SHA256.HashData(job.Arguments))} {job.CutBytes}";
 
     private static string? WhyNot(JobQueue queue, string action, string state) =>
         queue.ActionsOf(state).Contains(action) ? null : $"{action} does not apply to {state} jobs of {queue.Library.Title}.";
@@ -128,7 +132,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             ? queue.States.OrderBy(each => WhyNot(queue, action, each) is not null)
             : [state];
         var script = new JobScript(queue, action, writer);
-        var found = await script.WithFlowsAsync(await JobSearch.FindAsync(queue, ids, searched, JobDepth.Brief));
+        var found = await script.WithFlowsAsync(await JobSearch.FindAsync(queue, ids, searched, JobDepth.Listed));
         var eligible = found.FindAll(job => job.Allows(action) && WhyNot(queue, action, job.State) is null);
         var outcomes = eligible.Zip(await script.PreviewAsync(eligible)).ToDictionary(each => each.First.Id, each => each.Second);
         var findings = new JobFindings(ids.Length);
@@ -158,7 +162,8 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             .Select(child => new SystemChange(child.Set.Queue == queue.Name ? child.Text : BullFamily.KeyOf(child), child.Set.State, null));
         return new([.. jobs.Select(job => new SystemChange(job.Id, job.State, After(action))), .. children], ApplyAsync)
         {
-            Seen = selection.Suffix,
+            // An application can replace the data of a job, which changes no stamp.
+            Seen = jobs.Select(DigestOf).Prepend(selection.Suffix).ToList(),
             IdSuffix = selection.Suffix,
             Count = new(jobs.Sum(job => job.Weight), findings.SkippedCount, ids.Length, ids.Length, IsComplete: true),
             Skipped = findings.Skipped,

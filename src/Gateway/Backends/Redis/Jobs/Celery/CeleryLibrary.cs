@@ -140,7 +140,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         // A chain is stored with its last task first.
         var chain = Enumerable.Reverse(workflow.Member("chain").Elements());
         var successors = chain.Concat(workflow.Member("callbacks").Elements()).Append(workflow.Member("chord"));
-        var names = successors.Select(signature => signature.TextOf("task")).OfType<string>().Distinct().ToList();
+        var names = successors.Select(signature => signature.TextOf("task")).OfType<string>().ToList();
         return names is []
             ? null
             : $"These tasks follow it, and do not run: {JobData.Cut(string.Join(", ", names), Job.ListedBytes)}.";

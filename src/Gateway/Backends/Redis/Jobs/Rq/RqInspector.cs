@@ -38,6 +38,9 @@ internal sealed class RqInspector : IJobInspector
         [
             (key, SystemKeyTypes.Hash), (key + ":dependents", SystemKeyTypes.Set), (key + ":dependencies", SystemKeyTypes.Set),
             ($"{queue.Layout.Base}results:{job.Id}", SystemKeyTypes.Stream),
+
+            // RQ's own name for the dependencies has a second colon.
+            ($"{queue.Layout.Base}job::{job.Id}:dependencies", SystemKeyTypes.Set),
         ];
     }
 

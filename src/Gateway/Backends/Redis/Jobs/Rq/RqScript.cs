@@ -62,6 +62,7 @@ internal static class RqScript
             local repeats = job.state ~= 'completed' and read('HGET', key, 'repeats_left')
             if repeats and (tonumber(repeats) or 0) > 0 then note('Its remaining repetitions (' .. repeats .. ') do not run.') end
             for _, part in ipairs({'', ':dependents', ':dependencies'}) do drop(key .. part) end
+            drop(base .. 'job::' .. job.id .. ':dependencies')
             drop(base .. 'results:' .. job.id)
         end
 
