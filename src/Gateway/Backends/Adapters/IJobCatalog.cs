@@ -9,7 +9,7 @@ internal interface IJobCatalog
     /// <summary>Call it before any other request for a queue. It finds and reads a queue that polls have not reached.</summary>
     Task OpenAsync(string queue);
 
-    /// <summary>Why a read across queues can lack some of them; null if it is complete.</summary>
+    /// <summary>Why a read can lack some queues of its scope; null if it is complete.</summary>
     /// <exception cref="SystemFailure">It is not known which queues exist.</exception>
     IReadOnlyList<SystemGap>? GapsOf(JobScope scope);
 

@@ -191,6 +191,38 @@ public sealed class UnseenWriteTests
     }
 
     [Fact]
+    public void ManualWrite_AfterAStrategyChangeThatItHadNotSeen_KeepsManual()
+    {
+        Create(ConflictStrategy.Manual);
+        _eu.Apply(new CollectionDrop(Name));
+        _eu.Apply(new CollectionCreate(Name, ConflictStrategy.LastWriterWins));
+        Put(_eu, "k", "2");
+        Put(_us, "k", "3");
+
+        Exchange();
+
+        Assert.Equal(ConflictStatus.Open, Assert.Single(_ap.State.Regions.Conflicts.All()).Status);
+    }
+
+    [Theory]
+    [InlineData(false, ConflictStatus.Overwritten)]
+    [InlineData(true, ConflictStatus.Open)]
+    public void Drop_ClosesAReopenedConflict_UnlessItIsRefused(bool isRefused, ConflictStatus status)
+    {
+        _us = new ModelRegion("us", Tick, hasGuard: isRefused);
+        var id = Conflict(ConflictStrategy.Manual, "l", "m");
+        _eu.Apply(new ConflictResolve(id, ConflictChoice.Region, "eu"));
+        _eu.Apply(new ConflictUndo(id));
+        _eu.Apply(new CollectionDrop(Name));
+        ModelRegion.Exchange(All);
+        _us.Apply(new DeletionGuardRefuse(Name, 10));
+
+        Exchange();
+
+        Assert.Equal(status, _ap.State.Regions.Conflicts.Get(id)!.Status);
+    }
+
+    [Fact]
     public void ConflictThatTwoRegionsReopen_BlocksWrites()
     {
         var id = Conflict(ConflictStrategy.Manual);

@@ -140,6 +140,19 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task AStream_ThatGainsAGroupAfterThePreview_IsNotDeleted()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("XADD events * a 1");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=keys,delete-key");
+
+        await Assert.ThrowsAsync<Client.QuorateException>(
+            () => system.ActAsync(SystemActions.DeleteKey, "events", between: () => redis.SayAsync("XGROUP CREATE events late 0")));
+
+        Assert.Equal("1", await redis.SayAsync("EXISTS events"));
+    }
+
+    [RedisFact]
     public async Task APreview_NamesTheExpiryOfTheKeyThatReceivesMessages()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -164,6 +177,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
             "RPUSH b:mail:wait 1",
             "SADD r:queues r:queue:mail", "RPUSH r:queue:mail a", "HSET r:job:a created_at 2026-01-01T00:00:00Z",
             "SADD h.queues mail", "RPUSH h.queue:mail a", "HSET h.job:a Method Send CreatedAt 1700000000000",
+            "HSET c_unacked tag []", "ZADD c_unacked_index 1 tag",
             "SET user:1:id 7", "RPUSH user:1:wait a", "SADD user:queues a");
         await using var queue = await AttachedQueue.AddAsync(gateways, "", [redis], Allow);
         var system = queue.System;
@@ -174,6 +188,8 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
             Assert.Contains($"jobs={option} ", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, key, new(Value: "{}")));
         }
 
+        Assert.Contains(
+            "jobs=celery:c_ ", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.DeleteKey, "c_unacked"));
         await system.ActAsync(SystemActions.Publish, "shop:queue:mail", new(Value: SidekiqJob));
         await system.ActAsync(SystemActions.Publish, "app:mail", new(Value: CeleryTask("[[],{},{}]")));
         await system.ActAsync(SystemActions.Publish, "user:1:wait", new(Value: "x"));

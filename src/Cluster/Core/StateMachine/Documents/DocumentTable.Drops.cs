@@ -68,6 +68,13 @@ public sealed partial class DocumentTable
         }
 
         var history = _set.HistoryOf(change.Collection).WithCreation(change.Strategy, change.StrategyAt);
+        if (!isDropped && ManualAgain(change, history) is { } creation)
+        {
+            history = history.WithCreation(ConflictStrategy.Manual, creation.At);
+            regions.See(creation.At);
+            regions.Offer(creation, context);
+        }
+
         _set.Remember(history);
         if (!isDropped && Get(change.Collection) is null)
         {
@@ -121,6 +128,20 @@ public sealed partial class DocumentTable
 
         Follow(history, context);
         return AcceptOutcome.Applied;
+    }
+
+    /// <summary>As in <see cref="KeepAfter"/>, for a write that is later than the drop but had not seen it.</summary>
+    private ChangeEvent? ManualAgain(ChangeEvent write, StrategyHistory history)
+    {
+        var droppedAt = history.DroppedAt(ConflictStrategy.Manual);
+        if (write is not { Strategy: ConflictStrategy.Manual, Version.IsDeletion: false, Number: > 0, Again: false }
+            || history.CreatedAt(ConflictStrategy.Manual) > droppedAt)
+        {
+            return null;
+        }
+
+        var at = new HlcTimestamp(droppedAt.Value + 1);
+        return new ChangeEvent(regions.Self, 0, ChangeKind.CreateCollection, at, write.Collection, ConflictStrategy.Manual, at);
     }
 
     private StrategyHistory HistoryWith(ChangeEvent drop) =>

@@ -11,6 +11,8 @@ public sealed partial class DocumentTable
     /// <summary>Stands for the revision of a document that has neither a value nor a tombstone.</summary>
     private const string NoRev = "0";
 
+    private const string DroppedReason = "The collection was dropped.";
+
     /// <summary>
     /// The revision that a resolution names to show that it has seen all versions of the document, also deletions.
     /// </summary>
@@ -109,7 +111,12 @@ public sealed partial class DocumentTable
     /// </summary>
     private Settlement? StillOpen(DocumentCollection collection, string key, in ApplyContext context)
     {
-        if (!KeepsUnseen(context) || collection.Strategy != ConflictStrategy.Manual || ConflictOf(collection, key) is not { } id)
+        if (!KeepsUnseen(context) || collection.Strategy != ConflictStrategy.Manual)
+        {
+            return null;
+        }
+
+        if ((ConflictOf(collection, key) ?? ClosedByDrop(collection, key)) is not { } id)
         {
             return null;
         }
@@ -117,5 +124,38 @@ public sealed partial class DocumentTable
         var versions = regions.Conflicts.Get(id)!.Versions;
         return new Settlement(
             id, collection.Strategy, SettlementKind.Undone, versions.Versions, versions.Latest.Region, context.Reason);
+    }
+
+    /// <summary>
+    /// Runs before a drop. A reopened conflict outlives its versions, and would otherwise stay open without a collection. Each
+    /// document keeps its value, because another region can refuse the drop.
+    /// </summary>
+    private void CloseReopened(DocumentCollection collection, in ApplyContext context)
+    {
+        if (!KeepsUnseen(context))
+        {
+            return;
+        }
+
+        foreach (var conflict in regions.Conflicts.ReopenedIn(collection.Name))
+        {
+            var before = collection.Versions(conflict.Key);
+            if (before.IsConflict || before.IsEmpty)
+            {
+                continue;
+            }
+
+            var settlement = new Settlement(
+                conflict.Id, collection.Strategy, SettlementKind.Overwritten, conflict.Versions.Versions, Reason: DroppedReason);
+            Write(collection, conflict.Key, before, Next(before, regions.Self, before.Latest.Value, context), settlement, context);
+        }
+    }
+
+    /// <returns>The id of the conflict that <see cref="CloseReopened"/> has closed, if the document is unchanged since.</returns>
+    private string? ClosedByDrop(DocumentCollection collection, string key)
+    {
+        var versions = collection.Versions(key).Versions;
+        return regions.Conflicts.Undecided(collection.Name, key)
+            .FirstOrDefault(conflict => conflict.Last!.Settlement.Reason == DroppedReason && versions.Any(conflict.Last.Made))?.Id;
     }
 }

@@ -167,6 +167,7 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
 
     private DocumentResult.CollectionDropped Drop(DocumentCollection collection, CollectionDrop drop, in ApplyContext context)
     {
+        CloseReopened(collection, context);
         var (count, at) = (collection.Count, regions.Stamp(context.Time));
         NoteOwn(drop, collection.Strategy, at, context);
         regions.Offer(self => ChangeOf(self, collection, ChangeKind.DropCollection, at), context);

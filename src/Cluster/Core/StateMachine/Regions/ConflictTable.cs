@@ -17,6 +17,7 @@ public sealed class ConflictTable
         left.At != right.At ? left.At.CompareTo(right.At) : string.CompareOrdinal(left.Id, right.Id)));
 
     // Those that wait for somebody although their versions stand against each other no more: a decision was taken back.
+    // One that a drop has closed stays here, because a refusal of that drop opens it again.
     private readonly SortedSet<(string Collection, string Key, string Id)> _reopened = new(Comparer<(string Collection, string Key, string Id)>.Create(ByKey));
 
     private readonly long[] _found = new long[(int)ConflictStrategy.Manual + 1];
@@ -45,9 +46,18 @@ public sealed class ConflictTable
     /// <param name="versions">The document's.</param>
     public Conflict? Reopened(string collection, string key, VersionSet versions) => _reopened.Count == 0
         ? null
-        : _reopened.GetViewBetween((collection, key, ""), (collection, key, "\uffff"))
-            .Select(item => Get(item.Id)!)
-            .FirstOrDefault(conflict => IsUnchanged(versions, conflict.Last!));
+        : Undecided(collection, key)
+            .FirstOrDefault(conflict => conflict.Status == ConflictStatus.Open && IsUnchanged(versions, conflict.Last!));
+
+    /// <summary>The Manual conflicts of a document whose versions are gone, and that have no resolution.</summary>
+    internal IEnumerable<Conflict> Undecided(string collection, string key) =>
+        _reopened.GetViewBetween((collection, key, ""), (collection, key, "\uffff")).Select(item => Get(item.Id)!);
+
+    internal List<Conflict> ReopenedIn(string collection) =>
+    [
+        .. _reopened.Where(item => item.Collection == collection).Select(item => Get(item.Id)!)
+            .Where(conflict => conflict.Status == ConflictStatus.Open),
+    ];
 
     /// <summary>All of them by id. The table must not change meanwhile.</summary>
     public IEnumerable<Conflict> All() => _conflicts.All().Select(pair => pair.Value);
@@ -157,7 +167,7 @@ public sealed class ConflictTable
             return;
         }
 
-        if (conflict.Status == ConflictStatus.Open)
+        if (conflict is { Strategy: ConflictStrategy.Manual, Status: not ConflictStatus.Resolved })
         {
             var item = (conflict.Collection, conflict.Key, conflict.Id);
             _ = present ? _reopened.Add(item) : _reopened.Remove(item);

@@ -24,7 +24,16 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
 
     public JobQueue? Find(string queue) => queues.Find(queue);
 
-    public IReadOnlyList<SystemGap>? GapsOf(JobScope scope) => scope.Queue is null ? queues.Gaps() : null;
+    public IReadOnlyList<SystemGap>? GapsOf(JobScope scope)
+    {
+        if (scope.Queue is null)
+        {
+            return queues.Gaps();
+        }
+
+        var isUnknown = Require(scope.Queue).Row.State == SystemStates.Unknown;
+        return isUnknown ? [new("Reading job queues", "The last poll could not read the queue.")] : null;
+    }
 
     public Task OpenAsync(string queue) => queues.OpenAsync(queue);
 

@@ -93,11 +93,12 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
             SystemActions.ExpireKey => new(name, ExpiryOf(expiry), request.TtlMs is { } ms ? $"expires in {ms} ms" : ExpiryOf("never")),
             _ => new(name, state[1].IsNull ? type : $"{type} of length {state[1]}", null),
         };
-        var losses = type == SystemKeyTypes.Stream ? await LossesAsync(server, key, action, request) : [];
+        var stream = type == SystemKeyTypes.Stream ? await GroupsAtRiskAsync(server, key, action, request) : null;
+        var losses = stream is null ? [] : await LossesAsync(stream, action, request);
         return new Plan([change], ApplyAsync)
         {
             // With the content in an append's preview, a repeated request cannot append twice.
-            Seen = appends ? [type, content] : expected,
+            Seen = (string[])[.. appends ? [type, content] : expected, .. stream?.Groups ?? []],
             Consequences = isChecked && state[4].IsNull ? [.. losses, PartlyCompared] : losses,
         };
 
@@ -112,23 +113,25 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
         }
     }
 
-    private async Task<List<string>> LossesAsync(RedisNode server, byte[] stream, string action, SystemActionRequest request)
+    /// <returns>Null if the action takes no entry from a group.</returns>
+    private async Task<StreamLosses?> GroupsAtRiskAsync(RedisNode server, byte[] stream, string action, SystemActionRequest request)
     {
         var removesEntry = action == SystemActions.EditKey && request.Remove == true;
         if (!removesEntry && action is not (SystemActions.DeleteKey or SystemActions.RenameKey) && request.TtlMs is null)
         {
-            return [];
+            return null;
         }
 
-        var losses = await StreamLosses.ReadAsync(redis, server.Address, stream);
-        return action switch
-        {
-            _ when removesEntry => await losses.OfEntriesAsync([request.Element!]),
-            SystemActions.DeleteKey => losses.OfStream("is deleted"),
-            SystemActions.RenameKey => losses.OfStream("moves to the new name, where its consumers do not read"),
-            _ => losses.OfStream("is deleted when the stream expires"),
-        };
+        return await StreamLosses.ReadAsync(redis, server.Address, stream);
     }
+
+    private static async Task<List<string>> LossesAsync(StreamLosses losses, string action, SystemActionRequest request) => action switch
+    {
+        SystemActions.EditKey when request.Remove == true => await losses.OfEntriesAsync([request.Element!]),
+        SystemActions.DeleteKey => losses.OfStream("is deleted"),
+        SystemActions.RenameKey => losses.OfStream("moves to the new name, where its consumers do not read"),
+        _ => losses.OfStream("is deleted when the stream expires"),
+    };
 
     /// <summary>A rename never overwrites a key, and never moves one into the keys of a job library.</summary>
     private async Task<byte[]> RequireNewNameAsync(RedisNode server, string key, string? to)

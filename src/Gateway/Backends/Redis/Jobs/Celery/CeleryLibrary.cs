@@ -35,6 +35,9 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     private volatile Installation _known = new([], [], []);
 
+    /// <summary>An application without the default queue has no binding with a fixed name, but has these keys together.</summary>
+    private volatile bool _hasUnacked;
+
     public string Name => JobLibraries.Celery;
 
     public string Title => "Celery";
@@ -56,8 +59,12 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     public string PayloadMember => "body";
 
+    private string[] UnackedKeys => [prefix + "unacked", prefix + "unacked_index"];
+
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
+        _hasUnacked |= UnackedKeys.All(found.Contains);
+
         // Remote control and events use temporary queues, which hold no tasks.
         var exchanges = found.Select(key => JobData.After(key, _bindings)).OfType<string>()
             .Where(exchange => exchange != "celeryev" && !exchange.EndsWith(".pidbox", StringComparison.Ordinal));
@@ -89,8 +96,8 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
             : "As after a purge, the result of a deleted task stays pending, and its chain or chord does not continue.",
     };
 
-    public bool Owns(string key) => _known is { Bindings: not [] } known && JobData.After(key, prefix) is { } name
-        && (known.Lists.Contains(key) || IsBookkeeping(name));
+    public bool Owns(string key) => (_known.Bindings is not [] || _hasUnacked) && JobData.After(key, prefix) is { } name
+        && (_known.Lists.Contains(key) || IsBookkeeping(name));
 
     /// <summary>A task names its route. The list is a queue if the route leads to it, or if the route's bindings are not all known.</summary>
     public bool OwnsList(string key, byte[] next, bool isPrefixGuessed)
@@ -125,7 +132,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     /// <summary>By default, each queue is bound to an exchange of the same name.</summary>
     public IEnumerable<string> CluesFor(string key, bool isThorough) => JobData.After(key, prefix) is not { } name ? []
         : key.StartsWith(_bindings, StringComparison.Ordinal) ? [key]
-        : Fixed.Contains(name) ? Registries
+        : Fixed.Contains(name) ? [.. Registries, .. UnackedKeys]
         : isThorough || name == "celery" || name.Contains(Separator, StringComparison.Ordinal) ? [_bindings + name.Split(Separator)[0], .. Registries]
         : [];
 
