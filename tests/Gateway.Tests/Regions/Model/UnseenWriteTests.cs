@@ -1,14 +1,11 @@
 using System.Text;
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.Blobs;
-using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Changes;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Core.StateMachine.Regions;
-using Quorate.Core.StateMachine.Replication;
 using Quorate.Gateway.CollectionChanges;
 using Quorate.Gateway.Regions;
 
@@ -17,7 +14,7 @@ namespace Quorate.Gateway.Tests.Regions.Model;
 /// <summary>
 /// The outcomes that <see cref="SyncModelTests"/> allows several of, and those that need time or an earlier log format.
 /// </summary>
-public sealed class UnseenWriteTests
+public sealed partial class UnseenWriteTests
 {
     private const string Name = "c";
     private const int Released = FormatTable.KeepsUnseenWrites - 1;
@@ -255,43 +252,6 @@ public sealed class UnseenWriteTests
     }
 
     [Fact]
-    public void BlobDeletion_AgainstAnUpload_IsShownAsADeletion_AndTheUploadCanBeSelected()
-    {
-        PutBlob(_eu, "b", content: 1);
-        Exchange();
-        PutBlob(_us, "b", content: 2);
-        _eu.Apply(new BlobDelete("b"));
-        Exchange();
-
-        var view = ConflictViews.Of(_eu.State, Assert.Single(_eu.State.Regions.Conflicts.All()));
-        Assert.Equal([("eu", true), ("us", false)], view.Versions.Select(version => (version.Region, version.Deleted)));
-        Assert.Null(view.Current);
-
-        _eu.Apply(new ConflictResolve(view.Id, ConflictChoice.Region, "us", Expected: view.Rev));
-        Exchange();
-        Assert.Equal(2UL, _ap.State.Blobs.Get("b")!.Sha256.First);
-    }
-
-    [Theory]
-    [InlineData(true, 7)]
-    [InlineData(false, 0)]
-    public void DeletionGuard_HoldsBlobs(bool refuses, int left)
-    {
-        _us = new ModelRegion("us", Tick, hasGuard: true);
-        var ids = Enumerable.Range(0, 10).Select(number => $"b{number}").ToList();
-        ids.ForEach(id => PutBlob(_eu, id, content: 1));
-        Exchange();
-        ids.ForEach(id => _eu.Apply(new BlobDelete(id)));
-        ModelRegion.Exchange(All);
-        Assert.Equal(7, _us.State.Blobs.Count);
-
-        _us.Apply(refuses ? new DeletionGuardRefuse(SyncEntry.BlobCollection, 10) : new DeletionGuardRelease(SyncEntry.BlobCollection, 10));
-        Exchange();
-
-        Assert.Equal(left, _eu.State.Blobs.Count);
-    }
-
-    [Fact]
     public void KeyThatIsUsedAgainAfterADrop_KeepsTheEarlierLosers_AndUndoStaysWithItsOwnVersions()
     {
         var id = Conflict(ConflictStrategy.Manual);
@@ -374,12 +334,6 @@ public sealed class UnseenWriteTests
 
     private static CommandResult Put(ModelRegion region, string key, string value) =>
         region.Apply(new DocumentPut(Name, key, null, region.Name, Encoding.UTF8.GetBytes(value)));
-
-    private static void PutBlob(ModelRegion region, string id, ulong content)
-    {
-        var digest = new Digest(content, 0, 0, 0);
-        Assert.IsType<BlobResult.Written>(region.Apply(new BlobPut(id, 1, digest, ChunkList.Of([digest]), "text/plain")));
-    }
 
     private void PutAndDelete(int from, int count)
     {
