@@ -74,7 +74,8 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
     {
         await Client.CutLinkAsync("eu", "us", "a test");
         await Eventually.HoldsAsync(async () => (await Client.GetRegionsAsync()).Links.Any(link => link is { From: "us", To: "eu", State: RegionLinkStates.Cut }));
-        var loser = await PutAsync("eu", Content(Chunk + 1));
+        var lost = Content(Chunk + 1);
+        var loser = await PutAsync("eu", lost);
         await Eventually.HoldsAsync(() => regions.Gateway.Service<RegionSet>().Find("us")!.Cluster.Peek(state => state.Time)
             > regions.Gateway.Service<RegionSet>().First.Cluster.Peek(state => state.Blobs.Get(_name)!.ModifiedAt));
         var winner = await PutAsync("us", Content(Chunk + 2));
@@ -88,6 +89,8 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
 
         var conflict = Assert.Single((await Client.ListConflictsAsync(collection: SyncEntry.BlobCollection, prefix: _name)).Items);
         Assert.Equal((ConflictStatuses.Automatic, 2), (conflict.Status, conflict.Versions.Count));
+        var backup = await _http.GetByteArrayAsync("/api/v1/cluster/backup?region=eu&blobs=true&record=false");
+        Assert.True(backup.AsSpan().IndexOf(lost.AsSpan(0, Chunk)) > 0, "A backup must contain the blob that can still be selected.");
         await Client.In("ap").ResolveConflictAsync(conflict.Id, new ResolveConflictRequest(Region: "eu"));
         foreach (var region in All)
         {

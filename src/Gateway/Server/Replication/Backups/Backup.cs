@@ -28,7 +28,7 @@ internal static class Backup
         BackupQuery query, ClusterClient cluster, RegionBlobs region, ChunkBuffers buffers, TimeProvider time, HttpResponse answer, CancellationToken cancel)
     {
         var (frozen, membership, chunks) = await cluster.ReadAsync(
-            state => (state.Freeze(), MembershipOf(cluster), query.Blobs ? state.Blobs.Range("").SelectMany(blob => blob.Chunks.All()).ToHashSet() : []),
+            state => (state.Freeze(), MembershipOf(cluster), query.Blobs ? state.Blobs.ChunksToBackUp() : []),
             cancel);
         var snapshot = await Task.Run(() => Write(frozen, membership), cancel);
         var name = $"quorate-{frozen.AppliedIndex}";
