@@ -178,6 +178,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
             "SADD r:queues r:queue:mail", "RPUSH r:queue:mail a", "HSET r:job:a created_at 2026-01-01T00:00:00Z",
             "SADD h.queues mail", "RPUSH h.queue:mail a", "HSET h.job:a Method Send CreatedAt 1700000000000",
             "HSET c_unacked tag []", "ZADD c_unacked_index 1 tag",
+            "SADD ns:queues mail", "SET ns:stat:processed 1", "SET ns:stat:failed 1",
             "SET user:1:id 7", "RPUSH user:1:wait a", "SADD user:queues a");
         await using var queue = await AttachedQueue.AddAsync(gateways, "", [redis], Allow);
         var system = queue.System;
@@ -190,6 +191,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
 
         Assert.Contains(
             "jobs=celery:c_ ", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.DeleteKey, "c_unacked"));
+        await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.DeleteKey, "ns:stat:processed");
         await system.ActAsync(SystemActions.Publish, "shop:queue:mail", new(Value: SidekiqJob));
         await system.ActAsync(SystemActions.Publish, "app:mail", new(Value: CeleryTask("[[],{},{}]")));
         await system.ActAsync(SystemActions.Publish, "user:1:wait", new(Value: "x"));

@@ -95,7 +95,7 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     }
 
     public IEnumerable<string> CluesFor(string key, bool isThorough) => JobData.After(key, prefix) is not { } name ? []
-        : Fixed.Contains(name) ? Registries
+        : Fixed.Contains(name) || (isThorough && IsBookkeeping(name)) ? Registries
         : name.StartsWith("queue:", StringComparison.Ordinal) ? [prefix + "queues"]
         : [];
 
@@ -114,6 +114,10 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     };
 
     public RedisValue DataOf(Job job) => SidekiqJob.Enqueued(job.Entry, store.Time.GetUtcNow());
+
+    /// <summary>The statistics, and the running jobs of a process.</summary>
+    private static bool IsBookkeeping(string name) => name.StartsWith("stat:", StringComparison.Ordinal)
+        || name.EndsWith(":work", StringComparison.Ordinal) || name.EndsWith(":workers", StringComparison.Ordinal);
 
     private string? WhyReadOnly(string? version) => JobLayout.UnknownVersion(Title, version, 6, 8);
 
