@@ -47,9 +47,8 @@ public sealed class RedisPermissionTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"redis://shop:secret@{redis.Address}?allow=keys");
 
         await system.RowsAsync<SystemQueue>(rows => rows is [{ Name: "shop:jobs", Jobs: not null }, { Name: "shop:mail", Depth: 1 }]);
-        var gap = Assert.Single(system.Watch.View.Gaps);
-        Assert.True(gap.IsDenied);
-        Assert.Contains("may not read", gap.Why);
+        Assert.Equal(["Finding job queues", $"TYPE at {redis.Address}"], system.Watch.View.Gaps.Select(gap => gap.Request).Order());
+        Assert.All(system.Watch.View.Gaps, gap => Assert.True(gap.IsDenied && gap.Why.Contains("may not read", StringComparison.Ordinal)));
         var keys = await gateways.Admin.ListSystemKeysAsync(system.Name);
         Assert.Equal(["shop:jobs:meta", "shop:mail"], keys.Keys.Select(key => key.Name));
         Assert.True(Assert.Single(keys.Skipped!).IsDenied);
