@@ -84,6 +84,13 @@ public sealed partial class BlobTable
         }
     }
 
+    /// <summary>The chunks of all blobs, and of the losing blobs that a resolution can still select.</summary>
+    public HashSet<Digest> ChunksToBackUp()
+    {
+        var losers = _losers.All().SelectMany(pair => pair.Value).Select(content => content.Chunks);
+        return [.. Range("").Select(blob => blob.Chunks).Concat(losers).SelectMany(chunks => chunks.All())];
+    }
+
     /// <summary>Keeps the content of versions that lost, here where it is, as long as an operator can still decide for them.</summary>
     internal void Keep(string id, VersionSet versions)
     {

@@ -55,13 +55,6 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
     /// <summary>Blobs by id with a prefix, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
     public IEnumerable<BlobManifest> Range(string prefix, string? from = null) => _blobs.Range(prefix, from);
 
-    /// <summary>The chunks of all blobs, and of the losing blobs that a resolution can still select.</summary>
-    public HashSet<Digest> ChunksToBackUp()
-    {
-        var losers = _losers.All().SelectMany(pair => pair.Value).Select(content => content.Chunks);
-        return [.. Range("").Select(blob => blob.Chunks).Concat(losers).SelectMany(chunks => chunks.All())];
-    }
-
     /// <summary>Blobs that were committed after an entry of the log, oldest first. The table must not change meanwhile.</summary>
     public IEnumerable<BlobManifest> CommittedAfter(long index) => _byIndex.From((index + 1, "")).Select(pair => pair.Value);
 
