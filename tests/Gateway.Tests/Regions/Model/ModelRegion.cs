@@ -10,7 +10,7 @@ using Quorate.Core.StateMachine.Regions.Exchange;
 namespace Quorate.Gateway.Tests.Regions.Model;
 
 /// <summary>
-/// A region's state machine, with its real outbox and inbox, in virtual time. A list stands in for the coordinator.
+/// A region's state machine, with its real outbox and inbox, in virtual time. A list is the fake coordinator.
 /// </summary>
 internal sealed class ModelRegion
 {

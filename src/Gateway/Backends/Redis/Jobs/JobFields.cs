@@ -11,7 +11,7 @@ internal sealed class JobFields(string[] names, RedisResult reply)
     /// <summary>Whether the key exists and is not a hash.</summary>
     public bool IsWrongType => _values is [];
 
-    /// <summary>Stands in for the fields that were too large to request.</summary>
+    /// <summary>The beginning and the size of each field that was too large to request.</summary>
     public IReadOnlyDictionary<string, CutValue>? Cuts { get; init; }
 
     public bool IsEmpty => Array.TrueForAll(_values, value => value.IsNull);

@@ -19,7 +19,7 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
     private readonly Dictionary<string, DateTimeOffset> _deniedAt = [];
     private Task _recognition = Task.CompletedTask;
 
-    /// <summary>A queue's key that a scan has found, and that the user may not read. Polls test it until the next scan.</summary>
+    /// <summary>A queue's key that a scan has found, and that the user may not read. Polls test it for up to 10 minutes.</summary>
     private (string? Key, DateTimeOffset ScannedAt) _deniedMarker;
 
     /// <summary>Why the last poll can have missed queues.</summary>
