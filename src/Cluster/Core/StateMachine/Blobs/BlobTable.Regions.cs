@@ -85,7 +85,7 @@ public sealed partial class BlobTable
     }
 
     /// <summary>The chunks of all blobs, and of the losing blobs that a resolution can still select.</summary>
-    public HashSet<Digest> ChunksToBackUp()
+    public SortedSet<Digest> ChunksToBackUp()
     {
         var losers = _losers.All().SelectMany(pair => pair.Value).Select(content => content.Chunks);
         return [.. Range("").Select(blob => blob.Chunks).Concat(losers).SelectMany(chunks => chunks.All())];

@@ -78,7 +78,8 @@ internal static class Backup
     }
 
     /// <summary>A chunk that no node has is left out: a restored node says what it lacks, and nothing else is lost for it.</summary>
-    private static async Task WriteArchiveAsync(Stream response, FileStream snapshot, HashSet<Digest> chunks, ChunkReplicas nodes, ChunkBuffers buffers, CancellationToken cancel)
+    private static async Task WriteArchiveAsync(
+        Stream response, FileStream snapshot, SortedSet<Digest> chunks, ChunkReplicas nodes, ChunkBuffers buffers, CancellationToken cancel)
     {
         var buffer = buffers.Rent();
         try
