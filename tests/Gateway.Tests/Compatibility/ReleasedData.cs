@@ -74,6 +74,9 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
             // An alert that fires after the start is dated back to its cause, which can be within the recorded period.
             response["items"]?.AsArray().RemoveAll(item => item!["topic"]?.GetValue<string>() == "system.alert.fired"
                 && !recorded!["items"]!.AsArray().Any(known => JsonNode.DeepEquals(known, item)));
+
+            // The list of kinds covers the whole archive, including this process's notice that the host's disk is low.
+            response["kinds"]?.AsArray().RemoveAll(kind => kind!.GetValue<string>() == "disk");
         }
 
         return Stored(responses).ToJsonString();
