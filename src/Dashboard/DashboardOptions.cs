@@ -19,6 +19,9 @@ public sealed class DashboardOptions
     /// <summary>Whether the console offers to set a password or to sign in with one. Byzantine mode stores no passwords.</summary>
     public bool HasPasswords { get; set; } = true;
 
+    /// <summary>Whether the gateway runs the demo, whose faults are staged.</summary>
+    public bool IsDemo { get; set; }
+
     /// <summary>Whether the gateway runs the demo without its job queues, because <c>redis-server</c> is not installed.</summary>
     public bool DemoLacksRedis { get; set; }
 

@@ -78,6 +78,7 @@ public static class DashboardServiceCollectionExtensions
         .AddScoped<Curl>()
         .AddScoped<Clock>()
         .AddScoped<KeyDeletion>()
+        .AddScoped<EnableOffers>()
         .AddScoped<MudLocalizer, LibraryWords>()
         .AddLocalizationInterceptor(provider => new DefaultLocalizationInterceptor(provider.GetRequiredService<ILoggerFactory>(), provider.GetRequiredService<MudLocalizer>())
         {

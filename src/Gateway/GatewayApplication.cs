@@ -30,8 +30,8 @@ internal static class GatewayApplication
             options.AccessToken = AccessFeature.TokenOfCircuit;
             options.Provider = ProviderConfiguration.AuthorityOf(builder.Configuration, ProviderConfiguration.Oidc)?.Host;
             options.TokenDirectory = GatewayConfiguration.AsksWhoItIs(builder.Configuration) ? GatewayConfiguration.DataDirectory(builder.Configuration) : null;
-            options.DemoLacksRedis = GatewaySettings.DemoEnabled.Read(builder.Configuration)
-                && Demo.DemoRedisServer.Find() is null;
+            options.IsDemo = GatewaySettings.DemoEnabled.Read(builder.Configuration);
+            options.DemoLacksRedis = options.IsDemo && Demo.DemoRedisServer.Find() is null;
             options.MaxPayloadBytes = (int)GatewaySettings.MaxPayloadBytes.Read(builder.Configuration);
         });
         builder.Services.AddOptions<DashboardOptions>().Configure<RegionsOptions>((options, regions) => options.Regions = regions.AreOff ? [] : [regions.Served[0], .. regions.All.Where(region => region != regions.Served[0])]);

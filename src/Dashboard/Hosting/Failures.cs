@@ -37,6 +37,8 @@ internal static class Failures
     public static string Describe(Exception exception, Text text) => exception switch
     {
         QuorateException { Problem.Extensions: { } members } when members.ContainsKey(StateLoading.ProblemMember) => text["Loading.Refusal"],
+        QuorateException { Code: ErrorCodes.ActionRefused } refused =>
+            text.Translation("Refusal", refused.Code, refused.Message) ?? Format.Name(refused.Message),
         QuorateException refused => text.Refusal(refused.Code, refused.Message),
         ExplainedException explained => explained.Message,
         TaskCanceledException => text["Failure.Timeout"],

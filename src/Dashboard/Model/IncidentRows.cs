@@ -13,9 +13,28 @@ internal static class IncidentRows
         return [.. incidents.Concat(groups[true]).OrderBy(group => ProblemGrouping.Order(group.Severity))];
     }
 
-    /// <summary>The number of rows for a view, which lists only some problems of each kind.</summary>
-    public static int Count(ProblemsView view) =>
-        Of(view.Items).Count + ProblemGrouping.Count(view) - ProblemGrouping.Group(view.Items).Count;
+    /// <summary>The open incidents. A group of problems that has no incident yet counts as one.</summary>
+    /// <param name="severity">Null for all.</param>
+    public static int Count(ProblemsView view, string? severity = null)
+    {
+        var problems = view.Items.Where(problem => severity is null || problem.Severity == severity).ToList();
+        var incidents = problems.Select(problem => problem.IncidentId).OfType<string>().Distinct().Count();
+        var groups = ProblemGrouping.Group(problems);
+        var unlisted = severity is null ? ProblemGrouping.Count(view) - groups.Count : 0;
+        return incidents + groups.Count(group => group.All.All(problem => problem.IncidentId is null)) + unlisted;
+    }
+
+    /// <returns>Null if no incident is known to be open.</returns>
+    public static ScopeHealth? Summary(ProblemsView? view, Text text)
+    {
+        var open = view is null ? 0 : Count(view);
+        if (open == 0)
+        {
+            return null;
+        }
+
+        return new(RowSeverities.Worst(view!.Counts.Select(count => count.Severity)), text.Count("Incident.OpenCount", open));
+    }
 
     /// <summary>A problem has no incident while it is pending, or beyond its rule's limit of alerts.</summary>
     private static bool IsFolded(ProblemGroup group) =>

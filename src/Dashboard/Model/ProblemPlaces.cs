@@ -9,14 +9,9 @@ public static class ProblemPlaces
     /// <summary>The page, with the affected object open if the page has a panel for it.</summary>
     public static string AddressOf(HealthProblem problem) => AddressOf(problem, problem.Target, problem.Info.Page);
 
-    internal static bool RejectsWrites(HealthProblem problem) => problem.Target.Aspect == ProblemTarget.Writes;
-
     /// <summary>Whether the server's page, with its memory, clients and persistence, explains a problem of a Redis.</summary>
-    internal static bool IsOfServer(HealthProblem problem) => problem is
-    {
-        Kind: ProblemKinds.SystemDegraded,
-        Cause: SystemCauses.OutOfMemory or SystemCauses.Evictions or SystemCauses.SaveFailed or SystemCauses.TooManyClients,
-    };
+    internal static bool IsOfServer(HealthProblem problem) =>
+        problem.Kind == ProblemKinds.SystemDegraded && SystemCauses.IsOfServer(problem.Cause);
 
     private static string AddressOf(HealthProblem problem, ProblemTarget target, string page) =>
         (problem.Info.About, page, target.Subject) switch

@@ -26,6 +26,11 @@ public sealed record QuorumPreflight(
 
         var remain = text["Preflight.Remain", HealthyAfter, Voters];
         var survives = Survives == 0 ? text["Quorum.NoTolerance"] : text.Count("Preflight.Survives", Survives);
+        if (WritesGoOn && HealthyBefore <= Voters / 2)
+        {
+            return text["Preflight.WritesResume", HealthyAfter, Voters, survives];
+        }
+
         return WritesGoOn ? text["Preflight.WritesGoOn", remain, survives] : text["Preflight.WritesStop", remain];
     }
 

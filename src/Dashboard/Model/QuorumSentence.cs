@@ -3,7 +3,8 @@ namespace Quorate.Dashboard.Model;
 /// <summary>The one sentence that says whether to worry.</summary>
 public sealed record QuorumSentence(Severity Severity, string Sentence)
 {
-    private const int MaxNamedSystems = 2;
+    /// <summary>The fault without the details of Raft; null if the sentence is short already.</summary>
+    internal string? Brief { get; init; }
 
     public static QuorumSentence Of(Topology? topology, Text text, Clock clock)
     {
@@ -14,7 +15,8 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
 
         if (topology.Consortium is { } consortium)
         {
-            return ConsensusWords.Sentence(consortium, text);
+            var consensus = ConsensusWords.Sentence(consortium, text);
+            return consensus with { Brief = consensus.Severity == Severity.Critical ? text["Quorum.None"] : Degraded(text) };
         }
 
         if (!topology.HasQuorum)
@@ -28,7 +30,7 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
             ? text["Quorum.LeaderSince", topology.Leader, clock.Minute(since)]
             : text["Quorum.Leader", topology.Leader];
         var sentence = string.Join(text["Quorum.Comma"], voters, tolerance, leader, text["Quorum.Term", Format.Number(topology.Term)]);
-        return new QuorumSentence(SeverityOf(topology), sentence);
+        return new QuorumSentence(SeverityOf(topology), sentence) { Brief = Degraded(text) };
     }
 
     /// <summary>Of all regions: where writes work, and where the next failure stops them.</summary>
@@ -49,7 +51,8 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
             .. unknown.Length > 0 ? [text["Quorum.UnknownIn", unknown]] : Array.Empty<string>(),
         ];
         var severity = stopped.Length > 0 ? Severity.Critical : rows.All(row => row.Severity == Severity.Healthy) ? Severity.Healthy : Severity.Warning;
-        return new QuorumSentence(severity, string.Join(text["Quorum.Comma"], parts));
+        var brief = stopped.Length > 0 ? parts[0] : Degraded(text);
+        return new QuorumSentence(severity, string.Join(text["Quorum.Comma"], parts)) { Brief = brief };
 
         string Names(Func<RegionRow, bool> which) => string.Join(text["Quorum.Comma"], rows.Where(which).Select(row => row.Id));
     }
@@ -68,36 +71,25 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
     internal QuorumSentence WithOtherRegions(RegionsView? regions, string? shown, Text text) =>
         regions?.Regions.Where(region => region.Id != shown && region.Quorum is { Leader: null }).Select(region => region.Id).ToList() is [_, ..] stopped
             && shown is not null
-            ? new(Severity.Critical, $"{text["Quorum.StoppedIn", string.Join(text["Quorum.Comma"], stopped)]} · {text["Board.Place", shown]} {Sentence}")
+            ? new(Severity.Critical, text["Quorum.StoppedIn", string.Join(text["Quorum.Comma"], stopped)])
             : this;
 
     /// <summary>A quorum shows nothing about attached systems or other critical problems. The sentence is healthy only if those are too.</summary>
     internal QuorumSentence WithSystems(IEnumerable<SystemView> systems, ProblemsView? problems, Text text)
     {
-        var attached = systems.Where(system => system.Name != SystemView.Own).ToList();
-        var critical = problems?.Items.Where(problem => problem.Severity == ProblemSeverities.Critical).ToList() ?? [];
-        var clauses = critical.Where(ProblemPlaces.RejectsWrites)
-            .Select(problem => (Name: problem.Target.System, State: "writes", Severity: Severity.Critical))
-            .Concat(attached.Select(StateOf).Where(each => each.Severity != Severity.Healthy))
-            .DistinctBy(each => each.Name).OrderBy(each => each.Severity != Severity.Critical).ToList();
-        var own = attached.Count > 0 ? Sentence.Replace(text["Quorum.Everywhere"], text["Sentence.OwnWrites"], StringComparison.Ordinal) : Sentence;
-        var said = clauses.Take(MaxNamedSystems).Select(each => text[$"Sentence.System.{each.State}", each.Name]).ToList();
-        if (clauses.Count > MaxNamedSystems)
+        if (Severity == Severity.Critical)
         {
-            said.Add(text["Scope.More", clauses.Count - MaxNamedSystems]);
+            return this;
         }
 
-        var isCritical = clauses.Exists(each => each.Severity == Severity.Critical);
-        if (!isCritical && Severity != Severity.Critical && critical.Count > 0)
+        if (problems?.Items.FirstOrDefault(problem => problem.Severity == ProblemSeverities.Critical) is { } critical)
         {
-            said.Insert(0, text.Count("Problems.Now", problems!.Counts.Where(count => count.Severity == ProblemSeverities.Critical).Sum(count => count.Count)));
-            isCritical = true;
+            return new(Severity.Critical, text.Of(critical));
         }
 
-        var trouble = string.Join(text["Quorum.Comma"], said);
-        return said.Count == 0 ? this with { Sentence = own }
-            : Severity == Severity.Critical ? this with { Sentence = $"{own} · {trouble}" }
-            : new(isCritical ? Severity.Critical : Severity.Warning, $"{trouble} · {own}");
+        var troubled = systems.Where(system => system.Name != SystemView.Own).Select(StateOf)
+            .Where(each => each.Severity != Severity.Healthy).OrderByDescending(each => each.Severity).ToList();
+        return troubled is [var worst, ..] ? new(worst.Severity, text[$"Sentence.System.{worst.State}", worst.Name]) : this;
     }
 
     private static (string Name, string State, Severity Severity) StateOf(SystemView system) => system.Freshness switch
@@ -116,8 +108,10 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
         var missing = Majority(topology.Voters) - counting;
         var need = missing > 0 ? text.Count("Quorum.Need", missing) : text["Quorum.Electing"];
         var sentence = string.Join(text["Quorum.Comma"], text["Quorum.None"], voters, need, text["Quorum.Term", Format.Number(topology.Term)]);
-        return new QuorumSentence(Severity.Critical, sentence);
+        return new QuorumSentence(Severity.Critical, sentence) { Brief = text["Quorum.None"] };
     }
+
+    private static string Degraded(Text text) => text["Sentence.System.degraded", "Quorate"];
 
     /// <summary>A cluster of one never survives a failure, so that alone is no reason to warn.</summary>
     private static Severity SeverityOf(Topology topology)

@@ -23,6 +23,8 @@ public sealed record ChartScale(DateTimeOffset From, DateTimeOffset To, double T
         TimeSpan.FromHours(1), TimeSpan.FromHours(6), TimeSpan.FromDays(1), TimeSpan.FromDays(2), TimeSpan.FromDays(7), TimeSpan.FromDays(28), TimeSpan.FromDays(91),
     ];
 
+    private static readonly double[] RoundSeconds = [60, 120, 240, 600, 1200, 1800, 3600, 7200, 21_600, 43_200, 86_400, 172_800, 691_200];
+
     /// <param name="least">The least that the axis reaches.</param>
     /// <param name="shortest">The least time that it spans; null: <see cref="ShortestSpan"/>.</param>
     /// <returns>Null when there is nothing to draw.</returns>
@@ -40,7 +42,24 @@ public sealed record ChartScale(DateTimeOffset From, DateTimeOffset To, double T
         var first = samples.Min(sample => sample.At);
         var span = shortest ?? ShortestSpan;
         var from = to - first < span ? to - span : first;
-        return new ChartScale(from, to, RoundUp(Math.Max(least, drawn.Max(sample => sample.Value!.Value))), width, height);
+        var highest = Math.Max(least, drawn.Max(sample => sample.Value!.Value));
+        return new ChartScale(from, to, TopFor(highest, series.First().Format), width, height);
+    }
+
+    /// <summary>The end of an axis whose labels are round in their unit: no half node, and no "1 h 23 min".</summary>
+    private static double TopFor(double highest, Func<double?, string> format)
+    {
+        var top = RoundUp(highest);
+        if (format(1) == "1")
+        {
+            return top is 1 or 5 ? top + 1 : top;
+        }
+
+        // A duration is measured in seconds or in milliseconds.
+        var tops = RoundSeconds.Concat(RoundSeconds.Select(seconds => seconds * 1000)).Where(each => each >= highest).Order();
+        return tops.Prepend(top).FirstOrDefault(each => HasOneUnit(each) && HasOneUnit(each / 2), top);
+
+        bool HasOneUnit(double value) => format(value).Split(Format.Space).Length <= 2;
     }
 
     public double X(DateTimeOffset at) => (at - From) / (To - From) * Width;

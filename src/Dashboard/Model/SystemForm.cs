@@ -51,6 +51,33 @@ public sealed class SystemForm
         return form;
     }
 
+    /// <summary>The connection strings that a text can mean. A usual port determines the kind of a bare address.</summary>
+    internal static IReadOnlyList<string> Completions(string text)
+    {
+        var address = text.Trim();
+        if (address.Contains("://", StringComparison.Ordinal) || !int.TryParse(address.Split('?')[0].Split(':')[^1], out var port))
+        {
+            return [text];
+        }
+
+        string[] kinds = port switch
+        {
+            6379 or 26379 => ["redis"],
+            2379 => ["etcd"],
+            9092 => ["kafka"],
+            _ => ["redis", "etcd", "kafka"],
+        };
+        return [.. kinds.Select(kind => $"{kind}://{address}")];
+    }
+
+    /// <summary>A copy with another text and the same choices.</summary>
+    internal SystemForm With(string text)
+    {
+        var copy = (SystemForm)MemberwiseClone();
+        copy.Text = text;
+        return copy;
+    }
+
     public bool Allows(string operation) => Allowed.Contains(operation);
 
     public void Allow(IReadOnlyList<string> operations, bool isAllowed)

@@ -79,7 +79,28 @@ function onKeyDown(event) {
 // date and says so. The server speaks several times as often.
 const silenceMs = 10_000;
 
+// A page that fails again within this time is not reloaded, so that a permanent error causes no loop.
+const reloadPauseMs = 30_000;
+const reloadDelayMs = 3000;
+
+// The framework reports a failed circuit only by showing its error strip, and never reconnects it.
+function onCircuitFailed() {
+  document.documentElement.dataset.disconnected = '';
+  for (const indicator of document.querySelectorAll('[data-testid=live-indicator]')) {
+    indicator.dataset.state = 'reconnecting';
+    indicator.replaceChildren();
+  }
+  if (Date.now() - Number(sessionStorage.getItem('quorate-failed-at')) > reloadPauseMs) {
+    sessionStorage.setItem('quorate-failed-at', Date.now());
+    setTimeout(() => location.reload(), reloadDelayMs);
+  }
+}
+
 function startCircuit() {
+  new MutationObserver(changes => {
+    if (changes.some(({ target }) => target.id === 'blazor-error-ui' && target.style.display === 'block')) onCircuitFailed();
+  }).observe(document.body, { subtree: true, attributeFilter: ['style'] });
+
   // A gateway that started anew knows nothing of this page: it loads again, and finds what was typed.
   document.getElementById('components-reconnect-modal')?.addEventListener('components-reconnect-state-changed', event => {
     if (event.detail.state === 'rejected') location.reload();
@@ -90,11 +111,13 @@ function startCircuit() {
       configureSignalR: builder => builder.withServerTimeout(silenceMs).withKeepAliveInterval(silenceMs / 2),
       reconnectionHandler: {
         onConnectionDown: (...reasons) => {
+          document.documentElement.dataset.disconnected = '';
           setConnected(false);
           Blazor.defaultReconnectionHandler.onConnectionDown(...reasons);
         },
         onConnectionUp: () => {
           Blazor.defaultReconnectionHandler.onConnectionUp();
+          delete document.documentElement.dataset.disconnected;
           onReconnected();
           setConnected(true);
         },

@@ -12,6 +12,10 @@ public partial class Choices
     [Parameter, EditorRequired]
     public required string Label { get; set; }
 
+    /// <summary>Whether the choices narrow one list. Otherwise they are tabs.</summary>
+    [Parameter]
+    public bool IsFilter { get; set; }
+
     /// <summary>Each choice's test id is this, a hyphen and its id.</summary>
     [Parameter, EditorRequired]
     public required string TestId { get; set; }

@@ -36,6 +36,10 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     [Parameter]
     public bool Orders { get; set; } = true;
 
+    /// <summary>Whether a row has something to show here. The column is left out until a row does.</summary>
+    [Parameter]
+    public Func<TRow, bool>? Has { get; set; }
+
     public override string PropertyName => Id;
 
     [CascadingParameter]
@@ -44,6 +48,12 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     internal bool IsShown => !this.GetState(column => column.Hidden);
 
     internal object? ValueOf(TRow row) => (Export ?? By)(row);
+
+    /// <summary>A column stays once it was needed, so that the table does not jump.</summary>
+    internal bool IsNeeded { get; set; }
+
+    /// <summary>A template can show words for a missing value, so it counts as filled unless the table says otherwise.</summary>
+    internal bool IsFilledBy(TRow row) => Has?.Invoke(row) ?? ((Cell is not null && !Table.IsSparse) || By(row) is not (null or ""));
 
     protected override void OnInitialized()
     {
@@ -55,7 +65,8 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
         Resizable = true;
         DragAndDropEnabled = !Table.IsFirst(this);
         CellClass = $"{(Numeric ? "n " : "")}{(Secondary ? "secondary" : "")}";
-        CellClassFunc = row => Numeric && By(row.Value) is 0 or 0L or 0d ? "zero" : "";
+        CellClassFunc = row => $"{(Numeric && By(row.Value) is 0 or 0L or 0d ? "zero" : "")} {Blank()}";
+        HeaderClassFunc = _ => Blank();
         HeaderClass = $"{CellClass} column-{Id}";
         InitialSortDirection = Numeric ? SortDirection.Descending : SortDirection.Ascending;
         if (Model.SortOrder.Parse(Table.Sort) is { } order && order.Column == Id)
@@ -71,6 +82,8 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
         Table.Remove(this);
         base.Dispose(disposing);
     }
+
+    private string Blank() => Table.Needs(this) ? "" : "blank";
 
     /// <summary>The first cell names the row, and leads to it: rows themselves cannot take the keyboard's focus.</summary>
     private RenderFragment Draw(CellContext<Held<TRow>> context) => builder =>

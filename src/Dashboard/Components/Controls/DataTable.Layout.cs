@@ -3,6 +3,20 @@ namespace Quorate.Dashboard.Components.Controls;
 /// <summary>Which columns an operator wants, and in which order, is remembered in the browser. Widths are remembered there too, by the page itself.</summary>
 public partial class DataTable<TRow>
 {
+    /// <summary>Whether a column without values is left out even if it has a template.</summary>
+    [Parameter]
+    public bool IsSparse { get; set; }
+
+    internal bool Needs(Column<TRow> column)
+    {
+        if (!column.IsNeeded && (IsFirst(column) || _byKey.Values.Any(row => column.IsFilledBy(row.Value))))
+        {
+            column.IsNeeded = true;
+        }
+
+        return column.IsNeeded || _byKey.Count == 0;
+    }
+
     private async Task RecallColumnsAsync()
     {
         if (await browser.RecallAsync<ColumnChoice>(RowTestId) is not { } choice)
@@ -23,6 +37,7 @@ public partial class DataTable<TRow>
 
     private async Task ToggleAsync(Column<TRow> column)
     {
+        column.IsNeeded = true;
         await column.ToggleAsync();
         await RememberColumnsAsync();
     }

@@ -44,6 +44,7 @@ internal static class Icons
         ["retry"] = """<path d="M13 8a5 5 0 1 1-1.5-3.6M13 2v3h-3"/>""",
         ["more"] = """<circle cx="8" cy="3" r=".7"/><circle cx="8" cy="8" r=".7"/><circle cx="8" cy="13" r=".7"/>""",
         ["up"] = """<path d="m4 10 4-4 4 4"/>""",
+        ["right"] = """<path d="m6 4 4 4-4 4"/>""",
         ["down"] = """<path d="m4 6 4 4 4-4"/>""",
         ["transfer"] = """<path d="M2 5.5h11M10 2.5l3 3-3 3M14 11H3M6 8l-3 3 3 3"/>""",
         ["election"] = """<path d="M2 9h12v5H2zM5 9V2h6v7M6.5 5.3l1.2 1.2 2-2.4"/>""",

@@ -39,6 +39,12 @@ public abstract class MenuComponent : LiveComponent
     /// <summary>The pages that the mode has and that the account can use.</summary>
     protected IEnumerable<MenuPage> Pages => MenuPage.Offered(Store.Topology, User);
 
+    private protected IReadOnlyList<SystemTab> AttachedTabs => Systems.FirstOrDefault(each => each.Name == Attached?.System) is { } open
+        ? SystemTabs.Of(open, Regions.Problems)
+        : [];
+
+    private protected bool IsDetail => ObjectAddresses.IsDetail(Address);
+
     protected override void OnInitialized()
     {
         base.OnInitialized();

@@ -87,6 +87,9 @@ public sealed record MenuPage(
     /// <summary>The address of the tab that leads to it.</summary>
     public string Tab => Under ?? Address;
 
+    /// <summary>Whether the page is a part of the tab above it, and is reached by a link.</summary>
+    internal bool IsLinked => Under is not null && Under == LinkedFrom;
+
     /// <summary>The list of rows that the page shows; null if it shows none.</summary>
     public string? Facet => SystemPlaces.FacetOf(Path);
 

@@ -14,12 +14,14 @@ public partial class TopBar(Clock clock, ShownRegion region, OtherRegions others
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Problems, Topics.Systems];
 
     /// <summary>The time picker links to the current second.</summary>
-    protected override object? RenderKey => (Sentence, IsStale, Store.Topology?.Environment, clock.Now.ToUnixTimeSeconds());
+    protected override object? RenderKey => (Sentence, others.ProblemsVersion, IsStale, Store.Topology?.Environment, clock.Now.ToUnixTimeSeconds());
 
     private QuorumSentence Sentence =>
         (region.IsOpen ? QuorumSentence.Of(Store.Topology, Store.Regions, Text) : QuorumSentence.Of(Store.Topology, Text, clock))
             .With(others.Problems, Text).WithOtherRegions(Store.Regions, region.Id, Text).WithSystems(Systems, others.Problems, Text)
             .WhileLoading(others.All.Select(each => each.Live.Store).Append(Store).Any(store => store.Topology?.Loading is not null), Text);
+
+    private ProblemsView? Problems => others.Problems;
 
     private IEnumerable<SystemView> Systems => Store.Systems.Concat(others.All.Skip(1).SelectMany(each => each.Live.Store.Systems));
 

@@ -25,7 +25,8 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
         var other = (string?)await redis.AskAsync(server.Address, "TYPE", to);
         if (other != type && (type, other) is not ("list", "none"))
         {
-            throw Plan.Refuse($"'{to}' is not a {type} at {server.Address}.");
+            var advice = other == "none" ? " It does not exist. Create the stream first, or choose an existing one." : "";
+            throw Plan.Refuse($"'{to}' is not a {type} at {server.Address}.{advice}");
         }
 
         return await WithExpiryAsync(plan, server, to);

@@ -17,6 +17,9 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
     private long _bytes;
     private long _dropped;
 
+    /// <summary>Raised with the region of each change, even if the archive is disabled.</summary>
+    public event Action<string, EventView>? Changed;
+
     public ArchiveOptions Options => options;
 
     public bool ArchivesAuditWrites => options.AuditWrites;
@@ -32,7 +35,11 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
     public static IEnumerable<RecordRow> Gap(string region, DateTimeOffset at, CodedMessage what) =>
         RowsOf(region, what.ToEvent(at, "system.archive.gap", ProblemSeverities.Warning, null), isMark: true);
 
-    public void Add(string region, EventView change, bool isMark = false) => Add(RowsOf(region, change, isMark));
+    public void Add(string region, EventView change, bool isMark = false)
+    {
+        Add(RowsOf(region, change, isMark));
+        Changed?.Invoke(region, change);
+    }
 
     public void Add(params IEnumerable<RecordRow> records)
     {

@@ -13,12 +13,17 @@ internal sealed class DemoBlobs(BlobReceiver receiver)
     /// <summary>What a film brings at once.</summary>
     private const int Step = 256 << 10;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(600);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private int _film;
 
-    public Task TakePicture(string product, CancellationToken cancel) =>
-        PutAsync($"demo/pictures/{product}.jpg", "image/jpeg", new MemoryStream(Content(product[0], PictureBytes + (product.Length * 90_000))), null, cancel);
+    /// <summary>Each picture is stored once. Another upload would change nothing.</summary>
+    public async Task TakePicture(string product, CancellationToken cancel)
+    {
+        var content = Content(product[0], PictureBytes + (product.Length * 90_000));
+        await PutAsync($"demo/pictures/{product}.jpg", "image/jpeg", new MemoryStream(content), null, cancel);
+        await Task.Delay(Timeout.Infinite, cancel);
+    }
 
     public async Task SendFilm(CancellationToken cancel)
     {

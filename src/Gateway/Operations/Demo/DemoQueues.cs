@@ -29,11 +29,12 @@ internal sealed class DemoQueues(Func<Command, CancellationToken, Task<CommandRe
     public async Task Pack(string packer, CancellationToken cancel)
     {
         await CreatedAsync(cancel);
-        foreach (var message in await TakeAsync(Orders, packer, 4, cancel))
+        var orders = await TakeAsync(Orders, packer, 8, cancel);
+        if (orders.Count > 0)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(60 + (120 * Random.Shared.NextDouble())), cancel);
-            await execute(new QueueAck(Orders, [message.Receipt]), cancel);
-            await execute(new QueueEnqueue(Mails, [Mail(message.Id)]), cancel);
+            await Task.Delay(TimeSpan.FromMilliseconds(120 * orders.Count), cancel);
+            await execute(new QueueAck(Orders, [.. orders.Select(order => order.Receipt)]), cancel);
+            await execute(new QueueEnqueue(Mails, [.. orders.Select(order => Mail(order.Id))]), cancel);
         }
     }
 
@@ -41,10 +42,10 @@ internal sealed class DemoQueues(Func<Command, CancellationToken, Task<CommandRe
     public async Task SendMails(CancellationToken cancel)
     {
         await CreatedAsync(cancel);
-        foreach (var message in await TakeAsync(Mails, "demo/postman", 10, cancel))
+        var mails = await TakeAsync(Mails, "demo/postman", 20, cancel);
+        foreach (var arrives in mails.GroupBy(mail => mail.Id % 50 != 7, mail => mail.Receipt))
         {
-            var reaches = message.Id % 50 != 7;
-            await execute(reaches ? new QueueAck(Mails, [message.Receipt]) : new QueueNack(Mails, [message.Receipt], DelayMs: 2_000), cancel);
+            await execute(arrives.Key ? new QueueAck(Mails, [.. arrives]) : new QueueNack(Mails, [.. arrives], DelayMs: 2_000), cancel);
         }
     }
 

@@ -36,21 +36,21 @@ internal sealed class DemoWorkload(
         var workflows = new DemoWorkflows(Execute);
         return Task.WhenAll(
         [
-            Forever(WriteStock, TimeSpan.FromMilliseconds(200), stoppingToken),
-            Forever(WriteReservation, TimeSpan.FromSeconds(2), stoppingToken),
+            Forever(WriteStock, TimeSpan.FromSeconds(1), stoppingToken),
+            Forever(WriteReservation, TimeSpan.FromSeconds(4), stoppingToken),
             .. Workers.Select((worker, number) => Forever(
                 cancel => TakeLock(worker, cancel), TimeSpan.FromSeconds(2 + number), stoppingToken)),
             Forever(Deadlock, TimeSpan.FromSeconds(25), stoppingToken),
-            Forever(queues.PlaceOrders, TimeSpan.FromMilliseconds(400), stoppingToken),
-            Forever(cancel => queues.Pack("demo/packer-1", cancel), TimeSpan.FromMilliseconds(20), stoppingToken),
-            Forever(cancel => queues.Pack("demo/packer-2", cancel), TimeSpan.FromMilliseconds(20), stoppingToken),
+            Forever(queues.PlaceOrders, TimeSpan.FromSeconds(2), stoppingToken),
+            Forever(cancel => queues.Pack("demo/packer-1", cancel), TimeSpan.FromSeconds(2), stoppingToken),
+            Forever(cancel => queues.Pack("demo/packer-2", cancel), TimeSpan.FromSeconds(2), stoppingToken),
             Forever(queues.ClearDead, TimeSpan.FromMinutes(30), stoppingToken),
-            Forever(queues.SendMails, TimeSpan.FromMilliseconds(300), stoppingToken),
+            Forever(queues.SendMails, TimeSpan.FromSeconds(2), stoppingToken),
             .. Workers.Take(3).Select(worker => Forever(cancel => crew.Stand(Prefix + worker, cancel), TimeSpan.FromSeconds(3), stoppingToken)),
             .. Workers.Take(3).Select(worker => Forever(cancel => crew.HandOver(Prefix + worker, cancel), TimeSpan.FromSeconds(90), stoppingToken)),
-            Forever(shop.Browse, TimeSpan.FromMilliseconds(300), stoppingToken),
+            Forever(shop.Browse, TimeSpan.FromSeconds(3), stoppingToken),
             Forever(shop.Reprice, TimeSpan.FromSeconds(5), stoppingToken),
-            Forever(documents.Serve, TimeSpan.FromMilliseconds(300), stoppingToken),
+            Forever(documents.Serve, TimeSpan.FromSeconds(2), stoppingToken),
             Forever(cancel => documents.Index(cluster.Peek(state => state.Sync.Last), cancel), TimeSpan.FromSeconds(8), stoppingToken),
             .. regions.Options.AreEmbedded
                 ?
@@ -58,7 +58,7 @@ internal sealed class DemoWorkload(
                     Forever(elsewhere.Serve, TimeSpan.FromSeconds(2), stoppingToken),
                     Forever(elsewhere.NoteDelivery, TimeSpan.FromSeconds(4), stoppingToken),
                     Forever(elsewhere.FillCart, TimeSpan.FromSeconds(5), stoppingToken),
-                    Forever(elsewhere.Invoice, TimeSpan.FromSeconds(1), stoppingToken),
+                    Forever(elsewhere.Invoice, TimeSpan.FromSeconds(2), stoppingToken),
                     Forever(elsewhere.HoldLock, TimeSpan.FromSeconds(3), stoppingToken),
                 ]
                 : (Task[])[],
@@ -67,9 +67,9 @@ internal sealed class DemoWorkload(
                     .Select((product, number) => Forever(cancel => files.TakePicture(product, cancel), TimeSpan.FromSeconds(3 + (12 * number)), stoppingToken))
                     .Append(Forever(files.SendFilm, TimeSpan.FromSeconds(4), stoppingToken))
                 : [],
-            Forever(workflows.Start, TimeSpan.FromSeconds(4), stoppingToken),
+            Forever(workflows.Start, TimeSpan.FromSeconds(8), stoppingToken),
             .. DemoWorkflows.Queues.Select(queue => Forever(cancel => workflows.Work(queue, cancel), TimeSpan.FromMilliseconds(200), stoppingToken)),
-            Forever(crew.Tell, TimeSpan.FromSeconds(1), stoppingToken),
+            Forever(crew.Tell, TimeSpan.FromSeconds(2), stoppingToken),
             Forever(crew.Adjust, TimeSpan.FromSeconds(4), stoppingToken),
         ]);
     }

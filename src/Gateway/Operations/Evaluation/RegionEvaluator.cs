@@ -108,7 +108,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             facet,
             [.. rows.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
             [.. scopes.OfType<UnknownScope>()],
-            [.. Problems.Where(problem => problem.Facet == facet)],
+            [.. Problems.Where(problem => (SystemCauses.IsOfServer(problem.Cause) ? SystemFacets.Members : problem.Facet) == facet)],
             [.. watches.Select(watch => watch.View with { Region = Id })]);
     }
 
@@ -119,6 +119,12 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             var link = read is SystemLag { System: SystemView.Own, Type: OwnCluster.Link } lag ? lag : null;
             var ofRegions = link is null ? [] : verdicts[null].Where(verdict => Affects(verdict.Problem, link));
             var row = Apply(read.Region is null && Id is not null ? read with { Region = Id } : read, [.. verdicts[read.Id], .. ofRegions]);
+            if (row is SystemLeader { State: SystemStates.Ok } && SystemCauses.IsOfServer(row.Cause))
+            {
+                // The server's own row reports the fault. Its leadership is intact.
+                row = row with { Severity = RowSeverities.Info };
+            }
+
             var isKnown = link is null
                 ? unknown is null or { Reason: UnknownReasons.Partial }
                 : link.State == SystemStates.Stopped || (HasQuorum(link.Name) && HasQuorum(link.Reads));

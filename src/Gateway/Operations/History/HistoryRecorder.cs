@@ -2,6 +2,7 @@ using Quorate.Gateway.Archive;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Events;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Settings;
@@ -13,7 +14,7 @@ namespace Quorate.Gateway.History;
 /// <summary>Hands to the archive, once a second, what a region measured and what happened there. What is heard again after a restart has the same natural keys.</summary>
 internal sealed class HistoryRecorder(
     Region region, ArchiveIntake archive, SeriesSampler sampler, TimelineStore timeline, ITopologySource topology, SystemSet systems,
-    IConfiguration configuration, GatewayId gateway, MonitoringFaults faults, TimeProvider time) : BackgroundService
+    ChangeFeed feed, IConfiguration configuration, GatewayId gateway, MonitoringFaults faults, TimeProvider time) : BackgroundService
 {
     /// <summary>Series of queues, locks and problems are many, and most are zero. They are left out once they have been so for this long.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(2);
@@ -34,6 +35,7 @@ internal sealed class HistoryRecorder(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        archive.Changed += AddToTimeline;
         if (!archive.Options.Enabled)
         {
             return;
@@ -44,6 +46,16 @@ internal sealed class HistoryRecorder(
         await foreach (var _ in time.EachSecondAsync(stoppingToken))
         {
             faults.Guard("history", Record);
+        }
+    }
+
+    /// <summary>The timeline has the cluster's own events already. It lacks alerts and repairs.</summary>
+    private void AddToTimeline(string regionId, EventView change)
+    {
+        var isRepair = AuditedAction.Of(change) is { Error: null, Operation: "actOnSystem" or "forceReleaseLock" };
+        if (regionId == region.Id && (isRepair || change.Kind == "alert"))
+        {
+            feed.Report(change);
         }
     }
 
@@ -85,7 +97,11 @@ internal sealed class HistoryRecorder(
     {
         foreach (var notice in timeline.After(_notice))
         {
-            archive.Add(region.Id, notice, isMark: notice.Kind is "leader" or "node" or "region" or "membership" or "annotation");
+            if (notice.Kind is not ("alert" or "audit"))
+            {
+                archive.Add(region.Id, notice, isMark: notice.Kind is "leader" or "node" or "region" or "membership" or "annotation");
+            }
+
             _notice = notice.Id;
         }
     }

@@ -28,7 +28,7 @@ public partial class SystemDialog
     [Parameter]
     public bool Opens { get; set; }
 
-    /// <summary>The value of <c>allow</c> that the user came to enable. It is marked, but not selected.</summary>
+    /// <summary>The value of <c>allow</c> that the user came to enable. Its box is selected when the dialog opens.</summary>
     [Parameter]
     public string? Operation { get; set; }
 
@@ -88,23 +88,50 @@ public partial class SystemDialog
 
         _failure = await Failures.OfAsync(async () => _stored = await Client.GetSystemConnectionAsync(Name), Text);
         _form = SystemForm.Of(_stored?.ConnectionString ?? "");
+        if (_form.Groups.FirstOrDefault(group => group.Operations.Contains(_wanted)) is { } wanted)
+        {
+            _form.Allow(wanted.Operations, isAllowed: true);
+        }
+
         if (_stored is { Setting: null, ConnectionString: not "" })
         {
             await TestAsync();
         }
     }
 
+    /// <summary>An address without a scheme is tried as each kind of system, and is completed by the one that responds.</summary>
     private async Task TestAsync()
     {
-        var target = _form.Target;
-        var text = _form.ConnectionString;
+        var typed = _form.Text;
+        var candidates = SystemForm.Completions(typed);
         _isTesting = true;
         _test = null;
         StateHasChanged();
-        _failure = await Failures.OfAsync(
-            async () => _test = (target, await (Edited is null ? Client.TestSystemAsync(text) : Client.TestSystemConnectionAsync(Name, text))),
-            Text);
+        foreach (var candidate in candidates)
+        {
+            await TestAsync(_form.With(candidate));
+            var responds = _test?.View.Freshness is not (null or SystemFreshness.Down);
+            if (_form.Text == typed && (responds || candidates.Count == 1))
+            {
+                _form.Text = candidate;
+                break;
+            }
+        }
+
+        if (_failure is null && _form.Text == typed && candidates.Count > 1)
+        {
+            _failure = Text["Systems.NoneResponds"];
+        }
+
         _isTesting = false;
+    }
+
+    private async Task TestAsync(SystemForm form)
+    {
+        var text = form.ConnectionString;
+        _failure = await Failures.OfAsync(
+            async () => _test = (form.Target, await (Edited is null ? Client.TestSystemAsync(text) : Client.TestSystemConnectionAsync(Name, text))),
+            Text);
     }
 
     private Task SaveAsync(string? reason) => Client.SaveSystemAsync(Name, _form.ConnectionString, _stored?.Revision ?? 0, reason);

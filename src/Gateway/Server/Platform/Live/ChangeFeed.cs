@@ -101,7 +101,12 @@ public sealed partial class ChangeFeed : IDisposable
     public void Report(DateTimeOffset at, Notice notice)
     {
         var view = new EventView(Id: 0, at, notice.Topic, notice.Severity, notice.Subject, notice.Message, notice.Who);
-        if (_timeline.Add(view with { Code = notice.Coded?.Code, Arguments = notice.Coded?.Arguments }) is { } entry)
+        Report(view with { Code = notice.Coded?.Code, Arguments = notice.Coded?.Arguments });
+    }
+
+    internal void Report(EventView view)
+    {
+        if (_timeline.Add(view) is { } entry)
         {
             _events.Add(entry);
             Changed.Beat();

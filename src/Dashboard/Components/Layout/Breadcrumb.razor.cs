@@ -1,35 +1,12 @@
 namespace Quorate.Dashboard.Components.Layout;
 
-/// <summary>The breadcrumb of the open page, and the tabs of its entry in the sidebar.</summary>
-/// <remarks>The six views, the incidents and the page of one object render their own views, so they get no tabs here.</remarks>
-public partial class PageTabs
+/// <summary>The place of the open page, and the links to related pages.</summary>
+public partial class Breadcrumb
 {
-    private IReadOnlyList<SystemTab> AttachedTabs => Systems.FirstOrDefault(each => each.Name == Attached?.System) is { } open
-        ? SystemTabs.Of(open, Regions.Problems)
-        : [];
-
-    private bool IsDetail => ObjectAddresses.IsDetail(Address);
-
     private bool IsConflict => Current?.Path == Addresses.Conflicts && IsDetail;
 
     private bool IsRelated(MenuPage page) =>
         page.LinkedFrom is { } path && MenuPage.At(path) is { } origin && Current?.SharesEntryWith(origin) == true;
-
-    /// <summary>A page that was opened by its address has a tab even if the menu does not offer it.</summary>
-    private List<IGrouping<string, MenuPage>> Tabs()
-    {
-        if (Current is null or { Group: MenuGroup.AllSystems or MenuGroup.Incidents } || IsDetail)
-        {
-            return [];
-        }
-
-        return [.. MenuPage.All.Intersect(Pages.Append(Current)).Where(Current.SharesEntryWith).GroupBy(page => page.Tab)];
-    }
-
-    /// <summary>The views of the events keep their pattern.</summary>
-    private string TabLink(MenuPage page) => page.Path == Addresses.Events
-        ? ObjectAddresses.Set(LinkTo(page), "pattern", ObjectAddresses.Parameter(Address, "pattern"))
-        : LinkTo(page);
 
     private IEnumerable<Crumb> Crumbs() => Attached is null ? PageCrumbs().Distinct() : SystemCrumbs(Attached);
 

@@ -1,0 +1,29 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>The few words of the top bar: the open incidents, or else a fault that has no incident yet.</summary>
+/// <param name="Tone">One of <see cref="RowSeverities"/>.</param>
+internal sealed record BarStatus(string Tone, string Words, string Address)
+{
+    /// <param name="health">The health of the cluster and of the attached systems.</param>
+    public static BarStatus Of(QuorumSentence health, ProblemsView? problems, Text text)
+    {
+        var critical = problems is null ? 0 : IncidentRows.Count(problems, ProblemSeverities.Critical);
+        if (critical > 0)
+        {
+            return new(RowSeverities.Critical, text.Count("Incident.CriticalCount", critical), Addresses.Alerts);
+        }
+
+        var open = IncidentRows.Summary(problems, text);
+        if (health.Severity is Severity.Critical or Severity.Unknown || (open is null && health.Severity != Severity.Healthy))
+        {
+            return new(health.Severity.Name(), health.Brief ?? health.Sentence, Addresses.Overview);
+        }
+
+        if (problems is null)
+        {
+            return new(RowSeverities.Unknown, text["Problems.Unknown"], Addresses.Alerts);
+        }
+
+        return new(open?.Severity ?? RowSeverities.Healthy, open?.Sentence ?? text["Incident.NoneOpen"], Addresses.Alerts);
+    }
+}
