@@ -82,6 +82,14 @@ public sealed record AlertView(
     /// <summary>One of <see cref="PayloadPolicies"/>: the setting that hides the errors. Absent if nothing is hidden.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PayloadsHidden { get; init; }
+
+    /// <summary>How the problem ended. Absent while it lasts, and if a release before 0.5.0 resolved the alert.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AlertEnding? Ending { get; init; }
+
+    /// <summary>The measurements of the affected object. Present in an incident and in notifications, if the rule has any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AlertEvidence? Evidence { get; init; }
 }
 
 /// <summary>The worst measurement of a problem.</summary>
@@ -93,7 +101,24 @@ public sealed record AlertPeak(DateTimeOffset At, double Value, string? Detail, 
 /// <summary>An error that was recorded while an alert fired.</summary>
 /// <param name="Error">The first line of the error, with <c>&lt;*&gt;</c> for the parts that vary.</param>
 /// <param name="Count">The jobs that had this error when the most jobs had failed, among those that were read.</param>
-public sealed record AlertError(string Error, long Count);
+public sealed record AlertError(string Error, long Count)
+{
+    /// <summary>The first line of one job's error, without masks. Absent if a release before 0.5.0 recorded the error.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Example { get; init; }
+
+    /// <summary>The id of that job.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ExampleJob { get; init; }
+
+    /// <summary>The earliest failure with this error; absent if the library does not record it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? FirstAt { get; init; }
+
+    /// <summary>The latest failure with this error; absent if the library does not record it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? LastAt { get; init; }
+}
 
 /// <summary>Problems that are handled together: one cause with its consequences, or many objects with the same problem.</summary>
 /// <param name="Key">Identifies the group while its members change.</param>
@@ -117,6 +142,10 @@ public sealed record AlertGroup(string Key, string Summary, HealthProblem Cause,
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<IncidentEntry>? Repairs { get; init; }
+
+    /// <summary>The episodes that the incident has had so far. Absent in a test message.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? EpisodeCount { get; init; }
 }
 
 /// <summary>An alert within a grouped notification.</summary>
@@ -214,6 +243,13 @@ public sealed record SilenceView(string Id, string Rule, string? Subject, DateTi
     /// <summary>The incident to which the silence is limited, and with which it ends. Absent if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? IncidentId { get; init; }
+
+    /// <summary>
+    /// One of <see cref="ProblemSeverities"/>: the silence covers all alerts of its incident up to this severity. Absent without
+    /// an incident.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Severity { get; init; }
 }
 
 /// <param name="Rule">The name of the alert rule to silence.</param>
@@ -223,8 +259,8 @@ public sealed record SilenceView(string Id, string Rule, string? Subject, DateTi
 public sealed record SilenceRequest(string Rule, long ForMs, string? Subject = null)
 {
     /// <summary>
-    /// The id of an open incident. The silence then covers only that incident's alerts, and ends with it at the latest.
-    /// Default: none.
+    /// The id of an open incident. The silence then covers that incident's present and later alerts, unless they are more severe
+    /// than the named one. It applies only while the incident is open. Default: none.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? IncidentId { get; init; }

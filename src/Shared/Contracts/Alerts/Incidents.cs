@@ -41,7 +41,10 @@ public sealed record IncidentView(
     /// <summary>The region of its first problem. Pass it as <c>region</c> to reach a region that another process serves.</summary>
     public string Region { get; init; } = "";
 
-    /// <summary>The account that last acknowledged the incident; null if none has.</summary>
+    /// <summary>1, plus the number of times that the incident has reopened. A problem that returns within 5 minutes reopens it.</summary>
+    public int EpisodeCount { get; init; } = 1;
+
+    /// <summary>The account that last acknowledged the incident; null if none has, or if it has since reopened or become worse.</summary>
     public string? AcknowledgedBy { get; init; }
 
     /// <summary>When the incident was last acknowledged.</summary>
@@ -64,13 +67,29 @@ public sealed record IncidentView(
 public sealed record IncidentDetails(IncidentView Incident, IReadOnlyList<AlertView> Alerts, IReadOnlyList<IncidentNote> Notes, bool Truncated)
 {
     /// <summary>
-    /// The successful actions on its objects, oldest first. A caller that may not read the audit log sees only its own.
+    /// The actions that changed its objects, oldest first. A caller that may not read the audit log sees only its own.
     /// </summary>
     public IReadOnlyList<IncidentEntry> Repairs { get; init; } = [];
 
     /// <summary>The active silences for the rules and subjects of its alerts, including those that outlast the incident.</summary>
     public IReadOnlyList<SilenceView> Silences { get; init; } = [];
+
+    /// <summary>The periods in which it was open, oldest first.</summary>
+    public IReadOnlyList<IncidentEpisode> Episodes { get; init; } = [];
+
+    /// <summary>The messages to chat, Teams, mail and PagerDuty channels, oldest first. Empty without <c>cluster</c> read.</summary>
+    public IReadOnlyList<IncidentDelivery> Deliveries { get; init; } = [];
 }
+
+/// <summary>A period in which an incident was open.</summary>
+/// <param name="End">Null while it lasts.</param>
+public sealed record IncidentEpisode(DateTimeOffset Start, DateTimeOffset? End);
+
+/// <summary>A message about an incident that a channel has accepted.</summary>
+/// <param name="State">One of <c>firing</c>, <c>acknowledged</c>, <c>partly_resolved</c>, <c>resolved</c>.</param>
+/// <param name="Severity">One of <see cref="ProblemSeverities"/>: the worst of the reported alerts.</param>
+/// <param name="Key">For a problem that paged again because it was worse, its PagerDuty key without <c>quorate-</c>; otherwise null.</param>
+public sealed record IncidentDelivery(DateTimeOffset At, string Channel, string State, string Severity, string? Key);
 
 /// <summary>A note on an incident.</summary>
 /// <param name="By">The account that wrote the note.</param>
@@ -109,6 +128,15 @@ public sealed record IncidentEntry(string Kind, string Relation, string System, 
 
     /// <summary>Whether the entry belongs to the incident, or is about one of its affected objects.</summary>
     public bool IsRelated { get; init; }
+
+    /// <summary>Whether the entry is one of the incident's repairs: an action that changed an affected object.</summary>
+    public bool IsRepair { get; init; }
+
+    /// <summary>For a repair, the number of things that it changed; null if they are not counted.</summary>
+    public long? Count { get; init; }
+
+    /// <summary>What <c>count</c> counts, as a plural noun such as <c>jobs</c>; otherwise null.</summary>
+    public string? Unit { get; init; }
 }
 
 public static class IncidentEntryKinds

@@ -268,6 +268,23 @@ public static class ProblemKinds
         ReleasedAs = ArchiveBehind, IsObserved = true, DetailIsError = true)]
     public const string RecordUnreadable = "record_unreadable";
 
+    /// <summary>A gateway was paused or starved. Subject: the gateway. Value: seconds.</summary>
+    [Rule(ProblemObject.Process, Warning, 0, "gateway.was_stalled",
+        "Check the CPU and the memory of the gateway's machine.", ReleasedAs = ArchiveBehind, IsObserved = true,
+        IsDiagnosis = true)]
+    public const string GatewayStalled = "gateway_stalled";
+
+    /// <summary>Only some gateways cannot read a system. Subject: the system, a slash and the gateway. Detail: the error.</summary>
+    [Rule(ProblemObject.System, Warning, 10, "system.is_read_only_by_other_gateways",
+        "Check the network, the load and the credentials of that gateway.", ReleasedAs = SystemDegraded, DetailIsError = true)]
+    public const string GatewayPartitioned = "gateway_partitioned";
+
+    /// <summary>Documents reject writes because of a Manual conflict. Subject: the collection. Value: how many.</summary>
+    [Rule(ProblemObject.Region, Warning, 5, "collection.blocked_documents > 0",
+        "Compare the versions of each document, and choose one.", ReleasedAs = ConflictsOpen, Facet = SystemFacets.Conflicts,
+        Area = AccessAreas.Documents, Page = "/conflicts", Series = "sync_conflicts_open", IsDiagnosis = true)]
+    public const string DocumentsBlocked = "documents_blocked";
+
     /// <summary>Runs of workflows could not undo what they did.</summary>
     [Rule(ProblemObject.Other, Warning, 0, "cluster.stuck_runs > 0",
         "Fix the cause of the failed compensation, then resume the run.", Page = "/workflows")]
