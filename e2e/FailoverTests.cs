@@ -26,7 +26,7 @@ public sealed class FailoverTests(Chromium browser)
 
         await Expect(tab.TestId($"node-card-{first}")).ToHaveAttributeAsync("data-health", NodeHealths.Stopped);
         var second = await NewLeaderAsync(tab, first);
-        await Expect(tab.QuorumSentence).ToContainTextAsync("2 of 3 voters healthy, the next failure stops writes");
+        await tab.ExpectQuorumAsync("2 of 3 voters healthy, the next failure stops writes");
         await Expect(tab.QuorumSentence).ToHaveAttributeAsync("data-severity", "warning");
         Assert.Equal(second, await gateway.LeaderAsync());
         await writer.ExpectProgressAsync();
@@ -76,10 +76,10 @@ public sealed class FailoverTests(Chromium browser)
 
     private static async Task<string> NewLeaderAsync(Tab tab, string old)
     {
-        await Expect(tab.QuorumSentence).ToContainTextAsync(new Regex($@"leader (?!{old}\b)n\d"));
-        return Regex.Match(await tab.QuorumSentence.InnerTextAsync(), @"leader (n\d)").Groups[1].Value;
+        await tab.ExpectQuorumAsync($@"leader (?!{old}\b)n\d");
+        return Regex.Match((await tab.TestId("open-incidents").GetAttributeAsync("title"))!, @"leader (n\d)").Groups[1].Value;
     }
 
     private static Task ExpectWholeAsync(Tab tab) =>
-        Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy, tolerates 1 failure");
+        tab.ExpectQuorumAsync("3 of 3 voters healthy, tolerates 1 failure");
 }

@@ -33,7 +33,7 @@ public sealed class FilterTests(Chromium browser)
         await tab.ShootAsync("filter-stream");
 
         await redis.SayAsync("CONFIG SET maxmemory 1");
-        await Expect(tab.QuorumSentence).ToContainTextAsync("cache rejects writes");
+        await Expect(tab.QuorumSentence).ToHaveTextAsync("1 critical incident");
         await us.ActOnNodeAsync("n1", FaultActions.Stop);
         await CheckOutageAsync(gateway, tab);
 

@@ -9,7 +9,7 @@ public sealed class FirstStartTests(Chromium browser)
         await using var gateway = await Gateway.StartAsDeliveredAsync(Gateway.OwnProcess);
         await using var tab = await browser.OpenAsync(gateway, gateway.Console.PathAndQuery);
 
-        await Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy");
+        await tab.ExpectQuorumAsync("3 of 3 voters healthy");
         await Expect(tab.TestId("account")).ToHaveTextAsync("admin");
         await Expect(tab.TestId("no-sign-in")).ToHaveCountAsync(0);
     }

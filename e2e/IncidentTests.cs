@@ -31,7 +31,7 @@ public sealed class IncidentTests : IDisposable
         await gateway.PutAsync("config/limit", 5);
         await Task.WhenAll(gateway.Client.ActOnNodeAsync("n1", FaultActions.Stop), gateway.Client.ActOnNodeAsync("n2", FaultActions.Stop));
 
-        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.NoQuorum, "n1 and n2 are down");
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.NoQuorum, "has no quorum");
         await Expect(tab.TestId("node-start-n1")).ToBeVisibleAsync();
         await Axe.InspectAsync(tab, "incident-quorum");
         await tab.TestId("incident-acknowledge").ClickAsync();
@@ -47,7 +47,7 @@ public sealed class IncidentTests : IDisposable
 
         await RepairAsync(tab, "node-start-n1");
 
-        await Expect(tab.TestId("headline")).ToContainTextAsync("Resolved:");
+        await Expect(tab.TestId("headline")).ToContainTextAsync("n2");
         await Expect(tab.Row("incident-object", "n1")).ToHaveAttributeAsync("data-state", AlertStates.Resolved);
         await Expect(tab.Row("incident-figure", "leader")).ToHaveTextAsync(new Regex("^n[13]$"));
         await tab.ShootAsync("incident-quorum-restored", fullPage: true);
@@ -67,7 +67,7 @@ public sealed class IncidentTests : IDisposable
         await client.AcquireLockAsync("orders", new AcquireLockRequest("worker-1", TtlMs: 600_000));
         var waiting = client.AcquireLockAsync("orders", new AcquireLockRequest("worker-2", TtlMs: 600_000, WaitMs: 300_000));
 
-        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.LockAwaited, "held by worker-1");
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.LockAwaited, "The lock orders is stuck");
         await Expect(tab.TestId("lock-force-release")).ToBeVisibleAsync();
         await Expect(tab.TestId("incident-renewal")).ToContainTextAsync("never");
         await Expect(tab.TestId("incident-timeline")).ToContainTextAsync("worker-1 acquired the lock orders.");
@@ -99,7 +99,7 @@ public sealed class IncidentTests : IDisposable
         library.IsBroken = false;
         await using var gateway = await StartAsync("--Systems:shop", $"redis://{redis.Address}?allow=retry-jobs");
 
-        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.JobsFailed, "2 failed jobs");
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.JobsFailed, "Jobs are failing in bull:mail");
         await Expect(tab.TestId("incident-job-error")).ToContainTextAsync("SMTP 421 busy");
         await Axe.InspectAsync(tab, "incident-jobs");
         await RepairAsync(tab, "jobs-retry-jobs");
@@ -107,7 +107,7 @@ public sealed class IncidentTests : IDisposable
         await Expect(tab.TestId("jobs-operation")).ToContainTextAsync("2 jobs retried");
         await Expect(tab.Row("incident-figure", "failed")).ToHaveTextAsync("0");
         await Expect(tab.Page.Locator("[data-testid=incident-entry][data-related=true][data-kind=action]"))
-            .ToContainTextAsync("Retried jobs: bull:mail in shop");
+            .ToContainTextAsync("Retried 2 jobs: bull:mail in shop");
     }
 
     [BrowserFact(RedisServer.Program)]
@@ -119,7 +119,7 @@ public sealed class IncidentTests : IDisposable
         await using var gateway = await StartAsync("--Systems:cache", $"redis://{redis.Address}?allow=keys");
         await gateway.Client.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(ForMs: 0));
 
-        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.SystemDegraded, "cache rejects writes");
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.SystemDegraded, "cache is out of memory");
         await Expect(tab.TestId("incident-prefix").First).ToContainTextAsync("report:*");
         await Expect(tab.TestId("incident-charts")).ToContainTextAsync("Memory limit");
         await Axe.InspectAsync(tab, "incident-memory");
@@ -139,7 +139,7 @@ public sealed class IncidentTests : IDisposable
         member.Close();
         await gateway.Client.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
 
-        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.ReaderStuck, "'billing' in events has stopped");
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.ReaderStuck, "billing has stopped reading orders");
         await Expect(tab.TestId("act-reset-offsets")).ToBeVisibleAsync();
         await Axe.InspectAsync(tab, "incident-kafka");
         await tab.TestId("incident-repairs").GetByTestId("act-reset-offsets").ClickAsync();

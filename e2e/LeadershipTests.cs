@@ -19,7 +19,7 @@ public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IC
         await tab.ConfirmAsync(reason: "n1 will be restarted");
 
         await Expect(tab.TestId("leadership-done")).ToContainTextAsync(target);
-        await Expect(tab.QuorumSentence).ToContainTextAsync($"leader {target}");
+        await tab.ExpectQuorumAsync($"leader {target}");
         var newest = tab.Rows("term-row").First;
         await Expect(newest).ToContainTextAsync(target);
         await Expect(newest).ToContainTextAsync("transfer", new() { IgnoreCase = true });
@@ -60,13 +60,13 @@ public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IC
         await tab.ConfirmAsync();
         var row = tab.Row("member-row", "n4");
         await Expect(row.GetByTestId("member-state")).ToContainTextAsync("voter", new() { IgnoreCase = true });
-        await Expect(tab.QuorumSentence).ToContainTextAsync("4 of 4 voters healthy");
+        await tab.ExpectQuorumAsync("4 of 4 voters healthy");
 
         await tab.TestId("member-remove-n4").ClickAsync();
         await Expect(tab.TestId("member-effect")).ToContainTextAsync("Quorum size");
         await tab.ConfirmAsync(type: "n4", reason: "it was a test");
         await Expect(row).ToHaveCountAsync(0);
-        await Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy");
+        await tab.ExpectQuorumAsync("3 of 3 voters healthy");
         await Deadlines.EventuallyAsync(
             async () => (await gateway.Client.GetClusterAsync()).Nodes.Select(node => node.Id).Order().SequenceEqual(["n1", "n2", "n3"]),
             "the topology lists only n1, n2 and n3");

@@ -13,11 +13,34 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
     {
         var leader = await _gateway.LeaderAsync();
         await using var tab = await browser.OpenAsync(_gateway, "/");
-        await Expect(tab.QuorumSentence).ToHaveTextAsync(new Regex(
-            $@"^\s*3 of 3 voters healthy, tolerates 1 failure, leader {leader} since (\d\d\d\d-\d\d-\d\d )?\d\d:\d\d, term \d+\s*$"));
+        await Expect(tab.QuorumSentence).ToHaveTextAsync("No open incidents");
         await Expect(tab.QuorumSentence).ToHaveAttributeAsync("data-severity", "healthy");
         await Expect(tab.TestId("overview-region")).ToContainTextAsync("3 of 3, tolerates 1 failure");
         await Expect(tab.TestId("overview-region")).ToContainTextAsync(leader);
+
+        await tab.TestId("nav-data").ClickAsync();
+        await Expect(tab.Page.Locator(".page-head p")).ToHaveTextAsync(new Regex(
+            $@"^3 of 3 voters healthy, tolerates 1 failure, leader {leader} since (\d\d\d\d-\d\d-\d\d )?\d\d:\d\d, term \d+$"));
+    }
+
+    [BrowserFact]
+    public async Task Page_whoseCircuitHasFailed_isGrey_neverSaysLive_andReloads()
+    {
+        await using var tab = await browser.OpenAsync(_gateway, "/");
+
+        // This is all that the framework does in the page when a circuit fails.
+        var shown = await tab.Page.EvaluateAsync<string[]>("""
+            async () => {
+                document.getElementById('blazor-error-ui').style.display = 'block';
+                await new Promise(resolve => setTimeout(resolve));
+                const indicator = document.querySelector('[data-testid=live-indicator]');
+                return [getComputedStyle(document.querySelector('main')).filter, indicator.textContent, indicator.dataset.state];
+            }
+            """);
+
+        Assert.Equal(["grayscale(1)", "", "reconnecting"], shown);
+        await Expect(tab.TestId("page-failed")).ToBeHiddenAsync();
+        await tab.ExpectLiveAsync();
     }
 
     [BrowserFact]

@@ -126,7 +126,7 @@ public sealed class RegionsTests(Chromium browser)
 
         await us.ActOnNodeAsync("n1", FaultActions.Stop);
         await tab.GoAsync("/locks");
-        await Expect(tab.QuorumSentence).ToContainTextAsync("No quorum in us");
+        await tab.ExpectQuorumAsync("No quorum in us");
         await Expect(tab.TestId("unknown-scope")).ToContainTextAsync("us:");
         await Expect(tab.Row("lock-row", "here")).ToBeVisibleAsync();
         await tab.GoAsync("/");

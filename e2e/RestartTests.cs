@@ -40,7 +40,7 @@ public sealed class RestartTests(RestartableGateway shared, Chromium browser) : 
         await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync();
         await tab.ExpectLiveAsync();
         await Expect(tab.Row("kv-row", "restart/kept")).ToContainTextAsync("still here");
-        await Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy");
+        await tab.ExpectQuorumAsync("3 of 3 voters healthy");
     }
 
     [BrowserFact]

@@ -145,7 +145,7 @@ public sealed class ScreenshotTests(Chromium browser)
         await Deadlines.EventuallyAsync(
             async () => (incident = (await gateway.Client.ListIncidentsAsync(search: "quorum")).Items.FirstOrDefault()) is not null, "the incident is open");
         await tab.GoAsync(Routes.IncidentPage(incident!.Id));
-        await Expect(tab.TestId("overview-panel")).ToHaveCountAsync(6);
+        await Expect(tab.TestId("node-start-n1")).ToBeVisibleAsync();
         await Expect(tab.TestId("incident-charts")).ToBeVisibleAsync();
         await Expect(tab.TestId("incident-charts").GetByTestId("skeleton")).ToHaveCountAsync(0);
         await KeepAsync(tab, "incident");

@@ -154,7 +154,7 @@ public sealed class SidebarTests(Chromium browser)
         await Expect(link).ToHaveAttributeAsync("aria-current", new System.Text.RegularExpressions.Regex("true|page"));
         await Expect(tab.Page.Locator(Entries + "[aria-current]")).ToHaveCountAsync(1);
         await Expect(tab.TestId("breadcrumb")).ToHaveCountAsync(1);
-        var rows = tab.Page.Locator("[data-testid=pages], .choices:has(> [data-testid*='view-']:not([data-testid^=proposals]))");
+        var rows = tab.Page.Locator("[data-testid=pages], nav.tabs");
         await Expect(rows.Nth(1)).ToHaveCountAsync(0);
         reached.Add(address);
     }

@@ -43,10 +43,10 @@ public sealed class SystemsTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/systems");
         await tab.TestId("system-add").ClickAsync();
         await tab.FillInDialogAsync("system-name", "config-etcd");
-        await tab.TestId("system-connection").FillAsync($"etcd://{etcd.Hosts}");
+        await tab.TestId("system-connection").FillAsync(etcd.Hosts);
         await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();
         await tab.TestId("system-test").ClickAsync();
-        await Expect(tab.TestId("system-tested")).ToHaveTextAsync("live");
+        await Expect(tab.TestId("system-tested")).ToHaveTextAsync("connected");
         await tab.ShootAsync("systems-add-light");
         await tab.ConfirmAsync();
         await Expect(tab.Rows("system-row")).ToHaveCountAsync(3);
@@ -104,12 +104,13 @@ public sealed class SystemsTests(Chromium browser)
         await tab.Row("system-queues-row", "jobs/bull:mail").GetByRole(AriaRole.Link).ClickAsync();
         await tab.TestId("jobs-view-failed").ClickAsync();
         await Expect(tab.TestId("error-retry-jobs")).ToBeDisabledAsync();
+        await Expect(tab.TestId("action-enable")).ToHaveCountAsync(1);
         await tab.ShootAsync("systems-disabled-light");
         await tab.TestId("job-error").GetByRole(AriaRole.Link, new() { Name = "Enable “Retry jobs”" }).ClickAsync();
 
         await Expect(tab.TestId("system-connection")).ToHaveValueAsync($"redis://monitor:***@{redis.Address}?locks=mutex:");
         await Expect(tab.TestId("system-found")).ToContainTextAsync("Connected");
-        await tab.Dialog.GetByLabel("Repair jobs").CheckAsync();
+        await Expect(tab.Dialog.GetByLabel("Repair jobs")).ToBeCheckedAsync();
         await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync("locks=mutex:&allow=retry-jobs,");
         await tab.ShootAsync("systems-edit-light");
         await AccessibilityTests.CheckAsync(tab, "edit dialog");
@@ -119,6 +120,10 @@ public sealed class SystemsTests(Chromium browser)
         await tab.ConfirmAsync(reason: "the mail server is back");
         await Deadlines.EventuallyAsync(() => library.Runs.Contains("receipt|SMTP 421"), "the worker has run the job");
         Assert.Equal(PayloadPolicies.Granted, (await gateway.Client.ListSystemsAsync()).Items[^1].Payloads);
+
+        await tab.GoAsync("/timeline");
+        await Expect(tab.TestId("event-row").Filter(new() { HasText = "Retried jobs" }).GetByTestId("event-who")).ToHaveTextAsync("admin");
+        await Expect(tab.Page.Locator("[data-testid=event-row][data-topic='system.alert.fired']").First).ToContainTextAsync("bull:mail");
 
         foreach (var look in Look.All)
         {

@@ -22,8 +22,40 @@ internal static class IncidentWords
     public static string Kind(this Text text, IncidentEntry entry) => text.Word("IncidentEntry", entry.Kind);
 
     /// <summary>The parts of an action stay separate, so that a name cannot pass for an error or a reason.</summary>
-    public static (string Sentence, string? Error, string? Reason) Message(this Text text, IncidentEntry entry) =>
-        AuditedAction.Of(entry.Event) is { } action
-            ? (text.Sentence(action), action.Error, action.Reason)
-            : (text.Details(entry.Event), null, null);
+    public static (string Sentence, string? Error, string? Reason) Message(this Text text, IncidentEntry entry)
+    {
+        if (AuditedAction.Of(entry.Event) is not { } action)
+        {
+            return (text.Details(entry.Event), null, null);
+        }
+
+        return (text.Counted(entry, action) ?? text.Sentence(action), action.Error, action.Reason);
+    }
+
+    /// <summary>A few words for a chart.</summary>
+    public static string Brief(this Text text, IncidentEntry repair) => AuditedAction.Of(repair.Event) is { } action
+        ? text.Counted(repair, action)?.Split(':', '：')[0] ?? text.Sentence(action).Split(':', '：')[0]
+        : text.Mark(repair.Event) ?? text.Kind(repair);
+
+    public static string Of(this Text text, AlertEnding ending) => text.Translation("Ending", ending.Code) ?? ending.Message;
+
+    public static string Of(this Text text, AlertFigure figure, Clock clock) => figure switch
+    {
+        { Time: { } time } => clock.Second(time),
+        { Unit: "bytes" } => Format.Bytes((long?)figure.Value),
+        { Unit: "seconds" } => text.Seconds(figure.Value),
+        _ => figure.Text is null ? Format.Number((long?)figure.Value) : Format.Name(figure.Text),
+    };
+
+    private static string? Counted(this Text text, IncidentEntry repair, AuditedAction action)
+    {
+        if (repair is not { Count: { } count, Unit: { } unit })
+        {
+            return null;
+        }
+
+        return text.Translation("RepairUnit", unit, Format.Number(count)) is { } counted
+            ? $"{text.Sentence(action)}（{counted}）"
+            : Format.Name(action.ToEnglish(count, unit));
+    }
 }

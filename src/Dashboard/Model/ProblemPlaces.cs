@@ -13,6 +13,16 @@ public static class ProblemPlaces
     internal static bool IsOfServer(HealthProblem problem) =>
         problem.Kind == ProblemKinds.SystemDegraded && SystemCauses.IsOfServer(problem.Cause);
 
+    /// <summary>The words of a link to the place of a problem, or to the list if there are many.</summary>
+    internal static string ActionOf(this Text text, HealthProblem problem, bool isList = false) => (PageOf(problem.Kind), isList) switch
+    {
+        (_, false) when IsOfServer(problem) => text["Board.ViewServer"],
+        (Addresses.Leaders, _) when problem.Kind == ProblemKinds.SystemDegraded => text["Problems.Act.systems"],
+        (Addresses.Queues, true) => text["Board.ViewQueues"],
+        (Addresses.Locks, true) => text["Board.ViewLocks"],
+        var (page, _) => text[$"Problems.Act.{page[1..]}"],
+    };
+
     private static string AddressOf(HealthProblem problem, ProblemTarget target, string page) =>
         (problem.Info.About, page, target.Subject) switch
     {

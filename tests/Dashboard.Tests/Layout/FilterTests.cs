@@ -164,10 +164,10 @@ public class FilterTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(SystemFreshness.Live, ProblemKinds.SystemDegraded, "cache/writes", "cache rejects writes")]
-    [InlineData(SystemFreshness.Down, ProblemKinds.SystemAway, "cache", "cache is unreachable")]
-    [InlineData(SystemFreshness.Live, ProblemKinds.QueueFull, "orders", "1 critical problem")]
-    public void Sentence_BeginsWithWhatFails_InSpiteOfAQuorum(string freshness, string kind, string subject, string expected)
+    [InlineData(SystemFreshness.Live, ProblemKinds.SystemDegraded, "cache/writes")]
+    [InlineData(SystemFreshness.Down, ProblemKinds.SystemAway, "cache")]
+    [InlineData(SystemFreshness.Live, ProblemKinds.QueueFull, "orders")]
+    public void Sentence_IsCritical_InSpiteOfAQuorum(string freshness, string kind, string subject)
     {
         var layout = Frame("/");
         var none = new Dictionary<string, int>();
@@ -175,7 +175,7 @@ public class FilterTests : ConsoleContext
         Feed.Snapshot(Topics.Systems, new Page<SystemView>([new("cache", "redis", "", freshness, null, [], [], true, none, none, 0)], null));
         Feed.Snapshot(Topics.Problems, Problems(kind, subject, ProblemSeverities.Critical));
 
-        Eventually(layout, () => Assert.StartsWith($"{expected} · 3 of 3 voters", Find(layout, "quorum-sentence").TextContent.Trim()));
+        Eventually(layout, () => Assert.Equal("1 critical incident", Find(layout, "quorum-sentence").TextContent.Trim()));
         Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));
     }
 

@@ -21,7 +21,9 @@ public class LayoutTests : ConsoleContext
         ShowCluster(Examples.Cluster());
 
         Eventually(layout, () => Assert.Equal("true", Find(layout, "frame").GetAttribute("data-ready")));
-        Eventually(layout, () => Assert.Contains("3 of 3 voters healthy, tolerates 1 failure, leader n2", Find(layout, "quorum-sentence").TextContent));
+        Eventually(layout, () => Assert.Equal("Checking health", Find(layout, "quorum-sentence").TextContent.Trim()));
+        Feed.Snapshot(Topics.Problems, Examples.Problems());
+        Eventually(layout, () => Assert.Equal("No open incidents", Find(layout, "quorum-sentence").TextContent.Trim()));
         Assert.Equal("polite", Find(layout, "quorum-sentence").GetAttribute("aria-live"));
         Assert.Contains("demo", Find(layout, "environment-badge").TextContent);
         Eventually(layout, () => Assert.Equal("connected", Find(layout, "live-indicator").GetAttribute("data-state")));
@@ -44,7 +46,7 @@ public class LayoutTests : ConsoleContext
         var layout = Frame();
         ShowCluster(Examples.Cluster());
 
-        Eventually(layout, () => Assert.Contains("term 7", Find(layout, "quorum-sentence").TextContent));
+        Eventually(layout, () => Assert.Equal("healthy", Find(layout, "quorum-sentence").GetAttribute("data-severity")));
         Assert.Empty(All(layout, "region-chooser"));
     }
 
@@ -71,7 +73,7 @@ public class LayoutTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData("/locks", "past-live", "Live")]
+    [InlineData("/locks", "past-live", "Now")]
     [InlineData("/locks?past=day", "past-day", "Last day")]
     [InlineData("/leaders?range=all", "range-all", "All terms")]
     [InlineData("/leaders?range=all&past=week", "past-week", "Last week")]
@@ -121,7 +123,7 @@ public class LayoutTests : ConsoleContext
         ShowCluster(Examples.Cluster());
         Feed.Snapshot(Topics.Problems, Examples.Problems((kind, 1)));
 
-        Eventually(layout, () => Assert.Equal(expected, Find(layout, "quorum-sentence").TextContent.Trim()));
+        Eventually(layout, () => Assert.Equal(expected, Find(layout, "open-incidents").GetAttribute("title")));
         Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));
     }
 
@@ -135,8 +137,32 @@ public class LayoutTests : ConsoleContext
             [RegionExamples.Region("eu"), RegionExamples.Region("us") with { Quorum = new RegionQuorumView("n1", 3, 3, 2, 5, 1) }, RegionExamples.Region("ap") with { Quorum = new RegionQuorumView(null, 3, 3, 1, 0, null) }])));
 
         Eventually(layout, () => Assert.Equal(
-            "No quorum in ap: writes are rejected there, the next failure stops writes in us", Find(layout, "quorum-sentence").TextContent.Trim()));
+            "No quorum in ap: writes are rejected there", Find(layout, "quorum-sentence").TextContent.Trim()));
         Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));
+    }
+
+    [Theory]
+    [InlineData(ProblemSeverities.Warning, "3 open incidents")]
+    [InlineData(ProblemSeverities.Critical, "2 critical incidents")]
+    public void TopBar_CountsIncidents_AndLinksToThem(string severity, string expected)
+    {
+        var layout = Frame();
+        ShowCluster(Examples.Cluster());
+        HealthProblem[] problems =
+        [
+            In("a", ProblemKinds.DeadLetters, "mail", severity), In("a", ProblemKinds.QueueBehind, "mail", severity),
+            In("b", ProblemKinds.DeadLetters, "orders", severity), In("c", ProblemKinds.LockAwaited, "report", ProblemSeverities.Warning),
+        ];
+
+        Feed.Snapshot(Topics.Problems, new ProblemsView(Examples.Now, problems, [.. problems.CountBy(each => (each.Kind, each.Severity))
+            .Select(each => new ProblemCount(each.Key.Kind, each.Key.Severity, each.Value))]));
+
+        Eventually(layout, () => Assert.Equal(expected, Find(layout, "quorum-sentence").TextContent.Trim()));
+        Assert.Equal("/alerts", Find(layout, "open-incidents").GetAttribute("href"));
+        Eventually(layout, () => Assert.Equal("3", Find(layout, "nav-alerts-badge").TextContent));
+
+        static HealthProblem In(string incident, string kind, string subject, string severity) =>
+            IncidentExamples.Alert(kind, subject).Problem with { IncidentId = incident, Severity = severity };
     }
 
     [Fact]
@@ -144,7 +170,7 @@ public class LayoutTests : ConsoleContext
     {
         var layout = Frame();
         ShowCluster(Examples.Cluster());
-        Eventually(layout, () => Assert.Contains("term 7", Find(layout, "quorum-sentence").TextContent));
+        Eventually(layout, () => Assert.Equal("healthy", Find(layout, "quorum-sentence").GetAttribute("data-severity")));
 
         Assert.Empty(All(layout, "nav-cluster-badge"));
         Assert.Empty(All(layout, "nav-data-badge"));
@@ -198,7 +224,7 @@ public class LayoutTests : ConsoleContext
     {
         var layout = Frame();
         ShowCluster(Examples.Cluster());
-        Eventually(layout, () => Assert.Contains("term 7", Find(layout, "quorum-sentence").TextContent));
+        Eventually(layout, () => Assert.Equal("healthy", Find(layout, "quorum-sentence").GetAttribute("data-severity")));
         Assert.Empty(All(layout, "quota-banner"));
 
         ShowCluster(Examples.Cluster() with { State = new StateRoom(85_000_000, 100_000_000, RoomLevels.Near, []) });

@@ -91,6 +91,20 @@ public class SidebarTests : ConsoleContext
     }
 
     [Fact]
+    public void Badge_OfQueues_CountsAStreamWhoseGroupHasStopped()
+    {
+        var summary = new FacetSummary(SystemFacets.Queues, RowSeverities.Critical, 4, 1, None, [], [], []);
+        Gateway.Answer("GET", Routes.FacetSummary + "?facet=queues", summary);
+        var layout = Frame("/kv");
+        var stuck = IncidentExamples.Alert(ProblemKinds.ReaderStuck, "jobs/billing/orders").Problem;
+
+        Feed.Snapshot(Topics.Problems, new ProblemsView(Examples.Now, [stuck], [new(stuck.Kind, stuck.Severity, 1)]));
+
+        Eventually(layout, () => Assert.Equal("1", Find(layout, "nav-queues-badge").TextContent));
+        Assert.Contains("critical", Find(layout, "nav-queues-badge").ClassList);
+    }
+
+    [Fact]
     public void Badge_CountsTheRowsThatItsPageCounts_AndNoElections()
     {
         var summary = new FacetSummary(SystemFacets.Queues, RowSeverities.Warning, 9, 1, None, [], [], []);
@@ -141,6 +155,12 @@ public class SidebarTests : ConsoleContext
     private IRenderedComponent<MainLayout> Frame(string address)
     {
         Navigate(address);
-        return Render<MainLayout>(parameters => parameters.Add(layout => layout.Body, (RenderFragment)(_ => { })));
+        return Render<MainLayout>(parameters => parameters.Add(layout => layout.Body, (RenderFragment)Tabs));
+
+        static void Tabs(Microsoft.AspNetCore.Components.Rendering.RenderTreeBuilder builder)
+        {
+            builder.OpenComponent<PageTabs>(0);
+            builder.CloseComponent();
+        }
     }
 }

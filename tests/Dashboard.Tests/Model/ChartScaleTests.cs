@@ -18,6 +18,16 @@ public class ChartScaleTests
         Assert.Equal((2000d, 10d, 0d), (scale.Top, scale.Y(0), scale.Y(2000)));
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(3, 6)]
+    public void For_Counts_HasNoHalfOnItsAxis(double highest, double top) =>
+        Assert.Equal(top, ChartScale.For([Line((0, highest))], 100, 10)!.Top);
+
+    [Fact]
+    public void For_Durations_EndsOnAWholeUnit() =>
+        Assert.Equal(3600, ChartScale.For([Line((0, 2520)) with { Format = new Text().Seconds }], 100, 10)!.Top);
+
     [Fact]
     public void Path_Gap_LiftsThePen()
     {

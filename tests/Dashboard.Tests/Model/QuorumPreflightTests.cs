@@ -32,6 +32,10 @@ public class QuorumPreflightTests
     }
 
     [Fact]
+    public void Words_WithoutAQuorum_SayThatWritesResume() =>
+        Assert.Contains("writes resume", new QuorumPreflight(3, 1, 2, true, 0, false, true).Words(new()), StringComparison.Ordinal);
+
+    [Fact]
     public void Of_StartingTheStopped_RestoresTolerance()
     {
         var result = QuorumPreflight.Of(Examples.Cluster(healthy: 2), Examples.Node("n3", health: NodeHealths.Stopped), FaultActions.Start);

@@ -50,7 +50,7 @@ public class AlertingTests : ConsoleContext
     }
 
     [Fact]
-    public void Incidents_AreListedOnce_WithTheirAlerts_AndAsManyAsTheBadgeCounts()
+    public void Incidents_AreListedOnce_WithTheirAlerts_AndTheBadgeCountsTheFoldedOnes()
     {
         AlertView[] alerts =
         [
@@ -67,7 +67,9 @@ public class AlertingTests : ConsoleContext
         Eventually(page, () => Assert.Equal(["kafka", "quorum", "redis"], Keys().Order()));
         Assert.Equal("/alerts/incidents/quorum", First(page, "[data-testid=incident-row] h3 a").GetAttribute("href"));
         Assert.Equal(4, Query(page, "table > tbody").Count);
-        Assert.Equal(4, IncidentRows.Count(new(Now, [.. alerts.Select(alert => alert.Problem)], [])));
+        Assert.Equal(7, IncidentRows.Count(new(Now, [.. alerts.Select(alert => alert.Problem)], [])));
+
+        Assert.Single(All(page, "alert-group-acknowledge"));
 
         Press(page, "alert-group-toggle", toggle => toggle.TextContent.Contains('4'));
 

@@ -13,7 +13,7 @@ public class IncidentPageTests : ConsoleContext
     private static readonly AlertView DeadLetters = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail");
 
     [Fact]
-    public void Timeline_ShowsAndMarksOnlyRelatedEntries_AndFoldsTheRestBehindASearch()
+    public void Timeline_ShowsOnlyRelatedEntries_AndFoldsTheRestBehindASearch()
     {
         IncidentEntry[] entries =
         [
@@ -32,8 +32,8 @@ public class IncidentPageTests : ConsoleContext
             Assert.Equal(["alert", "action"], All(page, "incident-entry").Select(entry => entry.GetAttribute("data-kind"))));
         Assert.Empty(All(page, "incident-nearby"));
         Eventually(page, () => Assert.Equal(
-            ["Alert", "Operator action"], page.FindComponent<ArchiveChart>().Instance.Marks.Select(mark => mark.Label)));
-        Assert.Contains("The cause is not known", Find(page, "incident-cause").TextContent, StringComparison.Ordinal);
+            ["Started"], page.FindComponent<ArchiveChart>().Instance.Marks.Select(mark => mark.Label)));
+        Assert.Equal("unknown", Find(page, "incident-cause").GetAttribute("data-state"));
         Assert.Equal("actions", Find(page, "incident-notice").GetAttribute("data-key"));
 
         Press(page, "incident-nearby-toggle");
@@ -41,7 +41,7 @@ public class IncidentPageTests : ConsoleContext
         page.InvokeAsync(() => page.FindComponent<SearchField>().Instance.ValueChanged.InvokeAsync("BOB"));
 
         Eventually(page, () => Assert.Matches(
-            "(?s)Key <b>limit</b> was written.*Near in time.*bob", Assert.Single(All(page, "incident-nearby"))
+            "(?s)bob.*Key <b>limit</b> was written.*Near in time", Assert.Single(All(page, "incident-nearby"))
                 .Closest("li")!.TextContent));
     }
 
@@ -57,21 +57,23 @@ public class IncidentPageTests : ConsoleContext
             ResolvedAt = Examples.Now,
             Problem = failed.Problem with { Message = "bull:mail had 221 failed jobs." },
             Peak = new(Examples.Now, 221, null, "bull:mail has 221 failed jobs."),
-            Errors = [new("SMTP 421 for <*>", 125)],
+            Errors = [new("SMTP 421 for <*>", 125) { Example = "SMTP 421 for ann", ExampleJob = "7" }],
+            Evidence = new(Examples.Now, [new("failed", 221, "jobs", null, null)]),
         });
         Gateway.Answer("GET", Routes.Incident(Id), details with
         {
-            Repairs = [new(IncidentEntryKinds.Action, IncidentRelations.Nearby, "shop", "ann", retry)],
+            Repairs = [new(IncidentEntryKinds.Action, IncidentRelations.Nearby, "shop", "ann", retry) { Count = 221, Unit = "jobs" }],
             Silences = [new("s1", ProblemKinds.JobsFailed, null, Examples.Now.AddHours(1), "bob", null)],
         });
 
         var page = Show();
 
-        Eventually(page, () => Assert.Equal("Resolved: bull:mail had 221 failed jobs.", Find(page, "headline").TextContent));
-        Assert.StartsWith("Peak at", Find(page, "incident-peak").TextContent.Trim(), StringComparison.Ordinal);
-        Assert.Equal("125 jobs · SMTP 421 for <*>", Find(page, "incident-job-error").TextContent.Trim());
+        Eventually(page, () => Assert.Equal("Jobs failed in bull:mail", Find(page, "headline").TextContent));
+        Assert.StartsWith("At the peak", Find(page, "incident-peak").TextContent.Trim(), StringComparison.Ordinal);
+        Assert.Equal("221", Find(page, "incident-evidence").TextContent);
+        Assert.Matches(@"(?s)SMTP 421 for <\*>.*SMTP 421 for ann.*job 7.*125", Find(page, "incident-job-error").TextContent);
         Assert.Matches(
-            "(?s)ann.*Retried jobs: bull:mail in shop · Reason: fixed", Find(page, "incident-repair-made").TextContent);
+            "(?s)ann.*Retried 221 jobs: bull:mail in shop.*Reason: fixed", Find(page, "incident-repair-made").TextContent);
         Assert.Equal("remains", Find(page, "incident-silence-notice").GetAttribute("data-state"));
         Assert.Single(All(page, "silence-end"));
     }
@@ -120,9 +122,50 @@ public class IncidentPageTests : ConsoleContext
 
         var page = Show();
 
-        Assert.Contains("Still firing: n2", Find(page, "incident-advice").TextContent, StringComparison.Ordinal);
-        Assert.StartsWith("Resolved:", Find(page, "headline").TextContent, StringComparison.Ordinal);
+        Find(page, "incident-advice");
+        Assert.Equal("n2 has node_away", Find(page, "headline").TextContent);
+        Assert.Equal(["n2", ProblemKinds.NoQuorum], All(page, "incident-object").Select(row => row.GetAttribute("data-key")));
         Assert.DoesNotContain("Critical", Find(page, "incident-state").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Story_HasNotesNotificationsAndReturns_AndFollowsTheTopic()
+    {
+        var page = OpenIncident(DeadLetters);
+        Find(page, "incident-advice");
+        var before = IncidentExamples.Of(DeadLetters);
+        var details = before with
+        {
+            Incident = before.Incident with { EpisodeCount = 2 },
+            Episodes = [new(At(-9), At(-7)), new(At(-5), null)],
+            Deliveries = [new(At(-8), "team-chat", "firing", ProblemSeverities.Warning, null)],
+            Notes = [new("n1", At(-2), "ann", "The mailer is down.")],
+        };
+        Gateway.Answer("GET", Routes.Incident(Id), details);
+
+        Bus.Delta(Topics.Incidents, new Page<IncidentView>([details.Incident], null));
+
+        Eventually(page, () => Assert.Matches(
+            "(?s)Sent to team-chat.*reopened.*ann.*The mailer is down", Find(page, "incident-timeline").TextContent));
+        Assert.Equal("episode 2", Find(page, "incident-episodes").TextContent.Trim());
+
+        static DateTimeOffset At(int seconds) => Examples.Now.AddSeconds(seconds);
+    }
+
+    [Fact]
+    public void BlockedDocuments_LinkToTheirComparisons()
+    {
+        AlertDocument[] documents = [new("orders", "a", "c1", ""), new("orders", "b", "c2", "")];
+
+        var page = OpenIncident(IncidentExamples.Alert(ProblemKinds.DocumentsBlocked, "orders") with
+        {
+            Evidence = new(Examples.Now, []) { Documents = documents },
+        });
+
+        Assert.Equal("/conflicts/detail?conflict=c1", First(page, "[data-testid=incident-repairs] a").GetAttribute("href"));
+        Assert.Equal(
+            ["/conflicts/detail?conflict=c1", "/conflicts/detail?conflict=c2"],
+            Query(page, "[data-testid=incident-document] a").Select(link => link.GetAttribute("href")));
     }
 
     [Fact]

@@ -33,13 +33,14 @@ public class IncidentRepairTests : ConsoleContext
     }
 
     [Fact]
-    public void StreamGroup_OfAReadOnlySystem_NamesEveryOptionThatItLacks()
+    public void StreamGroup_OfAReadOnlySystem_HasOneLinkToItsSettings()
     {
         Attach("redis");
 
         var page = Show(ProblemKinds.ReaderStuck, Senders.Id, Senders);
 
-        Assert.Contains("allow=claim-entries,ack-entries", Find(page, "incident-repair-off").TextContent, StringComparison.Ordinal);
+        Find(page, "incident-repair-off");
+        Eventually(page, () => Assert.Single(All(page, "action-enable")));
     }
 
     [Fact]

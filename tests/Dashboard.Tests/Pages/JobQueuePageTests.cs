@@ -277,13 +277,14 @@ public class JobQueuePageTests : ConsoleContext
     }
 
     [Fact]
-    public void SystemThatAllowsNoAction_NamesTheOption()
+    public void SystemThatAllowsNoAction_HasOneLinkToItsSettings()
     {
         Attach([]);
         var page = Open<JobQueuePage>(Failed);
 
-        Assert.Contains("allow=retry-jobs,delete-jobs,", Find(page, "jobs-not-allowed").TextContent);
+        Assert.Contains("disabled", Find(page, "jobs-not-allowed").TextContent);
         Assert.True(Find(page, "error-retry-jobs").HasAttribute("disabled"));
+        Eventually(page, () => Assert.Equal(SystemActions.RetryJobs, Assert.Single(All(page, "action-enable")).GetAttribute("data-key")));
     }
 
     [Fact]

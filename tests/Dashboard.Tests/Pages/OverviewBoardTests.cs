@@ -130,7 +130,7 @@ public class OverviewBoardTests : ConsoleContext
         var page = Show(Healthy with { IsEmpty = true });
 
         Assert.Equal(
-            ["/locks", "/systems", "/alerts?view=channels", "/swagger"], All(page, "first-step").Select(step => step.QuerySelector("a")!.GetAttribute("href")));
+            ["/systems?add=true", "/alerts?view=channels", "/locks", "/swagger"], All(page, "first-step").Select(step => step.QuerySelector("a")!.GetAttribute("href")));
     }
 
     [Fact]

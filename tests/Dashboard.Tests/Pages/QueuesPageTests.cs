@@ -32,6 +32,19 @@ public class QueuesPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Column_WithoutAValue_IsLeftOut_UntilARowHasOne()
+    {
+        var page = Show("/queues", Examples.Queue("orders"));
+        Eventually(page, () => Assert.Contains("blank", First(page, "th.column-oldestEnqueuedAt").ClassList));
+        Assert.DoesNotContain("blank", First(page, "th.column-ready").ClassList);
+
+        _queues = [Examples.Queue("orders", ready: 3, oldestSeconds: 60)];
+        Feed.Snapshot(Topics.Queues, new QueuesPayload([], [], 1));
+
+        Eventually(page, () => Assert.Empty(Query(page, "th.column-oldestEnqueuedAt.blank")));
+    }
+
+    [Fact]
     public void Page_QueueDeleted_Disappears()
     {
         var page = Show("/queues", Examples.Queue("a"), Examples.Queue("b"));

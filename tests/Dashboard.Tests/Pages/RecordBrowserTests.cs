@@ -114,7 +114,7 @@ public class RecordBrowserTests : ConsoleContext
         Follow(page, "record");
 
         Assert.NotNull(Find(page, "record-truncated"));
-        Assert.Contains("allow=tail", Find(page, "record-resend").GetAttribute("title"));
+        Assert.Contains("Disabled in the settings of events", Find(page, "record-resend").GetAttribute("title"));
         Assert.True(Find(page, "record-resend").HasAttribute("disabled"));
     }
 

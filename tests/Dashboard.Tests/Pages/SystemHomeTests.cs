@@ -85,7 +85,6 @@ public class SystemHomeTests : ConsoleContext
         Eventually(page, () => Assert.Equal(
             "Connected: Redis 7.2.4 with 1 primary, 3 job queues (BullMQ, Sidekiq), 2 streams", Find(page, "system-found").TextContent));
         Assert.Contains("Repair jobs", Find(page, "system-allow-wanted").ParentElement!.TextContent);
-        Act(page, "system-allow-group", box => box.Change(true), box => box.GetAttribute("data-key") == "repair-jobs");
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Equal("/queues", Address));
@@ -115,6 +114,30 @@ public class SystemHomeTests : ConsoleContext
 
         Eventually(page, () => Assert.Equal("/systems/other", Address));
         Assert.Equal("0", Gateway.Requests.Single(request => request.Asked.StartsWith("PUT", StringComparison.Ordinal)).Headers["If-Match"]);
+    }
+
+    [Theory]
+    [InlineData("cache:6379", "redis")]
+    [InlineData("u:p@broker:9092?groups=a:1", "kafka")]
+    [InlineData("10.0.0.1:7000", "redis etcd kafka")]
+    [InlineData("rediss://cache:6379", "rediss")]
+    public void BareAddress_IsTriedAsTheKindsThatItsPortAllows(string text, string kinds) => Assert.Equal(
+        kinds.Split(' '), Dashboard.Model.SystemForm.Completions(text).Select(completed => completed.Split("://")[0]));
+
+    [Fact]
+    public void Add_CompletesABareAddress_WithTheKindThatResponds()
+    {
+        Gateway.Answer("PUT", Routes.OfSystem("other"), Redis);
+        var page = Open<SystemsPage>("/systems?add=true");
+        Type(page, "system-name", "other");
+        Type(page, "system-connection", "cache:7000");
+        Press(page, "system-test");
+        Find(page, "system-tested");
+
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Equal("/systems/other", Address));
+        Assert.Contains("redis://cache:7000", Gateway.Requests.Single(request => request.Asked == $"PUT {Routes.OfSystem("other")}").Body);
     }
 
     [Fact]

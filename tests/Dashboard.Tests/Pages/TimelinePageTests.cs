@@ -42,6 +42,17 @@ public class TimelinePageTests : ConsoleContext
     }
 
     [Fact]
+    public void ForceRelease_NamesItsOperator_InOneRow()
+    {
+        Answer("", new AuditedAction("forceReleaseLock", "locks/jobs%2Fnightly", "done", null).ToEvent(Forced.At, "admin"), Forced);
+
+        var page = Open<TimelinePage>("/timeline");
+
+        Assert.Equal("admin", Find(page, "event-who").TextContent);
+        Assert.Equal(Forced.Topic, Assert.Single(All(page, "event-row")).GetAttribute("data-topic"));
+    }
+
+    [Fact]
     public void Page_SomebodyElsesName_LeadsToWhatHappenedToHim()
     {
         Assert.Equal("/timeline?who=ann", Find(Show(), "event-who").GetAttribute("href"));

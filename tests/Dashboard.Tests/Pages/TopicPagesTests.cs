@@ -60,7 +60,7 @@ public class TopicPagesTests : ConsoleContext
     {
         Allow(SystemActions.SetRetention, "orders", new("p1", [new("retention.ms", "604800000", "3600000")]) { Consequences = ["billing loses 40 records."] });
         var page = ShowTopic("settings");
-        Assert.Contains("allow=add-partitions", Find(page, "act-add-partitions").GetAttribute("title"));
+        Assert.Contains("Disabled in the settings of events", Find(page, "act-add-partitions").GetAttribute("title"));
 
         Press(page, "act-set-retention");
         Type(page, "confirm-reason", "the disk is full");

@@ -9,13 +9,15 @@ public partial class DataTable<TRow>
 
     internal bool Needs(Column<TRow> column)
     {
-        if (!column.IsNeeded && (IsFirst(column) || _byKey.Values.Any(row => column.IsFilledBy(row.Value))))
+        if (!column.IsNeeded && (IsFirst(column) || IsSortedBy(column) || _byKey.Values.Any(row => column.IsFilledBy(row.Value))))
         {
             column.IsNeeded = true;
         }
 
         return column.IsNeeded || _byKey.Count == 0;
     }
+
+    private bool IsSortedBy(Column<TRow> column) => SortOrder.Parse(SortInAddress)?.Column == column.Id;
 
     private async Task RecallColumnsAsync()
     {
@@ -37,7 +39,12 @@ public partial class DataTable<TRow>
 
     private async Task ToggleAsync(Column<TRow> column)
     {
-        column.IsNeeded = true;
+        if (column.IsShown && !Needs(column))
+        {
+            column.IsNeeded = true;
+            return;
+        }
+
         await column.ToggleAsync();
         await RememberColumnsAsync();
     }

@@ -28,6 +28,10 @@ public partial class TimeChart(NavigationManager navigation) : IDisposable
     [Parameter]
     public double Least { get; set; }
 
+    /// <summary>Whether this is the only chart of its page. It then labels all of its marks.</summary>
+    [Parameter]
+    public bool IsLarge { get; set; }
+
     private TimeWindow Window => TimeWindow.Of(navigation.Uri);
 
     private string Summary => string.Join(", ", Series.Select(line => $"{line.Name} {line.Format(line.Samples.LastOrDefault().Value)}"));
@@ -60,6 +64,27 @@ public partial class TimeChart(NavigationManager navigation) : IDisposable
 
     private IEnumerable<ChartMark> MarksIn(ChartScale scale) =>
         Marks.Where(mark => mark.At >= scale.From && mark.At <= scale.To).OrderBy(mark => mark.At);
+
+    /// <summary>Each label takes the lowest row in which it has room on a phone.</summary>
+    private IEnumerable<(ChartMark Mark, int Row)> Labelled(ChartScale scale)
+    {
+        const double NarrowCharacters = 46;
+        var ends = new List<double>();
+        foreach (var mark in MarksIn(scale))
+        {
+            var width = (mark.Label.Sum(letter => char.IsAscii(letter) ? 1 : 2) + 1) / NarrowCharacters;
+            var left = scale.X(mark.At) / Width * (1 - width);
+            var row = ends.FindIndex(end => end <= left);
+            if (row < 0)
+            {
+                row = ends.Count;
+                ends.Add(0);
+            }
+
+            ends[row] = left + width;
+            yield return (mark, row);
+        }
+    }
 
     /// <summary>Milliseconds since the left edge, for the script that draws one instant through all charts of the page.</summary>
     private static string Instants(ChartScale scale, Series line) => string.Join(' ', line.Samples.Select(sample => (long)(sample.At - scale.From).TotalMilliseconds));

@@ -30,6 +30,10 @@ public partial class OverviewScrubber
     [Parameter]
     public EventCallback<DateTimeOffset> AtChanged { get; set; }
 
+    /// <summary>False shows only the slider, and reads nothing.</summary>
+    [Parameter]
+    public bool ShowsPanels { get; set; } = true;
+
     /// <summary>Null for all regions.</summary>
     [Parameter]
     public string? Region { get; set; }
@@ -67,7 +71,7 @@ public partial class OverviewScrubber
     private void Show(DateTimeOffset time)
     {
         _at = time > To ? To : time < From ? From : time;
-        if (RendererInfo.IsInteractive && _requested != (_at, Region, System))
+        if (RendererInfo.IsInteractive && ShowsPanels && _requested != (_at, Region, System))
         {
             _requested = (_at, Region, System);
             _reading ??= new Throttle(Time, ReadInterval, _ => ReadAsync());

@@ -4,7 +4,7 @@ namespace Quorate.Dashboard.Components.Pages;
 public partial class IncidentHistory
 {
     private const int ChartsPerStep = 3;
-    private const int MaxMarks = 60;
+    private const int MaxMarks = 6;
 
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(5);
@@ -19,7 +19,7 @@ public partial class IncidentHistory
     private object? _version;
     private DateTimeOffset _readAt;
     private DateTimeOffset? _at;
-    private int _shownCharts = ChartsPerStep;
+    private int _shownCharts = 1;
     private string? _failure;
     private bool _isArchiveOff;
 
@@ -29,13 +29,16 @@ public partial class IncidentHistory
     [Parameter]
     public bool ShowsRegions { get; set; }
 
-    /// <summary>Shown below the charts.</summary>
     [Parameter]
-    public RenderFragment? ChildContent { get; set; }
+    public EventCallback OnDone { get; set; }
+
+    /// <summary>The affected objects, which place the chart.</summary>
+    [Parameter, EditorRequired]
+    public required RenderFragment<RenderFragment> ChildContent { get; set; }
 
     private List<(HealthProblem Problem, string Query)> Charts =>
     [
-        .. (from alert in Details.Alerts
+        .. (from alert in Details.Alerts.OrderBy(alert => alert.State != AlertStates.Firing)
             let query = IncidentPlaces.SeriesOf(alert)
             where query is not null
             select (alert.Problem, query)).DistinctBy(chart => (chart.Problem.Region, chart.query)),
@@ -47,13 +50,10 @@ public partial class IncidentHistory
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The overview at the end of a resolved incident shows no fault, so the scrubber starts in its middle.</summary>
-    protected override void OnInitialized() => _at = Details.Incident.Start + ((Details.Incident.End - Details.Incident.Start) / 2);
-
     protected override void OnParametersSet()
     {
         var incident = Details.Incident;
-        var version = (incident.Id, incident.AlertCount, incident.FiringCount, incident.NoteCount, incident.AcknowledgedAt);
+        var version = (incident.Id, incident.AlertCount, incident.FiringCount, Details.Repairs.Count, incident.AcknowledgedAt);
         var isGrowing = incident.End is not { } end || _readAt < end + FollowAfterEnd;
         if (!version.Equals(_version) || (isGrowing && Clock.Now - _readAt >= FollowInterval))
         {
@@ -88,31 +88,31 @@ public partial class IncidentHistory
     /// <summary>The focus scrolls the overview into sight.</summary>
     private async Task ShowAsync(DateTimeOffset at)
     {
-        Choose(at);
+        _at = at;
         if (!_isArchiveOff)
         {
             await _moment.FocusAsync();
         }
     }
 
-    private void Choose(DateTimeOffset at)
+    /// <summary>The incident fills most of the chart, after a lead-in that shows the usual values.</summary>
+    private DateTimeOffset ChartStart(IncidentTimeline axis)
     {
-        _at = at;
-        Mark();
+        var start = Details.Incident.Start;
+        var leadIn = TimeSpan.FromMinutes(1 + Math.Floor((axis.To - start).TotalMinutes / 3));
+        return start - leadIn > axis.From ? start - leadIn : axis.From;
     }
 
-    /// <summary>
-    /// Only entries about the affected objects are marked. A burst has one mark, and alerts and actions take precedence.
-    /// </summary>
+    /// <summary>The start, and the latest repairs, returns and end.</summary>
     private void Mark()
     {
-        var entries = IncidentLayout.Runs(_timeline?.Entries.Where(entry => !entry.IsNearby()) ?? [])
-            .SelectMany(run => IncidentLayout.IsBurst(run) ? run.Take(1) : run)
-            .OrderBy(entry => entry.Kind == IncidentEntryKinds.Event).Take(MaxMarks);
-        _marks =
-        [
-            .. entries.Select(entry => new ChartMark(entry.Event.At, Text.Kind(entry))),
-            .. _at is { } at ? [new ChartMark(at, Text["Incident.Chosen"])] : Array.Empty<ChartMark>(),
-        ];
+        var later = Details.Repairs.Select(repair => new ChartMark(repair.Event.At, Text.Brief(repair)))
+            .Concat(Details.Episodes.Skip(1).Select(episode => new ChartMark(episode.Start, Text["Incident.Reopened"]))).ToList();
+        if (Details.Incident.End is { } end)
+        {
+            later.Add(new(end, Text["Incident.Resolved"]));
+        }
+
+        _marks = [new(Details.Incident.Start, Text["Incident.Started"]), .. later.OrderBy(mark => mark.At).TakeLast(MaxMarks - 1)];
     }
 }

@@ -14,10 +14,12 @@ public partial class ObjectRepair
     /// <summary>A holder that got the lock during the incident counts as healthy for this long.</summary>
     private static readonly TimeSpan NewHolderGrace = TimeSpan.FromMinutes(1);
 
+    private object? _version;
     private SystemView? _system;
     private JobQueueState? _jobs;
     private JobFailures? _failures;
     private DateTimeOffset _countedAt;
+    private DateTimeOffset? _countedAction;
     private IReadOnlyList<string>? _holders;
     private DateTimeOffset? _holdersChangedAt;
 
@@ -27,22 +29,33 @@ public partial class ObjectRepair
     [Parameter, EditorRequired]
     public required RepairTarget Target { get; set; }
 
-    /// <summary>The problem kinds of the object's firing alerts.</summary>
+    /// <summary>Another instance whenever the incident was read again.</summary>
     [Parameter]
-    public IReadOnlyList<string> Firing { get; set; } = [];
+    public object? Version { get; set; }
 
-    /// <summary>When the object's problem began.</summary>
-    [Parameter]
-    public DateTimeOffset Since { get; set; }
+    [CascadingParameter]
+    private AffectedObject Affected { get; set; } = default!;
 
     protected override string? FollowedSystem => Target.System == SystemView.Own ? null : Target.System;
 
-    protected override bool Polls => FollowedSystem is null || _jobs?.IsActing == true;
+    protected override bool Polls => _jobs?.IsActing == true;
 
-    private bool IsFiring => Firing.Count > 0;
+    private bool IsFiring => Affected.IsFiring;
 
     /// <summary>A purge loses messages, so it is offered only for the problems whose advice names it.</summary>
-    private bool AdvisesPurge => Firing.Any(kind => kind is ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended);
+    private bool AdvisesPurge => Affected.Alerts.Any(alert => alert.State == AlertStates.Firing
+        && alert.Problem.Kind is ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended);
+
+    protected override Task OnParametersSetAsync()
+    {
+        if (_version is not null && _version != Version && FollowedSystem is null && RendererInfo.IsInteractive)
+        {
+            Refresh();
+        }
+
+        _version = Version;
+        return base.OnParametersSetAsync();
+    }
 
     protected override async Task<SystemRow> ReadAsync()
     {
@@ -55,7 +68,7 @@ public partial class ObjectRepair
             _ => await RowAsync<SystemLag>(),
         };
         _system = row is null or { System: SystemView.Own } ? null : (await Client.ListSystemsAsync()).Items.FirstOrDefault(each => each.Name == row.System);
-        _cluster = IsFiring && row is SystemMember { System: SystemView.Own }
+        _cluster = IsFiring && Affected.HasRepairs && row is { System: SystemView.Own } and (SystemMember or SystemLeader)
             && await Client.GetClusterAsync() is { FaultInjectionEnabled: true, Consortium: null } cluster ? cluster : null;
         if (row is SystemQueue { Jobs: { } jobs } queue && _system is { } system)
         {
@@ -80,7 +93,7 @@ public partial class ObjectRepair
         var acquiredAt = row.Lock is { } held
             ? held.Holders.Min(holder => (DateTimeOffset?)holder.AcquiredAt)
             : _holdersChangedAt;
-        return acquiredAt > Since && Clock.Now - acquiredAt < NewHolderGrace;
+        return acquiredAt > Affected.Alert.Problem.Since && Clock.Now - acquiredAt < NewHolderGrace;
     }
 
     /// <summary>The position of the message that a stopped group has to process next; null if it is not known.</summary>
@@ -109,10 +122,11 @@ public partial class ObjectRepair
         {
             (_failures, _countedAt) = (null, default);
         }
-        else if (Clock.Now - _countedAt >= CountInterval)
+        else if (Clock.Now - _countedAt >= CountInterval || _jobs.ActedAt != _countedAction)
         {
             // The errors are a detail. Without them, the row still has its state and its repairs.
             _countedAt = Clock.Now;
+            _countedAction = _jobs.ActedAt;
             await Failures.OfAsync(
                 async () => _failures = await Client.GetJobFailuresByPatternAsync(system.Name, row.Name, JobStates.Failed), Text);
         }
@@ -123,8 +137,13 @@ public partial class ObjectRepair
         ActionInfo.RepairsOf(row, system.Kind)
         .Where(action => action.Declared.Repairs != RepairCondition.Backlog || system.Actions.Contains(action.Name));
 
-    private static string DisabledRepairsOf(SystemRow row, SystemView system) =>
-        string.Join(',', SystemRepairsOf(row, system).Select(action => action.Name).Except(system.Actions));
+    /// <summary>A lost quorum is repaired at any of its nodes.</summary>
+    private IEnumerable<(NodeView Node, string Action)> NodeRepairsOf(Topology cluster) =>
+        from node in cluster.Nodes
+        where View is SystemMember ? node.Id == View.Name : Affected.Alert.Problem.Kind == ProblemKinds.NoQuorum
+        from action in NodeRepairs
+        where NodeActions.Applies(cluster, node, action)
+        select (node, action);
 
     /// <summary>Where a consumer group is blocked, with a link to that place; null if the row does not show it.</summary>
     private (string Why, string Address, string Words)? NextStepOf(SystemLag lag) => (_system?.Kind, lag) switch
@@ -153,8 +172,11 @@ public partial class ObjectRepair
         ],
         SystemQueue { Jobs: { } jobs } =>
         [
-            ("ready", Text["Incident.Ready"], Format.Number(jobs.CountOf(JobStates.Ready))),
             ("failed", Text.Word("JobState", JobStates.Failed), Format.Number(jobs.CountOf(JobStates.Failed))),
+            .. _failures?.Groups.Max(errors => errors.LastAt) is { } last
+                ? [("last-failure", Text["Incident.LastFailure"], Clock.Second(last))]
+                : Array.Empty<(string, string, string)>(),
+            ("ready", Text["Incident.Ready"], Format.Number(jobs.CountOf(JobStates.Ready))),
             .. Optional("workers", Text["Incident.Workers"], jobs.Workers, count => Format.Number(count)),
         ],
         SystemQueue queue => [("depth", Text["Systems.Depth"], RowWords.Count(queue, queue.Depth))],

@@ -36,14 +36,7 @@ public partial class ProblemList
 
     private string Age(DateTimeOffset since) => Text.Duration(View!.At > since ? View.At - since : TimeSpan.Zero);
 
-    private string ActionOf(ProblemGroupView group) => (ProblemPlaces.PageOf(group.Items[0].Kind), group.Count > 1 || Query.At is not null) switch
-    {
-        (_, false) when ProblemPlaces.IsOfServer(group.Items[0]) => Text["Board.ViewServer"],
-        (Addresses.Leaders, _) when group.Items[0].Kind == ProblemKinds.SystemDegraded => Text["Problems.Act.systems"],
-        (Addresses.Queues, true) => Text["Board.ViewQueues"],
-        (Addresses.Locks, true) => Text["Board.ViewLocks"],
-        var (page, _) => Text[$"Problems.Act.{page[1..]}"],
-    };
+    private string ActionOf(ProblemGroupView group) => Text.ActionOf(group.Items[0], group.Count > 1 || Query.At is not null);
 
     private void Toggle(string key) => _ = _open.Remove(key) || _open.Add(key);
 }

@@ -99,4 +99,7 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
             Navigation.Change(("node", node == NodeId ? null : node));
         }
     }
+
+    /// <summary>A node's panel has Raft's details. The table has room for them only when it is limited to Quorate.</summary>
+    private bool HasDetails(SystemMember row) => row.Node is not null && SystemPlaces.Chosen(Navigation.Uri) == SystemView.Own;
 }

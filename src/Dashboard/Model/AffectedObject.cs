@@ -1,0 +1,39 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>One object of an incident, with its alerts.</summary>
+/// <param name="IsLead">Whether the page is about it. The other objects get one row each.</param>
+/// <param name="HasRepairs">False if the leading object offers them.</param>
+internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alerts, bool IsLead, bool HasRepairs)
+{
+    /// <summary>The first alert that fires, or else the worst occurrence of the first rule.</summary>
+    public AlertView Alert => Alerts.FirstOrDefault(alert => alert.State == AlertStates.Firing)
+        ?? Alerts.Where(alert => alert.Rule == Alerts[0].Rule).MaxBy(alert => (alert.Evidence is not null, alert.Peak?.Value))!;
+
+    public bool IsFiring => Alert.State == AlertStates.Firing;
+
+    /// <summary>One alert for each of its other rules.</summary>
+    public List<AlertView> OtherRules =>
+        [.. Alerts.OrderBy(alert => alert.State != AlertStates.Firing).DistinctBy(alert => alert.Rule).ExceptBy([Alert.Rule], alert => alert.Rule)];
+
+    /// <summary>The leading object comes first.</summary>
+    public static List<AffectedObject> Of(IReadOnlyList<AlertView> alerts)
+    {
+        var lead = alerts.Count == 0 ? null : alerts.Lead();
+        var startsNodes = lead is { State: AlertStates.Firing, Problem.Kind: ProblemKinds.NoQuorum };
+        return
+        [
+            .. from same in alerts.GroupBy(KeyOf)
+               let isLead = same.Contains(lead)
+               let isNode = same.First().Problem is { Info.About: ProblemObject.Node } node && node.Region == lead!.Problem.Region
+               orderby !isLead
+               select new AffectedObject(same.Key, [.. same], isLead, !(startsNodes && isNode)),
+        ];
+    }
+
+    /// <summary>
+    /// A full server both rejects writes and is unhealthy. Its two alerts share a row, so that its keys are scanned once.
+    /// </summary>
+    private static object KeyOf(AlertView alert) => alert.Problem is { Kind: ProblemKinds.SystemDegraded, Target: { } target }
+        ? (target.System, target.Name, alert.Problem.Cause)
+        : (alert.Problem.Region, RepairTarget.Of(alert.Problem) ?? (object)(alert.Rule, alert.Problem.Subject));
+}
