@@ -11,4 +11,4 @@ channels:
     kind: pagerduty
     # https://events.pagerduty.com/v2/enqueue#routingKey=KEY
     address: ${PAGERDUTY_URL}
-    severity: warning
+    severity: critical

@@ -14,6 +14,16 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
     private const string Summary = "{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}"
         + "{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}";
 
+    private const string CustomRule = $$$"""
+              - alert: quorate_custom
+                expr: >-
+                  max without (instance, pod) (quorate_problem_objects{kind="custom"} or ignoring ({{{ObjectLabels}}}, rule)
+                  quorate_problems{kind="custom"} > 0)
+                annotations:
+                  summary: "{{ or $labels.rule `A custom rule` }}{{{Summary}}}"
+
+        """;
+
     [Fact]
     public void Rules_AreThoseOfTheGateway() => AssertCommitted("prometheus/rules.yml", """
         # Generated from the gateway's rules by DeployFilesTests. The gateway waits before it counts a problem, so these need no "for".
@@ -35,7 +45,7 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
                   runbook: "docs/operations/runbook.md#{{rule.Name}}"
                   runbook_url: "{{RunbookUrl}}"
 
-        """)) + AvailabilityRulesTests.Group);
+        """)) + CustomRule + AvailabilityRulesTests.Group);
 
     [Fact]
     public void MainDashboard_IsTheCommittedOne() =>
@@ -88,6 +98,28 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
                 new Dictionary<string, string>(labels) { ["kind"] = rule.Name, ["severity"] = "warning", ["runbook_url"] = runbook },
             exp_annotations = AnnotationsOf(rule, summary, runbook),
         };
+    }
+
+    [ServerFact("promtool")]
+    public Task CustomRule_Fires_WithItsNameAndObject_ForTheMetricsRole()
+    {
+        var problem = ProblemSeriesTests.Problem(
+            ProblemKinds.Custom, """billing-lag quorate_system_lag{reader="billing",source="orders",system="events"}""");
+        string[] series =
+            [ProblemSeriesTests.TextOf([problem]).Split('\n')[2][..^2], """quorate_problems{kind="custom",severity="warning"}"""];
+        var labels = new
+        {
+            kind = "custom", severity = "warning", rule = "billing-lag", system = "events", @object = "billing", source = "orders",
+            runbook_url = "https://example.org/runbook#custom",
+        };
+        var alert = new { exp_labels = labels, exp_annotations = new { summary = "billing-lag in events: billing on orders" } };
+
+        return AssertInPromtoolAsync("custom", new
+        {
+            interval = "1m",
+            input_series = series.Select(each => new { series = each, values = "1" }),
+            alert_rule_test = new[] { new { eval_time = "0m", alertname = "quorate_custom", exp_alerts = new[] { alert } } },
+        });
     }
 
     /// <summary>The series are those of a real scrape; each is 0 in the first minute and 1 in the second.</summary>

@@ -45,6 +45,7 @@ public sealed partial class TcpNodeLink
         }
 
         var before = _status;
+        MayBeRestarting = status.Failure == NodeStatus.ShuttingDown;
         _status = status;
         if (status.Failure is not null)
         {

@@ -52,6 +52,9 @@ public sealed partial class TcpNodeLink : INodeLink
 
     public NodeStatus? Status => _status;
 
+    /// <summary>Whether the node's last report announced a shutdown, or the node has not reported yet.</summary>
+    public bool MayBeRestarting { get; private set; } = true;
+
     /// <summary>Why there is no connection; null while there is one, and before the first attempt has ended.</summary>
     public string? LastError { get; private set; }
 

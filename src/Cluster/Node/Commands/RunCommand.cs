@@ -13,6 +13,9 @@ internal static class RunCommand
     /// <summary>How long a leader that stops may take to hand leadership over.</summary>
     private static readonly TimeSpan HandOverLimit = TimeSpan.FromSeconds(1);
 
+    /// <summary>Closing a connection can discard a report that has not been sent yet.</summary>
+    private static readonly TimeSpan AnnouncementTime = TimeSpan.FromMilliseconds(100);
+
     public static int Run(RunSettings settings)
     {
         // The first line tells how the node ends: null when it was asked to, else why it failed.
@@ -44,6 +47,8 @@ internal static class RunCommand
 
         node.SnapshotBeforeStopAsync().GetAwaiter().GetResult();
         HandLeadershipOver(node);
+        node.Host?.AnnounceShutdown();
+        Thread.Sleep(AnnouncementTime);
         return ExitCode.Fine;
 
         void Stop(PosixSignalContext signal)

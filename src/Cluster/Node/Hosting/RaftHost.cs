@@ -54,6 +54,7 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
     private long _statusAt;
     private long? _warnedAt;
     private volatile NodeStatus _status;
+    private volatile string? _shutdown;
     private volatile Membership _membership;
     private volatile string _cluster = "";
     private volatile string? _failure;
@@ -331,7 +332,18 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
     }
 
     /// <summary>The status with the figures that cost something to work out.</summary>
-    public NodeStatus DetailedStatus() => _status with { Fsync = _fsync.Figures() };
+    public NodeStatus DetailedStatus()
+    {
+        var status = _status;
+        return status with { Fsync = _fsync.Figures(), Failure = status.Failure ?? _shutdown };
+    }
+
+    /// <summary>Reports to the connected gateways that the coming stop is orderly.</summary>
+    internal void AnnounceShutdown()
+    {
+        _shutdown = NodeStatus.ShuttingDown;
+        StatusChanged?.Invoke(_status);
+    }
 
     private sealed class RandomJitter : IElectionJitter
     {

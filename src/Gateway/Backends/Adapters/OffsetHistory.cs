@@ -72,6 +72,10 @@ internal sealed class OffsetHistory(ClusterClient cluster, string system)
         await EvictAsync();
     }
 
+    /// <summary>Whether the last recorded change has set this offset.</summary>
+    public bool HasSet(string group, string topic, int partition, string? offset) =>
+        offset is not null && Find(NameOf(group, topic))?.After.GetValueOrDefault(partition) == offset;
+
     private string NameOf(string group, string topic) =>
         Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<string[]>([system, group, topic])), 0, 16);
 

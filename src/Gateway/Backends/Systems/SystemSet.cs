@@ -71,6 +71,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     public IDataProtector Protector { get; }
 
+    public AppliedActions Applied { get; } = new();
+
     /// <summary>Our own cluster first.</summary>
     public IReadOnlyList<SystemWatch> All { get; private set; }
 
@@ -148,7 +150,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
                 var watch = SystemWatch.Of(name, connectionString, isKept: false, _backends, _time, _stopping.Token, isSimulated);
                 _attached.Add(watch);
                 All = [.. All, watch];
-                watch.Start(Publish);
+                Start(watch);
                 Publish();
             }
         }
@@ -177,7 +179,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             if (gone.Count + added.Count > 0)
             {
                 All = [.. _fixed, .. _attached, .. _kept.Values.Select(each => each.Watch)];
-                added.ForEach(each => each.Watch.Start(Publish));
+                added.ForEach(each => Start(each.Watch));
                 Publish();
                 await Task.WhenAll(gone.Select(each => each.Value.Watch.DisposeAsync().AsTask()));
             }
@@ -199,7 +201,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        _fixed.ForEach(watch => watch.Start(Publish));
+        _fixed.ForEach(Start);
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), _time.OnSharedTicks());
         var names = new KeyMemoryStore(_cluster, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
@@ -215,6 +217,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             await names.SyncAsync(All.Skip(1)).WaitAsync(stop);
         }
     }
+
+    private void Start(SystemWatch watch) => watch.Start(Publish, OffsetHistoryOf(watch.View));
 
     /// <summary>One that this gateway cannot open is shown as down, with the reason.</summary>
     private SystemWatch Open(string name, string encrypted) => CanOpen(encrypted)

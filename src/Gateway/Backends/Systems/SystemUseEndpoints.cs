@@ -189,7 +189,11 @@ internal static class SystemUseEndpoints
                         throw Plan.Refuse(Outdated);
                     }
 
+                    var applied = new AppliedAction(
+                        context.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow(), WriteHeaders.AuditOf(context)?.Account,
+                        ReasonHeader.Read(context.Request.Headers), watch.View.Name, action, target, request.Group, request.Topic);
                     await ApplyAsync(watch, system, action, () => plan.ApplyAs?.Invoke(caller) ?? plan.Apply());
+                    systems.Applied.Note(applied, plan);
                     watch.Refresh();
                 }
 

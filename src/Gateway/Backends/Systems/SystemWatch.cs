@@ -55,6 +55,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     private readonly Func<Budget, AttachedSystem> _open;
     private AttachedSystem? _system;
     private Action? _changed;
+    private OffsetHistory? _resets;
     private Task _polling = Task.CompletedTask;
     private long _lookedAt = long.MinValue / 2;
     private TimeSpan _busy;
@@ -151,7 +152,11 @@ internal sealed class SystemWatch : IAsyncDisposable
             : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? watched : Unwatched).Ticks, Longest.Ticks));
     }
 
-    public void Start(Action changed) => _polling = Task.Run(() => PollAsync(_changed = changed));
+    public void Start(Action changed, OffsetHistory? resets = null)
+    {
+        _resets = resets;
+        _polling = Task.Run(() => PollAsync(_changed = changed));
+    }
 
     /// <summary>Says that somebody looks. The first who does waits a moment for a fresh reading.</summary>
     public Task LookAsync()
@@ -305,7 +310,8 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     private SystemPicture PictureOf(Reading reading)
     {
-        var readers = View.Kind == SystemView.Own ? reading.Rows.OfType<SystemLag>() : _lag.Judge(reading.Rows.OfType<SystemLag>(), reading.At);
+        var readers = View.Kind == SystemView.Own ? reading.Rows.OfType<SystemLag>()
+            : _lag.Judge(reading.Rows.OfType<SystemLag>(), reading.At, _resets);
         var all = reading.Rows.Where(row => row is not SystemLag).Concat(readers).ToLookup(row => SystemFacets.Of(row.GetType()));
         reading.Gaps.UnionWith(all.Where(facet => facet.Count() > MaxRows).Select(facet => new SystemGap(facet.Key, $"Only the worst {MaxRows} of {facet.Count()} are listed.")));
         var rows = all.SelectMany(facet => SystemPicture.WorstFirst(facet).Take(MaxRows).Select(row => row with { System = View.Name }).DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal));

@@ -18,7 +18,8 @@ internal static class AlertEndpoints
 {
     /// <summary>Registers what all regions of a process share.</summary>
     public static IServiceCollection AddNotifications(this IServiceCollection services, AlertChannels configured) => services
-        .AddSingleton(configured).AddSingleton<ChannelStore>().AddSingleton<AlertOrigin>().AddSingleton<AlertClaims>();
+        .AddSingleton(configured).AddSingleton<ChannelStore>().AddSingleton<AlertOrigin>().AddSingleton<AlertClaims>()
+        .AddSingleton<StallWatch>();
 
     public static IServiceCollection AddAlerts(this IServiceCollection services) => services
         .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>()
@@ -140,9 +141,10 @@ internal static class AlertEndpoints
     {
         Durations.Require("forMs", request.ForMs, 1000, 30 * DayMs);
         Names.RequireText("subject", request.Subject ?? "", 4 * Names.MaxBytes);
-        Require("rule", rules.Read().Exists(rule => rule.Name == request.Rule), "must be the name of a rule");
+        var rule = rules.Read().Find(each => each.Name == request.Rule);
+        Require("rule", rule is not null, "must be the name of a rule");
         var incident = request.IncidentId is null ? null : incidents.ScopeOf(request.IncidentId);
-        var isOpen = incident is { HasEnded: false } && incident.Alerts.Any(alert => context.Rights().Sees(alert.Problem));
+        var isOpen = incident is { End: null } && incident.Alerts.Any(alert => context.Rights().Sees(alert.Problem));
         Require("incidentId", request.IncidentId is null || isOpen, "must be the id of an open incident");
         var silence = new SilenceView(
             AlertLedger.NameOf(incident is null ? request.Rule : $"{incident.Id}/{request.Rule}", request.Subject),
@@ -154,6 +156,9 @@ internal static class AlertEndpoints
         {
             IncidentId = incident?.Id,
         };
+        var severities = incident?.Alerts.Where(alert => alert.ResolvedAt is null && AlertSilences.Matches(silence, alert))
+            .Select(alert => alert.Problem.Severity).DefaultIfEmpty(rule!.Severity);
+        silence = silence with { Severity = severities?.MinBy(ProblemGrouping.Order) };
         return SetSilence(ledger, silence.Id, silence, isLocal => silence with { Unreplicated = isLocal });
     }
 

@@ -42,7 +42,7 @@ internal sealed class AlertKeeper(
     private const int PeakRounds = 10;
 
     private Dictionary<(string Gateway, long Heartbeat), int> _silent = [];
-    private Dictionary<string, (int Rounds, DateTimeOffset Since)> _absent = [];
+    private Dictionary<string, (int Rounds, DateTimeOffset Since, AlertEnding Ending)> _absent = [];
     private Dictionary<(string Rule, string? Subject), AlertPeak?> _peaks = [];
     private Task _writing = Task.CompletedTask;
     private long _rounds;
@@ -97,6 +97,7 @@ internal sealed class AlertKeeper(
             return new TrackedAlert(alert, CurrentOf(alert.View, verdicts.GetValueOrDefault(KeyOf(alert.View))))
             {
                 IsEnding = _absent.ContainsKey(alert.View.Id),
+                Evidence = _absent.ContainsKey(alert.View.Id) ? null : evaluation.EvidenceOf(alert.View),
                 IsOwn = alert.Gateway == gateway.Value && !repeated.Contains(each.Key),
             };
         }).ToList();
@@ -165,7 +166,9 @@ internal sealed class AlertKeeper(
         _rounds++;
         _absent = alerts.Where(IsAbsent).DistinctBy(alert => alert.Id).ToDictionary(
             alert => alert.Id,
-            alert => _absent.TryGetValue(alert.Id, out var known) ? (known.Rounds + 1, known.Since) : (1, now));
+            alert => _absent.TryGetValue(alert.Id, out var known)
+                ? known with { Rounds = known.Rounds + 1 }
+                : (1, now, evaluation.EndingOf(alert)));
         var peaks = _peaks.IntersectBy(alerts.Where(alert => alert.ResolvedAt is null).Select(KeyOf), each => each.Key)
             .ToDictionary();
         foreach (var (key, verdict) in verdicts.Where(each => !each.Value.IsUnknown))
@@ -182,7 +185,10 @@ internal sealed class AlertKeeper(
         bool IsAbsent(AlertView alert) => alert.ResolvedAt is not null
             || ((Cluster.HasLeader || alert.Problem.Info.IsAttached)
                 && !(verdicts.TryGetValue(KeyOf(alert), out var found) && (found.Fires || alert.State == AlertStates.Pending))
-                && (alert.State == AlertStates.Pending || !evaluation.IsUnknown(alert.Rule, alert.Problem)));
+                && (alert.State == AlertStates.Pending || !MayHold(alert)));
+
+        bool MayHold(AlertView alert) => evaluation.IsUnknown(alert.Rule, alert.Problem)
+            || (evaluation.Answers.ContainsKey(alert.Rule) && evaluation.HasWorsened(alert.Problem));
     }
 
     private AlertView WithPeak(AlertView alert) =>
@@ -232,13 +238,26 @@ internal sealed class AlertKeeper(
         }
     }
 
-    /// <summary>For a channel that has not heard of the end of the last one, that one goes on.</summary>
+    /// <summary>
+    /// For a channel that has not received the end of the last alert, that one continues. It keeps its id only for the receivers
+    /// that pair the transitions by id. All others would discard the new transitions as duplicates.
+    /// </summary>
     private Task BeginAsync(Verdict verdict, Dictionary<string, Shared<AlertRecord>> alerts, CancellationToken cancel)
     {
         var (name, view) = (AlertLedger.NameOf(verdict.Rule, verdict.Problem.Subject), WithPeak(ViewOf(verdict)));
         var last = alerts.GetValueOrDefault(name);
         var told = last?.Value.Told.Where(channel => channel.Value != AlertStates.Resolved).ToImmutableDictionary() ?? [];
-        return told.IsEmpty || verdict.Fires ? MoveAsync(name, new AlertRecord(told.IsEmpty ? view : view with { Id = last!.Value.View.Id }, gateway.Value, told), last?.Revision ?? 0, cancel) : Task.CompletedTask;
+        if (!told.IsEmpty && !verdict.Fires)
+        {
+            return Task.CompletedTask;
+        }
+
+        if (routing.Refresh(time.GetUtcNow()).All.Any(channel => !channel.IsForPeople && told.ContainsKey(channel.View.Name)))
+        {
+            view = view with { Id = last!.Value.View.Id };
+        }
+
+        return MoveAsync(name, new AlertRecord(view, gateway.Value, told), last?.Revision ?? 0, cancel);
     }
 
     /// <returns>Null if the record can be deleted.</returns>
@@ -256,6 +275,7 @@ internal sealed class AlertKeeper(
             {
                 State = AlertStates.Resolved,
                 ResolvedAt = absence.Since,
+                Ending = absence.Ending,
             },
             (AlertStates.Firing, _) when _rounds % PeakRounds == 0 => WithPeak(view),
             (AlertStates.Resolved, >= KeepRounds) when isDelivered || now - view.ResolvedAt > TimeSpan.FromDays(1) => null,

@@ -14,6 +14,9 @@ internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDict
 {
     /// <summary>In <see cref="Told"/>: a channel that follows incidents has also received the acknowledgement.</summary>
     public const string Acknowledged = "acknowledged";
+
+    /// <summary>In <see cref="Told"/>: people know that the alert has ended, and still await the end of its incident.</summary>
+    public const string PartlyResolved = "partly_resolved";
 }
 
 /// <summary>

@@ -6,7 +6,8 @@ namespace Quorate.Gateway.Alerts;
 /// <summary>
 /// Delivers the queued notifications, retries failed ones, and records in each alert what a channel has received.
 /// </summary>
-internal sealed class AlertSender(AlertClaims claims, AlertOrigin origin, GatewayId gateway, TimeProvider time)
+internal sealed class AlertSender(
+    AlertClaims claims, AlertOrigin origin, IIncidentLookup incidents, GatewayId gateway, TimeProvider time)
 {
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
 
@@ -113,13 +114,13 @@ internal sealed class AlertSender(AlertClaims claims, AlertOrigin origin, Gatewa
         var notification = GroupedNotification.Compose(queued.Group, own.ConvertAll(item => item.Alert), origin);
         foreach (var id in queued.FormerIds)
         {
-            var former = notification.Alerts.Select(alert => alert with { Group = alert.Group! with { IncidentId = id } });
-            if (!await channel.SendAsync(notification with { Alerts = [.. former] }, time, cancel))
+            if (!await channel.SendAsync(Under(id, notification), time, cancel))
             {
                 return;
             }
         }
 
+        notification = queued.Key is null ? notification : Under(queued.Key, notification);
         foreach (var part in own.Zip(notification.Alerts).Chunk(channel.View.Kind == AlertChannelKinds.Webhook ? 1 : own.Count))
         {
             if (!await channel.SendAsync(notification with { Alerts = [.. part.Select(each => each.Second)] }, time, cancel))
@@ -134,6 +135,15 @@ internal sealed class AlertSender(AlertClaims claims, AlertOrigin origin, Gatewa
         {
             _summarizedAt[KeyOf(queued)] = time.GetUtcNow();
         }
+
+        foreach (var sent in own.Select(item => item.Alert).Where(_ => channel.IsForPeople).GroupBy(alert => alert.View.IncidentId!))
+        {
+            var severity = sent.Select(alert => alert.View.Problem.Severity).MinBy(ProblemGrouping.Order)!;
+            incidents.Note(sent.Key, new(time.GetUtcNow(), channel.View.Name, sent.First().Next, severity, queued.Key));
+        }
+
+        static Notification Under(string id, Notification message) =>
+            message with { Alerts = [.. message.Alerts.Select(alert => alert with { Group = alert.Group! with { IncidentId = id } })] };
     }
 
     /// <summary>Returns the alerts that this gateway sends. If neither the cluster nor the archive can decide, a duplicate is better than a loss.</summary>

@@ -1,27 +1,34 @@
 namespace Quorate.Gateway.Alerts;
 
 /// <summary>
-/// Decides which silences of a region apply. A silence of an incident covers only that incident, and ends with it.
+/// Decides which silences of a region apply. A silence of an incident applies while that incident is open, also after it reopens.
 /// </summary>
 internal sealed class AlertSilences(AlertLedger ledger, IIncidentLookup incidents, TimeProvider time)
 {
     public static bool Matches(SilenceView silence, AlertView alert) =>
         silence.Rule == alert.Rule && (silence.Subject is null || silence.Subject == alert.Problem.Subject);
 
-    public bool HasEnded(SilenceView silence) => silence.Until <= time.GetUtcNow() || IncidentOf(silence)?.HasEnded == true;
+    /// <summary>A problem that returns at the end of the window fires only after its delay, so the silence is kept for longer.</summary>
+    public bool HasEnded(SilenceView silence) =>
+        silence.Until <= time.GetUtcNow() || time.GetUtcNow() - IncidentOf(silence)?.End > 3 * IncidentScope.ReopenWindow;
 
     public IEnumerable<SilenceView> Active() => ledger.ReadSilences().Values
-        .Where(silence => !HasEnded(silence) && (silence.IncidentId is null || IncidentOf(silence) is not null));
+        .Where(silence => !HasEnded(silence) && (silence.IncidentId is null || IncidentOf(silence) is { End: null }));
 
     /// <summary>Returns a function that finds the longest of the active silences that cover an alert.</summary>
     public Func<AlertView, SilenceView?> Covering()
     {
-        var byRule = Active().Select(silence => (Silence: silence, Incident: IncidentOf(silence)))
-            .ToLookup(each => each.Silence.Rule);
-        return alert => byRule[alert.Rule].Where(each => Matches(each.Silence, alert))
-            .Where(each => each.Incident?.Alerts.Any(member => member.Id == alert.Id) != false)
-            .Select(each => each.Silence).MaxBy(silence => silence.Until);
+        var active = Active().ToList();
+        var byRule = active.Where(silence => silence.IncidentId is null).ToLookup(silence => silence.Rule);
+        var byAlert = active.SelectMany(silence => IncidentOf(silence)?.Alerts ?? [], (silence, alert) => (Silence: silence, alert.Id))
+            .ToLookup(each => each.Id, each => each.Silence);
+        return alert => byRule[alert.Rule].Concat(byAlert[alert.Id]).Where(silence => Covers(silence, alert))
+            .MaxBy(silence => silence.Until);
     }
+
+    private static bool Covers(SilenceView silence, AlertView alert) => silence.Severity is { } worst
+        ? ProblemGrouping.Order(alert.Problem.Severity) >= ProblemGrouping.Order(worst)
+        : Matches(silence, alert);
 
     private IncidentScope? IncidentOf(SilenceView silence) => silence.IncidentId is { } id ? incidents.ScopeOf(id) : null;
 }

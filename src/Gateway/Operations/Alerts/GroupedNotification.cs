@@ -14,20 +14,31 @@ internal static class GroupedNotification
     /// <param name="due">The alerts to report. They have the same state.</param>
     public static Notification Compose(ProblemGroup group, IReadOnlyList<DueAlert> due, AlertOrigin origin)
     {
-        var notification = Describe(group, [.. due.Select(each => each.View)], origin);
+        var isPartial = due[0].Next == AlertRecord.PartlyResolved;
+        var notification = Describe(group, [.. due.Select(each => each.View)], origin, isPartial ? "partly resolved" : null);
         var alerts = notification.Alerts.Zip(due, (alert, each) => alert with
         {
+            Evidence = alert.Evidence is not { } evidence ? null : evidence with
+            {
+                Documents = [.. evidence.Documents.Select(each => each with { Url = origin.UrlOf(each.Url) ?? each.Url })],
+            },
             Group = alert.Group! with
             {
                 IncidentId = alert.IncidentId,
                 IncidentUrl = origin.IncidentUrlOf(alert.IncidentId!),
                 Repairs = each.Repairs.Count == 0 ? null : each.Repairs,
+                EpisodeCount = each.EpisodeCount,
             },
         });
         return notification with
         {
             Alerts = [.. alerts],
-            Details = [.. notification.Details, .. due[0].Next == AlertStates.Resolved ? OutcomeOf(due) : []],
+            Details =
+            [
+                .. notification.Details, .. due[0].View.State == AlertStates.Resolved ? OutcomeOf(due) : [],
+                .. due.SelectMany(each => each.Caveats).Distinct().Take(MaxDetails),
+            ],
+            IsPartial = isPartial,
             FurtherAdvice = [.. FurtherAdviceOf(group.Cause, due)],
             IsAcknowledgement = due[0].Next == AlertRecord.Acknowledged,
         };
@@ -41,7 +52,8 @@ internal static class GroupedNotification
         return Describe(ProblemGrouping.Group([problem])[0], [new(Records.RecordRow.KeyOf(now.UtcTicks), "test", AlertStates.Firing, problem, null)], origin);
     }
 
-    public static string Describe(IncidentEntry repair) => AuditedAction.Of(repair.Event)?.ToEnglish() ?? repair.Event.Message;
+    public static string Describe(IncidentEntry repair) =>
+        AuditedAction.Of(repair.Event)?.ToEnglish(repair.Count, repair.Unit) ?? repair.Event.Message;
 
     public static string? Time(DateTimeOffset? at) =>
         at?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
@@ -65,14 +77,18 @@ internal static class GroupedNotification
         return
         [
             $"It began at {Time(lead.Problem.Since)} and ended at {Time(lead.ResolvedAt)}.",
+            .. due[0].EpisodeCount > 1 ? new[] { Invariant($"The incident has had {due[0].EpisodeCount:N0} episodes.") } : [],
+
+            // The further alerts are called resolved too, so a doubt about any of them is stated.
+            .. due.Select(each => each.View.Ending).Where((ending, index) => index == 0 || ending?.Code != AlertEndings.Cleared)
+                .Select(ending => ending?.Message).OfType<string>().Distinct().Take(MaxDetails),
             .. lead.Problem is { Info.DetailIsError: true, Detail: { } detail } ? new[] { $"Error: {detail}" } : [],
             .. errors.Select(each => Invariant($"Error of {each.Count:N0} {(each.Count == 1 ? "job" : "jobs")}: {each.Error}")),
             .. repairs.TakeLast(MaxOutcomes),
-            .. due.SelectMany(each => each.Caveats).Distinct().Take(MaxDetails),
         ];
     }
 
-    private static Notification Describe(ProblemGroup group, IReadOnlyList<AlertView> alerts, AlertOrigin origin)
+    private static Notification Describe(ProblemGroup group, IReadOnlyList<AlertView> alerts, AlertOrigin origin, string? label = null)
     {
         var (isResolved, all, cause) = (alerts[0].State == AlertStates.Resolved, group.All.ToList(), group.Cause);
         var region = all.TrueForAll(problem => problem.Region == cause.Region) ? cause.Region : null;
@@ -86,7 +102,7 @@ internal static class GroupedNotification
         var view = new AlertGroup(group.Key, summary, cause, all.Count, [.. alerts.Select(alert => new GroupedAlert(alert.Id, alert.Rule, alert.Problem))]);
         return new Notification(
             [.. alerts.Select(alert => alert with { Environment = origin.Environment, Runbook = origin.RunbookOf(alert.Problem.Kind), Group = view })],
-            Notification.Prefix(isResolved ? AlertStates.Resolved : group.Severity, origin.Environment, region) + summary,
+            Notification.Prefix(label ?? (isResolved ? AlertStates.Resolved : group.Severity), origin.Environment, region) + summary,
             [.. further.Take(MaxDetails).Select(Located), .. omitted],
             isResolved ? null : cause.Advice,
             isResolved ? null : origin.RunbookOf(cause.Kind));

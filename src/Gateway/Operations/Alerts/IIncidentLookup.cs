@@ -1,6 +1,6 @@
 namespace Quorate.Gateway.Alerts;
 
-/// <summary>Reads the incidents as earlier rounds have stored them. It changes nothing.</summary>
+/// <summary>The incidents as earlier rounds have stored them.</summary>
 internal interface IIncidentLookup
 {
     /// <returns>Null if the alert has no incident.</returns>
@@ -8,7 +8,13 @@ internal interface IIncidentLookup
 
     /// <param name="id">The id of an incident or of one of its alerts.</param>
     IncidentScope? ScopeOf(string id);
+
+    void Note(string incidentId, IncidentDelivery delivery);
 }
 
 /// <summary>What a silence needs to know about its incident.</summary>
-internal sealed record IncidentScope(string Id, bool HasEnded, IEnumerable<AlertView> Alerts);
+internal sealed record IncidentScope(string Id, DateTimeOffset? End, IEnumerable<AlertView> Alerts)
+{
+    /// <summary>A problem that returns within this time reopens its incident.</summary>
+    public static readonly TimeSpan ReopenWindow = TimeSpan.FromMinutes(5);
+}

@@ -15,7 +15,9 @@ internal sealed record DueAlert(AlertLedger Ledger, AlertView View, string? Told
     /// <summary>The actions on the object of a resolved alert, without their accounts.</summary>
     public IReadOnlyList<IncidentEntry> Repairs { get; init; } = [];
 
-    /// <summary>What a reader of "resolved" must know so as not to conclude that all is well.</summary>
+    public int EpisodeCount { get; init; } = 1;
+
+    /// <summary>What a reader must know so as not to conclude that all is well, or that every change is reported.</summary>
     public IReadOnlyList<string> Caveats { get; init; } = [];
 }
 
@@ -24,6 +26,9 @@ internal sealed record QueuedNotification(AlertChannel Channel, ProblemGroup Gro
 {
     /// <summary>The other ids under which the channel may know the incident.</summary>
     public IReadOnlyList<string> FormerIds { get; init; } = [];
+
+    /// <summary>Replaces the incident's id at a channel that follows incidents, so that a worse problem pages again.</summary>
+    public string? Key { get; init; }
 
     /// <summary>Whether it is only recorded, because the channel keeps the incident open for another alert.</summary>
     public bool IsQuiet { get; init; }

@@ -20,6 +20,9 @@ internal sealed record TrackedAlert(AlertRecord Record, AlertView Current)
     /// <summary>Whether this gateway sends its notifications.</summary>
     public bool IsOwn { get; init; }
 
+    /// <summary>The present measurements of its object; null unless its condition holds.</summary>
+    public AlertEvidence? Evidence { get; init; }
+
     public bool Fires => Current.State == AlertStates.Firing;
 }
 

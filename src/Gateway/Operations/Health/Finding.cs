@@ -9,6 +9,9 @@ internal readonly record struct Finding(
     ProblemTarget Target, string Message, double? Value = null, string? Detail = null, DateTimeOffset? Since = null,
     double? Measure = null)
 {
+    /// <summary>The longest that routine work delays an alert.</summary>
+    public static readonly TimeSpan MaxGrace = TimeSpan.FromHours(1);
+
     /// <summary>Raises a warning to critical. The finding needs its own subject, so that it is a new alert.</summary>
     public bool IsCritical { get; init; }
 
@@ -20,6 +23,22 @@ internal readonly record struct Finding(
 
     /// <summary>The true measure can be greater, so a measure below the threshold means unknown.</summary>
     public bool IsLowerBound { get; init; }
+
+    /// <summary>
+    /// Routine work explains the finding for this long, so its alert waits. This does not apply to an alert that fires, or to a
+    /// rule with a shorter delay or another threshold than its default.
+    /// </summary>
+    public TimeSpan Grace { get; init; }
+
+    /// <summary>When the grace began, if that is after the start of the problem: at the latest step of a rolling restart.</summary>
+    public DateTimeOffset? GraceFrom { get; init; }
+
+    /// <summary>The grace of a backlog that will be gone within an hour at its present pace, as after a batch.</summary>
+    public static TimeSpan WhileDraining(double? secondsLeft) => secondsLeft <= MaxGrace.TotalSeconds ? MaxGrace : default;
+
+    /// <param name="earlier">The backlog about 90 seconds ago.</param>
+    public static TimeSpan WhileDraining(long? backlog, long? earlier) =>
+        WhileDraining(backlog < earlier ? 90.0 * backlog / (earlier - backlog) : null);
 
     public static string Many(long count, string thing) => Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 

@@ -12,6 +12,7 @@ internal static class HealthFeature
 {
     public static IServiceCollection AddHealth(this IServiceCollection services) => HealthRules.Areas.Aggregate(services, AddArea)
         .AddSingleton<OwnCertificates>()
+        .AddSingleton<SystemReach>().AddHostedService(provider => provider.GetRequiredService<SystemReach>())
         .AddSingleton<AlertFiles>()
         .AddSingleton<ActiveRules>()
         .AddSingleton<HealthMonitor>()

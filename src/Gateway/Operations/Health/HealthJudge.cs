@@ -34,6 +34,28 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
     /// <summary>Whether the rule cannot tell that the problem has ended. A deleted or disabled rule has no problems.</summary>
     public bool IsUnknown(string rule, HealthProblem problem) =>
         Answers.TryGetValue(rule, out var answer) ? answer.IsUnknown(problem) : View.IsLoading;
+
+    /// <summary>The rules whose threshold or delay differs from that of the previous evaluation.</summary>
+    public IReadOnlyList<string> Changed { get; init; } = [];
+
+    /// <summary>Whether a problem is only absent because a worse one of the same object has replaced it.</summary>
+    public bool HasWorsened(HealthProblem problem) => problem.Info.WorsensTo.Any(kind =>
+        Answers.GetValueOrDefault(kind)?.Findings.Any(found => found.Target.Subject == problem.Subject) == true);
+
+    public AlertEvidence? EvidenceOf(AlertView alert) => Answers.GetValueOrDefault(alert.Rule)?.Facts?.EvidenceOf(alert.Problem);
+
+    /// <summary>Describes the end of an alert whose problem is absent for the first time.</summary>
+    public AlertEnding EndingOf(AlertView alert)
+    {
+        var isEnabled = Answers.TryGetValue(alert.Rule, out var answer);
+        if (!isEnabled || Changed.Contains(alert.Rule))
+        {
+            var change = isEnabled ? "changed" : "disabled or deleted";
+            return new(AlertEndings.RuleChanged, $"The rule {alert.Rule} was {change}. Its condition may still hold.");
+        }
+
+        return answer!.Facts?.EndingOf(alert.Problem) ?? new(AlertEndings.Cleared, "The rule's condition no longer held.");
+    }
 }
 
 /// <summary>What one rule has found, and what it cannot tell.</summary>
@@ -59,7 +81,11 @@ internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findi
 /// <param name="report">Receives the name and the error of a rule that fails. Without it, the error is thrown.</param>
 internal sealed class HealthJudge(Action<string, Exception>? report = null)
 {
+    /// <summary>A round sees a reading up to this much later than it began.</summary>
+    private static readonly TimeSpan ReadingDelay = TimeSpan.FromSeconds(2);
+
     private Dictionary<(string Rule, string? Subject), DateTimeOffset> _since = [];
+    private Dictionary<string, (string Expression, TimeSpan After)> _conditions = [];
 
     public HealthEvaluation Judge(HealthFacts facts)
     {
@@ -67,7 +93,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var answers = rules.ToDictionary(rule => rule.Name, rule => Ask(rule, facts));
         var open = facts.Open.ToLookup(alert => alert.Rule);
         var verdicts = rules
-            .SelectMany(rule => VerdictsOf(rule, answers[rule.Name], open[rule.Name], facts.Now)
+            .SelectMany(rule => VerdictsOf(rule, answers[rule.Name], open[rule.Name], facts)
                 .OrderByDescending(verdict => verdict.Problem.Value).ThenBy(verdict => verdict.Problem.Since))
             .OrderBy(verdict => ProblemGrouping.Order(verdict.Problem.Severity)).ToList();
         _since = [];
@@ -80,7 +106,26 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             .GroupBy(problem => (problem.Kind, problem.Severity)).ToList();
         var counts = kinds.ConvertAll(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Count()));
         var view = new ProblemsView(facts.Now, [.. kinds.SelectMany(kind => kind)], counts) { IsLoading = facts.IsLoading };
-        return new(view, verdicts) { Answers = answers };
+        var conditions = rules.ToDictionary(rule => rule.Name, rule => (rule.Expression, rule.After));
+        var changed = _conditions.Except(conditions).Select(rule => rule.Key).ToList();
+        _conditions = conditions;
+        return new(view, verdicts) { Answers = answers, Changed = changed };
+    }
+
+    /// <summary>Whether a problem that has outlasted its rule's delay must still wait before its alert fires.</summary>
+    private static bool Waits(HealthRule rule, Finding found, HealthProblem problem, AreaFacts area, HealthFacts facts)
+    {
+        // One reading does not show that a condition has lasted until the next poll.
+        var isUnconfirmed = rule.After > TimeSpan.Zero && area.ReadAt(problem) - problem.Since < rule.After - ReadingDelay;
+
+        var info = problem.Info;
+        var isTuned = rule.After < info.After || rule.Expression != info.Expression;
+        var graceFrom = found.GraceFrom > problem.Since ? found.GraceFrom.Value : problem.Since;
+        var isRoutine = !isTuned && facts.Now < graceFrom + found.Grace && facts.Now < problem.Since + Finding.MaxGrace;
+
+        var stall = facts.Areas.OfType<GatewayFacts>().FirstOrDefault()?.Stall;
+        var mayBeOwnStall = facts.Now - stall?.EndedAt < StallWatch.Recovery && rule.Kind != ProblemKinds.GatewayStalled;
+        return isUnconfirmed || isRoutine || mayBeOwnStall;
     }
 
     private static HealthProblem ProblemOf(HealthRule rule, Finding found, DateTimeOffset since)
@@ -107,7 +152,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
 
         try
         {
-            return RuleAnswer.Of(rule, area with { Now = facts.Now });
+            return RuleAnswer.Of(rule, area with { Now = facts.Now, Open = facts.Open.Where(alert => alert.Rule == rule.Name) });
         }
         catch (Exception error) when (report is not null)
         {
@@ -117,8 +162,9 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     }
 
     /// <summary>Unknown neither raises an alert, nor lets a pending one fire, nor resolves one that fires.</summary>
-    private IEnumerable<Verdict> VerdictsOf(HealthRule rule, RuleAnswer answer, IEnumerable<AlertView> open, DateTimeOffset now)
+    private IEnumerable<Verdict> VerdictsOf(HealthRule rule, RuleAnswer answer, IEnumerable<AlertView> open, HealthFacts facts)
     {
+        var now = facts.Now;
         var alerts = open.ToLookup(alert => alert.Problem.Subject);
         var unconfirmed = alerts.Select(same => same.Key).ToHashSet();
         foreach (var found in answer.Findings.Where(found => !found.IsUnknown || alerts.Contains(found.Target.Subject)))
@@ -126,9 +172,12 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             var subject = found.Target.Subject;
             var alert = alerts[subject].FirstOrDefault();
             var since = found.Since ?? alert?.Problem.Since ?? _since.GetValueOrDefault((rule.Name, subject), now);
-            var fires = found.IsUnknown ? alert!.State == AlertStates.Firing : now - since >= rule.After;
-            unconfirmed.Remove(subject);
             var problem = ProblemOf(rule, found, since) with { IncidentId = alert?.IncidentId };
+            var isFiring = alert?.State == AlertStates.Firing;
+            var fires = found.IsUnknown
+                ? isFiring
+                : now - since >= rule.After && (isFiring || !Waits(rule, found, problem, answer.Facts!, facts));
+            unconfirmed.Remove(subject);
             yield return new(rule.Name, problem, fires, IsDated: found.Since is not null)
             {
                 IsUnknown = found.IsUnknown,

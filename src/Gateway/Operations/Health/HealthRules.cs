@@ -14,8 +14,20 @@ internal abstract record AreaFacts
     /// <summary>The time of the evaluation. <see cref="HealthJudge"/> sets it.</summary>
     public DateTimeOffset Now { get; init; }
 
+    /// <summary>The open alerts of the evaluated rule. <see cref="HealthJudge"/> sets them.</summary>
+    public IEnumerable<AlertView> Open { get; init; } = [];
+
     /// <summary>Whether these facts cannot show that a problem has ended.</summary>
     public virtual bool IsUnknown(HealthProblem problem) => false;
+
+    /// <summary>When the facts about a problem were read.</summary>
+    public virtual DateTimeOffset ReadAt(HealthProblem problem) => Now;
+
+    /// <summary>The present measurements of a problem's object; null if there are none.</summary>
+    public virtual AlertEvidence? EvidenceOf(HealthProblem problem) => null;
+
+    /// <summary>What these facts show about a problem that has just ended; null if nothing more than that.</summary>
+    public virtual AlertEnding? EndingOf(HealthProblem problem) => null;
 }
 
 /// <summary>Marks the method that finds the problems of a kind.</summary>
@@ -44,7 +56,8 @@ internal static class HealthRules
     public static readonly Type[] Areas =
     [
         typeof(ClusterRules), typeof(ConsortiumRules), typeof(QueueRules), typeof(LockRules), typeof(ReplicationRules),
-        typeof(ApplicationRules), typeof(SystemRules), typeof(JobRules), typeof(GatewayRules), typeof(CustomRules),
+        typeof(ConflictRules), typeof(ApplicationRules), typeof(SystemRules), typeof(JobRules), typeof(GatewayRules),
+        typeof(CustomRules),
     ];
 
     /// <summary>Most severe first.</summary>

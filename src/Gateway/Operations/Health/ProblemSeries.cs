@@ -15,7 +15,7 @@ internal sealed class ProblemSeries(HealthMonitor monitor, AlertOrigin origin) :
 {
     public const string Name = "quorate_problem_objects";
 
-    /// <summary>The objects of one kind and severity that are named. One more series counts the others.</summary>
+    /// <summary>The objects of one rule and severity that are named. One more series counts the others.</summary>
     public const int MaxObjects = 50;
 
     public string TextFor(Rights rights) => TextOf(monitor.Current.Items, rights, kind => origin.RunbookOf(kind));
@@ -25,28 +25,35 @@ internal sealed class ProblemSeries(HealthMonitor monitor, AlertOrigin origin) :
     {
         // A caller that can read the count of a kind, but not its objects, gets a series without names.
         var seesCounts = rights.SeesAllSeries();
-        var samples = new List<string>();
-        foreach (var alike in problems.GroupBy(problem => (problem.Kind, problem.Severity)))
+        var labels = new List<string>();
+        foreach (var alike in problems.GroupBy(problem => (problem.Kind, problem.Severity, problem.Target.Rule)))
         {
             var shared = Labels(
                 ("kind", alike.Key.Kind), ("severity", alike.Key.Severity), ("runbook_url", runbookOf(alike.Key.Kind)));
             var series = alike.Where(problem => seesCounts || rights.SeesObjectOf(problem))
-                .Select((problem, index) => index < MaxObjects ? LabelsOf(problem, rights) : Labels(("overflow", "true")))
-                .CountBy(labels => $"{shared}{labels}".TrimEnd(','));
-            samples.AddRange(series.Select(each => FormattableString.Invariant($"{Name}{{{each.Key}}} {each.Value}\n")));
+                .Select((problem, index) => LabelsOf(problem, rights, isNamed: index < MaxObjects));
+            labels.AddRange(series.Select(each => $"{shared}{each}".TrimEnd(',')));
         }
 
+        var samples = labels.CountBy(each => each)
+            .Select(each => FormattableString.Invariant($"{Name}{{{each.Key}}} {each.Value}\n")).ToList();
         return samples.Count == 0
             ? ""
             : $"# TYPE {Name} gauge\n# HELP {Name} Current health problems by affected object.\n{string.Concat(samples)}";
     }
 
-    private static string LabelsOf(HealthProblem problem, Rights rights)
+    private static string LabelsOf(HealthProblem problem, Rights rights, bool isNamed)
     {
         var target = problem.Target;
-        return rights.SeesObjectOf(problem)
+        var isVisible = rights.SeesObjectOf(problem);
+        if (!isNamed)
+        {
+            return Labels(("overflow", "true"), ("rule", isVisible ? target.Rule : null));
+        }
+
+        return isVisible
             ? Labels(("system", target.System), ("object", target.Name), ("source", target.Source), ("rule", target.Rule))
-            : Labels(("system", SystemView.Own));
+            : Labels(("system", target.IsAttached ? null : SystemView.Own));
     }
 
     /// <returns>Each label that has a value, followed by a comma.</returns>

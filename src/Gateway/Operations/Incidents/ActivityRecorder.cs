@@ -1,5 +1,6 @@
 using System.Text;
 using Quorate.Core.StateMachine.Audit;
+using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
@@ -27,7 +28,7 @@ internal sealed class ActivityRecorder(
 
     private static readonly byte[][] Actions = Utf8(
         "redriveQueue", "requeueMessages", "resumeRun", "cancelRun", "retrySyncQueue", "resolveConflict", "resolveConflicts", "undoConflict", "putQueue",
-        "putWorkflow", "putProcedure", "putLimit");
+        "putWorkflow", "putProcedure", "putLimit", "purgeQueue");
 
     private readonly Lock _gate = new();
     private readonly Allowance _keyWrites = new();
@@ -146,7 +147,13 @@ internal sealed class ActivityRecorder(
                 var (context, result) = (command.Context, results.WordOf(command.Result, change.State.Calendar));
                 var actor = AuditContexts.ActorOf(command.Member, context.Account);
                 var entry = IncidentEntries.OfAction(Times.Of(change.Times[i]), region.Id, actor, context.Operation, context.Resource, result, command.Reason);
-                Add(entry with { Relation = relation }, RecordRow.KeyOf(command.Index));
+                long? count = command.Result switch
+                {
+                    QueueResult.Moved moved => moved.Count,
+                    QueueResult.Purged purged => purged.Count,
+                    _ => null,
+                };
+                Add(entry with { Relation = relation, Count = count, Unit = count is null ? null : "messages" }, RecordRow.KeyOf(command.Index));
             }
         }
     }

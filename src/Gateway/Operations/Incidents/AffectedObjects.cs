@@ -9,10 +9,12 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
     private const string Topology = "topology";
     private const string Replication = "replication";
     private const string Alerts = "alerts";
+    private const string BulkResolution = "conflicts:resolve";
 
     private readonly ILookup<string, ObjectKey> _byArea = alerts
         .SelectMany(alert =>
             KeysOf(alert.Problem.Target, alert.Problem.Region).Append(new("rules", alert.Rule, alert.Problem.Region)))
+        .Concat(alerts.SelectMany(alert => alert.Evidence?.Documents ?? []).SelectMany(KeysOf))
         .Distinct().ToLookup(key => key.Area);
 
     public bool AreConcernedBy(IncidentEntry entry) =>
@@ -38,7 +40,7 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
             { Facet: SystemFacets.Locks or SystemFacets.Queues or SystemFacets.Conflicts } => target.Facet,
             _ => kind.Page.TrimStart('/'),
         };
-        var name = area == SystemFacets.Conflicts ? null : target.Name;
+        var name = area == SystemFacets.Conflicts && kind.Name != ProblemKinds.DocumentsBlocked ? null : target.Name;
         return area == Alerts && name is null ? [] : [new(area, name, kind.IsOfProcess ? null : region)];
     }
 
@@ -56,15 +58,17 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
             .Select(key => key with { Region = item.Region });
     }
 
+    private static ObjectKey[] KeysOf(AlertDocument document) => [new(SystemFacets.Conflicts, document.ConflictId), new(BulkResolution, null)];
+
     private static ObjectKey[] KeysOf(AuditedAction action) => action.Target switch
     {
-        _ when action.Operation == "previewSystemAction" => [],
+        _ when action.Operation is "previewSystemAction" or "testSystem" => [],
         { Area: ActionTarget.Systems } target => [ObjectKey.In(target.System, target.Name)],
         { Area: "nodes" or "members" or "cluster" } target => [new(Topology, target.Name)],
         { Area: "regions" or "followers" } target =>
             [new(Replication, target.Name), new(Replication, target.Part ?? target.Name)],
         { Area: "channels" } target => [new(Alerts, target.Name)],
-        { Area: "conflicts:resolve" } => [new(SystemFacets.Conflicts, null)],
+        { Area: BulkResolution } => [new(SystemFacets.Conflicts, null), new(BulkResolution, null)],
         var target => [new(target.Area, target.Name)],
     };
 

@@ -58,6 +58,8 @@ internal static class EntryMerging
                 Actor = cause.Actor,
                 OperationId = cause.OperationId,
                 Result = cause.Result,
+                Count = cause.Count,
+                Unit = cause.Unit,
             };
         });
         all.RemoveAll(joined.Contains);

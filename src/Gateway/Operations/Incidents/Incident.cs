@@ -19,6 +19,10 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
     public const int MaxNotes = 100;
 
     private const int MaxAcknowledgements = 20;
+    private const int MaxDeliveries = 100;
+
+    /// <summary>An alert is resolved only after a longer absence, so a shorter gap lies between two different problems.</summary>
+    private static readonly TimeSpan MinGap = TimeSpan.FromSeconds(4);
 
     /// <summary>Oldest first.</summary>
     public IReadOnlyList<IncidentAcknowledgement> Acknowledgements { get; init; } = [];
@@ -27,6 +31,9 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
     public IReadOnlyList<IncidentNote> Notes { get; init; } = [];
 
     public IReadOnlyList<IncidentPeak> Peaks { get; init; } = [];
+
+    /// <summary>Oldest first.</summary>
+    public IReadOnlyList<IncidentDelivery> Deliveries { get; init; } = [];
 
     public bool Truncated { get; init; }
 
@@ -54,8 +61,15 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
         {
             View: { Id: not null, Rule: not null, Problem: { Kind: not null, Severity: not null, Message: not null, Advice: not null, Region: not null } },
             View.Peak: null or { Message: not null },
+            View.Ending: null or { Code: not null, Message: not null },
             Errors: null or { Encrypted: not null },
+            Evidence: null or { Figures: not null, Documents: not null },
         })
+        && incident.Alerts.SelectMany(alert => alert.Evidence?.Figures ?? []).All(each => each is { Name: not null })
+        && incident.Alerts.SelectMany(alert => alert.Evidence?.Documents ?? [])
+            .All(each => each is { Collection: not null, Key: not null, ConflictId: not null, Url: not null })
+        && incident.Alerts.SelectMany(alert => alert.Prefixes ?? []).All(each => each is { Name: not null })
+        && incident.Deliveries?.All(each => each is { Channel: not null, State: not null, Severity: not null }) == true
         && incident.Alerts.SelectMany(alert => alert.Repairs ?? [])
             .All(repair => repair is { Event: { Topic: not null, Message: not null } })
         && incident.Acknowledgements.All(each => each is { By: not null })
@@ -105,12 +119,47 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
     /// <summary>Null while an alert fires.</summary>
     public DateTimeOffset? End() => Firing().Any() ? null : Views().Max(alert => alert.ResolvedAt);
 
+    /// <summary>The periods in which at least one of some alerts fired, oldest first.</summary>
+    public static List<IncidentEpisode> EpisodesOf(IEnumerable<AlertView> alerts)
+    {
+        var episodes = new List<IncidentEpisode>();
+        foreach (var alert in alerts.OrderBy(each => each.Problem.Since))
+        {
+            if (episodes.Count == 0 || alert.Problem.Since - episodes[^1].End > MinGap)
+            {
+                episodes.Add(new(alert.Problem.Since, alert.ResolvedAt));
+            }
+            else if (episodes[^1].End is { } end && !(alert.ResolvedAt <= end))
+            {
+                episodes[^1] = episodes[^1] with { End = alert.ResolvedAt };
+            }
+        }
+
+        return episodes;
+    }
+
+    public List<IncidentEpisode> Episodes() => EpisodesOf(Views());
+
+    /// <summary>When the alert's problem first ended in this incident; null unless the alert is a return of it.</summary>
+    public DateTimeOffset? FirstEndBefore(AlertView alert)
+    {
+        var same = OccurrencesOf([alert]).Select(each => each.View).ToList();
+        var since = same.Find(each => each.Id == alert.Id)?.Problem.Since;
+        return same.Select(each => each.ResolvedAt).Where(end => end < since).Min();
+    }
+
+    public AlertEvidence? EvidenceOf(AlertView alert) => Alerts.FirstOrDefault(each => each.View.Id == alert.Id)?.Evidence;
+
+    /// <summary>What filled the server of an alert.</summary>
+    public IReadOnlyList<AlertPrefix> PrefixesOf(AlertView alert) =>
+        Alerts.FirstOrDefault(each => each.View.Id == alert.Id)?.Prefixes ?? [];
+
     /// <summary>The group that names the incident.</summary>
     public ProblemGroup Headline() => GroupOf(Views());
 
-    /// <summary>The errors of an alert's problem, from any of its occurrences.</summary>
-    public JobErrors? ErrorsOf(AlertView alert) =>
-        OccurrencesOf([alert]).Select(each => each.Errors).MaxBy(errors => errors?.Failed);
+    /// <summary>The errors of an alert's problem, or else from another of its occurrences.</summary>
+    public JobErrors? ErrorsOf(AlertView alert) => OccurrencesOf([alert]).Where(each => each.Errors is not null)
+        .MaxBy(each => (each.View.Id == alert.Id, each.Errors!.Failed))?.Errors;
 
     /// <summary>The actions on the objects of some alerts, oldest first.</summary>
     public IEnumerable<IncidentEntry> RepairsOf(IEnumerable<AlertView> alerts) =>
@@ -145,6 +194,8 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
             Notes = [.. other.Notes.UnionBy(Notes, note => note.Id).OrderBy(note => note.At).ThenBy(note => note.Id, StringComparer.Ordinal)],
             Peaks = [.. Peaks.Concat(other.Peaks).OrderByDescending(peak => peak.Count).DistinctBy(peak => peak.Group)
                 .OrderBy(peak => peak.Group, StringComparer.Ordinal)],
+            Deliveries = [.. Deliveries.Union(other.Deliveries).OrderBy(each => each.At)
+                .ThenBy(each => $"{each.Channel} {each.State} {each.Severity} {each.Key}", StringComparer.Ordinal).TakeLast(MaxDeliveries)],
             Truncated = Truncated || other.Truncated || alerts.Count > MaxAlerts,
         };
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Quorate.Gateway.Health;
 
 namespace Quorate.Gateway.Incidents;
 
@@ -15,6 +16,14 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<IncidentEntry>? Repairs { get; init; }
 
+    /// <summary>The measurements at its peak, and the documents of the whole alert.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AlertEvidence? Evidence { get; init; }
+
+    /// <summary>Null until a scan has read them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AlertPrefix>? Prefixes { get; init; }
+
     /// <summary>If both have the same version, the other's view is kept.</summary>
     public IncidentAlert Merge(IncidentAlert other)
     {
@@ -23,6 +32,10 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
         var repairs = copies.SelectMany(copy => copy.Repairs ?? []).DistinctBy(repair => (repair.Event.At, repair.Event.Message))
             .OrderBy(repair => repair.Event.At).ThenBy(repair => repair.Event.Message, StringComparer.Ordinal)
             .TakeLast(MaxRepairs).ToList();
+        var evidence = copies.Select(copy => copy.Evidence).OfType<AlertEvidence>().ToList();
+        var documents = evidence.SelectMany(each => each.Documents).DistinctBy(each => each.ConflictId)
+            .OrderBy(each => each.Key, StringComparer.Ordinal).ThenBy(each => each.ConflictId, StringComparer.Ordinal)
+            .Take(ConflictRules.MaxDocuments);
         return newest with
         {
             View = newest.View with
@@ -33,6 +46,8 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
             Errors = copies.Select(copy => copy.Errors).OfType<JobErrors>()
                 .OrderBy(errors => errors.Failed).ThenBy(errors => errors.Encrypted, StringComparer.Ordinal).LastOrDefault(),
             Repairs = repairs.Count == 0 ? null : repairs,
+            Evidence = evidence.MaxBy(each => each.At) is { } latest ? latest with { Documents = [.. documents] } : null,
+            Prefixes = other.Prefixes ?? Prefixes,
         };
     }
 }

@@ -21,9 +21,13 @@ internal sealed class IncidentArchive(ArchiveIntake intake, ArchiveStore archive
     public static IEnumerable<RecordRow> RowsOf(Incident incident, string region, DateTimeOffset end)
     {
         var row = RecordRow.Of(RecordKinds.Incident, region, end, "", incident);
+        row = row with { Key = $"{incident.Id}-{RecordRow.KeyOf(row.Body)}" };
+
+        // A copy at the previous end tells a scan that the versions there are outdated.
+        RecordRow[] copy = incident.Episodes() is [.., { End: { } previous }, _] ? [row with { At = previous.ToUnixTimeMilliseconds() }] : [];
         return incident.Views().Select(alert => alert.Id).Union(incident.Ids())
             .Select(id => new RecordRow(RecordKinds.IncidentId, id, row.At, incident.Id, "{}"))
-            .Append(row with { Key = $"{incident.Id}-{RecordRow.KeyOf(row.Body)}" });
+            .Append(row).Concat(copy);
     }
 
     public static bool IsId(string text) => text.All(char.IsAsciiHexDigitLower);
@@ -56,21 +60,29 @@ internal sealed class IncidentArchive(ArchiveIntake intake, ArchiveStore archive
     public async IAsyncEnumerable<Incident> ScanAsync((long End, string Id)? after, [EnumeratorCancellation] CancellationToken cancel)
     {
         Incident? current = null;
+        var at = 0L;
         await foreach (var row in archive.ScanAsync(new(RecordKinds.Incident, regions.First.Id, null, null), after, cancel))
         {
-            if (current is not null && current.Id != IdOf(row))
+            if (current is not null && (current.Id != IdOf(row) || at != row.At))
             {
-                yield return current;
+                if (IsLatest())
+                {
+                    yield return current;
+                }
+
                 current = null;
             }
 
             current = current?.Merge(row.Read<Incident>()) ?? row.Read<Incident>();
+            at = row.At;
         }
 
-        if (current is not null)
+        if (current is not null && IsLatest())
         {
             yield return current;
         }
+
+        bool IsLatest() => !(current!.End()?.ToUnixTimeMilliseconds() > at);
     }
 
     private static string IdOf(RecordRow row) => row.Key.Split('-')[0];

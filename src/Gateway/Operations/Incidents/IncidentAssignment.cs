@@ -1,3 +1,4 @@
+using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Incidents;
@@ -8,14 +9,47 @@ internal static class IncidentAssignment
     /// <param name="group">The firing problems that are related to the alert's.</param>
     /// <param name="open">The open incidents.</param>
     /// <param name="isReturning">Whether a resolved incident has an earlier occurrence of the alert.</param>
+    /// <param name="recent">The incident in which the same problem has just ended.</param>
     /// <returns>The incident that has the alert.</returns>
-    public static Incident Assign(AlertView alert, ProblemGroup group, IReadOnlyList<Incident> open, bool isReturning = false)
+    public static Incident Assign(
+        AlertView alert, ProblemGroup group, IReadOnlyList<Incident> open, bool isReturning = false, Incident? recent = null)
     {
         var homes = HomesOf(alert, group, open).ToList();
+        if (recent is not null && !homes.Contains(recent) && (homes.Count == 0 || ProblemGrouping.IsRoot(alert.Problem)))
+        {
+            homes.Add(recent);
+        }
+
+        // An alert that returns with its id would replace its earlier occurrence, so that one gets another id.
+        var earlier = homes.SelectMany(home => home.Alerts).FirstOrDefault(each => each.View.Id == alert.Id);
+        IncidentAlert[] alerts = earlier is null ? [new(alert)] :
+        [
+            new(alert, earlier.Version + 1),
+            earlier with { View = earlier.View with { Id = RecordRow.KeyOf($"{alert.Id} {earlier.View.ResolvedAt?.UtcTicks}") } },
+        ];
         var ownId = isReturning ? RecordRow.KeyOf($"{alert.Id} {alert.Problem.Since.UtcTicks}") : alert.Id;
         var id = homes.Select(home => home.Id).Order(StringComparer.Ordinal).FirstOrDefault(ownId);
-        var joining = new Incident(id, [new(alert)]) { Nodes = KeyOf(group.Cause) == KeyOf(alert.Problem) ? group.Nodes : [] };
+        var joining = new Incident(id, alerts) { Nodes = KeyOf(group.Cause) == KeyOf(alert.Problem) ? group.Nodes : [] };
         return homes.Aggregate(joining, (merged, home) => home.Merge(merged));
+    }
+
+    /// <summary>Finds the incident that a returning problem reopens.</summary>
+    /// <returns>Also the problem's start. Some rules date a problem that returns before its earlier end.</returns>
+    public static (Incident? Incident, DateTimeOffset Since) RecentOf(HealthProblem problem, IEnumerable<Incident> all, DateTimeOffset now)
+    {
+        var (incident, last) = all.SelectMany(each => each.Views(), (each, alert) => (Incident: each, Alert: alert))
+            .Where(each => KeyOf(each.Alert.Problem) == KeyOf(problem))
+            .OrderBy(each => each.Alert.ResolvedAt ?? DateTimeOffset.MaxValue).LastOrDefault();
+        var since = problem.Since > last?.ResolvedAt ? problem.Since : now;
+        if (!(since - last?.ResolvedAt <= IncidentScope.ReopenWindow))
+        {
+            return (null, problem.Since);
+        }
+
+        // The effect of an outage that returns without that outage is a problem of its own.
+        var isLoneEffect = ProblemGrouping.IsRoot(incident.Headline().Cause) && !ProblemGrouping.IsRoot(problem)
+            && !ProblemGrouping.EndangersQuorum(problem);
+        return (isLoneEffect ? null : incident, since);
     }
 
     /// <returns>Several incidents if the alert is their common cause.</returns>
@@ -38,8 +72,9 @@ internal static class IncidentAssignment
         }
 
         // A cause can fire after its effects, because each rule has its own delay. It never takes over what began before it.
-        var effects =
-            related.FindAll(incident => incident.Views().All(other => ProblemGrouping.BeganWith(problem, other.Problem)));
+        // The earlier episodes of a node do not count, because its return has reopened their incident.
+        var effects = related.FindAll(incident => incident.Views().All(other => ProblemGrouping.BeganWith(problem, other.Problem)
+            || (other.ResolvedAt is not null && ProblemGrouping.EndangersQuorum(other.Problem))));
 
         // When a quorum returns while a node is still down, the remaining risk belongs to the same incident.
         return effects.Count > 0 || problem.Kind != ProblemKinds.NoSpareVoter

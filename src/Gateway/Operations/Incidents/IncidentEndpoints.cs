@@ -24,7 +24,7 @@ internal static class IncidentEndpoints
     /// <summary>Registers what the process has once.</summary>
     public static IServiceCollection AddIncidents(this IServiceCollection services) => services
         .AddSingleton<IncidentArchive>().AddSingleton<IncidentStore>().AddSingleton<IncidentViews>().AddSingleton<IncidentList>()
-        .AddSingleton<NearbyEntries>().AddSingleton<IncidentTimelines>()
+        .AddSingleton<NearbyEntries>().AddSingleton<IncidentRepairs>().AddSingleton<IncidentTimelines>()
         .AddSingleton<IncidentTracker>().AddSingleton<IncidentRecords>().AddSingleton<JobErrorRecorder>()
         .AddSingleton<IIncidentLookup>(provider => provider.GetRequiredService<IncidentStore>())
         .AddHostedService<IncidentReplicator>()
@@ -33,6 +33,7 @@ internal static class IncidentEndpoints
     /// <summary>Registers what each region has.</summary>
     public static IServiceCollection AddRegionIncidents(this IServiceCollection services) => services
         .AddSingleton<ActivityRecorder>().AddHostedService(provider => provider.GetRequiredService<ActivityRecorder>())
+        .AddHostedService<KeyPrefixRecorder>()
         .AddTopicFamily<IncidentTopics>();
 
     private static void Map(IEndpointRouteBuilder routes)

@@ -21,6 +21,13 @@ internal sealed class IncidentRecords(
         return repair with { Actor = null, Event = item with { Id = repair.Event.Id, Region = repair.Event.Region, Who = null } };
     }
 
+    /// <summary>A caller that may not read the audit log sees only its own repairs.</summary>
+    public static IEnumerable<IncidentEntry> RepairsOf(Incident incident, IncidentDetails details, Rights rights) =>
+        from repair in incident.RepairsOf(details.Alerts)
+        where (repair.Actor is not null && repair.Actor == rights.View.Account)
+            || (IncidentEntries.IsVisible(repair, rights) && (rights.Reads(AccessAreas.Audit, null) || repair.Actor is null))
+        select repair with { IsRepair = true };
+
     public string Encrypt(IReadOnlyList<AlertError> errors) =>
         _protector.Protect(JsonSerializer.Serialize(errors, ContractJson.Options));
 
@@ -34,7 +41,6 @@ internal sealed class IncidentRecords(
     public IncidentDetails ForCaller(Incident incident, IncidentDetails details, HttpContext context)
     {
         var rights = context.Rights();
-        var readsAudit = rights.Reads(AccessAreas.Audit, null);
 
         // The reason can name any object, and only readers of the cluster may list silences.
         var readsReasons = rights.Reads(AccessAreas.Cluster, null);
@@ -45,12 +51,15 @@ internal sealed class IncidentRecords(
             where details.Alerts.Any(alert => alert.Problem.Region == region.Id && AlertSilences.Matches(silence, alert))
             orderby silence.Until
             select readsReasons ? silence : silence with { Reason = null };
-        var repairs = incident.RepairsOf(details.Alerts).Where(repair => repair.Actor == rights.View.Account
-            || (IncidentEntries.IsVisible(repair, rights) && (readsAudit || repair.Actor is null)));
+        var covering = regions.ToDictionary(region => region.Id, region => region.Silences.Covering());
+        var alerts = details.Alerts.Select(alert => ForCaller(incident, alert, context) with
+        {
+            SilencedUntil = alert.ResolvedAt is null ? covering.GetValueOrDefault(alert.Problem.Region!)?.Invoke(alert)?.Until : null,
+        });
         return details with
         {
-            Alerts = [.. details.Alerts.Select(alert => ForCaller(incident, alert, context))],
-            Repairs = [.. repairs],
+            Alerts = [.. alerts],
+            Repairs = [.. RepairsOf(incident, details, rights)],
             Silences = [.. silences],
         };
     }

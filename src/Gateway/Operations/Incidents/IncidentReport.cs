@@ -16,6 +16,7 @@ internal static partial class IncidentReport
         var unknown = errors.Count > 0 ? "See the errors below." : "The cause is not known.";
         var repairs = details.Repairs.Select(repair => Row(Time(repair.Event.At), repair.Actor, Describe(repair)))
             .ToList();
+        var evidence = details.Alerts.SelectMany(EvidenceOf).Distinct().ToList();
         string?[] limits =
         [
             details.Alerts.Any(alert => alert.PayloadsHidden is not null)
@@ -40,6 +41,7 @@ internal static partial class IncidentReport
             $"- Severity: {incident.Severity}",
             $"- Start: {Time(incident.Start)}",
             $"- End: {Time(incident.End) ?? "not yet"}",
+            .. details.Episodes.Select((episode, index) => Invariant($"- Episode {index + 1}: {PeriodOf(episode)}")),
             $"- Acknowledged: {(incident.AcknowledgedBy is { } by ? $"by {Escape(by)} at {Time(incident.AcknowledgedAt)}" : "no")}",
             .. url is null ? [] : new[] { $"- Page: <{url}>" },
             .. details.Silences.Select(
@@ -52,8 +54,9 @@ internal static partial class IncidentReport
                 ["Region", "Object", "Rule", "Severity", "Since", "Resolved", "Problem"],
                 details.Alerts.Select(alert => Row(
                     alert.Problem.Region, alert.Problem.Subject, alert.Rule, alert.Problem.Severity,
-                    Time(alert.Problem.Since), Time(alert.ResolvedAt), alert.Problem.Message + PeakOf(alert))))),
-            .. errors.Count == 0 ? [] : Section("Errors", Table(["Object", "Jobs", "Error"], errors)),
+                    Time(alert.Problem.Since), Time(alert.ResolvedAt), alert.Problem.Message + OutcomeOf(alert))))),
+            .. evidence.Count == 0 ? [] : Section("Evidence", Table(["Object", "Time", "Measurement", "Value"], evidence)),
+            .. errors.Count == 0 ? [] : Section("Errors", Table(["Object", "Jobs", "Error", "Example"], errors)),
             .. repairs.Count == 0 ? [] : Section("Repairs", Table(["Time", "Actor", "Action"], repairs)),
             .. Section("Timeline", "The entries about the affected objects come first. The others are not known to be a cause."),
             "",
@@ -91,17 +94,44 @@ internal static partial class IncidentReport
     private static string WordsOf(IncidentEntry entry) => AuditedAction.Of(entry.Event) switch
     {
         null => entry.Event.Message,
-        var action => action.ToEnglish() + (action.Error is null ? "." : $" ({action.Error}).")
+        var action => action.ToEnglish(entry.Count, entry.Unit) + (action.Error is null ? "." : $" ({action.Error}).")
             + (action.Reason is null ? "" : $" Reason: {action.Reason}"),
     };
 
-    private static string? PeakOf(AlertView alert) =>
-        alert.Peak is { } peak ? Invariant($" Peak: {peak.Value:#,0.###} at {Time(peak.At)}.") : null;
+    private static string PeriodOf(IncidentEpisode episode) => episode.End is { } end
+        ? Invariant($"{Time(episode.Start)} to {Time(end)} ({(end - episode.Start).TotalSeconds:N0} seconds)")
+        : $"since {Time(episode.Start)}";
+
+    /// <summary>A peak's value has no unit, but its message has. That message is also the message of a resolved alert.</summary>
+    private static string OutcomeOf(AlertView alert)
+    {
+        var peak = alert is { ResolvedAt: null, Peak: { } worst } && worst.Value != alert.Problem.Value
+            ? $" At its peak, {Time(worst.At)}: {worst.Message}"
+            : "";
+        return $"{peak} {alert.Ending?.Message}".TrimEnd();
+    }
+
+    private static IEnumerable<string> EvidenceOf(AlertView alert)
+    {
+        if (alert.Evidence is not { } evidence)
+        {
+            return [];
+        }
+
+        var rows = evidence.Figures
+            .Select(each => (each.Name.Replace('_', ' '), each.Text ?? Time(each.Time) ?? Invariant($"{each.Value:N0} {each.Unit}")))
+            .Concat(evidence.Prefixes.Select(each => ($"prefix {each.Name}", SizeOf(each))))
+            .Concat(evidence.Documents.Select(each => ($"document {each.Key}", $"conflict {each.ConflictId}")));
+        return rows.Select(row => Row(alert.Problem.Subject, Time(evidence.At), row.Item1, row.Item2));
+
+        static string SizeOf(AlertPrefix prefix) =>
+            Health.Finding.Many(prefix.Keys, "key") + (prefix.Bytes is { } bytes ? Invariant($", about {bytes:N0} bytes") : "");
+    }
 
     private static IEnumerable<string> ErrorsOf(AlertView alert) =>
         alert.Problem is { Info.DetailIsError: true, Detail: { } detail }
-            ? [Row(alert.Problem.Subject, null, detail)]
-            : alert.Errors?.Select(each => Row(alert.Problem.Subject, Invariant($"{each.Count:N0}"), each.Error)) ?? [];
+            ? [Row(alert.Problem.Subject, null, detail, null)]
+            : alert.Errors?.Select(each => Row(alert.Problem.Subject, Invariant($"{each.Count:N0}"), each.Error, each.Example)) ?? [];
 
     private static IEnumerable<string> Section(string title, params IEnumerable<string> lines) => ["", $"## {title}", "", .. lines];
 

@@ -70,7 +70,16 @@ internal sealed partial class IncidentStore : IIncidentLookup
     public string? IdOf(AlertView alert) => alert.State == AlertStates.Pending ? null : _index.Of(alert)?.Id;
 
     public IncidentScope? ScopeOf(string id) =>
-        Find(id)?.Incident is { } incident ? new(incident.Id, incident.End() is not null, incident.Views()) : null;
+        Find(id)?.Incident is { } incident ? new(incident.Id, incident.End(), incident.Views()) : null;
+
+    public void Note(string incidentId, IncidentDelivery delivery)
+    {
+        if (Find(incidentId)?.Incident is { } incident)
+        {
+            Merge(incident with { Deliveries = [delivery] });
+            Save();
+        }
+    }
 
     /// <summary>Merges a version of an incident into this gateway's copy.</summary>
     /// <param name="isReplicated">Whether the version comes from the replicated state.</param>

@@ -40,16 +40,41 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         var kept = InTurns(distinct[true], entry => entry.Actor, entry => (entry.Event.At - view.Start).Duration()).Take(MaxKeyWrites)
             .Concat(InTurns(distinct[false], entry => entry.Kind, entry => Distance(entry.Event.At)).Take(MaxNearby))
             .Concat(related.Select(entry => entry with { IsRelated = true }));
+        var entries = kept.Select(entry => WithoutSecondDuration(entry, details)).ToList();
+        foreach (var repair in IncidentRecords.RepairsOf(incident, details, rights))
+        {
+            // The audit log has the same action, dated at the end of its request and without its count.
+            var copy = entries.Where(entry => !entry.IsRepair && entry.Event.Message == repair.Event.Message && Gap(entry, repair) <= Skew)
+                .MinBy(entry => Gap(entry, repair));
+            entries.RemoveAll(entry => ReferenceEquals(entry, copy));
+            entries.Add(repair);
+        }
+
         return new IncidentTimeline(
             from,
             to,
-            [.. kept.Concat(OwnEntries(incident, details, rights)).OrderBy(entry => (entry.Event.At, entry.Actor is null))],
+            [.. entries.Concat(OwnEntries(incident, details, rights)).OrderBy(entry => (entry.Event.At, entry.Actor is null))],
             truncated || found.Contains(true) || distinct[true].Count() > MaxKeyWrites || distinct[false].Count() > MaxNearby
                 || merged[true].Count() > MaxNearby,
             HidesActions: !withActions,
             failure);
 
         TimeSpan Distance(DateTimeOffset at) => at - view.Start < to - at ? (at - view.Start).Duration() : to - at;
+    }
+
+    private static TimeSpan Gap(IncidentEntry one, IncidentEntry other) => (one.Event.At - other.Event.At).Duration();
+
+    /// <summary>A node counts the time without a leader only while it runs. The incident has the duration of a lost quorum.</summary>
+    private static IncidentEntry WithoutSecondDuration(IncidentEntry entry, IncidentDetails details)
+    {
+        if (entry.Event is not { Code: "leader.elected_after_gap", Arguments: { } arguments } item
+            || details.Alerts.All(alert => alert.Problem.Kind != ProblemKinds.NoQuorum))
+        {
+            return entry;
+        }
+
+        var message = CodedMessage.Of("leader.elected", [.. arguments.Where(each => each.Key != "leaderlessMs").Select(each => (each.Key, (object?)each.Value))]);
+        return entry with { Event = item with { Code = message.Code, Arguments = message.Arguments, Message = message.ToEnglish() } };
     }
 
     /// <summary>Returns the nearest entry of each group, then the second nearest, and so on. A cap then cuts only the groups with the most entries.</summary>

@@ -1,10 +1,11 @@
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Incidents;
 
 /// <summary>The stage of a round that records the alerts of all regions of the process in incidents.</summary>
-internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby, RegionSet regions, TimeProvider time)
+internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repairs, RegionSet regions, TimeProvider time)
 {
     /// <summary>An alert that was raised without a quorum is lost when its gateway restarts. Its gateway has this many rounds to replicate it.</summary>
     private const int MissingRounds = 10;
@@ -14,11 +15,17 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
 
     private static readonly TimeSpan RepairWindow = TimeSpan.FromSeconds(3 * RepairRounds);
 
-    private static readonly string?[] InjectedFaults = ["stopNode", "isolateNode", "cutLink", "misbehave"];
+    private static readonly AlertEnding Unobserved = new(AlertEndings.Unobserved, "No gateway observed the end of the problem.");
 
     private Dictionary<string, AlertView> _seen = [];
     private Dictionary<string, (int Rounds, DateTimeOffset Since)> _missing = [];
     private volatile Dictionary<(string? Region, string Kind, string? Subject), AlertView> _current = [];
+    private volatile Dictionary<(string? Region, string Kind, string? Subject), AlertEvidence> _evidence = [];
+
+    /// <summary>For each firing alert: its peak, and its evidence at that time.</summary>
+    private Dictionary<string, (AlertPeak? Peak, AlertEvidence Evidence)> _peaks = [];
+    private List<AppliedAction?> _applied = [];
+    private List<SilenceView> _silences = [];
     private long _rounds;
 
     /// <summary>The alerts that the last round has ended because no gateway has them any more.</summary>
@@ -32,6 +39,7 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
         {
             Problem = now.Problem with { Since = alert.Problem.Since },
             Peak = AlertOutcome.Worst(alert.Problem, alert.Peak, now.Peak),
+            Evidence = _evidence.GetValueOrDefault(Incident.KeyOf(alert.Problem)) ?? alert.Evidence,
         };
     }
 
@@ -45,18 +53,29 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
             alert => !_seen.TryGetValue(alert.Id, out var seen) || Differs(alert, seen) || alert.Peak != seen.Peak));
         _seen = stored;
         Assign(clusters);
+        RecordEvidence(alerts);
         EndMissingAlerts(updated);
         _rounds++;
-        if (_rounds % RepairRounds == 0)
+        var applied = repairs.Latest;
+        if (_rounds % RepairRounds == 0 || !applied.SequenceEqual(_applied))
         {
             RecordRepairs();
         }
 
+        _applied = applied;
         var current = alerts.Where(alert => alert.Fires).Select(alert => alert.Current)
             .DistinctBy(alert => Incident.KeyOf(alert.Problem)).ToDictionary(alert => Incident.KeyOf(alert.Problem));
-        if (current.Count != _current.Count || current.Except(_current).Any())
+        var evidence = alerts.Where(alert => alert is { Fires: true, Evidence: not null })
+            .DistinctBy(alert => Incident.KeyOf(alert.Current.Problem))
+            .ToDictionary(alert => Incident.KeyOf(alert.Current.Problem), alert => alert.Evidence!);
+        var silences = updated.SelectMany(region => region.Silences.Active()).ToList();
+        var hasChanged = current.Count != _current.Count || current.Except(_current).Any() || !silences.SequenceEqual(_silences)
+            || evidence.Any(each => !IsSame(each.Value, _evidence.GetValueOrDefault(each.Key)));
+        _current = current;
+        _evidence = evidence;
+        _silences = silences;
+        if (hasChanged)
         {
-            _current = current;
             store.Publish();
         }
 
@@ -67,6 +86,18 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
     private static bool Differs(AlertView alert, AlertView other) =>
         alert.State != other.State || (alert.AcknowledgedBy is not null && alert.AcknowledgedBy != other.AcknowledgedBy);
 
+    private static IncidentAlert WithRepairs(IncidentAlert alert, Func<IncidentAlert, List<IncidentEntry>> read) =>
+        read(alert) is { Count: > 0 } found ? alert.Merge(alert with { Repairs = found }) : alert;
+
+    private static IncidentAlert WithEvidence(IncidentAlert alert, AlertEvidence evidence)
+    {
+        var merged = alert.Merge(alert with { Evidence = evidence });
+        return IsSame(merged.Evidence!, alert.Evidence) ? alert : merged;
+    }
+
+    private static bool IsSame(AlertEvidence evidence, AlertEvidence? other) =>
+        other is not null && evidence.Figures.SequenceEqual(other.Figures) && evidence.Documents.SequenceEqual(other.Documents);
+
     private List<Incident> Open() => [.. store.All.Select(stored => stored.Incident).Where(incident => incident.End() is null)];
 
     private void Record(IEnumerable<AlertView> changed)
@@ -74,8 +105,8 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
         var byId = changed.ToDictionary(alert => alert.Id);
         foreach (var incident in byId.Count == 0 ? [] : store.All.Select(stored => stored.Incident))
         {
-            // A resolved incident does not reopen for a later occurrence.
-            Change(incident, known => byId.TryGetValue(known.View.Id, out var alert) && !(incident.End() < alert.Problem.Since)
+            // A later occurrence with the same id is assigned like a new alert.
+            Change(incident, known => byId.TryGetValue(known.View.Id, out var alert) && !(known.View.ResolvedAt < alert.Problem.Since)
                 ? Apply(known, alert)
                 : known);
         }
@@ -83,6 +114,7 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
 
     private IncidentAlert Apply(IncidentAlert known, AlertView alert)
     {
+        known = _peaks.TryGetValue(alert.Id, out var peak) ? WithEvidence(known, peak.Evidence) : known;
         var view = known.View with { Peak = AlertOutcome.Worst(alert.Problem, known.View.Peak, alert.Peak) };
         if (!Differs(alert, view))
         {
@@ -93,9 +125,37 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
         {
             State = alert.State,
             ResolvedAt = alert.ResolvedAt,
+            Ending = alert.Ending,
             AcknowledgedBy = alert.AcknowledgedBy ?? view.AcknowledgedBy,
         };
-        return WithRepairs(known with { View = view, Version = known.Version + 1 }, view.Problem.Since);
+        return WithRepairs(known with { View = view, Version = known.Version + 1 }, repairs.Read(view.Problem.Since, time.GetUtcNow()));
+    }
+
+    /// <summary>
+    /// Remembers the evidence of each new peak, which is stored together with the peak. The first evidence and further documents
+    /// are stored immediately.
+    /// </summary>
+    private void RecordEvidence(List<TrackedAlert> alerts)
+    {
+        _peaks = _peaks.IntersectBy(alerts.Where(alert => alert.Fires).Select(alert => alert.Current.Id), each => each.Key).ToDictionary();
+        foreach (var alert in alerts.Where(alert => alert is { Fires: true, IsOwn: true }))
+        {
+            var view = alert.Current;
+            if (alert.Evidence is not { } evidence || store.Index.Of(view) is not { } incident)
+            {
+                continue;
+            }
+
+            var stored = incident.EvidenceOf(view);
+            var isNewPeak = view.Peak is { } peak && peak.Value == view.Problem.Value && peak != _peaks.GetValueOrDefault(view.Id).Peak;
+            if (isNewPeak)
+            {
+                _peaks[view.Id] = (view.Peak, evidence);
+            }
+
+            var first = stored is null ? evidence : stored with { Documents = evidence.Documents };
+            Change(incident, known => known.View.Id == view.Id ? WithEvidence(known, first) : known);
+        }
     }
 
     private void Assign(IReadOnlyList<AlertCluster> clusters)
@@ -105,9 +165,12 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
             foreach (var alert in cluster.Alerts.Select(alert => alert.Record.View))
             {
                 var known = store.Index.Of(alert);
-                if (known is null || known.End() < alert.Problem.Since)
+                if (known is null || known.Views().First(each => each.Id == alert.Id).ResolvedAt < alert.Problem.Since)
                 {
-                    store.Merge(IncidentAssignment.Assign(alert, cluster.Group, Open(), isReturning: known is not null));
+                    var (recent, since) =
+                        IncidentAssignment.RecentOf(alert.Problem, store.All.Select(stored => stored.Incident), time.GetUtcNow());
+                    var dated = alert with { Problem = alert.Problem with { Since = since } };
+                    store.Merge(IncidentAssignment.Assign(dated, cluster.Group, Open(), isReturning: known is not null, recent));
                 }
             }
         }
@@ -127,6 +190,7 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
         {
             State = AlertStates.Resolved,
             ResolvedAt = _seen.GetValueOrDefault(alert.Id)?.ResolvedAt ?? _missing[alert.Id].Since,
+            Ending = _seen.GetValueOrDefault(alert.Id)?.Ending ?? Unobserved,
         }).ToList();
         Record(Lost);
 
@@ -149,25 +213,16 @@ internal sealed class IncidentTracker(IncidentStore store, NearbyEntries nearby,
         }
     }
 
+    /// <summary>An action on many jobs can end just after the alert that it has resolved.</summary>
     private void RecordRepairs()
     {
-        var open = Open();
         var from = time.GetUtcNow() - RepairWindow;
-        if (open.Count > 0
-            && nearby.RecentActionsOn([.. open.SelectMany(incident => incident.Firing())], from, time.GetUtcNow()).Any())
+        var read = repairs.Read(from, time.GetUtcNow());
+        foreach (var incident in store.All.Select(stored => stored.Incident))
         {
-            foreach (var incident in open)
-            {
-                Change(incident, alert => alert.View.ResolvedAt is null ? WithRepairs(alert, from) : alert);
-            }
+            Change(incident, alert => alert.View.ResolvedAt < from ? alert : WithRepairs(alert, read));
         }
     }
-
-    private IncidentAlert WithRepairs(IncidentAlert alert, DateTimeOffset from) => alert.Merge(alert with
-    {
-        Repairs = [.. nearby.RecentActionsOn([alert.View], from, time.GetUtcNow())
-            .Where(action => action.Event.At >= alert.View.Problem.Since && !InjectedFaults.Contains(action.OperationId))],
-    });
 
     private void Change(Incident incident, Func<IncidentAlert, IncidentAlert> change)
     {

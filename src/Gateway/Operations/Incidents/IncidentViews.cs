@@ -27,7 +27,7 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
     {
         var incident = stored.Incident;
         var alerts = incident.Occurrences().Where(alert => rights.Sees(alert.Problem))
-            .Select(alert => AlertOutcome.Of(tracker.Refresh(alert)) with { IncidentId = incident.Id }).ToList();
+            .Select(alert => Complete(incident, alert, rights)).ToList();
         if (alerts.Count == 0)
         {
             return null;
@@ -46,7 +46,9 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
 
         // A note can name any object of the incident.
         var notes = incident.Notes.Where(note => !isRestricted || note.By == rights.View.Account).ToList();
-        var acknowledgement = AcknowledgementsOf(incident, alerts, rights).LastOrDefault();
+        var episodes = Incident.EpisodesOf(alerts);
+        var acknowledgement = AcknowledgementsOf(incident, alerts, rights)
+            .LastOrDefault(each => end is not null || StillApplies(each, alerts, episodes));
         var view = new IncidentView(
             incident.Id,
             end is null ? IncidentStates.Open : IncidentStates.Resolved,
@@ -61,12 +63,28 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
             Region = group.Cause.Region ?? regions.First.Id,
             AcknowledgedBy = acknowledgement?.By,
             AcknowledgedAt = acknowledgement?.At,
+            EpisodeCount = episodes.Count,
             NoteCount = notes.Count,
             IsRestricted = isRestricted,
             IsReplicated = stored.IsReplicated,
         };
         return new IncidentDetails(
-            view, [.. alerts.OrderBy(alert => order[Incident.KeyOf(alert.Problem)])], notes, incident.Truncated);
+            view, [.. alerts.OrderBy(alert => order[Incident.KeyOf(alert.Problem)])], notes, incident.Truncated)
+        {
+            Episodes = episodes,
+            Deliveries = rights.Reads(AccessAreas.Cluster, null) ? incident.Deliveries : [],
+        };
+    }
+
+    /// <summary>An incident needs a new acknowledgement when it reopens, or when a more severe alert joins it.</summary>
+    private static bool StillApplies(IncidentAcknowledgement acknowledgement, List<AlertView> alerts, List<IncidentEpisode> episodes)
+    {
+        var firing = alerts.FindAll(alert => alert.ResolvedAt is null);
+        var acknowledged = firing.Exists(alert => alert.AcknowledgedBy is not null) ? firing : alerts;
+        var worst = acknowledged.Where(alert => alert.AcknowledgedBy is not null)
+            .Min(alert => (int?)ProblemGrouping.Order(alert.Problem.Severity));
+        return (episodes.Count == 1 || acknowledgement.At >= episodes[^1].Start)
+            && !firing.Exists(alert => ProblemGrouping.Order(alert.Problem.Severity) < worst);
     }
 
     /// <summary>The first member names the incident, so it must not be an object that has recovered while another has not.</summary>
@@ -87,6 +105,20 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
         _ when group.Cause.Info.IsDiagnosis => true,
         var kind => group.Cause.Cause is { } cause && cause != kind,
     };
+
+    private AlertView Complete(Incident incident, AlertView stored, Rights rights)
+    {
+        var alert = AlertOutcome.Of(tracker.Refresh(stored with { Evidence = incident.EvidenceOf(stored) }));
+        return alert with
+        {
+            IncidentId = incident.Id,
+            Evidence = alert.Evidence is not { } evidence ? null : evidence with
+            {
+                Documents = [.. evidence.Documents.Where(each => rights.AllowsDocument(AccessLevels.Read, each.Collection, each.Key))],
+                Prefixes = incident.PrefixesOf(stored),
+            },
+        };
+    }
 
     /// <param name="count">The size of the group, including the problems that have no alert.</param>
     private ProblemGroupView ViewOf(ProblemGroup group, int count, bool isOver)

@@ -30,7 +30,7 @@ internal sealed class JobErrorRecorder(
     [
         .. from alert in updated.SelectMany(region => region.Alerts)
            where alert is { IsOwn: true, Fires: true, IsEnding: false, Current.Problem.Kind: ProblemKinds.JobsFailed }
-           let recorded = incidents.Of(alert.Current)?.ErrorsOf(alert.Current)?.Failed ?? 0
+           let recorded = incidents.Of(alert.Current)?.Alerts.First(each => each.View.Id == alert.Current.Id).Errors?.Failed ?? 0
            where alert.Current.Problem.Value > (recorded > ManyJobs ? 2 * recorded : recorded)
            select alert.Current,
     ];
@@ -81,7 +81,13 @@ internal sealed class JobErrorRecorder(
                 },
                 cancel);
             var errors = groups.Where(group => group.Error != "").Take(MaxErrors)
-                .Select(group => new AlertError(group.Pattern ?? group.Error, group.Count)).ToList();
+                .Select(group => new AlertError(group.Pattern ?? group.Error, group.Count)
+                {
+                    Example = group.Error,
+                    ExampleJob = group.ExampleJob,
+                    FirstAt = group.FirstAt,
+                    LastAt = group.LastAt,
+                }).ToList();
 
             // A repair may have begun since the last poll, so the jobs that remain must not replace an earlier reading.
             var failed = alert.Problem.Value > ManyJobs ? alert.Problem.Value.Value : groups.Sum(group => group.Count);

@@ -56,18 +56,11 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
             .Select(each => IncidentEntries.Of(each, first)).OfType<IncidentEntry>());
     }
 
-    /// <summary>
-    /// The successful actions on the objects of some alerts, oldest first. Changing an alert's rule repairs nothing.
-    /// Neither do the actions of an account with break-glass access repair the alert about that access.
-    /// </summary>
-    public IEnumerable<IncidentEntry> RecentActionsOn(IReadOnlyList<AlertView> alerts, DateTimeOffset from, DateTimeOffset to)
+    /// <summary>The successful actions of a recent period, oldest first.</summary>
+    public IEnumerable<IncidentEntry> RecentSuccesses(DateTimeOffset from, DateTimeOffset to)
     {
-        var affected = new AffectedObjects(alerts.Where(alert => alert.Problem.Kind != ProblemKinds.GlassBroken));
         var recent = ReadRecent(from, to, withActions: true).Where(entry => entry.Event.At >= from && entry.Event.At <= to);
-        return EntryMerging.Merge(recent)
-            .Where(entry => entry is { OperationId: not (null or "putAlertRule" or "deleteAlertRule"), Result: { } result }
-                && !OperationWords.IsError(result) && affected.AreConcernedBy(entry))
-            .Select(entry => entry with { Relation = IncidentRelations.Nearby, IsRelated = true });
+        return EntryMerging.Merge(recent).Where(entry => entry.Result is { } result && !OperationWords.IsError(result));
     }
 
     public async Task<(List<RecordRow> Rows, bool Truncated, string? Failure)> ReadArchiveAsync(

@@ -37,6 +37,10 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
     /// <summary>Whether a notification summarizes its group. The other kinds receive every alert as an item of its own.</summary>
     public bool Summarizes => !FollowsIncidents && View.Kind is not (AlertChannelKinds.Webhook or AlertChannelKinds.Alertmanager);
 
+    /// <summary>Whether people read its messages. The other kinds receive every transition of every alert.</summary>
+    public bool IsForPeople =>
+        _view.Kind is not (AlertChannelKinds.Webhook or AlertChannelKinds.GroupedWebhook or AlertChannelKinds.Alertmanager);
+
     /// <summary>Whether the receiver keeps one item for each incident, which is opened, acknowledged and resolved.</summary>
     public bool FollowsIncidents => _view.Kind == AlertChannelKinds.PagerDuty;
 

@@ -17,7 +17,7 @@ internal sealed class AlertOrigin(IOptions<GatewayOptions> options, IConfigurati
 
     public string? IncidentUrlOf(string id, HttpRequest? request = null) => UrlOf(Routes.IncidentPage(id), request);
 
-    private string? UrlOf(string path, HttpRequest? request)
+    public string? UrlOf(string path, HttpRequest? request = null)
     {
         var console = _configuredUrl.Length > 0 ? _configuredUrl
             : request is not null ? $"{request.Scheme}://{request.Host}{request.PathBase}"

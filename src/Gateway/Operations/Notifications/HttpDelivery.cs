@@ -103,12 +103,12 @@ internal static partial class HttpDelivery
         };
         if ((notification.Incident ?? notification.Runbook) is not null)
         {
-            card["actions"] = new JsonArray([.. Link("Incident", notification.Incident), .. Link("Runbook", notification.Runbook)]);
+            card["actions"] = new JsonArray([.. notification.Links.Select(link => Link(Inert(link.Label), link.Url))]);
         }
 
         return new { Type = "message", Attachments = new[] { new { ContentType = "application/vnd.microsoft.card.adaptive", Content = card } } };
 
-        static JsonObject[] Link(string title, string? url) => url is null ? [] : [new() { ["type"] = "Action.OpenUrl", ["title"] = title, ["url"] = url }];
+        static JsonObject Link(string title, string url) => new() { ["type"] = "Action.OpenUrl", ["title"] = title, ["url"] = url };
 
         static JsonObject Paragraph(string text, string weight) => new()
         {

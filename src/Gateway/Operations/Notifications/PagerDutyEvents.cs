@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Quorate.Gateway.Notifications;
 
 /// <summary>
-/// Converts a notification to events of PagerDuty's Events API v2. All events of an incident have the same deduplication key.
+/// Converts a notification to events of PagerDuty's Events API v2. The deduplication key comes from the incident's id.
 /// </summary>
 internal static class PagerDutyEvents
 {
@@ -70,7 +70,7 @@ internal static class PagerDutyEvents
         {
             ["payload"] = payload,
             ["client"] = "Quorate",
-            ["links"] = new JsonArray([.. Link("Incident", notification.Incident), .. Link("Runbook", notification.Runbook)]),
+            ["links"] = new JsonArray([.. notification.Links.Select(link => Link(link.Label, link.Url))]),
         };
         if (notification.Incident is { } page)
         {
@@ -80,7 +80,7 @@ internal static class PagerDutyEvents
         return trigger;
     }
 
-    private static JsonObject[] Link(string text, string? url) => url is null ? [] : [new() { ["href"] = url, ["text"] = text }];
+    private static JsonObject Link(string text, string url) => new() { ["href"] = url, ["text"] = Cut(text) };
 
     private static string Cut(string text) => ReceiverText.Cut(text, MaxTextLength);
 }

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
 
@@ -10,7 +11,7 @@ namespace Quorate.Gateway.Rounds;
 /// </summary>
 internal sealed class AlertRound(
     IReadOnlyList<MonitoredRegion> regions, IncidentTracker incidents, IncidentStore store, JobErrorRecorder errors,
-    NotificationQueue queue, AlertSender sender, MonitoringFaults faults) : BackgroundService
+    NotificationQueue queue, AlertSender sender, StallWatch stalls, MonitoringFaults faults) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -30,7 +31,7 @@ internal sealed class AlertRound(
     {
         return Task.WhenAll(
         [
-            Repeat("alert round", Interval, RunAsync),
+            Repeat("alert round", Interval, WatchedRoundAsync),
             Repeat("notifications", Interval, cancel => sender.SendAsync(queue.All, cancel)),
             Repeat("job errors", Interval, errors.RecordAsync),
             .. regions.Select(region => Repeat($"silences {region.Id}", Interval, region.Ledger.SynchronizeAsync)),
@@ -39,6 +40,12 @@ internal sealed class AlertRound(
 
         Task Repeat(string name, TimeSpan pause, Func<CancellationToken, Task> round) =>
             faults.RepeatAsync(name, pause, round, stoppingToken);
+
+        Task WatchedRoundAsync(CancellationToken cancel)
+        {
+            stalls.NoteRound();
+            return RunAsync(cancel);
+        }
     }
 
     private IncidentIndex Assign(List<RegionAlerts> updated, List<AlertCluster> groups)

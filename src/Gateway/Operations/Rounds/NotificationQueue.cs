@@ -11,6 +11,9 @@ namespace Quorate.Gateway.Rounds;
 /// </summary>
 internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords records, TimeProvider time)
 {
+    private static readonly string Returned = FormattableString.Invariant(
+        $"The problem is back, and may come and go. Its end is reported when it has stayed away for {IncidentScope.ReopenWindow.Minutes} minutes.");
+
     private volatile IReadOnlyList<QueuedNotification> _all = [];
 
     public IReadOnlyList<QueuedNotification> All => _all;
@@ -33,18 +36,18 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
                 .Where(alert => covering(alert) is not null).Select(alert => alert.Problem));
         }
 
-        var firing = alerts.Where(each => each.Alert.Fires).ToLookup(each => each.View.IncidentId);
-        var plans = channels.Select(channel => new Plan(channel, firing, clusters, silenced, incidents, records));
+        var byIncident = alerts.ToLookup(each => each.View.IncidentId);
+        var plans = channels.Select(channel => new Plan(channel, byIncident, clusters, silenced, incidents, records, time.GetUtcNow()));
         _all = [.. plans.SelectMany(plan => plan.NotificationsOf(alerts))];
     }
 
     private sealed record Candidate(RegionAlerts Region, TrackedAlert Alert, AlertView View);
 
     /// <summary>What one channel receives.</summary>
-    /// <param name="firing">The firing alerts of all gateways, by the id of their incident.</param>
+    /// <param name="byIncident">The alerts of all gateways.</param>
     private sealed class Plan(
-        AlertChannel channel, ILookup<string?, Candidate> firing, IReadOnlyList<AlertCluster> clusters,
-        HashSet<HealthProblem> silenced, IncidentIndex incidents, IncidentRecords records)
+        AlertChannel channel, ILookup<string?, Candidate> byIncident, IReadOnlyList<AlertCluster> clusters,
+        HashSet<HealthProblem> silenced, IncidentIndex incidents, IncidentRecords records, DateTimeOffset now)
     {
         private IReadOnlyList<ProblemGroup>? _visible;
 
@@ -55,12 +58,14 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             where next is not null
             let due = DueOf(alert, next)
             group due by (next, due.IsRepeat, Incident: channel.FollowsIncidents ? due.View.IncidentId : null) into alike
-            let parts = alike.Key.next == AlertStates.Resolved ? ResolvedParts(alike) : FiringParts(alike)
+            let parts = alike.First().View.State == AlertStates.Resolved ? ResolvedParts(alike) : FiringParts(alike)
             let byProblem = alike.ToLookup<DueAlert, HealthProblem>(due => due.View.Problem, ReferenceEqualityComparer.Instance)
             from combined in ProblemGrouping.Combine(parts)
             let reported = combined.All.SelectMany(problem => byProblem[problem]).ToList()
             where reported.Count > 0
             select NotificationOf(combined, reported);
+
+        private static int OrderOf(AlertView alert) => ProblemGrouping.Order(alert.Problem.Severity);
 
         private static IEnumerable<ProblemGroup> ResolvedParts(IEnumerable<DueAlert> due) =>
             due.GroupBy(each => each.View.IncidentId)
@@ -83,9 +88,15 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
 
         private bool IsOpenAtChannel(Candidate alert) => ToldOf(alert) is not (null or AlertStates.Resolved);
 
-        private string? AcknowledgerOf(Candidate alert) =>
-            firing[alert.View.IncidentId].Select(each => each.View.AcknowledgedBy)
-                .FirstOrDefault(account => account is not null);
+        private IEnumerable<Candidate> FiringWith(AlertView alert) => byIncident[alert.IncidentId].Where(each => each.Alert.Fires);
+
+        /// <summary>An acknowledgement does not extend to a more severe alert.</summary>
+        private string? AcknowledgerOf(Candidate alert) => FiringWith(alert.View)
+            .Where(each => OrderOf(each.View) <= OrderOf(alert.View)).Select(each => each.View.AcknowledgedBy)
+            .FirstOrDefault(account => account is not null);
+
+        private IEnumerable<IncidentDelivery> DeliveriesOf(AlertView alert) =>
+            incidents.Of(alert)?.Deliveries.Where(each => each.Channel == channel.View.Name) ?? [];
 
         /// <returns>Null if the channel receives nothing about the alert now.</returns>
         private string? NextOf(Candidate alert) => (alert.View.State, ToldOf(alert)) switch
@@ -99,31 +110,70 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             (AlertStates.Firing, AlertStates.Firing or AlertRecord.Acknowledged) => null,
             (AlertStates.Firing, _) when alert.View.SilencedUntil is null && channel.Accepts(alert.View.Problem) =>
                 AlertStates.Firing,
-            (AlertStates.Resolved, _) when IsOpenAtChannel(alert) && !AwaitsSuccessor(alert) => AlertStates.Resolved,
+            (AlertStates.Resolved, _) when IsOpenAtChannel(alert) && !AwaitsSuccessor(alert) && !IsHeld(alert) => EndOf(alert),
             _ => null,
         };
+
+        /// <summary>People read "resolved" only when the whole incident is.</summary>
+        private string? EndOf(Candidate alert)
+        {
+            var remaining = RemainingWith(alert).ToList();
+            if (!channel.IsForPeople || channel.FollowsIncidents || remaining.Count == 0)
+            {
+                return AlertStates.Resolved;
+            }
+
+            var isAboutToEnd = remaining.TrueForAll(each => each.Alert is { Fires: true, IsEnding: true, IsOwn: true });
+            return isAboutToEnd || ToldOf(alert) == AlertRecord.PartlyResolved ? null : AlertRecord.PartlyResolved;
+        }
+
+        private IEnumerable<Candidate> RemainingWith(Candidate alert) => byIncident[alert.View.IncidentId]
+            .Where(each => each.Alert.Fires ? channel.Includes(each.View.Problem) : IsHeld(each));
+
+        /// <summary>
+        /// After people have been notified that a problem is back, they receive its end only when it has stayed away. This bounds
+        /// the messages about a flapping problem.
+        /// </summary>
+        private bool IsHeld(Candidate alert)
+        {
+            var view = alert.View;
+            if (!channel.IsForPeople || view.ResolvedAt is null || !IsOpenAtChannel(alert)
+                || view.Ending?.Code == AlertEndings.RuleChanged || incidents.Of(view)?.FirstEndBefore(view) is not { } firstEnd)
+            {
+                return false;
+            }
+
+            var isPending = alert.Region.Evaluation.Verdicts
+                .Any(verdict => verdict.Rule == view.Rule && verdict.Problem.Subject == view.Problem.Subject && !verdict.IsUnknown);
+            return DeliveriesOf(view).Any(each => each.State == AlertStates.Firing && each.At > firstEnd)
+                && now - view.ResolvedAt < (isPending ? 2 : 1) * IncidentScope.ReopenWindow;
+        }
 
         /// <summary>
         /// Whether the channel is about to receive another alert of the incident, and must not end it before that.
         /// </summary>
         private bool AwaitsSuccessor(Candidate alert) => channel.FollowsIncidents
-            && firing[alert.View.IncidentId].Any(other => !IsOpenAtChannel(other) && NextOf(other) is not null);
+            && FiringWith(alert.View).Any(other => !IsOpenAtChannel(other) && NextOf(other) is not null);
 
         private DueAlert DueOf(Candidate alert, string next)
         {
-            var due = new DueAlert(alert.Region.Ledger, alert.View, ToldOf(alert), next);
-            if (next != AlertStates.Resolved)
+            var incident = incidents.Of(alert.View);
+            var view = alert.View with { Evidence = alert.Alert.Evidence ?? incident?.EvidenceOf(alert.View) };
+            var due = new DueAlert(alert.Region.Ledger, view, ToldOf(alert), next) { EpisodeCount = incident?.Episodes().Count ?? 1 };
+            if (next == AlertRecord.Acknowledged)
             {
-                return next == AlertStates.Firing
-                    ? due
-                    : due with { View = alert.View with { AcknowledgedBy = AcknowledgerOf(alert) } };
+                return due with { View = view with { AcknowledgedBy = AcknowledgerOf(alert) } };
             }
 
-            var incident = incidents.Of(alert.View);
+            if (next == AlertStates.Firing)
+            {
+                return channel.IsForPeople && incident?.FirstEndBefore(view) is not null ? due with { Caveats = [Returned] } : due;
+            }
+
             return due with
             {
-                View = AlertOutcome.Of(channel.View.ErrorTexts == false ? alert.View : records.ForChannels(incident, alert.View)),
-                Repairs = [.. incident?.RepairsOf([alert.View]).Select(IncidentRecords.WithoutAccount) ?? []],
+                View = AlertOutcome.Of(channel.View.ErrorTexts == false ? view : records.ForChannels(incident, view)),
+                Repairs = [.. incident?.RepairsOf([view]).Select(IncidentRecords.WithoutAccount) ?? []],
                 Caveats = [.. CaveatsOf(alert)],
             };
         }
@@ -131,11 +181,6 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
         private IEnumerable<string> CaveatsOf(Candidate alert)
         {
             var view = alert.View;
-            if (!alert.Region.Evaluation.Answers.ContainsKey(view.Rule))
-            {
-                yield return $"The rule {view.Rule} was disabled or deleted. Its condition may still hold.";
-            }
-
             var remaining = alert.Region.Silences.Active()
                 .Where(each => each.IncidentId is null && AlertSilences.Matches(each, view));
             if (remaining.MaxBy(each => each.Until) is { } silence)
@@ -143,14 +188,18 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
                 yield return $"The rule {view.Rule} stays silenced until {GroupedNotification.Time(silence.Until)}.";
             }
 
-            var sameIncident = firing[view.IncidentId].Where(each => !each.Alert.IsEnding).Select(each => each.View.Problem);
+            var sameIncident = RemainingWith(alert).Where(each => !(each.Alert.Fires && each.Alert.IsEnding && each.Alert.IsOwn));
             _visible ??= ProblemGrouping.Combine(clusters.Where(cluster => !cluster.Alerts.Any(each => each.IsEnding))
                 .Select(cluster => cluster.Group.Only(IsVisible)).OfType<ProblemGroup>());
             var rest = _visible.FirstOrDefault(group => group.Key == ProblemGrouping.KeyOf(view.Problem))?.Message
-                ?? sameIncident.FirstOrDefault(IsVisible)?.Message;
+                ?? sameIncident.FirstOrDefault(each => each.Alert.Fires)?.View.Problem.Message;
             if (rest is not null)
             {
                 yield return $"Still firing: {rest}";
+            }
+            else if (sameIncident.FirstOrDefault() is { } held)
+            {
+                yield return $"It comes and goes: {held.View.Problem.Message}";
             }
         }
 
@@ -158,10 +207,28 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
         {
             var first = due[0];
             var notification = new QueuedNotification(channel, group, due);
-            return !channel.FollowsIncidents || first.Next == AlertStates.Firing ? notification : notification with
+            if (!channel.FollowsIncidents)
             {
-                FormerIds = [.. due.SelectMany(each => incidents.IdsOf(each.View)).Except([first.View.IncidentId!])],
-                IsQuiet = first.Next == AlertStates.Resolved && firing[first.View.IncidentId].Any(IsOpenAtChannel),
+                return notification;
+            }
+
+            var order = due.Min(each => OrderOf(each.View));
+            var open = byIncident[first.View.IncidentId].Where(IsOpenAtChannel).ExceptBy(due.Select(each => each.View.Id), each => each.View.Id)
+                .ToList();
+            if (first.Next == AlertStates.Firing)
+            {
+                // PagerDuty stays silent about a trigger for a key that was acknowledged there, which Quorate cannot see.
+                var isWorse = open.Count > 0 && open.TrueForAll(each => OrderOf(each.View) > order);
+                return isWorse ? notification with { Key = $"{first.View.IncidentId}-{first.View.Id}" } : notification;
+            }
+
+            var keys = DeliveriesOf(first.View).Reverse().TakeWhile(each => each.State != AlertStates.Resolved)
+                .Where(each => first.Next == AlertStates.Resolved || ProblemGrouping.Order(each.Severity) >= order)
+                .Select(each => each.Key).OfType<string>();
+            return notification with
+            {
+                FormerIds = [.. due.SelectMany(each => incidents.IdsOf(each.View)).Concat(keys).Except([first.View.IncidentId!])],
+                IsQuiet = first.Next == AlertStates.Resolved && open.Exists(each => each.Alert.Fires || IsHeld(each)),
             };
         }
     }

@@ -28,6 +28,7 @@ internal sealed class ViewScope(SavedView definition)
 
     public bool Includes(HealthProblem problem) => problem.Info.IsOfProcess
         ? Includes(problem.Target.System, null)
+            && (!HasPrefixes || problem.Kind != ProblemKinds.DocumentsBlocked || Matches(problem.Subject))
         : Includes(problem.Target.System, problem.Region) && (!HasPrefixes || MatchesName(problem, problem.Target));
 
     /// <summary>Whether the view's lists have an alert. They never omit a critical alert that is not resolved.</summary>

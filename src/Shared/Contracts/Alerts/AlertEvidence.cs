@@ -5,7 +5,7 @@ namespace Quorate.Contracts;
 /// <param name="Figures">The most important first. A value that is not known is omitted.</param>
 public sealed record AlertEvidence(DateTimeOffset At, IReadOnlyList<AlertFigure> Figures)
 {
-    /// <summary>Up to 20 documents that reject writes, oldest conflict first.</summary>
+    /// <summary>Up to 20 documents that reject writes, or did so during the alert.</summary>
     public IReadOnlyList<AlertDocument> Documents { get; init; } = [];
 
     /// <summary>

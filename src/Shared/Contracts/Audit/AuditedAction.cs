@@ -40,12 +40,25 @@ internal sealed record AuditedAction(string Operation, string Resource, string R
     }
 
     /// <summary>For example <c>Retried jobs: bull:mail in cache</c>.</summary>
-    public string ToEnglish() => Target switch
+    /// <param name="count">What the action changed: <c>Retried 221 jobs</c>.</param>
+    /// <param name="unit">A plural noun.</param>
+    public string ToEnglish(long? count = null, string? unit = null)
     {
-        { Label: null } => Capitalized(Verb),
-        { IsInSystem: true } target => $"{Capitalized(Verb)}: {target.Label} in {target.System}",
-        var target => $"{Capitalized(Verb)}: {target.Label}",
-    };
+        var verb = Capitalized(Verb);
+        if (count is not null && unit is not null)
+        {
+            var noun = count != 1 ? unit : unit.Replace("ies", "ys", StringComparison.Ordinal)[..^1];
+            var amount = FormattableString.Invariant($"{count:N0} {noun}");
+            verb = verb.EndsWith(unit, StringComparison.Ordinal) ? verb[..^unit.Length] + amount : $"{verb} ({amount})";
+        }
+
+        return Target switch
+        {
+            { Label: null } => verb,
+            { IsInSystem: true } target => $"{verb}: {target.Label} in {target.System}",
+            var target => $"{verb}: {target.Label}",
+        };
+    }
 
     private static string Capitalized(string words) => char.ToUpperInvariant(words[0]) + words[1..];
 

@@ -92,7 +92,7 @@ public static class ProblemKinds
     /// <summary>A connected member does not vote. Subject: the member. Value: consecutive blocks without its vote.</summary>
     [Rule(ProblemObject.Member, Warning, 5, "member.is_connected_and_not_voting",
         "Have the member check its log, disk and load. If it does not resume, vote to remove it.",
-        Series = "quorate_member_missed_votes{member}", IsObserved = true)]
+        Series = "quorate_member_missed_votes{member}", IsObserved = true, WorsensTo = [NodeAway])]
     public const string MemberMissingVotes = "member_missing_votes";
 
     /// <summary>With fewer than four members, stake does not change the weights. Value: the number of members.</summary>
@@ -109,12 +109,12 @@ public static class ProblemKinds
     /// <summary>A node's disk is nearly full. Value: free bytes.</summary>
     [Rule(ProblemObject.Node, Warning, 0, "node.disk has less than 10 % or four log segments free",
         "Free up space in the node's data directory.", Series = "quorate_node_disk_free_bytes{node}", IsObserved = true,
-        LowerIsWorse = true)]
+        LowerIsWorse = true, WorsensTo = [DiskFull])]
     public const string DiskLow = "disk_low";
 
     /// <summary>Most of the quota of the replicated state is taken. Value: part of the quota, from 0 to 1.</summary>
     [Rule(ProblemObject.Node, Warning, 0, "state.level is near", "Delete unneeded data, or give every node more memory.",
-        Series = "quorate_state_bytes")]
+        Series = "quorate_state_bytes", WorsensTo = [QuotaFull])]
     public const string QuotaNear = "quota_near";
 
     /// <summary>A node has too little memory for the replicated state, and does not become a voter.</summary>
@@ -128,17 +128,18 @@ public static class ProblemKinds
 
     /// <summary>Nobody takes the messages of a queue. Value: messages that wait.</summary>
     [Rule(ProblemObject.Queue, Warning, 60, "queue.unattended_messages < 100000", "Start a consumer or purge the queue.",
-        QueueRank = 2, NeedsWrites = true, IsDiagnosis = true)]
+        QueueRank = 2, NeedsWrites = true, IsDiagnosis = true, WorsensTo = [QueueAbandoned])]
     public const string QueueUnattended = "queue_unattended";
 
     /// <summary>Messages of a queue have waited for its consumers for five minutes. Value: ready messages.</summary>
     [Rule(ProblemObject.Queue, Warning, 300, "queue.messages_behind > 0", "Start more consumers, or find out why they are slow.",
-        QueueRank = 4, NeedsWrites = true)]
+        QueueRank = 4, NeedsWrites = true, WorsensTo = [QueueUnattended, QueueAbandoned])]
     public const string QueueBehind = "queue_behind";
 
     /// <summary>A queue has not become shorter for ten minutes, and is longer than before.</summary>
     [Rule(ProblemObject.Queue, Warning, 600, "queue.messages_while_growing > 0",
-        "Start more consumers, or throttle the producers.", QueueRank = 5, NeedsWrites = true)]
+        "Start more consumers, or throttle the producers.", QueueRank = 5, NeedsWrites = true,
+        WorsensTo = [QueueUnattended, QueueAbandoned])]
     public const string QueueGrowing = "queue_growing";
 
     /// <summary>Clients wait for a lock much longer than usual. Value: the waiters. Detail: the holder.</summary>
@@ -175,12 +176,13 @@ public static class ProblemKinds
     /// <summary>A region lacks changes that are over a minute old. Value: how many. Detail: which region made them.</summary>
     [Rule(ProblemObject.Region, Warning, 120, "region.lag_seconds > 30",
         "Replication catches up automatically. Check the network and the load if the lag persists.",
-        Series = "sync_link_lag_seconds{to}")]
+        Series = "sync_link_lag_seconds{to}", WorsensTo = [RegionAway])]
     public const string RegionBehind = "region_behind";
 
     /// <summary>A follower lacks changes that are over a minute old. Value: how many.</summary>
     [Rule(ProblemObject.Replica, Warning, 120, "follower.lag_seconds > 30",
-        "Replication catches up automatically. Check the network and the load if the lag persists.", NeedsWrites = true)]
+        "Replication catches up automatically. Check the network and the load if the lag persists.", NeedsWrites = true,
+        WorsensTo = [FollowerAway])]
     public const string FollowerBehind = "follower_behind";
 
     /// <summary>Members are down, partitions lack a leader or copies, or writes are rejected. Value: how many.</summary>
@@ -194,24 +196,25 @@ public static class ProblemKinds
     public const string ReaderStuck = "reader_stuck";
 
     /// <summary>One that reads is far behind. Subject: the id of its row; value: seconds.</summary>
-    [Rule(ProblemObject.Reader, Warning, 120, "reader.lag_seconds > 300", "Start more consumers, or find out why they are slow.")]
+    [Rule(ProblemObject.Reader, Warning, 120, "reader.lag_seconds > 300", "Start more consumers, or find out why they are slow.",
+        WorsensTo = [ReaderStuck])]
     public const string ReaderBehind = "reader_behind";
 
     /// <summary>A job queue has ready jobs and no worker. Subject: the id of its row. Value: the ready jobs.</summary>
     [Rule(ProblemObject.JobQueue, Warning, 60, "job_queue.ready_without_workers > 0", "Start a worker for the queue.",
-        ReleasedAs = SystemDegraded, QueueRank = 8, IsDiagnosis = true)]
+        ReleasedAs = SystemDegraded, QueueRank = 8, IsDiagnosis = true, WorsensTo = [JobsPaused])]
     public const string JobsUnattended = "jobs_unattended";
 
     /// <summary>The ready jobs of a job queue keep increasing. Subject: the id of its row. Value: the ready jobs.</summary>
     [Rule(ProblemObject.JobQueue, Warning, 600, "job_queue.ready_while_growing > 0",
         "Resume the queue if it is paused. Otherwise start more workers, or throttle the producers.",
-        ReleasedAs = SystemDegraded, QueueRank = 10)]
+        ReleasedAs = SystemDegraded, QueueRank = 10, WorsensTo = [JobsUnattended])]
     public const string JobsGrowing = "jobs_growing";
 
     /// <summary>The ready jobs of a job queue wait too long. Subject: the id of its row. Value: the ready jobs.</summary>
     [Rule(ProblemObject.JobQueue, Warning, 120, "job_queue.wait_seconds > 300",
         "Check that workers are running. Start more of them, or find out why they are slow.", ReleasedAs = SystemDegraded,
-        QueueRank = 9)]
+        QueueRank = 9, WorsensTo = [JobsUnattended, JobsPaused])]
     public const string JobsBehind = "jobs_behind";
 
     /// <summary>A job queue has failed jobs. Subject: the id of its row. Value: the failed jobs.</summary>
@@ -222,7 +225,8 @@ public static class ProblemKinds
 
     /// <summary>A paused job queue has ready jobs. Subject: the id of its row. Value: the ready jobs.</summary>
     [Rule(ProblemObject.JobQueue, Warning, 60, "job_queue.ready_while_paused > 0",
-        "Resume the queue, or silence this alert while the pause is intended.", ReleasedAs = SystemDegraded, QueueRank = 7)]
+        "Resume the queue, or silence this alert while the pause is intended.", ReleasedAs = SystemDegraded, QueueRank = 7,
+        WorsensTo = [JobsUnattended])]
     public const string JobsPaused = "jobs_paused";
 
     /// <summary>The log in an etcd or a Kafka grows, because it cannot be trimmed. Detail: why.</summary>
@@ -323,7 +327,8 @@ public static class ProblemKinds
 
     /// <summary>A link has no working relay, lags or is blocked. Subject: the link. Detail: its state or obstacle.</summary>
     [Rule(ProblemObject.Link, Warning, 30, "link.state is no_relay, lagging or blocked",
-        "Start a relay or read its errors, and check the queues at both ends.", Series = "quorate_link_lag_seconds{link}")]
+        "Start a relay or read its errors, and check the queues at both ends.", Series = "quorate_link_lag_seconds{link}",
+        WorsensTo = [LinkExpired, LinkFrozen])]
     public const string LinkStalled = "link_stalled";
 
     /// <summary>Requests wait for approval. Value: how many.</summary>

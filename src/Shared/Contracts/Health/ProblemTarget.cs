@@ -65,6 +65,9 @@ internal sealed record ProblemTarget(string? Subject, string System = SystemView
     public static ProblemTarget OfSystem(string system, string? aspect = null) =>
         new(aspect is null ? system : $"{system}/{aspect}", system) { Aspect = aspect };
 
+    /// <summary>An attached system, as one gateway sees it.</summary>
+    public static ProblemTarget OfGateway(string system, string gateway) => new($"{system}/{gateway}", system, gateway);
+
     /// <summary>A row of an attached system.</summary>
     public static ProblemTarget Of(SystemRow row) => new(row.Id, row.System, row.Name) { Source = (row as SystemLag)?.Reads };
 

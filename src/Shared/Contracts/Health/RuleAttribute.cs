@@ -80,4 +80,6 @@ internal sealed class RuleAttribute(ProblemObject about, string severity, int af
     public bool NeedsWrites { get; set; }
 
     public bool IsDiagnosis { get; set; }
+
+    public string[] WorsensTo { get; set; } = [];
 }

@@ -229,7 +229,7 @@ public sealed record JobErrorGroup(
     string Id, string Error, long Count, DateTimeOffset? FirstAt, DateTimeOffset? LastAt, string ExampleJob)
 {
     /// <summary>
-    /// The first line with <c>&lt;*&gt;</c> for numbers, ids and addresses; absent if all jobs have the same first line.
+    /// The first line with <c>&lt;*&gt;</c> for the numbers, ids and addresses that differ between the jobs; absent if none do.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Pattern { get; init; }

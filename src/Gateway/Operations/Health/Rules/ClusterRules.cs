@@ -1,6 +1,8 @@
 using Quorate.Core.Raft;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Backups;
 using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Hosting;
 using static Quorate.Contracts.ProblemTarget;
 using static System.FormattableString;
 
@@ -13,11 +15,52 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
 
     /// <summary>The time of the last backup or, without one, the start of the oldest known term.</summary>
     public DateTimeOffset? BackedUpAt { get; init; }
+
+    /// <summary>The nodes that may be restarting, and since when.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> Restarting { get; init; } = new Dictionary<string, DateTimeOffset>();
+
+    /// <summary>This gateway's name; null while it reaches all nodes.</summary>
+    public string? Gateway { get; init; }
+
+    public IEnumerable<NodeView> FailedVoters =>
+        Topology.Nodes.Where(node => node is { Voter: true, Health: not (NodeHealths.Healthy or NodeHealths.Lagging) });
+
+    /// <summary>Whether the leader reaches a node that this gateway does not.</summary>
+    public bool IsOnlyUnreachableHere(NodeView node) => node.Health == NodeHealths.Unreachable
+        && Topology.Links.Any(link => link.From == Topology.Leader && link.To == node.Id && link.State == LinkStates.Up);
+
+    /// <summary>Lets a finding wait while all of these nodes may be restarting.</summary>
+    public Finding Excuse(Finding finding, params List<NodeView> nodes) =>
+        Topology.HasQuorum && nodes.Count > 0 && nodes.TrueForAll(node => Restarting.ContainsKey(node.Id))
+            ? finding with { Grace = Restarts.Grace, GraceFrom = nodes.Min(node => Restarting[node.Id]) }
+            : finding;
+
+    public override AlertEvidence? EvidenceOf(HealthProblem problem) => problem.Info.About != ProblemObject.Log ? null : AlertFigures.Of(
+        Now,
+        // Without a leader, no node counts as healthy, although some are running.
+        AlertFigures.Value("healthy_voters", Topology.HasQuorum ? Topology.HealthyVoters : null, "nodes"),
+        AlertFigures.Value("voters", Topology.Voters, "nodes"),
+        AlertFigures.Text("down", string.Join(", ", Topology.Nodes.Where(IsDown).Select(node => node.Id))));
+
+    public override AlertEnding? EndingOf(HealthProblem problem) =>
+        problem is { Info.About: ProblemObject.Node, Subject: { } id } && Topology.Engine is null
+        && Topology.Nodes.All(node => node.Id != id)
+            ? new(AlertEndings.Removed, $"{id} was no longer a member.")
+            : null;
+
+    /// <summary>A node that is down reports neither its disk nor its clock.</summary>
+    public override bool IsUnknown(HealthProblem problem) =>
+        problem is { Info.About: ProblemObject.Node, Kind: not ProblemKinds.NodeAway }
+        && Topology.Nodes.Any(node => node.Id == problem.Subject && IsDown(node));
+
+    private static bool IsDown(NodeView node) => node.Health is NodeHealths.Unreachable or NodeHealths.Stopped;
 }
 
 /// <summary>The quorum, the nodes and the replicated state.</summary>
-internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source) : IRuleArea
+internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source, GatewayId gateway) : IRuleArea
 {
+    private readonly Restarts _restarts = new();
+
     public AreaFacts Read(DateTimeOffset now)
     {
         var topology = source.Current;
@@ -27,8 +70,13 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
 
         // In Byzantine mode, another member may take the backups, so the alert begins with this member's first one.
         var firstTerm = topology.Consortium is null ? cluster.Peek(state => state.Terms.All().FirstOrDefault()) : null;
+
+        // The servers of a log backend announce no shutdown. Neither do the nodes of releases before log format 9.
+        var areAnnounced = topology.Engine is null && cluster.Peek(state => state.Formats.Version) >= FormatTable.KeepsUnseenWrites;
         return new ClusterFacts(topology)
         {
+            Restarting = _restarts.OfNodes(topology, areAnnounced, now),
+            Gateway = topology.Nodes.Any(node => node.Health == NodeHealths.Unreachable) ? gateway.Value : null,
             LeadersLost = elections.FindAll(at => now - at < HealthRules.Recently),
             BackedUpAt = Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? Times.Of(firstTerm?.From),
         };
@@ -41,6 +89,8 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         { Consortium: { } view } => [new(WholeCluster, ConsortiumRules.WhyHalted(view))],
         { Engine: { } engine } =>
             [new(WholeCluster, $"Writes are blocked by the log backend at {engine.Address}.", Detail: engine.Failure)],
+        { Nodes: [_, ..] nodes } when nodes.All(node => node.Health == NodeHealths.Unreachable) =>
+            [new(WholeCluster, $"Gateway {facts.Gateway} reaches no node, so it rejects writes.")],
         _ => [new(WholeCluster, "The cluster has no quorum, so writes are rejected.")],
     };
 
@@ -49,8 +99,13 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     public static IEnumerable<Finding> NoSpareVoter(ClusterFacts facts) => facts.Topology switch
     {
         { Consortium: { } view } => ConsortiumRules.NoToleranceLeft(view),
-        { HasQuorum: true, FaultTolerance: 0, Voters: > 2 and var voters, HealthyVoters: var healthy } =>
-            [new(WholeCluster, $"One more failure will stop writes: {healthy} of {voters} voters are healthy.", healthy)],
+        { HasQuorum: true, FaultTolerance: 0, Voters: > 2 and var voters, HealthyVoters: var healthy }
+            when !facts.FailedVoters.Any(facts.IsOnlyUnreachableHere) =>
+        [
+            facts.Excuse(
+                new(WholeCluster, $"One more failure will stop writes: {healthy} of {voters} voters are healthy.", healthy),
+                [.. facts.FailedVoters]),
+        ],
         _ => [],
     };
 
@@ -61,13 +116,14 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         from node in facts.Topology.Nodes
         let words = node.Health switch
         {
+            _ when facts.IsOnlyUnreachableHere(node) => $"is unreachable from gateway {facts.Gateway}, but the leader reaches it",
             NodeHealths.Unreachable => "is down (not responding)",
             NodeHealths.Stopped => "is down (stopped)",
             NodeHealths.Isolated when facts.Topology.HasQuorum => "is partitioned from the leader",
             _ => null,
         }
         where words is not null
-        select new Finding(Named(node.Id), $"{node.Id} {words}.", Detail: node.Health);
+        select facts.Excuse(new(Named(node.Id), $"{node.Id} {words}.", Detail: node.Health), node);
 
     [Finds(ProblemKinds.LeadersLost)]
     public static IEnumerable<Finding> LeadersLost(ClusterFacts facts) => facts.LeadersLost is { Count: > 0 } lost

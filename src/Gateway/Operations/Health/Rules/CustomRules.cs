@@ -45,5 +45,9 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
             return Systems.IsUnknown(problem)
                 || (problem.Since < LoadedAt && Now - LoadedAt < (target.IsAttached ? TwoPolls : TwoSamples));
         }
+
+        public override AlertEvidence? EvidenceOf(HealthProblem problem) => Systems.EvidenceOf(problem);
+
+        public override AlertEnding? EndingOf(HealthProblem problem) => Systems.EndingOf(problem);
     }
 }

@@ -27,6 +27,12 @@ internal sealed record GatewayFacts(Topology Topology) : AreaFacts
 
     public IReadOnlyList<UnreadableRecord> Unreadable { get; init; } = [];
 
+    /// <summary>The gateway's stall, if one has just ended.</summary>
+    public Stall? Stall { get; init; }
+
+    /// <summary>This gateway's name; null without a stall.</summary>
+    public string? Gateway { get; init; }
+
     public override bool IsUnknown(HealthProblem problem) => problem.Kind switch
     {
         ProblemKinds.RedisAway => Redis?.State == RedisStates.Connecting,
@@ -38,7 +44,7 @@ internal sealed record GatewayFacts(Topology Topology) : AreaFacts
 /// <summary>What the gateway itself depends on: the cache, the archive, channels, certificates and its own monitoring.</summary>
 internal sealed class GatewayRules(
     ITopologySource topology, CacheService cache, ArchiveWriter archive, AlertChannels channels, OwnCertificates certificates,
-    MonitoringFaults faults, UnreadableRecords unreadable, TimeProvider time) : IRuleArea
+    MonitoringFaults faults, UnreadableRecords unreadable, StallWatch stalls, GatewayId gateway, TimeProvider time) : IRuleArea
 {
     /// <summary>Longer than the first attempt to notify a channel can take.</summary>
     private static readonly TimeSpan FirstAttempt = TimeSpan.FromSeconds(30);
@@ -60,12 +66,14 @@ internal sealed class GatewayRules(
         Certificates = certificates.Ends(),
         Faults = faults.Current(),
         Unreadable = unreadable.Read(),
+        Stall = now - stalls.Last?.EndedAt < MonitoringFaults.Memory ? stalls.Last : null,
+        Gateway = stalls.Last is null ? null : gateway.Value,
     };
 
     [Finds(ProblemKinds.RedisAway)]
     public static IEnumerable<Finding> RedisAway(GatewayFacts facts) => facts.Redis is { State: RedisStates.Down } redis
         ? [new(Named(redis.Address), $"Redis at {redis.Address} is unreachable. The cache continues without it.",
-            Detail: redis.Failure)]
+            Detail: redis.Failure) { Grace = Restarts.Grace }]
         : [];
 
     [Finds(ProblemKinds.CertificateEnding)]
@@ -96,6 +104,11 @@ internal sealed class GatewayRules(
         from fault in facts.Faults
         let message = $"The monitoring task '{fault.Task}' has failed, so its results may be missing or stale."
         select new Finding(Named(fault.Task), message, Detail: fault.Error);
+
+    [Finds(ProblemKinds.GatewayStalled)]
+    public static IEnumerable<Finding> Stalled(GatewayFacts facts) => facts.Stall is { Length.TotalSeconds: var seconds }
+        ? [new(Named(facts.Gateway), Invariant($"Gateway {facts.Gateway} stalled for {seconds:N0} seconds."), Math.Round(seconds))]
+        : [];
 
     [Finds(ProblemKinds.RecordUnreadable)]
     public static IEnumerable<Finding> Unreadable(GatewayFacts facts) =>

@@ -34,13 +34,14 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     public static IEnumerable<Finding> Behind(Facts facts) =>
         from queue in facts.Queues
         where queue.Jobs is { Ready: > 0, IsPaused: not true, Workers: not 0 }
-        let wait = queue.ReadAt - (queue.Row.OldestAt ?? queue.FellAt)
+        let wait = queue.ReadAt - (queue.EmptyAt > queue.Row.OldestAt ? queue.EmptyAt.Value : queue.Row.OldestAt ?? queue.FellAt)
         let evidence = queue.Row.OldestAt is null ? "Their number has not decreased for" : "The oldest has waited"
         let workers = queue.Jobs.Workers is null ? " The number of workers is not available." : ""
         let message = $"{NameOf(queue)} has {ReadyOf(queue)}. {evidence} {Many((long)wait.TotalMinutes, "minute")}.{workers}"
         select new Finding(Of(queue.Row), message, queue.Jobs.Ready, Measure: wait.TotalSeconds)
         {
             IsLowerBound = queue is { Row.OldestAt: null, IsFirstWait: true },
+            Grace = WhileDraining(queue.Jobs.Ready, queue.Earlier),
         };
 
     [Finds(ProblemKinds.JobsFailed)]
@@ -65,5 +66,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     public sealed record Facts(IReadOnlyList<JobQueueFacts> Queues, SystemFacts Systems) : AreaFacts
     {
         public override bool IsUnknown(HealthProblem problem) => Systems.IsUnknown(problem);
+
+        public override DateTimeOffset ReadAt(HealthProblem problem) => (Systems with { Now = Now }).ReadAt(problem);
+
+        public override AlertEvidence? EvidenceOf(HealthProblem problem) => Systems.EvidenceOf(problem);
+
+        public override AlertEnding? EndingOf(HealthProblem problem) => Systems.EndingOf(problem);
     }
 }

@@ -15,6 +15,9 @@ internal sealed record JobQueueFacts(SystemQueue Row, JobQueueView Jobs, DateTim
     /// <summary>Whether the jobs have waited ever since the queue was first seen, so that the wait may be much longer.</summary>
     public bool IsFirstWait { get; init; }
 
+    /// <summary>When no job was last ready. A job that is retried after a backoff keeps its time, but has not waited since then.</summary>
+    public DateTimeOffset? EmptyAt { get; init; }
+
     /// <summary>Null if it is not known yet.</summary>
     public bool? Grows => Earlier is null ? null : Jobs.Ready > Earlier;
 }
@@ -51,6 +54,7 @@ internal sealed class JobTrends
 
         var keepsWaiting = last.Jobs is { Ready: > 0, IsPaused: not true } && jobs.Ready >= last.Jobs.Ready;
         var next = last with { Row = row, Jobs = jobs, ReadAt = at, FellAt = keepsWaiting ? last.FellAt : at, IsFirstWait = last.IsFirstWait && keepsWaiting };
+        next = last.Jobs.Ready == 0 ? next with { EmptyAt = last.ReadAt } : next;
         return (at - last.Recent.At).Duration() < Step ? next : next with { Earlier = last.Recent.Ready, Recent = (jobs.Ready, at) };
     }
 }

@@ -16,6 +16,12 @@ internal sealed record LockFacts(string Name, int Waiters, DateTimeOffset Since,
 
     public TimeSpan? UsualHold { get; init; }
 
+    /// <summary>The waits that ended without the lock during the present hold.</summary>
+    public int GaveUp { get; init; }
+
+    /// <summary>The last step that ended a hold; null if the history has none.</summary>
+    public LockTransition? Freed { get; init; }
+
     /// <summary>The median time from one step of an owner to another, which one bad hour does not distort.</summary>
     public static TimeSpan? Usual(LockTransitionKind from, LockTransitionKind to, ReadOnlySpan<LockTransition> history)
     {
@@ -45,34 +51,76 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
     private readonly StateScan<LockState, LockFacts> _scan =
         new(cluster, time, (state, after) => state.Locks.Waiters == 0 ? [] : state.Locks.Range("", after), item => item.Name);
 
-    public AreaFacts? Read(DateTimeOffset now) => _scan.Read(Of) is { } locks ? new Facts(locks) : null;
+    public AreaFacts? Read(DateTimeOffset now) =>
+        _scan.Read((item, state) => item.Waits.Count == 0 ? null : Of(item.Name, state)) is { } locks
+            ? new Facts(locks) { Find = name => cluster.Peek(state => Of(name, state)) }
+            : null;
 
+    /// <summary>An alert lasts as long as the hold that caused it. A waiter that gives up does not free the lock.</summary>
     [Finds(ProblemKinds.LockAwaited)]
-    public static IEnumerable<Finding> Awaited(Facts facts) =>
-        from item in facts.Locks
-        let waited = facts.Now - item.Since
-        let times = new[] { waited / item.UsualWait, (facts.Now - item.HeldSince) / item.UsualHold }.Max() ?? waited / DefaultWait
-        let message =
-            $"{Waits(item.Waiters, "client")} for lock '{item.Name}'{(item.Holder is null ? "" : $", held by {item.Holder}")}."
-        select new Finding(Named(item.Name), message, item.Waiters, item.Holder, item.Since, times);
-
-    private static LockFacts? Of(LockState item, ClusterState state)
+    public static IEnumerable<Finding> Awaited(Facts facts)
     {
-        if (item.Waits.Count == 0)
-        {
-            return null;
-        }
+        var stillHeld =
+            from alert in facts.Open
+            where alert.State == AlertStates.Firing
+            let item = facts.Find(alert.Problem.Subject!)
+            where item is { Holder: not null }
+            where item.GaveUp > 0 || (item.Holder == alert.Peak?.Detail && item.HeldSince <= alert.Peak?.At)
+            select FindingOf(item, alert.Problem.Since, double.MaxValue);
+        var awaited =
+            from item in facts.Locks
+            let waited = facts.Now - item.Since
+            let times = new[] { waited / item.UsualWait, (facts.Now - item.HeldSince) / item.UsualHold }.Max() ?? waited / DefaultWait
+            select FindingOf(item, item.Since, times);
+        return stillHeld.UnionBy(awaited, found => found.Target.Subject);
+    }
 
-        var hold = item.Holds is [var first, ..] ? first : null;
-        var steps = state.Locks.History(item.Name) is { } history ? history.Transitions : [];
-        return new(item.Name, item.Waits.Count, Times.Of(item.Waits.Min(wait => wait.Since)), hold?.Owner)
+    private static Finding FindingOf(LockFacts item, DateTimeOffset since, double times)
+    {
+        var message = item.Waiters == 0
+            ? $"Lock '{item.Name}' is still held by {item.Holder}. Its waiters gave up."
+            : $"{Waits(item.Waiters, "client")} for lock '{item.Name}'{(item.Holder is null ? "" : $", held by {item.Holder}")}.";
+        return new(Named(item.Name), message, item.Waiters, item.Holder, since, times);
+    }
+
+    private static LockFacts Of(string name, ClusterState state)
+    {
+        var item = state.Locks.Get(name);
+        var waits = item?.Waits ?? [];
+        var hold = item?.Holds is [var first, ..] ? first : null;
+        var steps = state.Locks.History(name) is { } history ? history.Transitions.ToArray() : [];
+        return new(name, waits.Count, waits.Count == 0 ? default : Times.Of(waits.Min(wait => wait.Since)), hold?.Owner)
         {
             HeldSince = Times.Of(hold?.AcquiredAt),
             UsualWait = LockFacts.Usual(LockTransitionKind.Waiting, LockTransitionKind.Granted, steps),
             UsualHold = LockFacts.Usual(LockTransitionKind.Granted, LockTransitionKind.Released, steps),
+            GaveUp = steps.Count(step =>
+                step.Kind is LockTransitionKind.GaveUp or LockTransitionKind.Withdrawn && step.Time > hold?.AcquiredAt),
+            Freed = steps.LastOrDefault(step => step.Token != 0 && step.Kind
+                is LockTransitionKind.Released or LockTransitionKind.Forced or LockTransitionKind.Expired or LockTransitionKind.SessionEnded),
         };
     }
 
     /// <param name="Locks">The locks that have waiters.</param>
-    public sealed record Facts(params IReadOnlyList<LockFacts> Locks) : AreaFacts;
+    public sealed record Facts(params IReadOnlyList<LockFacts> Locks) : AreaFacts
+    {
+        /// <summary>Reads any lock, also one without waiters.</summary>
+        public Func<string, LockFacts?> Find { get; init; } = _ => null;
+
+        public override AlertEvidence? EvidenceOf(HealthProblem problem) => Find(problem.Subject!) is not { } item ? null : AlertFigures.Of(
+            Now,
+            AlertFigures.Text("holder", item.Holder),
+            AlertFigures.Time("held_since", item.HeldSince),
+            AlertFigures.Value("waiters", item.Waiters, "clients"),
+            AlertFigures.Value("gave_up", item.GaveUp, "clients"));
+
+        public override AlertEnding? EndingOf(HealthProblem problem) => Find(problem.Subject!)?.Freed switch
+        {
+            null => null,
+            { } step when Times.Of(step.Time) < problem.Since => null,
+            { Kind: LockTransitionKind.Released } step => new(AlertEndings.Released, $"{step.Owner} released the lock."),
+            { Kind: LockTransitionKind.Forced } step => new(AlertEndings.ForceReleased, $"An operator took the lock from {step.Owner}."),
+            var step => new(AlertEndings.Expired, $"The lease or the session of {step.Owner} ended."),
+        };
+    }
 }

@@ -14,6 +14,9 @@ internal sealed record QueueFacts(
 {
     /// <summary>Whether more messages are ready than one to two minutes ago; null if that is not known yet.</summary>
     public bool? Grows { get; init; }
+
+    /// <summary>The ready messages one to two minutes ago; null if that is not known.</summary>
+    public long? Earlier { get; init; }
 }
 
 /// <summary>The queues of the cluster.</summary>
@@ -25,6 +28,9 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
         new(cluster, time, (state, after) => state.Queues.Range("", after), queue => queue.Name);
 
     private (Dictionary<string, long>? Earlier, Dictionary<string, long>? Later, DateTimeOffset At) _depths;
+
+    /// <summary>When each queue last had no ready message. One that was delayed or retried has not waited for longer.</summary>
+    private Dictionary<string, DateTimeOffset?> _emptyAt = [];
 
     public AreaFacts? Read(DateTimeOffset now)
     {
@@ -39,8 +45,11 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
             _depths = (_depths.Later, queues.ToDictionary(queue => queue.Name, queue => queue.Ready), now);
         }
 
+        _emptyAt = queues.ToDictionary(queue => queue.Name, queue => queue.Ready == 0 ? now : _emptyAt.GetValueOrDefault(queue.Name));
         return new Facts(queues.ConvertAll(queue => queue with
         {
+            OldestAt = _emptyAt[queue.Name] > queue.OldestAt ? _emptyAt[queue.Name] : queue.OldestAt,
+            Earlier = _depths.Earlier?.GetValueOrDefault(queue.Name),
             Grows = _depths.Earlier is { } earlier ? queue.Ready > earlier.GetValueOrDefault(queue.Name) : null,
         }));
     }
@@ -66,7 +75,10 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
         from queue in facts.Queues
         where queue.Ready > 0 && !IsUnattended(queue, facts.Now)
         let message = $"The consumers of queue '{queue.Name}' are behind by {Many(queue.Ready, "message")}."
-        select new Finding(Named(queue.Name), message, queue.Ready, Since: queue.OldestAt);
+        select new Finding(Named(queue.Name), message, queue.Ready, Since: queue.OldestAt)
+        {
+            Grace = WhileDraining(queue.Ready, queue.Earlier),
+        };
 
     [Finds(ProblemKinds.QueueGrowing)]
     public static IEnumerable<Finding> Growing(Facts facts) =>
@@ -103,5 +115,13 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
     }
 
     /// <param name="Queues">The queues with messages that are ready, delayed or dead.</param>
-    public sealed record Facts(params IReadOnlyList<QueueFacts> Queues) : AreaFacts;
+    public sealed record Facts(params IReadOnlyList<QueueFacts> Queues) : AreaFacts
+    {
+        public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
+            Queues.FirstOrDefault(each => each.Name == problem.Subject) is not { } queue ? null : AlertFigures.Of(
+                Now,
+                AlertFigures.Value("ready", queue.Ready, "messages"),
+                AlertFigures.Value("dead", queue.Dead, "messages"),
+                AlertFigures.Time("oldest", queue.OldestAt));
+    }
 }

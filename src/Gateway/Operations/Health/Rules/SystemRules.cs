@@ -1,3 +1,4 @@
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Systems;
 using static Quorate.Contracts.ProblemTarget;
 using static Quorate.Gateway.Health.Finding;
@@ -12,6 +13,15 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     /// <summary>When the gateway started; null once it has had the time to discover every row.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
+    /// <summary>For each system, when the set of its healthy members last changed.</summary>
+    public IReadOnlyDictionary<string, DateTimeOffset> ChangedAt { get; init; } = new Dictionary<string, DateTimeOffset>();
+
+    /// <inheritdoc cref="SystemReach.ReadByOthers"/>
+    public IReadOnlyCollection<string> ReadByOthers { get; init; } = [];
+
+    /// <summary>Returns this gateway's name, which is created on first use.</summary>
+    public Func<string> Gateway { get; init; } = () => "";
+
     public IEnumerable<TRow> Rows<TRow>() =>
         Systems.SelectMany(system => system.Rows[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();
 
@@ -19,19 +29,64 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     public override bool IsUnknown(HealthProblem problem)
     {
         var target = problem.Target;
-        return target.IsAttached && Systems.FirstOrDefault(system => system.View.Name == target.System) switch
+        return target.IsAttached && SystemOf(target) switch
         {
             null => !IsComplete,
+
+            // These two replace each other, and do not depend on a reading.
+            var system when problem.Kind == ProblemKinds.GatewayPartitioned => SystemReach.IsDown(system.View) && target.Name == Gateway(),
+            _ when problem.Kind == ProblemKinds.SystemAway && ReadByOthers.Contains(target.System) => false,
             { View.ReadAt: null } => true,
+            _ when RowOf(target) is SystemLag { State: SystemStates.Unknown, LastState: not null } => true,
             var system => system.View.Gaps.Count > 0 && problem.Since < StartedAt && target.Row is not null
                 && !system.Rows[target.Facet!].Any(row => row.Id == target.Row && row.State != SystemStates.Unknown),
         };
     }
+
+    public override DateTimeOffset ReadAt(HealthProblem problem) =>
+        problem.Kind is ProblemKinds.SystemAway or ProblemKinds.GatewayPartitioned ? Now : SystemOf(problem.Target)?.View.ReadAt ?? Now;
+
+    public override AlertEvidence? EvidenceOf(HealthProblem problem)
+    {
+        var servers = SystemOf(problem.Target)?.Rows[SystemFacets.Members].Where(_ => problem.Kind == ProblemKinds.SystemDegraded);
+        var server = servers?.FirstOrDefault(row => row.Name == problem.Detail || row.State == SystemStates.Full);
+        return AlertFigures.OfRow(server ?? RowOf(problem.Target), Now);
+    }
+
+    public override AlertEnding? EndingOf(HealthProblem problem)
+    {
+        var target = problem.Target;
+        return (SystemOf(target), RowOf(target)) switch
+        {
+            _ when !target.IsAttached => null,
+            (null, _) => new(AlertEndings.Removed, $"{target.System} was no longer attached."),
+            _ when problem.Kind == ProblemKinds.GatewayPartitioned && target.Name != Gateway() =>
+                new(AlertEndings.Unobserved, $"Gateway {target.Name} stopped reporting."),
+            _ when ReadByOthers.Contains(target.System) => new(AlertEndings.Cleared, $"Another gateway could read {target.System}."),
+            (_, null) when target is { Row: not null, Facet: SystemFacets.Lag or SystemFacets.Queues } =>
+                new(AlertEndings.Removed, $"{target.System} no longer listed '{target.Name}'."),
+            (_, { } row) => AlertFigures.EndingOf(row),
+            _ => null,
+        };
+    }
+
+    private SystemPicture? SystemOf(ProblemTarget target) => Systems.FirstOrDefault(system => system.View.Name == target.System);
+
+    private SystemRow? RowOf(ProblemTarget target) => target.Row is null
+        ? null
+        : SystemOf(target)?.Rows[target.Facet!].FirstOrDefault(row => row.Name == target.Name && row.Id == target.Row);
 }
 
 /// <summary>Attached systems. A system that does not respond keeps the problems of its last reading.</summary>
-internal sealed class SystemRules(SystemSet systems, TimeProvider time) : IRuleArea
+internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayId gateway, TimeProvider time) : IRuleArea
 {
+    /// <summary>The longest commit interval, or time for one message, that is assumed until the gateway knows better.</summary>
+    private static readonly TimeSpan SlowConsumer = TimeSpan.FromMinutes(5);
+
+    /// <summary>A gateway that has just started needs this time to compare its first poll with the other gateways.</summary>
+    private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(30);
+
+    private readonly Restarts _restarts = new();
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
 
     AreaFacts IRuleArea.Read(DateTimeOffset now) => Read(now);
@@ -40,15 +95,34 @@ internal sealed class SystemRules(SystemSet systems, TimeProvider time) : IRuleA
     {
         var isComplete = systems.HasStored;
         var isNew = now - _startedAt < HealthRules.Recently;
-        return new([.. systems.Others]) { IsComplete = isComplete, StartedAt = isNew ? _startedAt : null };
+        var pictures = systems.Others.ToList();
+        return new(pictures)
+        {
+            Now = now,
+            IsComplete = isComplete,
+            StartedAt = isNew ? _startedAt : null,
+            ChangedAt = _restarts.OfSystems(pictures, now),
+            ReadByOthers = reach.ReadByOthers,
+            Gateway = () => gateway.Value,
+        };
     }
 
     [Finds(ProblemKinds.SystemAway)]
     public static IEnumerable<Finding> Away(SystemFacts facts) =>
         from system in facts.Systems
-        where system.View.Freshness is SystemFreshness.Down or SystemFreshness.Denied
+        where SystemReach.IsDown(system.View) && !facts.ReadByOthers.Contains(system.View.Name)
         let state = system.View.Freshness == SystemFreshness.Denied ? "denies access" : "is unreachable"
-        select new Finding(OfSystem(system.View.Name), $"{system.View.Name} {state}.", Detail: system.View.Gaps[0].Why);
+        select new Finding(OfSystem(system.View.Name), $"{system.View.Name} {state}.", Detail: system.View.Gaps[0].Why)
+        {
+            Grace = system.View.ReadAt is null ? FirstPoll : default,
+        };
+
+    [Finds(ProblemKinds.GatewayPartitioned)]
+    public static IEnumerable<Finding> AwayOnlyHere(SystemFacts facts) =>
+        from system in facts.Systems
+        where SystemReach.IsDown(system.View) && facts.ReadByOthers.Contains(system.View.Name)
+        let message = $"Gateway {facts.Gateway()} cannot read {system.View.Name}, although another gateway can."
+        select new Finding(OfGateway(system.View.Name, facts.Gateway()), message, Detail: system.View.Gaps[0].Why);
 
     [Finds(ProblemKinds.SystemDegraded)]
     public static IEnumerable<Finding> Degraded(SystemFacts facts) =>
@@ -65,7 +139,7 @@ internal sealed class SystemRules(SystemSet systems, TimeProvider time) : IRuleA
     [Finds(ProblemKinds.ReaderStuck)]
     public static IEnumerable<Finding> StuckReaders(SystemFacts facts) =>
         from reader in facts.Rows<SystemLag>()
-        let isUnknown = reader is { State: SystemStates.CatchingUp, CaughtUpInSeconds: null, Lost: not > 0 }
+        let isUnknown = reader is { IsUndecided: true, State: not SystemStates.Stopped, Lost: not > 0 }
         let state = isUnknown ? SystemStates.Stalled : reader.State
         let isStuck = state is SystemStates.Stopped or SystemStates.Stalled
         where isStuck || reader.Lost > 0
@@ -81,6 +155,7 @@ internal sealed class SystemRules(SystemSet systems, TimeProvider time) : IRuleA
         {
             Cause = reader.Lost > 0 ? SystemCauses.RecordsLost : null,
             IsUnknown = isUnknown,
+            Grace = GraceOf(reader, facts),
         };
 
     [Finds(ProblemKinds.ReaderBehind)]
@@ -89,7 +164,23 @@ internal sealed class SystemRules(SystemSet systems, TimeProvider time) : IRuleA
         where reader.State is SystemStates.Slow or SystemStates.CatchingUp
         let message =
             $"'{reader.Name}' in {reader.System} is {Many((long)reader.BehindSeconds, "second")} behind '{reader.Reads}'."
-        select new Finding(Of(reader), message, Math.Round(reader.BehindSeconds)) { IsLowerBound = reader.IsAtLeast };
+        select new Finding(Of(reader), message, Math.Round(reader.BehindSeconds))
+        {
+            IsLowerBound = reader.IsAtLeast,
+            Grace = new[] { WhileDraining(reader.CaughtUpInSeconds), reader.IsAgeUnverified ? SlowConsumer : default }.Max(),
+        };
+
+    private static TimeSpan GraceOf(SystemLag reader, SystemFacts facts) => reader switch
+    {
+        { Lost: > 0 } => default,
+        { Type: not "group" } => Restarts.Grace,
+        _ when facts.Systems.Any(system => system.View.IsSimulated && system.View.Name == reader.System) => default,
+
+        // A consumer that assigns its own partitions is no member, and one that retries an entry leaves it pending.
+        { IsUndecided: true } => SlowConsumer,
+        { Members: > 0 } when reader.Pending == reader.Behind => SlowConsumer,
+        _ => default,
+    };
 
     /// <summary>A row with a known cause has a finding of its own. A full one counts here as well.</summary>
     private static IEnumerable<Finding> UnhealthyRows(SystemFacts facts) =>
@@ -102,7 +193,14 @@ internal sealed class SystemRules(SystemSet systems, TimeProvider time) : IRuleA
         let message = full.Count > 0
             ? $"{system.View.Name} rejects writes because it is out of space on {names}."
             : $"{system.View.Name} has {Many(members, "unhealthy member")} and {partitions}."
-        select new Finding(OfSystem(system.View.Name), message, members + leaders) { Cause = full.FirstOrDefault()?.Cause };
+        let mayBeRestart = members <= 1 && full.Count == 0
+            && !system.Rows[SystemFacets.Leaders].Any(row => row.State == SystemStates.Leaderless)
+        select new Finding(OfSystem(system.View.Name), message, members + leaders)
+        {
+            Cause = full.FirstOrDefault()?.Cause,
+            Grace = mayBeRestart ? Restarts.Grace : default,
+            GraceFrom = facts.ChangedAt.GetValueOrDefault(system.View.Name),
+        };
 
     private static int Unexplained(SystemPicture system, string facet) => system.View.Troubled.GetValueOrDefault(facet)
         - system.Rows[facet].Count(row => row is { Cause: not null, State: SystemStates.Ok or SystemStates.Leaderless });
@@ -119,7 +217,12 @@ internal sealed class SystemRules(SystemSet systems, TimeProvider time) : IRuleA
             ? $" This also affects {Many(rows.Count - 1, members.Count > 0 ? "other member" : "other partition")}." : ""
         let message = $"{system.View.Name} rejects writes. {rows[0].RejectsWrites}{others}"
         let target = OfSystem(system.View.Name, Writes)
-        select new Finding(target, message, rows.Count, rows[0].Name) { IsCritical = true, Cause = rows[0].Cause };
+        select new Finding(target, message, rows.Count, rows[0].Name)
+        {
+            IsCritical = true,
+            Cause = rows[0].Cause,
+            Grace = rows is [{ Type: "replica", Cause: SystemCauses.Loading }] ? Restarts.Grace : default,
+        };
 
     private static IEnumerable<Finding> LeaderlessDatabases(SystemFacts facts) =>
         from cluster in facts.Rows<SystemLeader>()

@@ -166,7 +166,10 @@ public sealed class ClusterMonitor(
             !running ? null
                 : link.Id == leader?.Id ? leader.ClockAheadMs
                 : leader?.Members.Where(member => member.Id == link.Id).Select(member => member.ClockAheadMs).FirstOrDefault(),
-            known?.CertificateEndsAt);
+            known?.CertificateEndsAt)
+        {
+            MayBeRestarting = !running && link is TcpNodeLink { MayBeRestarting: true },
+        };
     }
 
     private string Health(NodeStatus? status, NodeStatus? leader, Node.QuorateNode? embedded)

@@ -13,6 +13,25 @@ internal static partial class ErrorPattern
 
     public static string Of(string? error) => AdjacentMasks().Replace(Variable().Replace(HeadlineOf(error), Mask), Mask);
 
+    /// <summary>Masks only the parts of a headline that have differed from another headline with the same pattern.</summary>
+    /// <param name="differing">The positions of the parts that have differed so far. Receives those of the other headline.</param>
+    public static string Common(string headline, string other, HashSet<int> differing)
+    {
+        var theirs = PartsOf(other).ConvertAll(part => other[part]);
+        var common = headline;
+        foreach (var (index, part) in PartsOf(headline).Index().Reverse())
+        {
+            if (headline[part] != theirs.ElementAtOrDefault(index))
+            {
+                differing.Add(index);
+            }
+
+            common = differing.Contains(index) ? common[..part.Start] + Mask + common[part.End..] : common;
+        }
+
+        return common;
+    }
+
     /// <summary>
     /// The first line. If that only introduces the message, as in indented JSON, the other lines are joined to it.
     /// </summary>
@@ -20,6 +39,26 @@ internal static partial class ErrorPattern
     {
         var lines = JobData.Cut(error?.TrimStart() ?? "", MaxLength)!.Split('\n', StringSplitOptions.TrimEntries);
         return lines[0] is [.., '[' or '{' or '(' or ':'] ? string.Join(' ', lines.Where(line => line != "")) : lines[0];
+    }
+
+    /// <summary>The ranges that <see cref="Of"/> masks.</summary>
+    private static List<Range> PartsOf(string headline)
+    {
+        var parts = new List<Range>();
+        foreach (var match in Variable().EnumerateMatches(headline))
+        {
+            var end = match.Index + match.Length;
+            if (parts is [.., var last] && headline[last.End..match.Index] is "" or ", " or ['-' or '.' or ':' or ',' or '/' or '+'])
+            {
+                parts[^1] = last.Start..end;
+            }
+            else
+            {
+                parts.Add(match.Index..end);
+            }
+        }
+
+        return parts;
     }
 
     [GeneratedRegex(

@@ -22,6 +22,7 @@ internal sealed class FailureCount(Func<Task<FailureBatch>> next, bool byPattern
 
     private readonly Dictionary<string, JobErrorGroup> _groups = [];
     private readonly Dictionary<string, Dictionary<string, long>> _queuesByGroup = [];
+    private readonly Dictionary<string, HashSet<int>> _differing = [];
     private Func<Task<FailureBatch>>? _next = next;
     private long _jobs;
     private long _scanned;
@@ -81,6 +82,7 @@ internal sealed class FailureCount(Func<Task<FailureBatch>> next, bool byPattern
             }
 
             group = new((byPattern ? job.PatternGroup : job.ErrorGroup)!, headline, 0, at, at, job.Id);
+            _differing[key] = [];
         }
 
         _groups[key] = group with
@@ -88,7 +90,7 @@ internal sealed class FailureCount(Func<Task<FailureBatch>> next, bool byPattern
             Count = group.Count + 1,
             FirstAt = at < group.FirstAt ? at : group.FirstAt ?? at,
             LastAt = at > group.LastAt ? at : group.LastAt ?? at,
-            Pattern = headline == group.Error ? group.Pattern : key,
+            Pattern = headline == group.Error ? group.Pattern : ErrorPattern.Common(group.Error, headline, _differing[key]),
         };
         if (queue is not null)
         {

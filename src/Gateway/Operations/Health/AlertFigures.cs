@@ -1,0 +1,67 @@
+using static Quorate.Gateway.Health.Finding;
+
+namespace Quorate.Gateway.Health;
+
+/// <summary>Builds the evidence of alerts, and describes the rows of attached systems.</summary>
+internal static class AlertFigures
+{
+    public static AlertFigure? Value(string name, double? value, string unit) =>
+        value is null ? null : new(name, value, unit, null, null);
+
+    public static AlertFigure? Text(string name, string? text) => text is null or "" ? null : new(name, null, null, text, null);
+
+    public static AlertFigure? Time(string name, DateTimeOffset? time) => time is null ? null : new(name, null, null, null, time);
+
+    public static AlertEvidence Of(DateTimeOffset at, params AlertFigure?[] figures) => new(at, [.. figures.OfType<AlertFigure>()]);
+
+    public static AlertEvidence? OfRow(SystemRow? row, DateTimeOffset at) => row switch
+    {
+        { State: SystemStates.Unknown } => null,
+        SystemQueue { Jobs: { } jobs } queue => Of(
+            at,
+            Value("failed", jobs.Failed, "jobs"),
+            Value("ready", jobs.Ready, "jobs"),
+            Value("active", jobs.Active, "jobs"),
+            Value("workers", jobs.Workers, "workers"),
+            Time("oldest", queue.OldestAt)),
+        SystemLag reader => Of(
+            at,
+            Value("behind", reader.Behind, reader.Unit),
+            Value("lag", Math.Round(reader.BehindSeconds), "seconds"),
+            Value("consumers", reader.Members, "consumers"),
+            Value("pending", reader.Pending, reader.Unit),
+            Value("lost", reader.Lost, reader.Unit),
+            Text("position", PositionOf(reader))),
+        SystemMember server => Of(
+            at,
+            Text("server", server.Name),
+            Value("memory", server.Bytes, "bytes"),
+            Value("limit", server.Statistics?.MaxMemoryBytes, "bytes"),
+            Text("policy", server.Statistics?.EvictionPolicy),
+            Value("clients", server.Statistics?.Clients, "clients")),
+        _ => null,
+    };
+
+    /// <returns>Null if the row says no more than that the condition has ended.</returns>
+    public static AlertEnding? EndingOf(SystemRow row) => row switch
+    {
+        SystemLag { Type: "group", Behind: 0, Members: 0 } =>
+            new(AlertEndings.Skipped, "The group had no backlog any more, but no consumer was connected."),
+        SystemLag reader => new(AlertEndings.Cleared, $"It was then {Many(reader.Behind, reader.Unit[..^1])} behind."),
+        SystemQueue { Jobs: { Failed: { } failed, Ready: { } ready } } =>
+            new(AlertEndings.Cleared, $"The queue then had {Many(failed, "failed job")} and {Many(ready, "ready job")}."),
+        _ => null,
+    };
+
+    /// <summary>The oldest pending entry of a stream, or the partition and the offset with the most unread records.</summary>
+    private static string? PositionOf(SystemLag reader)
+    {
+        if (reader is not { Type: "group", Pending: null })
+        {
+            return reader.PendingEntries is [var oldest, ..] ? oldest.Id : null;
+        }
+
+        var worst = reader.Parts.MaxBy(part => part.End - part.Position);
+        return worst is null ? null : FormattableString.Invariant($"{worst.Partition}:{worst.Position}");
+    }
+}

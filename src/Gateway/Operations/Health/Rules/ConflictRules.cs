@@ -1,0 +1,65 @@
+using Quorate.Core.StateMachine.Regions;
+using Quorate.Gateway.Hosting;
+using static Quorate.Contracts.ProblemTarget;
+using static Quorate.Gateway.Health.Finding;
+
+namespace Quorate.Gateway.Health;
+
+/// <summary>The documents that reject writes in any region of the process. The first region reports them.</summary>
+internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleArea
+{
+    public const int MaxDocuments = 20;
+
+    /// <summary>A scan reads all conflicts, so it is repeated only this often while their numbers stay the same.</summary>
+    private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(10);
+
+    private Facts _facts = new([]);
+    private (int Open, int All) _counts;
+    private DateTimeOffset _scannedAt;
+
+    public AreaFacts? Read(DateTimeOffset now)
+    {
+        var served = regions.Served.Where(_ => region.Id == regions.First.Id).ToList();
+        if (served.Exists(each => each.Cluster.IsReplaying))
+        {
+            return null;
+        }
+
+        var sizes = served.ConvertAll(each => each.Cluster.Peek(state => (state.Regions.Conflicts.Open, state.Regions.Conflicts.Count)));
+        var counts = (sizes.Sum(each => each.Open), sizes.Sum(each => each.Count));
+        if (counts != _counts || (now - _scannedAt).Duration() >= ScanInterval)
+        {
+            _facts = new([.. served.SelectMany(BlockedIn).DistinctBy(each => (each.Collection, each.Key)).GroupBy(each => each.Collection)]);
+            _counts = counts;
+            _scannedAt = now;
+        }
+
+        return _facts;
+    }
+
+    [Finds(ProblemKinds.DocumentsBlocked)]
+    public static IEnumerable<Finding> Blocked(Facts facts) =>
+        from documents in facts.Collections
+        let count = documents.Count()
+        let message = $"Collection '{documents.Key}' rejects writes to {Many(count, "document")} with a conflict between regions."
+        select new Finding(Named(documents.Key), message, count);
+
+    private IEnumerable<AlertDocument> BlockedIn(Region served)
+    {
+        var open = served.Cluster.Peek(state => state.Regions.Conflicts.Open == 0
+            ? []
+            : state.Regions.Conflicts.All().Where(conflict => conflict.Status == ConflictStatus.Open).ToList());
+        var place = regions.Options.AreOff ? "" : $"&{RegionSet.Parameter}={Uri.EscapeDataString(served.Id)}";
+        return open.OrderBy(conflict => conflict.At).Select(conflict => new AlertDocument(
+            conflict.Collection, conflict.Key, conflict.Id, $"/conflicts/detail?conflict={conflict.Id}{place}"));
+    }
+
+    public sealed record Facts(IReadOnlyList<IGrouping<string, AlertDocument>> Collections) : AreaFacts
+    {
+        public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
+            Collections.FirstOrDefault(documents => documents.Key == problem.Subject) is { } found
+                ? AlertFigures.Of(Now, AlertFigures.Value("documents", found.Count(), "documents"))
+                    with { Documents = [.. found.Take(MaxDocuments)] }
+                : null;
+    }
+}
