@@ -29,6 +29,10 @@ public partial class QueuesPage(Ticker ticker)
 
     private static long? Dead(SystemQueue row) => row.Queue?.Dead ?? row.Jobs?.Failed;
 
+    /// <summary>Only Quorate's queues have rates. There is no room for them beside the queues of an attached system.</summary>
+    private bool HasRates(SystemQueue row) => row.Queue is not null && (SystemName == SystemView.Own
+        || !Store.Systems.Any(system => system.Name != SystemView.Own && system.Rows?.GetValueOrDefault(SystemFacets.Queues) > 0));
+
     private int? Consumers(SystemQueue row) =>
         Current(row) is { } queue ? QueueStory.ActiveConsumers(queue, Client.PointInTime ?? ticker.Now) : row.Jobs?.Workers;
 
