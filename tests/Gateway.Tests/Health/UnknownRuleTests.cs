@@ -14,6 +14,23 @@ public sealed class UnknownRuleTests
     private static readonly AlertView DeadLetters = Firing(ProblemKinds.DeadLetters, "orders", Earlier);
     private static readonly AlertView Behind = Firing(ProblemKinds.ReaderBehind, "bus/billing/orders", Earlier);
 
+    [Theory]
+    [InlineData(5, ProblemKinds.GatewayStalled)]
+    [InlineData(20, ProblemKinds.NoQuorum)]
+    public void GatewayThatWasStalled_ReportsItself_BeforeItBlamesTheNodes(int secondsLater, string first)
+    {
+        var (judge, resumedAt) = (new HealthJudge(), DateTimeOffset.UnixEpoch);
+        var topology = Incidents.InjectedFaults.TopologyOf(resumedAt, _ => (NodeHealths.Unreachable, false));
+        var own = new GatewayFacts(topology) { Stall = new(resumedAt, TimeSpan.FromSeconds(30)), Gateway = "g1" };
+        var facts = new HealthFacts(resumedAt, new ClusterFacts(topology), own);
+        judge.Judge(facts);
+
+        var problems = judge.Judge(facts with { Now = resumedAt.AddSeconds(secondsLater) }).View.Items;
+
+        Assert.Equal(first, problems[0].Kind);
+        Assert.Contains(problems, problem => problem.Message == "Gateway g1 stalled for 30 seconds.");
+    }
+
     internal static AlertView Firing(string kind, string? subject, DateTimeOffset since) =>
         new("id", kind, AlertStates.Firing, new(kind, ProblemSeverities.Warning, subject, since, 7, null, "Stored.", ""), null);
 

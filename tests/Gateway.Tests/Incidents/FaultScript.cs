@@ -34,7 +34,13 @@ internal sealed class FaultScript(InjectedFaults faults, Random random)
         }
         else
         {
-            Begin(rule, subject, now, HomeOf(rule, subject));
+            var home = HomeOf(rule, subject);
+            var isEarly = only is not null;
+            var recent = RecentOf(rule, subject, now);
+            var isLoneEffect = rule != SystemAway && recent is not null && CauseOf(recent).IsCritical;
+            var reopens = recent is not null && !isLoneEffect && (home.Count == 0 || isEarly);
+            Begin(rule, subject, now, reopens ? recent! : home);
+            faults.All[^1].IsEarly = isEarly && !reopens;
         }
     }
 
@@ -49,14 +55,16 @@ internal sealed class FaultScript(InjectedFaults faults, Random random)
         }
 
         End(NoSpareVoter, now);
-        List<Fault> incident = [];
         var running = InjectedFaults.Nodes.Except(down.Select(node => node.Subject!)).OrderBy(_ => random.Next());
-        foreach (var node in running.Take(down.Count == 0 ? random.Next(1, 3) : 1).ToList())
+        var stopped = running.Take(down.Count == 0 ? random.Next(1, 3) : 1).ToList();
+        var rule = down.Count + stopped.Count == 2 ? NoQuorum : NoSpareVoter;
+        var incident = RecentOf(rule, null, now) ?? [];
+        foreach (var node in stopped)
         {
             Begin(NodeAway, node, now, incident);
         }
 
-        Begin(DownNodes.Count == 2 ? NoQuorum : NoSpareVoter, null, now, incident);
+        Begin(rule, null, now, incident);
     }
 
     /// <summary>Gives each measured fault a new value, which can be higher or lower.</summary>
@@ -85,9 +93,23 @@ internal sealed class FaultScript(InjectedFaults faults, Random random)
         End(NoSpareVoter, now);
         if (DownNodes is [var remaining])
         {
+            // The risk belongs to the remaining node's incident, and also reopens its own.
+            foreach (var fault in RecentOf(NoSpareVoter, null, now)?.Except(remaining.Incident).ToList() ?? [])
+            {
+                fault.Incident = remaining.Incident;
+                remaining.Incident.Add(fault);
+            }
+
             Begin(NoSpareVoter, null, now, remaining.Incident);
         }
     }
+
+    /// <summary>The incident in which the same fault ended within the last 5 minutes.</summary>
+    private List<Fault>? RecentOf(string rule, string? subject, DateTimeOffset now) =>
+        faults.All.FindLast(fault => fault.Rule == rule && fault.Subject == subject) is { } last
+        && now - last.To <= TimeSpan.FromMinutes(5)
+            ? last.Incident
+            : null;
 
     private void End(string rule, DateTimeOffset now) => faults.Find(rule, null)?.To = now;
 

@@ -11,6 +11,7 @@ public sealed class IncidentRecordTests : IDisposable
 {
     private const string Queue = "bull:mail";
     private const string Error = "SMTP-rejected";
+    private const string Pattern = $"{Error}(421),job=<*>";
 
     private readonly Receiver _receiver = new();
     private readonly GatewayTime _time = new();
@@ -66,10 +67,6 @@ public sealed class IncidentRecordTests : IDisposable
         var all = new SystemActionRequest { All = true, State = JobStates.Failed };
         var preview = await admin.PreviewSystemActionAsync("shop", SystemActions.RetryJobs, Queue, all);
         await admin.ActOnSystemAsync("shop", SystemActions.RetryJobs, Queue, all with { Preview = preview.Id }, "private reason");
-
-        // The resolution names only the repairs that the gateway has noted by then.
-        await Eventually.HoldsAsync(async () =>
-            (await admin.ListAuditAsync()).Items.Any(entry => entry.OperationId == "actOnSystem"));
         await _time.UntilAsync(
             () => Chat("had 5 failed jobs") is not null && Paged() is ["trigger", "acknowledge", "resolve"]);
         var details = await admin.GetIncidentAsync(id);
@@ -77,10 +74,12 @@ public sealed class IncidentRecordTests : IDisposable
         var message = Chat("had 5 failed jobs")!;
         var isOpen = payloads == PayloadPolicies.Open;
         Assert.EndsWith("had 5 failed jobs.", details.Incident.Group.Message);
-        Assert.Equal(new AlertError(Error, 5), Assert.Single(details.Alerts[0].Errors!));
+        Assert.True(Assert.Single(details.Alerts[0].Errors!) is { Error: Pattern, Count: 5, Example: { } example, ExampleJob: { } job }
+            && example == $"{Error}(421),job={job}");
+        Assert.Contains(new("failed", 5, "jobs", null, null), details.Alerts[0].Evidence!.Figures);
         Assert.Equal("admin", Assert.Single(details.Repairs).Actor);
-        Assert.All(["had 5 failed jobs", $"| 5 | {Error} |", "| admin | Retried jobs"], part => Assert.Contains(part, report));
-        Assert.All(["Repair: Retried jobs", "stays silenced until"], part => Assert.Contains(part, message));
+        Assert.All(["had 5 failed jobs", $"| 5 | {Error}(421),job=", "| admin | Retried 5 jobs"], part => Assert.Contains(part, report));
+        Assert.All(["Repair: Retried 5 jobs", "stays silenced until"], part => Assert.Contains(part, message));
         Assert.DoesNotContain("private reason", message);
         Assert.Equal(isOpen, message.Contains(Error, StringComparison.Ordinal));
 
@@ -120,7 +119,7 @@ public sealed class IncidentRecordTests : IDisposable
 
     private static Task FailAsync(RedisServer redis, params int[] jobs) => redis.SayAsync(
     [
-        .. jobs.Select(job => $"HSET {Queue}:{job} name a opts {{}} data 1 failedReason {Error} finishedOn 1700000000000"),
+        .. jobs.Select(job => $"HSET {Queue}:{job} name a opts {{}} data 1 failedReason {Error}(421),job={job} finishedOn 1700000000000"),
         $"ZADD {Queue}:failed {string.Join(' ', jobs.Select(job => $"1700000000000 {job}"))}",
     ]);
 

@@ -17,6 +17,11 @@ internal sealed record Fault(string Rule, string? Subject, DateTimeOffset From)
 
     /// <summary>Whether it has fired without a silence.</summary>
     public bool IsNotified { get; set; }
+
+    /// <summary>Whether it fires before the outage that it joins, and so before that incident's silence can cover it.</summary>
+    public bool IsEarly { get; set; }
+
+    public bool IsCritical => Rule is ProblemKinds.NoQuorum or ProblemKinds.SystemAway;
 }
 
 /// <summary>Presents injected faults to the real rules as facts.</summary>
@@ -36,23 +41,30 @@ internal sealed class InjectedFaults
     public IEnumerable<IRuleArea> Areas => new Func<DateTimeOffset, AreaFacts>[] { ClusterAt, QueuesAt, SystemsAt, JobsAt }
         .Select(read => new FakeArea(now => AreUnknown ? null : read(now)));
 
+    public static IEnumerable<IRuleArea> AreasOf(params Func<DateTimeOffset, AreaFacts>[] reads) =>
+        reads.Select(read => new FakeArea(read));
+
+    public static Topology TopologyOf(DateTimeOffset now, Func<string, (string Health, bool MayBeRestarting)> stateOf)
+    {
+        var nodes = Nodes.Select(id => new NodeView(
+            id, $"{id}:1", "local", NodeRoles.Follower, Voter: true, stateOf(id).Health, 1, 1, 1, 1, 1, 0, 0, 1, 1, 1)
+        {
+            MayBeRestarting = stateOf(id).MayBeRestarting,
+        }).ToList();
+        var healthy = nodes.Count(node => node.Health == NodeHealths.Healthy);
+        return new(
+            now, new EnvironmentBadge("test", "gray"), "n1", 1, now, HasQuorum: healthy > 1, Voters: 3, healthy,
+            FaultTolerance: healthy - 2, nodes, [], [], [], FaultInjectionEnabled: false);
+    }
+
     public Fault? Find(string rule, string? subject) =>
         Active.FirstOrDefault(fault => fault.Rule == rule && fault.Subject == subject);
 
     private IEnumerable<Fault> In(string system, string rule) =>
         Active.Where(fault => fault.Rule == rule && fault.Subject!.StartsWith($"{system}/", StringComparison.Ordinal));
 
-    private ClusterFacts ClusterAt(DateTimeOffset now)
-    {
-        var nodes = Nodes.Select(id => new NodeView(
-            id, $"{id}:1", "local", NodeRoles.Follower, Voter: true,
-            Find(ProblemKinds.NodeAway, id) is null ? NodeHealths.Healthy : NodeHealths.Stopped, 1, 1, 1, 1, 1, 0, 0, 1, 1, 1))
-                .ToList();
-        var healthy = nodes.Count(node => node.Health == NodeHealths.Healthy);
-        return new(new Topology(
-            now, new EnvironmentBadge("test", "gray"), "n1", 1, now, HasQuorum: healthy > 1, Voters: 3, healthy,
-            FaultTolerance: healthy - 2, nodes, [], [], [], FaultInjectionEnabled: false));
-    }
+    private ClusterFacts ClusterAt(DateTimeOffset now) =>
+        new(TopologyOf(now, id => (Find(ProblemKinds.NodeAway, id) is null ? NodeHealths.Healthy : NodeHealths.Stopped, false)));
 
     private QueueRules.Facts QueuesAt(DateTimeOffset now) => new(
     [

@@ -1,71 +1,55 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using Microsoft.Extensions.DependencyInjection;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Permissions;
-using Quorate.Gateway.Rounds;
+using Xunit.Abstractions;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
 /// <summary>
-/// Plays random overlapping faults, restarts and silences through the real rules, round, stores and channels, on a fake clock.
-/// Only the facts are injected, so the cluster that stores the alerts keeps its quorum. <c>ROUND_SEEDS</c> sets the number of
-/// seeds.
+/// Plays random overlapping faults, restarts and silences, and a healthy day, through a <see cref="RoundHarness"/>.
+/// <c>ROUND_SEEDS</c> sets the number of seeds.
 /// </summary>
 [Trait("Category", "Slow")]
-public sealed class SeededRoundTests : IAsyncLifetime, IDisposable
+public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Steps = 24;
 
     // The seconds of one step. A fault begins at 0, and has been notified and has its peak stored before the restart.
     private const int EffectAt = 2, SteadyAt = 12, SilenceAt = 20, RestartAt = 24, StepSeconds = 40;
 
-    /// <summary>Its timers never fire, so a round always waits for its writes and deliveries.</summary>
-    private readonly StoppedClock _clock = new(new(DateTime.UtcNow.Date.AddDays(2), TimeSpan.Zero));
+    /// <summary>The seconds after which a flapping problem counts as gone.</summary>
+    private const int Quiet = 320;
+
+    /// <summary>For each fault of a day: its rule, and the most simulated seconds until its notification.</summary>
+    private static readonly Dictionary<RealFault, (string Rule, int Seconds)> Promised = new()
+    {
+        [RealFault.JobFails] = (ProblemKinds.JobsFailed, 35),
+        [RealFault.WorkersDie] = (ProblemKinds.JobsUnattended, 95),
+        [RealFault.GroupLeaves] = (ProblemKinds.ReaderStuck, 185),
+        [RealFault.SlowCommitterHangs] = (ProblemKinds.ReaderStuck, 305),
+        [RealFault.AssignedConsumerStops] = (ProblemKinds.ReaderStuck, 425),
+        [RealFault.NodeCrashes] = (ProblemKinds.NodeAway, 10),
+        [RealFault.NodeDoesNotReturn] = (ProblemKinds.NodeAway, 125),
+        [RealFault.QuorumIsLost] = (ProblemKinds.NoQuorum, 10),
+        [RealFault.RedisIsUnreachable] = (ProblemKinds.SystemAway, 45),
+        [RealFault.RedisIsFull] = (ProblemKinds.SystemDegraded, 65),
+        [RealFault.BrokerStaysDown] = (ProblemKinds.SystemDegraded, 245),
+    };
+
     private readonly InjectedFaults _faults = new();
-    private readonly Receiver _hook = new();
-    private readonly StubPagerDuty _pager = new();
-    private readonly List<(Fault Like, DateTimeOffset Until, List<Fault>? Incident)> _silences = [];
-    private ClusterFixture _cluster = null!;
-    private ServiceProvider _process = null!;
+    private readonly RoundHarness _round = new();
+    private readonly List<(Fault Like, DateTimeOffset Until, bool IsOfIncident)> _silences = [];
 
-    public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("ROUND_SEEDS"), out var count) ? count : 3)];
+    public static TheoryData<int> Seeds => SeedsOr(3);
 
-    private IncidentStore Store => _process.GetRequiredService<IncidentStore>();
+    public static TheoryData<int> DaySeeds => SeedsOr(1);
 
-    public async Task InitializeAsync()
-    {
-        _cluster = await ClusterFixture.StartAsync(
-            "--Cluster:Embedded:Nodes=1",
-            "--Archive:Enabled=false",
-            $"--Alerts:Channels=hook webhook {_hook.Address}hook\npager pagerduty {_pager.Address()}");
+    private IncidentStore Store => _round.Store;
 
-        // The test runs the rounds itself, and removes what the gateway has found on this machine.
-        await IncidentTests.StopIncidentWritersAsync(_cluster);
+    public Task InitializeAsync() => Task.CompletedTask;
 
-        (await _cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.QueueUnattended), """{"forMs":7000}""")).Ok();
-        (await _cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.ReaderStuck), """{"forMs":12000}""")).Ok();
-        foreach (var name in AlertLedger.Alerts.Read(_cluster.Cluster).Keys)
-        {
-            await AlertLedger.Alerts.TryPutAsync(_cluster.Cluster, name, null, expected: -1, default);
-        }
-
-        File.Delete(Path.Combine(_cluster.Service<ClusterOptions>().DataDirectory, "incidents.json"));
-        _process = Start();
-    }
-
-    public Task DisposeAsync() => _cluster.DisposeAsync();
-
-    public void Dispose()
-    {
-        _process.Dispose();
-        _hook.Dispose();
-        _pager.Dispose();
-    }
+    public async Task DisposeAsync() => await _round.DisposeAsync();
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -73,54 +57,104 @@ public sealed class SeededRoundTests : IAsyncLifetime, IDisposable
     {
         var random = new Random(seed);
         var script = new FaultScript(_faults, random);
-        var began = _clock.Now;
+        await _round.StartAsync(() => _faults.Areas);
+        (await _round.Cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.QueueUnattended), """{"forMs":7000}""")).Ok();
+        (await _round.Cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.ReaderStuck), """{"forMs":12000}""")).Ok();
         for (var step = 0; step < Steps; step++)
         {
             await PlayStepAsync(script, random);
         }
 
-        script.EndAll(_clock.Now);
-        await RunAsync(StepSeconds);
+        script.EndAll(_round.Now);
+        await _round.RunAsync(Quiet);
 
-        var views = _process.GetRequiredService<IncidentViews>();
-        var recorded = Store.All.Select(stored => views.Of(stored, Rights.All)!).ToDictionary(each => each.Incident.Id);
+        var recorded = _round.Incidents.ToDictionary(each => each.Incident.Id);
         var injected = _faults.All.Select(fault => fault.Incident).Distinct().ToList();
         AssertSame(injected.Select(Expected), recorded.Values.Select(Actual));
 
-        var sent = _hook.Bodies("/hook").Select(body => JsonSerializer.Deserialize<AlertView>(body, ContractJson.Options)!)
-            .Where(alert => alert.Problem.Since >= began).ToList();
+        var sent = _round.Posted;
         AssertSame(
             _faults.All.Where(fault => fault.IsNotified).SelectMany(fault => new[]
             {
                 $"firing {Name(fault.Rule, fault.Subject, fault.From)} in {Expected(fault.Incident)}",
                 $"resolved {Expected(fault)} in {Expected(fault.Incident)}",
             }),
-            sent.Select(alert => $"{alert.State} {Described(alert)} in {Actual(recorded[alert.Group!.IncidentId!])}"));
+            sent.Select(alert => $"{alert.State} {Described(alert)} in {Actual(recorded[Store.Find(alert.Group!.IncidentId!)!.Incident.Id])}"));
         Assert.All(sent.Where(alert => alert.ResolvedAt is not null),
             alert => Assert.DoesNotMatch(" (is|are|has) ", alert.Group!.Summary));
 
-        // The pager has one key for each notified incident, and the last event of each key resolves it.
+        // The pager has each notified incident, and the last event of each key resolves it.
         AssertSame(
-            injected.Where(incident => incident.Exists(fault => fault.IsNotified))
-                .Select(incident => $"trigger resolve {Expected(incident)}"),
-            Paged().Select(key => $"{key.First()["event_action"]} {key.Last()["event_action"]} {Actual(recorded[key.Key])}"));
+            injected.Where(incident => incident.Exists(fault => fault.IsNotified)).Select(Expected),
+            _round.Paged.Where(each => each.Action == "trigger").Select(each => Actual(recorded[each.Incident.Id])).Distinct());
+        Assert.Empty(OpenAtThePager());
+        Assert.StartsWith("[resolved]", _round.Chat[^1]);
 
         static string Described(AlertView alert) =>
             alert.ResolvedAt is null ? Name(alert.Rule, alert.Problem.Subject, alert.Problem.Since) : Actual(alert);
     }
 
+    [Theory]
+    [MemberData(nameof(DaySeeds))]
+    public async Task HealthyDay_NotifiesNobody(int seed)
+    {
+        var day = new SimulatedDay(_round.Now, new Random(seed));
+        var midnight = _round.Now;
+        await _round.StartAsync(day.Areas);
+
+        await PlayAsync(day, midnight, SimulatedDay.Seconds);
+
+        Assert.Empty(_round.Incidents.Select(each => $"{each.Incident.Start:T} {each.Incident.Group.Message}"));
+    }
+
+    /// <summary>Prints the simulated seconds from each fault to its notification.</summary>
+    [Theory]
+    [MemberData(nameof(DaySeeds))]
+    public async Task EachFault_InThatDay_IsNotifiedInTime_AndResolvedAfterwards(int seed)
+    {
+        var random = new Random(seed);
+        var day = new SimulatedDay(_round.Now, random);
+        var midnight = _round.Now;
+        await _round.StartAsync(day.Areas);
+        foreach (var (index, (fault, (rule, limit))) in Promised.OrderBy(_ => random.Next()).Index())
+        {
+            // The faults begin after the nightly batch, and are further apart than a problem that returns.
+            await PlayAsync(day, midnight, (3 * 3600) + (index * 1800) + random.Next(600));
+            var (began, sent) = (_round.Now, _round.Posted.Count);
+            day.Fault = fault;
+            while (!_round.Posted.Skip(sent).Any(alert => alert.Rule == rule) && _round.Now <= began.AddSeconds(limit))
+            {
+                await _round.RunAsync(1);
+            }
+
+            // The clock has passed the round that sent it.
+            var seconds = (_round.Now - began).TotalSeconds - 1;
+            output.WriteLine($"{fault}: {seconds} s");
+            Assert.True(seconds < limit, $"{fault} was not notified within {limit} s.");
+            day.Fault = null;
+        }
+
+        await PlayAsync(day, midnight, (int)(_round.Now - midnight).TotalSeconds + 600);
+        Assert.Equal(Promised.Count, _round.Incidents.Count(each => each.Incident.End is not null));
+        Assert.Empty(OpenAtThePager());
+    }
+
     [Fact]
     public async Task Alert_ThatARestartLost_IsResolvedAtThePager()
     {
+        await _round.StartAsync(() => _faults.Areas);
         var alert = IncidentModelTests.Alert("lost", ProblemKinds.NoQuorum, null, ProblemSeverities.Critical);
-        var problem = alert.Problem with { Region = _cluster.Service<RegionSet>().First.Id, Since = _clock.Now };
+        var problem = alert.Problem with { Region = _round.Cluster.Service<RegionSet>().First.Id, Since = _round.Now };
         Store.Merge(new Incident(alert.Id, [new(alert with { Problem = problem })]));
 
-        await RunAsync(StepSeconds);
+        await _round.RunAsync(StepSeconds);
 
-        var sent = Assert.Single(Paged().Single(key => key.Key == alert.Id));
-        Assert.Equal("resolve", $"{sent["event_action"]}");
+        Assert.Equal("resolve", Assert.Single(_round.Paged).Action);
+        Assert.Equal(AlertEndings.Unobserved, _round.Incidents[0].Alerts[0].Ending!.Code);
     }
+
+    private static TheoryData<int> SeedsOr(int count) =>
+        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("ROUND_SEEDS"), out var set) ? set : count)];
 
     private static void AssertSame(IEnumerable<string> expected, IEnumerable<string> actual)
     {
@@ -129,6 +163,9 @@ public sealed class SeededRoundTests : IAsyncLifetime, IDisposable
         Assert.True(
             missing.Count + extra.Count == 0, $"Missing:\n{string.Join('\n', missing)}\nUnexpected:\n{string.Join('\n', extra)}");
     }
+
+    private static bool Fires(Incident incident, Fault fault) =>
+        incident.Firing().Any(alert => alert.Rule == fault.Rule && alert.Problem.Subject == fault.Subject);
 
     private static string Name(string rule, string? subject, DateTimeOffset from) => $"{rule} {subject} {from:mm:ss}";
 
@@ -155,49 +192,66 @@ public sealed class SeededRoundTests : IAsyncLifetime, IDisposable
             + $" [{string.Join(", ", details.Alerts.Select(Actual).Order())}]";
     }
 
+    /// <summary>Plays the day until one of its seconds. While nothing is found, there is one round for every 10 seconds.</summary>
+    private async Task PlayAsync(SimulatedDay day, DateTimeOffset midnight, int until)
+    {
+        while (_round.Now < midnight.AddSeconds(until))
+        {
+            var before = _round.Now;
+            await _round.RunAsync(1);
+            var isIdle = _round.Service<HealthMonitor>().Verdicts.Count + _round.Service<AlertLedger>().Read().Count == 0;
+            _round.Now += TimeSpan.FromSeconds(isIdle ? 9 - (before.Second % 10) : 0);
+            if (Array.Exists(day.GatewayRestarts, second => midnight.AddSeconds(second) is var at && at > before && at <= _round.Now))
+            {
+                _round.Restart();
+            }
+        }
+    }
+
     private async Task PlayStepAsync(FaultScript script, Random random)
     {
-        var end = _clock.Now.AddSeconds(StepSeconds);
+        var end = _round.Now.AddSeconds(StepSeconds);
         Action<DateTimeOffset> change = random.Next(3) == 0 ? script.ChangeNodes : now => script.Toggle(now);
-        change(_clock.Now);
+        change(_round.Now);
         for (var second = 0; second < SteadyAt; second++)
         {
             // Failed jobs fire at once, and therefore before an outage that began 2 seconds earlier.
             if (second == EffectAt && _faults.All.LastOrDefault() is { Rule: ProblemKinds.SystemAway, To: null } outage
-                && outage.From.AddSeconds(EffectAt) == _clock.Now)
+                && outage.From.AddSeconds(EffectAt) == _round.Now)
             {
-                script.Toggle(_clock.Now, only: fault => fault.Subject == $"{outage.Subject}/bull:mail");
+                script.Toggle(_round.Now, only: fault => fault.Subject == $"{outage.Subject}/bull:mail");
             }
 
             script.ChangeValues();
-            await RunAsync(1);
+            await _round.RunAsync(1);
         }
 
-        await RunAsync(SilenceAt - SteadyAt - 1);
+        await _round.RunAsync(SilenceAt - SteadyAt - 1);
         NoteNotified();
-        await RunAsync(1);
+        await _round.RunAsync(1);
         if (random.Next(2) == 0 && _faults.All.Count > 0)
         {
             await SilenceAsync(random);
         }
 
-        await RunAsync(RestartAt - SilenceAt);
+        await _round.RunAsync(RestartAt - SilenceAt);
         if (random.Next(3) == 0)
         {
-            await _process.DisposeAsync();
-            _clock.Now += TimeSpan.FromSeconds(random.Next(4));
-            _process = Start();
+            _round.Now += TimeSpan.FromSeconds(random.Next(4));
+            _round.Restart();
             _faults.AreUnknown = true;
-            await RunAsync(random.Next(6, 9));
+            await _round.RunAsync(random.Next(6, 9));
             _faults.AreUnknown = false;
         }
 
-        await RunAsync((int)(end - _clock.Now).TotalSeconds);
+        await _round.RunAsync((int)(end - _round.Now).TotalSeconds);
         NoteNotified();
-        Assert.Equal(
-            _faults.Active.Where(fault => fault.IsNotified).DistinctBy(fault => fault.Incident).Count(),
-            Paged().Count(key => $"{key.Last()["event_action"]}" == "trigger"));
-        await _process.GetRequiredService<AlertKeeper>().BeatAsync(default);
+
+        // The pager also keeps an incident open whose problem comes and goes.
+        var paged = OpenAtThePager();
+        Assert.All(_faults.Active.Where(fault => fault.IsNotified), fault => Assert.Contains(paged, incident => Fires(incident, fault)));
+        Assert.All(paged, incident => Assert.False(_round.Now - incident.End() > TimeSpan.FromSeconds(Quiet)));
+        await _round.Service<AlertKeeper>().BeatAsync(default);
     }
 
     /// <summary>Silences a fault for the rest of its incident, or its rule and subject for a few steps.</summary>
@@ -205,62 +259,27 @@ public sealed class SeededRoundTests : IAsyncLifetime, IDisposable
     {
         var fault = _faults.All[^random.Next(1, Math.Min(4, _faults.All.Count) + 1)];
         var incident = fault.To is not null ? null : Store.All.Select(stored => stored.Incident)
-            .Single(each => each.Firing().Any(alert => alert.Rule == fault.Rule && alert.Problem.Subject == fault.Subject));
-        var until = _clock.Now.AddSeconds(StepSeconds * (incident is null ? random.Next(1, 8) : Steps));
+            .Single(each => Fires(each, fault));
+        var until = _round.Now.AddSeconds(StepSeconds * (incident is null ? random.Next(1, 8) : Steps));
         var silence = new SilenceView($"{_silences.Count}", fault.Rule, fault.Subject, until, "ann", null)
         {
             IncidentId = incident?.Id,
+            Severity = incident?.Firing().First(alert => alert.Rule == fault.Rule).Problem.Severity,
         };
-        Assert.True(await AlertLedger.Silences.TryPutAsync(_cluster.Cluster, silence.Id, silence, expected: -1, default));
-        _silences.Add((fault, until, incident is null ? null : fault.Incident));
+        Assert.True(await AlertLedger.Silences.TryPutAsync(_round.Cluster.Cluster, silence.Id, silence, expected: -1, default));
+        _silences.Add((fault, until, incident is not null));
     }
 
-    /// <summary>The pager's events by the id of their incident.</summary>
-    private IEnumerable<IGrouping<string, JsonNode>> Paged() =>
-        _pager.Events.GroupBy(each => $"{each["dedup_key"]}"["quorate-".Length..]).Where(key => Store.Find(key.Key) is not null);
+    private List<Incident> OpenAtThePager() =>
+        [.. _round.Paged.GroupBy(each => each.Key).Select(key => key.Last()).Where(last => last.Action == "trigger").Select(last => last.Incident)];
 
     private void NoteNotified()
     {
         foreach (var fault in _faults.Active)
         {
-            fault.IsNotified |= !_silences.Exists(silence => silence.Like.Rule == fault.Rule && silence.Until > _clock.Now
-                && (silence.Like.Subject ?? fault.Subject) == fault.Subject
-                    && (silence.Incident ?? fault.Incident) == fault.Incident);
+            fault.IsNotified |= !_silences.Exists(silence => silence.Until > _round.Now && (silence.IsOfIncident
+                ? silence.Like.Incident == fault.Incident && (silence.Like.IsCritical || !fault.IsCritical) && !fault.IsEarly
+                : silence.Like.Rule == fault.Rule && (silence.Like.Subject ?? fault.Subject) == fault.Subject));
         }
-    }
-
-    private async Task RunAsync(int seconds)
-    {
-        for (var second = 0; second < seconds; second++)
-        {
-            await _process.GetRequiredService<AlertRound>().RunAsync(default);
-            await _process.GetRequiredService<AlertSender>()
-                .SendAsync(_process.GetRequiredService<NotificationQueue>().All, default);
-            Assert.Empty(_process.GetRequiredService<MonitoringFaults>().Current());
-            _clock.Now += TimeSpan.FromSeconds(1);
-        }
-    }
-
-    /// <summary>
-    /// Creates the services that lose their memory in a restart. They share the gateway's cluster and data directory.
-    /// </summary>
-    private ServiceProvider Start()
-    {
-        var services = new ServiceCollection()
-            .AddSingleton<TimeProvider>(_clock).AddSingleton<MonitoringFaults>().AddSingleton<HealthMonitor>()
-            .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>().AddSingleton<AlertSilences>()
-            .AddSingleton<AlertKeeper>()
-            .AddSingleton<MonitoredRegion>()
-            .AddSingleton<IReadOnlyList<MonitoredRegion>>(process => [process.GetRequiredService<MonitoredRegion>()])
-            .AddSingleton<IncidentStore>().AddSingleton<IncidentTracker>().AddSingleton<IncidentViews>()
-            .AddSingleton<IIncidentLookup>(process => process.GetRequiredService<IncidentStore>())
-            .AddSingleton<JobErrorRecorder>()
-            .AddSingleton<NotificationQueue>().AddSingleton<AlertSender>().AddSingleton<AlertRound>();
-        foreach (var area in _faults.Areas)
-        {
-            services.AddSingleton(area);
-        }
-
-        return RegionServiceProvider.Build(services, _cluster.Service<IServiceProvider>());
     }
 }

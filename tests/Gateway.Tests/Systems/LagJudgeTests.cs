@@ -60,6 +60,51 @@ public sealed class LagJudgeTests
         Assert.Equal((SystemStates.Unknown, before.State), (after.State, after.LastState));
     }
 
+    /// <summary>Two records a second are read at once, and their timestamps can be days old.</summary>
+    [Theory]
+    [InlineData(1, 60, 0)]
+    [InlineData(0, 120, 0)]
+    [InlineData(1, 5, 3)]
+    public void Judge_APeriodicCommitter_IsOk_AfterItsFirstCommit(int members, int interval, int daysOld)
+    {
+        var rows = History(members, second =>
+        {
+            var commit = second / interval * interval;
+            return [new(0, 2 * commit, (2 * second) + 1, DateTimeOffset.UnixEpoch.AddSeconds(commit).AddDays(-daysOld))];
+        });
+
+        Assert.All(rows.Skip(1 + (interval / 5)), row => Assert.True(row.State == SystemStates.Ok && row.BehindSeconds <= interval + 5, $"{row}"));
+    }
+
+    [Fact]
+    public void Judge_AGroupThatRunsOnASchedule_IsOk_AfterTwoPauses()
+    {
+        var rows = History(0, second => [new(0, second / 420 * 420, second + 1)], seconds: 2000);
+
+        Assert.Equal(SystemStates.Stopped, rows[400 / 5].State);
+        Assert.All(rows.Skip(840 / 5), row => Assert.Equal(SystemStates.Ok, row.State));
+    }
+
+    [Theory]
+    [InlineData(0, "5-0, 2 pending", SystemStates.Stopped)]
+    [InlineData(1, "5-0, 2 pending", SystemStates.Stalled)]
+    [InlineData(0, "9-0, 3 pending", SystemStates.Stopped)]
+    [InlineData(1, "9-0, 3 pending", SystemStates.CatchingUp)]
+    public void Judge_AStuckStreamGroup_RecoversOnlyWhenAConsumerReads(int members, string cursor, string state)
+    {
+        var judge = new LagJudge();
+        var row = new SystemLag("g", "group", SystemStates.Ok, "t", "records", 0, [new(0, 2, 60, Cursor: "5-0, 3 pending")]) { Pending = 3 };
+        judge.Judge([row], DateTimeOffset.UnixEpoch);
+
+        var after = judge.Judge([row with { Members = members, Parts = [new(0, 3, 60, Cursor: cursor)] }], DateTimeOffset.UnixEpoch.AddSeconds(40));
+
+        Assert.Equal(state, after[0].State);
+    }
+
+    [Fact]
+    public void Judge_OneOffsetResetOfAStoppedGroup_IsNoProgress() =>
+        Assert.All(History(0, second => [new(0, second < 400 ? 0 : 10, 100)]), row => Assert.Equal(SystemStates.Stopped, row.State));
+
     [Theory]
     [InlineData(true, 0.1, 0, 5)]
     [InlineData(false, 0.1, 0, 30)]
@@ -69,9 +114,11 @@ public sealed class LagJudgeTests
     public void Pause_GrowsWhenNobodyLooks_WhenItHurts_AndWithFailures(bool isWatched, double busy, int failures, double seconds) =>
         Assert.Equal(seconds, SystemWatch.Pause(isWatched, TimeSpan.FromSeconds(busy), failures).TotalSeconds);
 
-    private static SystemLag Watch(int members, Func<int, SystemPosition[]> at)
+    private static SystemLag Watch(int members, Func<int, SystemPosition[]> at) => History(members, at)[^1];
+
+    private static List<SystemLag> History(int members, Func<int, SystemPosition[]> at, int seconds = 600)
     {
         var judge = new LagJudge();
-        return Enumerable.Sequence(0, 600, 5).Select(second => judge.Judge([new("g", "group", SystemStates.Ok, "t", "records", members, at(second))], DateTimeOffset.UnixEpoch.AddSeconds(second))).ToList()[^1][0];
+        return Enumerable.Sequence(0, seconds, 5).Select(second => judge.Judge([new("g", "group", SystemStates.Ok, "t", "records", members, at(second))], DateTimeOffset.UnixEpoch.AddSeconds(second))[0]).ToList();
     }
 }

@@ -24,4 +24,17 @@ public sealed class ErrorPatternTests
     [InlineData(null, "")]
     public void Pattern_MasksNumbersIdsAndAddresses_AndKeepsTheCause(string? error, string pattern) =>
         Assert.Equal(pattern, ErrorPattern.Of(error));
+
+    [Fact]
+    public void CommonPattern_MasksOnlyWhatHasDiffered()
+    {
+        const string First = "SMTP 421 for customer-1@example.org at 10.0.0.1:25 (attempt 1)";
+        var differing = new HashSet<int>();
+
+        ErrorPattern.Common(First, "SMTP 421 for customer-1@example.org at 10.0.0.1:25 (attempt 2)", differing);
+
+        Assert.Equal(
+            "SMTP 421 for <*> at 10.0.0.1:25 (attempt <*>)",
+            ErrorPattern.Common(First, "SMTP 421 for customer-22@example.org at 10.0.0.1:25 (attempt 1)", differing));
+    }
 }

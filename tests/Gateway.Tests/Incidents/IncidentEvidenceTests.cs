@@ -1,0 +1,125 @@
+using System.Text.Json;
+using Quorate.Client;
+
+namespace Quorate.Gateway.Tests.Incidents;
+
+/// <summary>When real problems end, and what their incidents keep.</summary>
+[Trait("Category", "Slow")]
+public sealed class IncidentEvidenceTests : IDisposable
+{
+    private readonly Receiver _receiver = new();
+    private readonly GatewayTime _time = new();
+    private readonly HttpClient _http = new();
+    private QuorateClient _admin = null!;
+
+    public void Dispose()
+    {
+        _receiver.Dispose();
+        _http.Dispose();
+    }
+
+    [RedisFact]
+    public async Task Redis_StoppedGroupOutlastsAnOperator_FullServerKeepsItsFigures_AndOneGatewayNamesItself()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(
+        [
+            "XGROUP CREATE orders billing 0 MKSTREAM", .. Enumerable.Repeat("XADD orders * a b", 6),
+            "XREADGROUP GROUP billing gone COUNT 3 STREAMS orders >", "SETRANGE cache:big 2000000 x",
+        ]);
+        await using var first = await StartAsync("--Cluster:Embedded:Nodes=1", $"--Systems:shared=redis://{redis.Address}");
+        await _admin.PutSystemAsync("shop", $"redis://{redis.Address}?allow=ack-entries,keys");
+        await _admin.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
+        await _admin.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(ForMs: 0));
+
+        var stuck = await OpenAsync("shop/billing/orders");
+        await _admin.PutSystemAsync("shop", $"redis://{redis.Address}?allow=ack-entries,keys");
+        await _time.UntilAsync(async () => await GroupAsync() is { State: SystemStates.Stalled or SystemStates.Stopped });
+        var ack = new SystemActionRequest { Group = "billing", Count = 2 };
+        var preview = await _admin.PreviewSystemActionAsync("shop", SystemActions.AckEntries, "orders", ack);
+        await _admin.ActOnSystemAsync("shop", SystemActions.AckEntries, "orders", ack with { Preview = preview.Id }, "poison");
+        SystemLag? group = null;
+        await Eventually.HoldsAsync(async () => (group = await GroupAsync())?.Pending == 1);
+        Assert.Contains(group!.State, (string[])[SystemStates.Stalled, SystemStates.Stopped]);
+        await redis.SayAsync("XGROUP DESTROY orders billing");
+        var removed = await ResolvedAsync(stuck);
+        Assert.Equal(AlertEndings.Removed, removed.Alerts[0].Ending!.Code);
+        Assert.Equal((2, "entries"), (Assert.Single(removed.Repairs).Count, removed.Repairs[0].Unit));
+        Assert.Single((await _admin.GetIncidentTimelineAsync(stuck)).Entries, entry => entry.OperationId == "actOnSystem");
+
+        await redis.SayAsync("CONFIG SET maxmemory 1000000");
+        var full = await OpenAsync("shop/writes");
+        await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(full)).Alerts[0].Evidence is { Prefixes.Count: > 0 });
+        await redis.SayAsync("DEL cache:big", "CONFIG SET maxmemory 0");
+        await ResolvedAsync(full);
+        var report = await _admin.GetIncidentReportAsync(full);
+        Assert.All(["| limit | 1,000,000 bytes |", "| memory |", @"| prefix cache:\* | 1 key, about 2,"], part => Assert.Contains(part, report));
+
+        // Only the delay of system_away is long, so that a slow exchange between the gateways cannot raise it.
+        await _admin.UpdateAlertRuleAsync(ProblemKinds.GatewayPartitioned, new(ForMs: 0));
+        await _admin.UpdateAlertRuleAsync(ProblemKinds.SystemAway, new(ForMs: 3_600_000));
+        await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens", $"--Systems:shared=redis://eve:wrong@{redis.Address}");
+        await OpenAsync($"shared/{second.Service<Quorate.Gateway.Hosting.GatewayId>().Value}");
+        Assert.DoesNotContain(second.Service<Quorate.Gateway.Health.HealthMonitor>().Verdicts, each => each.Rule == ProblemKinds.SystemAway);
+
+        async Task<SystemLag?> GroupAsync() => (await _admin.ListSystemRowsAsync<SystemLag>("shop")).Items.SingleOrDefault();
+    }
+
+    [Fact]
+    public async Task Lock_OutlastsItsWaiter_AndAConflictLinksToItsDocument()
+    {
+        await using var cluster = await StartAsync("--Regions:Embedded=eu,us", "--Regions:NodesPerRegion=1");
+        await _admin.UpdateAlertRuleAsync(ProblemKinds.DocumentsBlocked, new(ForMs: 0));
+        await _admin.UpdateAlertRuleAsync(ProblemKinds.LockAwaited, new(ForMs: 0, Expression: "lock.times_the_usual_hold_or_wait >= 0"));
+        (await cluster.Api.PostAsync($"{Routes.Lock("import")}/acquire", """{"owner":"stuck","ttlMs":600000}""")).Ok();
+        using var patience = new CancellationTokenSource();
+        using var content = new StringContent("""{"owner":"next","ttlMs":1000,"waitMs":60000}""", null, "application/json");
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"{Routes.Lock("import")}/acquire") { Content = content };
+        request.Headers.Authorization = new("Bearer", cluster.Token);
+        var waiter = _http.SendAsync(request, patience.Token);
+        var held = await OpenAsync("import");
+        await patience.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiter);
+        await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(held)).Incident.Group.Message.EndsWith("Its waiters gave up.", StringComparison.Ordinal));
+        await _admin.ForceReleaseLockAsync("import", "stuck");
+        Assert.Equal(AlertEndings.ForceReleased, Assert.Single((await ResolvedAsync(held)).Alerts).Ending!.Code);
+
+        await _admin.CreateCollectionAsync("orders", ConflictStrategies.Manual);
+        await Eventually.HoldsAsync(async () => (await _admin.In("us").ListCollectionsAsync("orders")).Items.Count == 1);
+        await _admin.CutLinkAsync("eu", "us", "a test");
+        await _admin.PutDocumentAsync("orders", "o-7", JsonSerializer.SerializeToElement(1));
+        await _admin.In("us").PutDocumentAsync("orders", "o-7", JsonSerializer.SerializeToElement(2));
+        await _admin.HealLinkAsync("eu", "us");
+        var blocked = await OpenAsync("orders");
+        var conflict = Assert.Single((await _admin.GetIncidentAsync(blocked)).Alerts[0].Evidence!.Documents).ConflictId;
+        await _time.UntilAsync(() => _receiver.Bodies("/chat").Exists(body => body.Contains($"/conflicts/detail?conflict={conflict}", StringComparison.Ordinal)));
+        await Eventually.HoldsAsync(async () => (await _admin.GetDocumentAsync("orders", "o-7")).Conflict == conflict);
+        await _admin.ResolveConflictAsync(conflict, new ResolveConflictRequest(Region: "eu"), "ours");
+        var resolved = await ResolvedAsync(blocked);
+        Assert.Equal("o-7", Assert.Single(resolved.Alerts[0].Evidence!.Documents).Key);
+        Assert.Equal("resolveConflict", Assert.Single(resolved.Repairs).OperationId);
+    }
+
+    private async Task<ClusterFixture> StartAsync(params string[] settings)
+    {
+        var cluster = await ClusterFixture.StartAsync(
+            _time.Register, ["--Auth:Mode=Tokens", $"--Alerts:Channels=chat chat {_receiver.Address}chat", .. settings]);
+        _http.BaseAddress = cluster.Address;
+        _admin = new(_http, cluster.Token);
+        return cluster;
+    }
+
+    private async Task<string> OpenAsync(string subject)
+    {
+        string? id = null;
+        await _time.UntilAsync(async () =>
+            (id = (await _admin.ListAlertsAsync()).Items.FirstOrDefault(alert => alert.Problem.Subject == subject)?.IncidentId) is not null);
+        return id!;
+    }
+
+    private async Task<IncidentDetails> ResolvedAsync(string id)
+    {
+        await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(id)).Incident.End is not null);
+        return await _admin.GetIncidentAsync(id);
+    }
+}

@@ -1,0 +1,258 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Tests.Incidents;
+
+/// <summary>What can really go wrong in a <see cref="SimulatedDay"/>.</summary>
+internal enum RealFault
+{
+    JobFails,
+    WorkersDie,
+    GroupLeaves,
+    SlowCommitterHangs,
+    AssignedConsumerStops,
+    NodeCrashes,
+    NodeDoesNotReturn,
+    QuorumIsLost,
+    RedisIsUnreachable,
+    RedisIsFull,
+    BrokerStaysDown,
+}
+
+/// <summary>
+/// A day of routine work in Quorate, a Redis and a Kafka. No console is open, so the gateway polls at its slowest pace. The
+/// readings pass through the gateway's own trackers.
+/// </summary>
+internal sealed class SimulatedDay
+{
+    public const int Seconds = 24 * 3600;
+
+    private const int BatchAt = 2 * 3600;
+
+    private readonly DateTimeOffset _midnight;
+    private readonly Group[] _groups;
+    private readonly Period[] _deploys, _nodes, _brokers, _replica, _failover, _retries;
+    private int _second;
+    private int _faultAt;
+    private long _mail;
+    private int _oldestMail;
+
+    public SimulatedDay(DateTimeOffset midnight, Random random)
+    {
+        _midnight = midnight;
+        _deploys = [.. Enumerable.Range(0, 12).Select(i => new Period((i * 7200) + random.Next(3600, 7000), random.Next(10, 46)))];
+        _retries = [.. Enumerable.Range(0, 12).Select(i => new Period((i * 7200) + random.Next(600, 3000), random.Next(30, 200)))];
+        _nodes = Rolling(random.Next(9 * 3600, 10 * 3600));
+        _brokers = Rolling(random.Next(13 * 3600, 14 * 3600));
+        _replica = Rolling(random.Next(16 * 3600, 17 * 3600))[..2];
+        _failover = [new(_replica[0].End + 1, random.Next(2, 7))];
+        GatewayRestarts = [_nodes[1].Start + 10, BatchAt + random.Next(400, 900), random.Next(20 * 3600, 21 * 3600)];
+        _groups =
+        [
+            new("fast", 5, IsAssigned: false, second => 2 * second),
+            new("connect", 60, IsAssigned: false, second => 2 * second),
+            new("flink", 120, IsAssigned: true, second => 2 * second),
+            new("sparse", 120, IsAssigned: true, second => second / 433),
+            new("backfill", 120, IsAssigned: true, second => 50 * second) { Backdated = TimeSpan.FromDays(3) },
+            new("nightly", 5, IsAssigned: false, second => second < BatchAt ? 0 : 600_000) { MaxPerSecond = 300 },
+        ];
+        foreach (var group in _groups)
+        {
+            group.Phase = random.Next(group.Interval);
+        }
+
+        // Each server goes down as soon as the one before is back.
+        Period[] Rolling(int start)
+        {
+            var periods = new Period[3];
+            for (var i = 0; i < periods.Length; i++)
+            {
+                periods[i] = new(i == 0 ? start : periods[i - 1].End + random.Next(10), random.Next(20, 90));
+            }
+
+            return periods;
+        }
+    }
+
+    public int[] GatewayRestarts { get; }
+
+    public RealFault? Fault
+    {
+        get;
+        set
+        {
+            field = value;
+            _faultAt = _second;
+        }
+    }
+
+    private DateTimeOffset Now => At(_second);
+
+    private bool IsDeploying => Array.Exists(_deploys, Covers);
+
+    /// <summary>The facts of a gateway that has just started.</summary>
+    public IEnumerable<IRuleArea> Areas()
+    {
+        var (nodes, members, trends) = (new Restarts(), new Restarts(), new JobTrends());
+        Poller[] pollers = [new("events", KafkaRows), new("jobs", RedisRows)];
+        return InjectedFaults.AreasOf(Cluster, Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
+
+        ClusterFacts Cluster(DateTimeOffset now)
+        {
+            AdvanceTo(now);
+            var topology = InjectedFaults.TopologyOf(now, NodeOf);
+            return new(topology) { Restarting = nodes.OfNodes(topology, areAnnounced: true, now) };
+        }
+
+        SystemFacts Systems(DateTimeOffset now)
+        {
+            var pictures = Array.ConvertAll(pollers, poller => poller.Read(now));
+            return new(pictures) { Now = now, ChangedAt = members.OfSystems(pictures, now) };
+        }
+    }
+
+    private DateTimeOffset At(long second) => _midnight.AddSeconds(second);
+
+    private bool Covers(Period period) => _second >= period.Start && _second < period.End;
+
+    private void AdvanceTo(DateTimeOffset now)
+    {
+        while (Now < now)
+        {
+            _second++;
+            foreach (var group in _groups.Where(group => IsRunning(group) && (_second + group.Phase) % group.Interval == 0))
+            {
+                group.Committed = Math.Min(group.End(_second), group.Committed + (group.MaxPerSecond * group.Interval));
+            }
+
+            _mail = IsDeploying || Fault == RealFault.WorkersDie ? _mail + 1 : 0;
+            _oldestMail = _mail <= 1 ? _second : _oldestMail;
+        }
+    }
+
+    private bool IsRunning(Group group) => (group.Name, Fault) switch
+    {
+        ("fast", RealFault.GroupLeaves) or ("connect", RealFault.SlowCommitterHangs) or ("flink", RealFault.AssignedConsumerStops) => false,
+        _ => !IsDeploying,
+    };
+
+    private (string Health, bool MayBeRestarting) NodeOf(string id) => (id, Fault) switch
+    {
+        ("n1", RealFault.NodeCrashes) or ("n2" or "n3", RealFault.QuorumIsLost) => (NodeHealths.Unreachable, false),
+        ("n1", RealFault.NodeDoesNotReturn) => (NodeHealths.Unreachable, true),
+        _ when _nodes[id[1] - '1'] is var restart && Covers(restart) =>
+            _second < restart.End - 5 ? (NodeHealths.Unreachable, true) : (NodeHealths.Isolated, false),
+        _ => (NodeHealths.Healthy, false),
+    };
+
+    private IEnumerable<SystemRow> KafkaRows()
+    {
+        string[] up = [.. Enumerable.Range(0, 3).Where(i => !Covers(_brokers[i]) && (i, Fault) != (0, RealFault.BrokerStaysDown)).Select(i => $"{i}")];
+        return
+        [
+            .. up.Select(id => new SystemMember(id, "broker", SystemStates.Ok, id)),
+            SystemLeader.Of("orders-0", "partition", up[0], up, copies: 3),
+            .. _groups.Select(LagOf),
+        ];
+    }
+
+    private SystemLag LagOf(Group group)
+    {
+        var hasLeft = group.IsAssigned || IsDeploying || (group.Name, Fault) == ("fast", RealFault.GroupLeaves);
+        var written = _second;
+        while (written > 0 && group.End(written - 1) > group.Committed)
+        {
+            written--;
+        }
+
+        var position = new SystemPosition(0, group.Committed, group.End(_second), At(written) - group.Backdated, $"{group.Committed}");
+        return new(group.Name, "group", SystemStates.Ok, "orders", "records", hasLeft ? 0 : 1, [position]);
+    }
+
+    /// <returns>Null while Redis is unreachable.</returns>
+    private IEnumerable<SystemRow>? RedisRows()
+    {
+        if (Fault == RealFault.RedisIsUnreachable || Array.Exists(_failover, Covers))
+        {
+            return null;
+        }
+
+        var primary = new SystemMember("r1", "primary", SystemStates.Ok, "r1");
+        var workers = IsDeploying || Fault == RealFault.WorkersDie ? 0 : 2;
+        var reports = _second < BatchAt ? 0 : Math.Max(0, 20_000 - (10 * (_second - BatchAt)));
+
+        // A job or an entry that is retried after a backoff keeps the time at which it was first added.
+        var retry = Array.Find(_retries, Covers);
+        var pending = retry is null ? 0 : 1;
+        var entries = _retries.Count(each => each.Start <= _second);
+        var stream = new SystemPosition(0, entries - pending, entries, At(retry?.Start ?? 0), $"{entries}, {pending} pending");
+        return
+        [
+            Fault == RealFault.RedisIsFull
+                ? primary with { State = SystemStates.Full, Cause = SystemCauses.OutOfMemory, RejectsWrites = "It is out of memory." }
+                : primary,
+            new SystemMember("r2", "replica", Array.Exists(_replica, Covers) ? SystemStates.Unreachable : SystemStates.Ok, "r2"),
+            Jobs("mail", _mail, At(_oldestMail), Fault == RealFault.JobFails && _second > _faultAt ? 1 : 0, workers),
+            Jobs("reports", reports, At(BatchAt), failed: 0, workers: 2),
+            Jobs("hooks", pending, Now.AddHours(-1), failed: 0, workers: 2),
+            new SystemLag("senders", "group", SystemStates.Ok, "outbox", "records", 1, [stream]) { Pending = pending },
+        ];
+
+        static SystemQueue Jobs(string name, long ready, DateTimeOffset oldest, int failed, int workers) =>
+            new(name, JobLibraries.BullMq, SystemStates.Ok, ready, ready == 0 ? null : oldest)
+            {
+                Jobs = new(JobLibraries.BullMq, name, ready, Delayed: 0, Active: 0, failed, IsPaused: false, workers),
+            };
+    }
+
+    private sealed record Period(int Start, int Length)
+    {
+        public int End => Start + Length;
+    }
+
+    /// <param name="End">The end of its topic at each second.</param>
+    private sealed record Group(string Name, int Interval, bool IsAssigned, Func<int, long> End)
+    {
+        public TimeSpan Backdated { get; init; }
+
+        public long MaxPerSecond { get; init; } = 1000;
+
+        public int Phase { get; set; }
+
+        public long Committed { get; set; }
+    }
+
+    /// <summary>Polls as an unwatched <see cref="SystemWatch"/> does.</summary>
+    private sealed class Poller(string name, Func<IEnumerable<SystemRow>?> read)
+    {
+        private readonly LagJudge _lag = new();
+        private SystemPicture? _picture;
+        private DateTimeOffset _dueAt;
+        private int _failures;
+
+        public SystemPicture Read(DateTimeOffset now)
+        {
+            if (now >= _dueAt)
+            {
+                var rows = read()?.ToList();
+                _picture = PictureOf(rows, now);
+                _failures = rows is null ? _failures + 1 : 0;
+                _dueAt = now + SystemWatch.Pause(isWatched: false, busy: default, _failures);
+            }
+
+            return _picture!;
+        }
+
+        private SystemPicture PictureOf(List<SystemRow>? read, DateTimeOffset now)
+        {
+            var rows = (read ?? []).Where(row => row is not SystemLag).Concat(read is null ? [] : _lag.Judge(read.OfType<SystemLag>(), now))
+                .ToLookup(row => SystemFacets.Of(row.GetType()), row => row with { System = name });
+            var troubled = rows.ToDictionary(facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity)));
+            var view = new SystemView(name, "", name, SystemFreshness.Live, now, [], [], true, troubled, troubled, 0);
+            var last = _picture ?? new(view with { ReadAt = null }, rows);
+            return read is null
+                ? last with { View = last.View with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] } }
+                : new(view, rows);
+        }
+    }
+}
