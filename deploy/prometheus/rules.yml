@@ -494,6 +494,36 @@ groups:
           description: "Upgrade this gateway if a later version wrote it. Otherwise save the object again, or delete the file."
           runbook: "docs/operations/runbook.md#record_unreadable"
           runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_gateway_stalled
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="gateway_stalled"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="gateway_stalled"} > 0)
+        annotations:
+          summary: "gateway_stalled{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "gateway.was_stalled"
+          description: "Check the CPU and the memory of the gateway's machine."
+          runbook: "docs/operations/runbook.md#gateway_stalled"
+          runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_gateway_partitioned
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="gateway_partitioned"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="gateway_partitioned"} > 0)
+        annotations:
+          summary: "gateway_partitioned{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "system.is_read_only_by_other_gateways"
+          description: "Check the network, the load and the credentials of that gateway."
+          runbook: "docs/operations/runbook.md#gateway_partitioned"
+          runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_documents_blocked
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="documents_blocked"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="documents_blocked"} > 0)
+        annotations:
+          summary: "documents_blocked{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "collection.blocked_documents > 0"
+          description: "Compare the versions of each document, and choose one."
+          runbook: "docs/operations/runbook.md#documents_blocked"
+          runbook_url: "{{ $labels.runbook_url }}"
       - alert: quorate_runs_stuck
         expr: >-
           max without (instance, pod) (quorate_problem_objects{kind="runs_stuck"} or ignoring (system, object, source, overflow, runbook_url)
@@ -614,6 +644,12 @@ groups:
           description: "Check that the nodes that store these chunks are running."
           runbook: "docs/operations/runbook.md#chunks_missing"
           runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_custom
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="custom"} or ignoring (system, object, source, overflow, runbook_url, rule)
+          quorate_problems{kind="custom"} > 0)
+        annotations:
+          summary: "{{ or $labels.rule `A custom rule` }}{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
   - name: quorate-availability
     rules:
       - alert: quorate_gateway_down

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Quorate.Client;
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
@@ -23,24 +25,29 @@ public sealed class IncidentEvidenceTests : IDisposable
     {
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync(
-        [
-            "XGROUP CREATE orders billing 0 MKSTREAM", .. Enumerable.Repeat("XADD orders * a b", 6),
-            "XREADGROUP GROUP billing gone COUNT 3 STREAMS orders >", "SETRANGE cache:big 2000000 x",
-        ]);
+            "XGROUP CREATE orders billing 0 MKSTREAM", "XADD orders 1 a b", "XADD orders 2 a b", "XADD orders 3 a b",
+            "SETRANGE cache:big 2000000 x");
         await using var first = await StartAsync("--Cluster:Embedded:Nodes=1", $"--Systems:shared=redis://{redis.Address}");
         await _admin.PutSystemAsync("shop", $"redis://{redis.Address}?allow=ack-entries,keys");
         await _admin.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
         await _admin.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(ForMs: 0));
 
         var stuck = await OpenAsync("shop/billing/orders");
+
+        // Saving the system without a change is no repair.
         await _admin.PutSystemAsync("shop", $"redis://{redis.Address}?allow=ack-entries,keys");
-        await _time.UntilAsync(async () => await GroupAsync() is { State: SystemStates.Stalled or SystemStates.Stopped });
+        await _time.UntilAsync(async () => await GroupAsync() is { State: SystemStates.Stopped });
+
+        // This makes entries pending without a read, which would be progress.
+        await redis.SayAsync("XCLAIM orders billing gone 0 1-0 2-0 3-0 FORCE JUSTID");
         var ack = new SystemActionRequest { Group = "billing", Count = 2 };
         var preview = await _admin.PreviewSystemActionAsync("shop", SystemActions.AckEntries, "orders", ack);
         await _admin.ActOnSystemAsync("shop", SystemActions.AckEntries, "orders", ack with { Preview = preview.Id }, "poison");
-        SystemLag? group = null;
-        await Eventually.HoldsAsync(async () => (group = await GroupAsync())?.Pending == 1);
-        Assert.Contains(group!.State, (string[])[SystemStates.Stalled, SystemStates.Stopped]);
+        await Eventually.HoldsAsync(async () => await GroupAsync() is { Pending: 1 });
+        var health = first.Service<HealthMonitor>();
+        var seenAt = DateTimeOffset.UtcNow;
+        await _time.UntilAsync(() => health.Current.At > seenAt);
+        Assert.Contains(health.Current.Items, problem => problem.Subject == "shop/billing/orders");
         await redis.SayAsync("XGROUP DESTROY orders billing");
         var removed = await ResolvedAsync(stuck);
         Assert.Equal(AlertEndings.Removed, removed.Alerts[0].Ending!.Code);
@@ -58,9 +65,11 @@ public sealed class IncidentEvidenceTests : IDisposable
         // Only the delay of system_away is long, so that a slow exchange between the gateways cannot raise it.
         await _admin.UpdateAlertRuleAsync(ProblemKinds.GatewayPartitioned, new(ForMs: 0));
         await _admin.UpdateAlertRuleAsync(ProblemKinds.SystemAway, new(ForMs: 3_600_000));
-        await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens", $"--Systems:shared=redis://eve:wrong@{redis.Address}");
-        await OpenAsync($"shared/{second.Service<Quorate.Gateway.Hosting.GatewayId>().Value}");
-        Assert.DoesNotContain(second.Service<Quorate.Gateway.Health.HealthMonitor>().Verdicts, each => each.Rule == ProblemKinds.SystemAway);
+        await using var locked = await RedisServer.StartAsync();
+        await locked.SayAsync("CONFIG SET requirepass unknown");
+        await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens", $"--Systems:shared=redis://{locked.Address}");
+        await OpenAsync($"shared/{second.Service<GatewayId>().Value}");
+        Assert.DoesNotContain(second.Service<HealthMonitor>().Verdicts, each => each.Rule == ProblemKinds.SystemAway);
 
         async Task<SystemLag?> GroupAsync() => (await _admin.ListSystemRowsAsync<SystemLag>("shop")).Items.SingleOrDefault();
     }

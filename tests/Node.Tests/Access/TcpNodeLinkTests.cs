@@ -24,6 +24,24 @@ public sealed class TcpNodeLinkTests
     }
 
     [Fact]
+    public async Task Link_tells_an_orderly_shutdown_from_a_crash()
+    {
+        using var cluster = new TestCluster();
+        await using var client = cluster.Client();
+        var orderly = (TcpNodeLink)client.Links.Single(link => link.Id == cluster.Nodes[0].Id);
+        var crashed = (TcpNodeLink)client.Links.Single(link => link.Id == cluster.Nodes[1].Id);
+        Eventually.True(() => orderly.Status is not null && crashed.Status is not null, "both nodes have reported");
+
+        cluster.Nodes[0].Host!.AnnounceShutdown();
+        Eventually.True(() => orderly.Status?.Failure is not null, "the announcement has arrived");
+        cluster.Nodes[0].Stop();
+        cluster.Nodes[1].Stop();
+
+        Eventually.True(() => orderly.Status is null && crashed.Status is null, "both links are down");
+        Assert.Equal((true, false), (orderly.MayBeRestarting, crashed.MayBeRestarting));
+    }
+
+    [Fact]
     public async Task Client_over_tcp_takes_a_lock_and_gives_it_back()
     {
         using var cluster = new TestCluster();

@@ -61,7 +61,6 @@ internal sealed class LagJudge
             {
                 var part = _parts[position.Partition] = _parts.GetValueOrDefault(position.Partition) ?? new(position, now);
                 _movedAt = part.Note(reader, position, now, isReset) ? now : _movedAt;
-                part.IsStuck = false;
                 isInDoubt |= position.Caveat == SystemCaveats.MayBeTrimmed;
                 if (position.Caveat is SystemCaveats.CommitBeyondEnd or SystemCaveats.MayBeMarker)
                 {
@@ -91,7 +90,7 @@ internal sealed class LagJudge
                     : reader;
             }
 
-            var (oldest, first) = (waits.MinBy(wait => wait.Since), _lately.Peek());
+            var (oldest, first) = (waits.MinBy(wait => wait.Since)!, _lately.Peek());
             var gained = first.Behind - reader.Behind;
             var isUnread = reader.Members == 0 || reader.Caveats?.Contains(SystemCaveats.NotAssigned) == true;
             var isOverdue = waits.Exists(wait => wait.IsOverdue);
@@ -99,7 +98,7 @@ internal sealed class LagJudge
             _movedAt = isStopped ? null : _movedAt;
             foreach (var wait in waits)
             {
-                wait.Part.IsStuck = isStopped || wait.IsOverdue;
+                wait.Part.IsStuck |= isStopped || wait.IsOverdue;
             }
 
             var state = isStopped ? SystemStates.Stopped

@@ -24,7 +24,7 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     /// <summary>Whether it has been behind without progress for as long as this gateway has seen it.</summary>
     public bool IsUnchanged => StillSince == _firstAt;
 
-    /// <summary>Whether the last verdict counted it as stopped or stalled.</summary>
+    /// <summary>Whether a verdict has counted it as stopped or stalled since its last progress.</summary>
     public bool IsStuck { get; set; }
 
     /// <param name="isCommitting">Whether the position advances only with a periodic commit.</param>
@@ -46,7 +46,8 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
         }
 
         StillSince = isOwnMove || wasCurrent ? now : StillSince;
-        _hasMovedWhileStuck = IsStuck && !isOwnMove && (_hasMovedWhileStuck || hasMoved);
+        IsStuck &= !isOwnMove && position.End > position.Position;
+        _hasMovedWhileStuck = IsStuck && (_hasMovedWhileStuck || hasMoved);
         _last = position;
         Sample(position, now);
         return isForward;

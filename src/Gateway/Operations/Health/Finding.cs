@@ -36,9 +36,9 @@ internal readonly record struct Finding(
     /// <summary>The grace of a backlog that will be gone within an hour at its present pace, as after a batch.</summary>
     public static TimeSpan WhileDraining(double? secondsLeft) => secondsLeft <= MaxGrace.TotalSeconds ? MaxGrace : default;
 
-    /// <param name="earlier">The backlog about 90 seconds ago.</param>
+    /// <param name="earlier">The backlog about 90 seconds ago; null shortly after a start, when it may be draining too.</param>
     public static TimeSpan WhileDraining(long? backlog, long? earlier) =>
-        WhileDraining(backlog < earlier ? 90.0 * backlog / (earlier - backlog) : null);
+        earlier is null ? MaxGrace : WhileDraining(backlog < earlier ? 90.0 * backlog / (earlier - backlog) : null);
 
     public static string Many(long count, string thing) => Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 

@@ -77,7 +77,6 @@ internal sealed partial class IncidentStore : IIncidentLookup
         if (Find(incidentId)?.Incident is { } incident)
         {
             Merge(incident with { Deliveries = [delivery] });
-            Save();
         }
     }
 

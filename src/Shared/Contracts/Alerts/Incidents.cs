@@ -135,7 +135,7 @@ public sealed record IncidentEntry(string Kind, string Relation, string System, 
     /// <summary>For a repair, the number of things that it changed; null if they are not counted.</summary>
     public long? Count { get; init; }
 
-    /// <summary>What <c>count</c> counts, as a plural noun such as <c>jobs</c>; otherwise null.</summary>
+    /// <summary>One of <c>jobs</c>, <c>entries</c>, <c>messages</c>, <c>partitions</c>: what was counted; otherwise null.</summary>
     public string? Unit { get; init; }
 }
 

@@ -13,7 +13,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     /// <summary>When the gateway started; null once it has had the time to discover every row.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>For each system, when the set of its healthy members last changed.</summary>
+    /// <summary>For each system, when this gateway first read it, or the set of its healthy members last changed.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> ChangedAt { get; init; } = new Dictionary<string, DateTimeOffset>();
 
     /// <inheritdoc cref="SystemReach.ReadByOthers"/>
@@ -156,6 +156,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
             Cause = reader.Lost > 0 ? SystemCauses.RecordsLost : null,
             IsUnknown = isUnknown,
             Grace = GraceOf(reader, facts),
+            GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
         };
 
     [Finds(ProblemKinds.ReaderBehind)]
@@ -168,6 +169,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         {
             IsLowerBound = reader.IsAtLeast,
             Grace = new[] { WhileDraining(reader.CaughtUpInSeconds), reader.IsAgeUnverified ? SlowConsumer : default }.Max(),
+            GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
         };
 
     private static TimeSpan GraceOf(SystemLag reader, SystemFacts facts) => reader switch
