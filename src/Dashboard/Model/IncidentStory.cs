@@ -8,7 +8,12 @@ internal static class IncidentStory
     /// <param name="timeline">Null until it is read. It can be older than the incident, which therefore supplies notes and repairs.</param>
     public static List<IncidentEntry> Of(IncidentDetails details, IncidentTimeline? timeline, Text text)
     {
-        var related = (timeline?.Entries ?? []).Where(entry => !entry.IsNearby() && entry.Kind != IncidentEntryKinds.Note).ToList();
+        // The second alert of a full server says the same as the first.
+        var repeated = AffectedObject.Of(details.Alerts)
+            .SelectMany(each => each.Alerts.Where(alert => alert.Rule == ProblemKinds.SystemDegraded).DistinctBy(alert => alert.Problem.Subject).Skip(1))
+            .Select(alert => ((string?)alert.Problem.Kind, alert.Problem.Subject)).ToHashSet();
+        var related = (timeline?.Entries ?? []).Where(entry => !entry.IsNearby() && entry.Kind != IncidentEntryKinds.Note)
+            .Where(entry => !repeated.Contains((entry.Event.Who, entry.Event.Subject))).ToList();
         var repairs = details.Repairs.Where(repair => !related.Exists(entry => entry.IsRepair && entry.Event.At == repair.Event.At));
         var notes = details.Notes.Select(note => Own(IncidentEntryKinds.Note, note.At, note.Text) with { Actor = note.By });
         var returns = details.Episodes.Skip(1).Select(each => Own(IncidentEntryKinds.Event, each.Start, text["Incident.Returned"]));

@@ -33,6 +33,9 @@ internal sealed class HistoryRecorder(
     public static bool OmitsZeros(SeriesSelector series) =>
         series.Labels.ContainsKey("queue") || series.Labels.ContainsKey("lock") || series.Labels.ContainsKey("kind");
 
+    /// <summary>Whether an entry of the timeline is a copy of an alert or an action, which have records of their own.</summary>
+    public static bool IsCopy(EventView entry) => entry.Kind is "alert" or "audit";
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         archive.Changed += AddToTimeline;
@@ -97,7 +100,7 @@ internal sealed class HistoryRecorder(
     {
         foreach (var notice in timeline.After(_notice))
         {
-            if (notice.Kind is not ("alert" or "audit"))
+            if (!IsCopy(notice))
             {
                 archive.Add(region.Id, notice, isMark: notice.Kind is "leader" or "node" or "region" or "membership" or "annotation");
             }

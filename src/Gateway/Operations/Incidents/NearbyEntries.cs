@@ -40,7 +40,8 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
     {
         var first = regions.First.Id;
         var own = regions.Served.SelectMany(region =>
-            services.Of(region).GetRequiredService<TimelineStore>().All().Where(each => each.At >= from && each.At <= to)
+            services.Of(region).GetRequiredService<TimelineStore>().All().Where(each => !HistoryRecorder.IsCopy(each))
+                .Where(each => each.At >= from && each.At <= to)
                 .Select(each => IncidentEntries.Of(each, region.Id))
                 .Concat(services.Of(region).GetRequiredService<ActivityRecorder>().Recent()));
         if (!withActions || process.GetService<AuditRecorder>() is not { Logs: [var actions, ..] })
