@@ -27,6 +27,8 @@ public class MessageTests
             where template.Key.Contains('.') && !template.Key.StartsWith("alert.", StringComparison.Ordinal)
             from source in sources
             where source.Contains($"\"{template.Key}\"", StringComparison.Ordinal)
+            // The timeline of an incident passes on the arguments of an existing message.
+            where !source.Contains("CodedMessage.Of(\"leader.elected\", [.. arguments", StringComparison.Ordinal)
             from Match placeholder in Regex.Matches(template.Value, @"\{(\w+)")
             where !source.Contains($"(\"{placeholder.Groups[1].Value}\",", StringComparison.Ordinal)
             select $"{template.Key} {placeholder.Groups[1].Value}";

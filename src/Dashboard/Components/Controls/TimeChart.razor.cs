@@ -65,6 +65,8 @@ public partial class TimeChart(NavigationManager navigation) : IDisposable
     private IEnumerable<ChartMark> MarksIn(ChartScale scale) =>
         Marks.Where(mark => mark.At >= scale.From && mark.At <= scale.To).OrderBy(mark => mark.At);
 
+    private static int LettersOf(ChartMark mark) => mark.Label.Sum(letter => char.IsAscii(letter) ? 1 : 2);
+
     /// <summary>Each label takes the lowest row in which it has room on a phone.</summary>
     private IEnumerable<(ChartMark Mark, int Row)> Labelled(ChartScale scale)
     {
@@ -72,8 +74,8 @@ public partial class TimeChart(NavigationManager navigation) : IDisposable
         var ends = new List<double>();
         foreach (var mark in MarksIn(scale))
         {
-            var width = (mark.Label.Sum(letter => char.IsAscii(letter) ? 1 : 2) + 1) / NarrowCharacters;
-            var left = scale.X(mark.At) / Width * (1 - width);
+            var width = LettersOf(mark) / NarrowCharacters;
+            var left = Math.Max(0, Math.Min((scale.X(mark.At) / Width) - (width / 2), 1.15 - width));
             var row = ends.FindIndex(end => end <= left);
             if (row < 0)
             {
