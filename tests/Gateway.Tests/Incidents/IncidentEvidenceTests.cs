@@ -60,14 +60,16 @@ public sealed class IncidentEvidenceTests : IDisposable
         await redis.SayAsync("DEL cache:big", "CONFIG SET maxmemory 0");
         await ResolvedAsync(full);
         var report = await _admin.GetIncidentReportAsync(full);
-        Assert.All(["| limit | 1,000,000 bytes |", "| memory |", @"| prefix cache:\* | 1 key, about 2,"], part => Assert.Contains(part, report));
+        Assert.All(["| limit | 1,000,000 bytes |", "| memory |", @"| prefix cache:\* | 1 key, about 2,"],
+            part => Assert.Contains(part, report));
 
         // Only the delay of system_away is long, so that a slow exchange between the gateways cannot raise it.
         await _admin.UpdateAlertRuleAsync(ProblemKinds.GatewayPartitioned, new(ForMs: 0));
         await _admin.UpdateAlertRuleAsync(ProblemKinds.SystemAway, new(ForMs: 3_600_000));
         await using var locked = await RedisServer.StartAsync();
         await locked.SayAsync("CONFIG SET requirepass unknown");
-        await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens", $"--Systems:shared=redis://{locked.Address}");
+        await using var second =
+            await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens", $"--Systems:shared=redis://{locked.Address}");
         await OpenAsync($"shared/{second.Service<GatewayId>().Value}");
         Assert.DoesNotContain(second.Service<HealthMonitor>().Verdicts, each => each.Rule == ProblemKinds.SystemAway);
 
@@ -79,7 +81,8 @@ public sealed class IncidentEvidenceTests : IDisposable
     {
         await using var cluster = await StartAsync("--Regions:Embedded=eu,us", "--Regions:NodesPerRegion=1");
         await _admin.UpdateAlertRuleAsync(ProblemKinds.DocumentsBlocked, new(ForMs: 0));
-        await _admin.UpdateAlertRuleAsync(ProblemKinds.LockAwaited, new(ForMs: 0, Expression: "lock.times_the_usual_hold_or_wait >= 0"));
+        await _admin.UpdateAlertRuleAsync(
+            ProblemKinds.LockAwaited, new(ForMs: 0, Expression: "lock.times_the_usual_hold_or_wait >= 0"));
         (await cluster.Api.PostAsync($"{Routes.Lock("import")}/acquire", """{"owner":"stuck","ttlMs":600000}""")).Ok();
         using var patience = new CancellationTokenSource();
         using var content = new StringContent("""{"owner":"next","ttlMs":1000,"waitMs":60000}""", null, "application/json");
@@ -89,7 +92,8 @@ public sealed class IncidentEvidenceTests : IDisposable
         var held = await OpenAsync("import");
         await patience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiter);
-        await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(held)).Incident.Group.Message.EndsWith("Its waiters gave up.", StringComparison.Ordinal));
+        await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(held)).Incident.Group.Message
+            .EndsWith("Its waiters gave up.", StringComparison.Ordinal));
         await _admin.ForceReleaseLockAsync("import", "stuck");
         Assert.Equal(AlertEndings.ForceReleased, Assert.Single((await ResolvedAsync(held)).Alerts).Ending!.Code);
 
@@ -101,7 +105,8 @@ public sealed class IncidentEvidenceTests : IDisposable
         await _admin.HealLinkAsync("eu", "us");
         var blocked = await OpenAsync("orders");
         var conflict = Assert.Single((await _admin.GetIncidentAsync(blocked)).Alerts[0].Evidence!.Documents).ConflictId;
-        await _time.UntilAsync(() => _receiver.Bodies("/chat").Exists(body => body.Contains($"/conflicts/detail?conflict={conflict}", StringComparison.Ordinal)));
+        await _time.UntilAsync(() => _receiver.Bodies("/chat")
+            .Exists(body => body.Contains($"/conflicts/detail?conflict={conflict}", StringComparison.Ordinal)));
         await Eventually.HoldsAsync(async () => (await _admin.GetDocumentAsync("orders", "o-7")).Conflict == conflict);
         await _admin.ResolveConflictAsync(conflict, new ResolveConflictRequest(Region: "eu"), "ours");
         var resolved = await ResolvedAsync(blocked);
@@ -122,7 +127,8 @@ public sealed class IncidentEvidenceTests : IDisposable
     {
         string? id = null;
         await _time.UntilAsync(async () =>
-            (id = (await _admin.ListAlertsAsync()).Items.FirstOrDefault(alert => alert.Problem.Subject == subject)?.IncidentId) is not null);
+            (id = (await _admin.ListAlertsAsync()).Items
+                .FirstOrDefault(alert => alert.Problem.Subject == subject)?.IncidentId) is not null);
         return id!;
     }
 

@@ -78,7 +78,8 @@ public sealed class IncidentRecordTests : IDisposable
             && example == $"{Error}(421),job={job}");
         Assert.Contains(new("failed", 5, "jobs", null, null), details.Alerts[0].Evidence!.Figures);
         Assert.Equal("admin", Assert.Single(details.Repairs).Actor);
-        Assert.All(["had 5 failed jobs", $"| 5 | {Error}(421),job=", "| admin | Retried 5 jobs"], part => Assert.Contains(part, report));
+        Assert.All(
+            ["had 5 failed jobs", $"| 5 | {Error}(421),job=", "| admin | Retried 5 jobs"], part => Assert.Contains(part, report));
         Assert.All(["Repair: Retried 5 jobs", "stays silenced until"], part => Assert.Contains(part, message));
         Assert.DoesNotContain("private reason", message);
         Assert.Equal(isOpen, message.Contains(Error, StringComparison.Ordinal));
@@ -119,7 +120,8 @@ public sealed class IncidentRecordTests : IDisposable
 
     private static Task FailAsync(RedisServer redis, params int[] jobs) => redis.SayAsync(
     [
-        .. jobs.Select(job => $"HSET {Queue}:{job} name a opts {{}} data 1 failedReason {Error}(421),job={job} finishedOn 1700000000000"),
+        .. jobs.Select(
+            job => $"HSET {Queue}:{job} name a opts {{}} data 1 failedReason {Error}(421),job={job} finishedOn 1700000000000"),
         $"ZADD {Queue}:failed {string.Join(' ', jobs.Select(job => $"1700000000000 {job}"))}",
     ]);
 

@@ -44,7 +44,8 @@ public sealed class NotificationRoundTests : IAsyncLifetime
         // The archive lists only the version at the last end.
         var stored = _round.Store.All[0].Incident;
         var rows = IncidentArchive.RowsOf(stored, "eu", stored.End()!.Value).Where(row => row.Body != "{}");
-        Assert.Equal(incident.Episodes.TakeLast(2).Select(each => each.End!.Value.ToUnixTimeMilliseconds()), rows.Select(row => row.At).Order());
+        Assert.Equal(incident.Episodes.TakeLast(2).Select(each => each.End!.Value.ToUnixTimeMilliseconds()),
+            rows.Select(row => row.At).Order());
 
         Begin(JobsFailed, "cache/bull:mail");
         await _round.RunAsync(5);
@@ -147,7 +148,8 @@ public sealed class NotificationRoundTests : IAsyncLifetime
 
     private IEnumerable<(string, string)> Paged() => _round.Paged.Select(each => (each.Action, each.Key));
 
-    private async Task PutRuleAsync(string rule, string body) => (await _round.Cluster.Api.PutAsync(Routes.AlertRule(rule), body)).Ok();
+    private async Task PutRuleAsync(string rule, string body) =>
+        (await _round.Cluster.Api.PutAsync(Routes.AlertRule(rule), body)).Ok();
 
     /// <summary>As the endpoint does, which reads the store of the gateway's own round.</summary>
     private void Acknowledge()

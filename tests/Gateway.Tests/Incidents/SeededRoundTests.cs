@@ -79,7 +79,8 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
                 $"firing {Name(fault.Rule, fault.Subject, fault.From)} in {Expected(fault.Incident)}",
                 $"resolved {Expected(fault)} in {Expected(fault.Incident)}",
             }),
-            sent.Select(alert => $"{alert.State} {Described(alert)} in {Actual(recorded[Store.Find(alert.Group!.IncidentId!)!.Incident.Id])}"));
+            sent.Select(alert =>
+                $"{alert.State} {Described(alert)} in {Actual(recorded[Store.Find(alert.Group!.IncidentId!)!.Incident.Id])}"));
         Assert.All(sent.Where(alert => alert.ResolvedAt is not null),
             alert => Assert.DoesNotMatch(" (is|are|has) ", alert.Group!.Summary));
 
@@ -201,7 +202,8 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
             await _round.RunAsync(1);
             var isIdle = _round.Service<HealthMonitor>().Verdicts.Count + _round.Service<AlertLedger>().Read().Count == 0;
             _round.Now += TimeSpan.FromSeconds(isIdle ? 9 - (before.Second % 10) : 0);
-            if (Array.Exists(day.GatewayRestarts, second => midnight.AddSeconds(second) is var at && at > before && at <= _round.Now))
+            if (Array.Exists(day.GatewayRestarts,
+                second => midnight.AddSeconds(second) is var at && at > before && at <= _round.Now))
             {
                 _round.Restart();
             }
@@ -249,7 +251,8 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 
         // The pager also keeps an incident open whose problem comes and goes.
         var paged = OpenAtThePager();
-        Assert.All(_faults.Active.Where(fault => fault.IsNotified), fault => Assert.Contains(paged, incident => Fires(incident, fault)));
+        Assert.All(
+            _faults.Active.Where(fault => fault.IsNotified), fault => Assert.Contains(paged, incident => Fires(incident, fault)));
         Assert.All(paged, incident => Assert.False(_round.Now - incident.End() > TimeSpan.FromSeconds(Quiet)));
         await _round.Service<AlertKeeper>().BeatAsync(default);
     }
@@ -271,7 +274,8 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     private List<Incident> OpenAtThePager() =>
-        [.. _round.Paged.GroupBy(each => each.Key).Select(key => key.Last()).Where(last => last.Action == "trigger").Select(last => last.Incident)];
+        [.. _round.Paged.GroupBy(each => each.Key).Select(key => key.Last())
+            .Where(last => last.Action == "trigger").Select(last => last.Incident)];
 
     private void NoteNotified()
     {

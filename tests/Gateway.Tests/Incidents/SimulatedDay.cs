@@ -95,7 +95,8 @@ internal sealed class SimulatedDay
     {
         var (nodes, members, trends) = (new Restarts(), new Restarts(), new JobTrends());
         Poller[] pollers = [new("events", KafkaRows), new("jobs", RedisRows)];
-        return InjectedFaults.AreasOf(Cluster, Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
+        return InjectedFaults.AreasOf(
+            Cluster, Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
 
         ClusterFacts Cluster(DateTimeOffset now)
         {
@@ -132,7 +133,8 @@ internal sealed class SimulatedDay
 
     private bool IsRunning(Group group) => (group.Name, Fault) switch
     {
-        ("fast", RealFault.GroupLeaves) or ("connect", RealFault.SlowCommitterHangs) or ("flink", RealFault.AssignedConsumerStops) => false,
+        ("fast", RealFault.GroupLeaves) or ("connect", RealFault.SlowCommitterHangs)
+            or ("flink", RealFault.AssignedConsumerStops) => false,
         _ => !IsDeploying,
     };
 
@@ -147,7 +149,8 @@ internal sealed class SimulatedDay
 
     private IEnumerable<SystemRow> KafkaRows()
     {
-        string[] up = [.. Enumerable.Range(0, 3).Where(i => !Covers(_brokers[i]) && (i, Fault) != (0, RealFault.BrokerStaysDown)).Select(i => $"{i}")];
+        string[] up = [.. Enumerable.Range(0, 3).Where(i => !Covers(_brokers[i]) && (i, Fault) != (0, RealFault.BrokerStaysDown))
+            .Select(i => $"{i}")];
         return
         [
             .. up.Select(id => new SystemMember(id, "broker", SystemStates.Ok, id)),
@@ -165,7 +168,8 @@ internal sealed class SimulatedDay
             written--;
         }
 
-        var position = new SystemPosition(0, group.Committed, group.End(_second), At(written) - group.Backdated, $"{group.Committed}");
+        var position = new SystemPosition(
+            0, group.Committed, group.End(_second), At(written) - group.Backdated, $"{group.Committed}");
         return new(group.Name, "group", SystemStates.Ok, "orders", "records", hasLeft ? 0 : 1, [position]);
     }
 
@@ -245,9 +249,11 @@ internal sealed class SimulatedDay
 
         private SystemPicture PictureOf(List<SystemRow>? read, DateTimeOffset now)
         {
-            var rows = (read ?? []).Where(row => row is not SystemLag).Concat(read is null ? [] : _lag.Judge(read.OfType<SystemLag>(), now))
+            var rows = (read ?? []).Where(row => row is not SystemLag)
+                .Concat(read is null ? [] : _lag.Judge(read.OfType<SystemLag>(), now))
                 .ToLookup(row => SystemFacets.Of(row.GetType()), row => row with { System = name });
-            var troubled = rows.ToDictionary(facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity)));
+            var troubled = rows.ToDictionary(
+                facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity)));
             var view = new SystemView(name, "", name, SystemFreshness.Live, now, [], [], true, troubled, troubled, 0);
             var last = _picture ?? new(view with { ReadAt = null }, rows);
             return read is null

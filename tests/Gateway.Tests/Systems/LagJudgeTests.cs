@@ -73,7 +73,8 @@ public sealed class LagJudgeTests
             return [new(0, 2 * commit, (2 * second) + 1, DateTimeOffset.UnixEpoch.AddSeconds(commit).AddDays(-daysOld))];
         });
 
-        Assert.All(rows.Skip(1 + (interval / 5)), row => Assert.True(row.State == SystemStates.Ok && row.BehindSeconds <= interval + 5, $"{row}"));
+        Assert.All(rows.Skip(1 + (interval / 5)),
+            row => Assert.True(row.State == SystemStates.Ok && row.BehindSeconds <= interval + 5, $"{row}"));
     }
 
     [Fact]
@@ -93,17 +94,20 @@ public sealed class LagJudgeTests
     public void Judge_AStuckStreamGroup_RecoversOnlyWhenAConsumerReads(int members, string cursor, string state)
     {
         var judge = new LagJudge();
-        var row = new SystemLag("g", "group", SystemStates.Ok, "t", "records", 0, [new(0, 2, 60, Cursor: "5-0, 3 pending")]) { Pending = 3 };
+        var row =
+            new SystemLag("g", "group", SystemStates.Ok, "t", "records", 0, [new(0, 2, 60, Cursor: "5-0, 3 pending")]) { Pending = 3 };
         judge.Judge([row], DateTimeOffset.UnixEpoch);
 
-        var after = judge.Judge([row with { Members = members, Parts = [new(0, 3, 60, Cursor: cursor)] }], DateTimeOffset.UnixEpoch.AddSeconds(40));
+        var after = judge.Judge(
+            [row with { Members = members, Parts = [new(0, 3, 60, Cursor: cursor)] }], DateTimeOffset.UnixEpoch.AddSeconds(40));
 
         Assert.Equal(state, after[0].State);
     }
 
     [Fact]
     public void Judge_OneOffsetResetOfAStoppedGroup_IsNoProgress() =>
-        Assert.All(History(0, second => [new(0, second < 400 ? 0 : 10, 100)]), row => Assert.Equal(SystemStates.Stopped, row.State));
+        Assert.All(
+            History(0, second => [new(0, second < 400 ? 0 : 10, 100)]), row => Assert.Equal(SystemStates.Stopped, row.State));
 
     [Theory]
     [InlineData(true, 0.1, 0, 5)]
@@ -119,6 +123,7 @@ public sealed class LagJudgeTests
     private static List<SystemLag> History(int members, Func<int, SystemPosition[]> at, int seconds = 600)
     {
         var judge = new LagJudge();
-        return Enumerable.Sequence(0, seconds, 5).Select(second => judge.Judge([new("g", "group", SystemStates.Ok, "t", "records", members, at(second))], DateTimeOffset.UnixEpoch.AddSeconds(second))[0]).ToList();
+        return Enumerable.Sequence(0, seconds, 5).Select(second => judge.Judge([new("g", "group", SystemStates.Ok, "t", "records", members, at(second))],
+            DateTimeOffset.UnixEpoch.AddSeconds(second))[0]).ToList();
     }
 }

@@ -38,7 +38,9 @@ public sealed record NodeStatus(
     long? ClockAheadMs = null,
     ClusterId Cluster = default)
 {
-    /// <summary>The <see cref="Failure"/> that a node reports last when it was asked to stop. Earlier releases treat it as down.</summary>
+    /// <summary>
+    /// The <see cref="Failure"/> that a node reports last when it was asked to stop. Earlier releases treat it as down.
+    /// </summary>
     internal const string ShuttingDown = "The node is shutting down.";
 
     /// <summary>When the certificate ends that it shows now; null without TLS, and within its own process.</summary>

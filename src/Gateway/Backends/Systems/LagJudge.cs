@@ -23,7 +23,8 @@ internal sealed class LagJudge
     {
         (var before, _tracks) = (_tracks, []);
         return [.. readers.Select(reader => (_tracks[reader.Id] = before.GetValueOrDefault(reader.Id) ?? new()).Judge(
-            reader, now, part => resets?.HasSet(reader.Name, reader.Reads, part.Partition, PartitionProgress.DeliveredOf(part)) == true))];
+            reader, now, part =>
+                resets?.HasSet(reader.Name, reader.Reads, part.Partition, PartitionProgress.DeliveredOf(part)) == true))];
     }
 
     /// <summary>A partition in which the reader is behind.</summary>

@@ -53,7 +53,9 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
         return isForward;
     }
 
-    /// <summary>When the next record was appended. A producer can give a record any timestamp, so observations take precedence.</summary>
+    /// <summary>
+    /// When the next record was appended. A producer can give a record any timestamp, so observations take precedence.
+    /// </summary>
     /// <returns>The time, and whether the record predates this gateway's observations.</returns>
     public (DateTimeOffset At, bool IsOlder, bool IsAtLeast) ArrivalOf(SystemPosition position)
     {

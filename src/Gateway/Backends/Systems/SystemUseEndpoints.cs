@@ -190,7 +190,8 @@ internal static class SystemUseEndpoints
                     }
 
                     var applied = new AppliedAction(
-                        context.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow(), WriteHeaders.AuditOf(context)?.Account,
+                        context.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow(),
+                        WriteHeaders.AuditOf(context)?.Account,
                         ReasonHeader.Read(context.Request.Headers), watch.View.Name, action, target, request.Group, request.Topic);
                     await ApplyAsync(watch, system, action, () => plan.ApplyAs?.Invoke(caller) ?? plan.Apply());
                     systems.Applied.Note(applied, plan);

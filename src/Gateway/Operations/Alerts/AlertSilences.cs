@@ -8,7 +8,9 @@ internal sealed class AlertSilences(AlertLedger ledger, IIncidentLookup incident
     public static bool Matches(SilenceView silence, AlertView alert) =>
         silence.Rule == alert.Rule && (silence.Subject is null || silence.Subject == alert.Problem.Subject);
 
-    /// <summary>A problem that returns at the end of the window fires only after its delay, so the silence is kept for longer.</summary>
+    /// <summary>
+    /// A problem that returns at the end of the window fires only after its delay, so the silence is kept for longer.
+    /// </summary>
     public bool HasEnded(SilenceView silence) =>
         silence.Until <= time.GetUtcNow() || time.GetUtcNow() - IncidentOf(silence)?.End > 3 * IncidentScope.ReopenWindow;
 
@@ -20,7 +22,8 @@ internal sealed class AlertSilences(AlertLedger ledger, IIncidentLookup incident
     {
         var active = Active().ToList();
         var byRule = active.Where(silence => silence.IncidentId is null).ToLookup(silence => silence.Rule);
-        var byAlert = active.SelectMany(silence => IncidentOf(silence)?.Alerts ?? [], (silence, alert) => (Silence: silence, alert.Id))
+        var byAlert = active.SelectMany(
+            silence => IncidentOf(silence)?.Alerts ?? [], (silence, alert) => (Silence: silence, alert.Id))
             .ToLookup(each => each.Id, each => each.Silence);
         return alert => byRule[alert.Rule].Concat(byAlert[alert.Id]).Where(silence => Covers(silence, alert))
             .MaxBy(silence => silence.Until);

@@ -88,7 +88,8 @@ internal static class GroupedNotification
         ];
     }
 
-    private static Notification Describe(ProblemGroup group, IReadOnlyList<AlertView> alerts, AlertOrigin origin, string? label = null)
+    private static Notification Describe(
+        ProblemGroup group, IReadOnlyList<AlertView> alerts, AlertOrigin origin, string? label = null)
     {
         var (isResolved, all, cause) = (alerts[0].State == AlertStates.Resolved, group.All.ToList(), group.Cause);
         var region = all.TrueForAll(problem => problem.Region == cause.Region) ? cause.Region : null;
@@ -102,7 +103,8 @@ internal static class GroupedNotification
         var view = new AlertGroup(group.Key, summary, cause, all.Count, [.. alerts.Select(alert => new GroupedAlert(alert.Id, alert.Rule, alert.Problem))]);
         return new Notification(
             [.. alerts.Select(alert => alert with { Environment = origin.Environment, Runbook = origin.RunbookOf(alert.Problem.Kind), Group = view })],
-            Notification.Prefix(label ?? (isResolved ? AlertStates.Resolved : group.Severity), origin.Environment, region) + summary,
+            Notification.Prefix(label ?? (isResolved ? AlertStates.Resolved : group.Severity), origin.Environment, region)
+                + summary,
             [.. further.Take(MaxDetails).Select(Located), .. omitted],
             isResolved ? null : cause.Advice,
             isResolved ? null : origin.RunbookOf(cause.Kind));

@@ -153,7 +153,8 @@ internal sealed class ActivityRecorder(
                     QueueResult.Purged purged => purged.Count,
                     _ => null,
                 };
-                Add(entry with { Relation = relation, Count = count, Unit = count is null ? null : "messages" }, RecordRow.KeyOf(command.Index));
+                Add(entry with { Relation = relation, Count = count, Unit = count is null ? null : "messages" },
+                    RecordRow.KeyOf(command.Index));
             }
         }
     }

@@ -58,7 +58,8 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
             .Select(key => key with { Region = item.Region });
     }
 
-    private static ObjectKey[] KeysOf(AlertDocument document) => [new(SystemFacets.Conflicts, document.ConflictId), new(BulkResolution, null)];
+    private static ObjectKey[] KeysOf(AlertDocument document) =>
+        [new(SystemFacets.Conflicts, document.ConflictId), new(BulkResolution, null)];
 
     private static ObjectKey[] KeysOf(AuditedAction action) => action.Target switch
     {

@@ -195,7 +195,8 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
             Peaks = [.. Peaks.Concat(other.Peaks).OrderByDescending(peak => peak.Count).DistinctBy(peak => peak.Group)
                 .OrderBy(peak => peak.Group, StringComparer.Ordinal)],
             Deliveries = [.. Deliveries.Union(other.Deliveries).OrderBy(each => each.At)
-                .ThenBy(each => $"{each.Channel} {each.State} {each.Severity} {each.Key}", StringComparer.Ordinal).TakeLast(MaxDeliveries)],
+                .ThenBy(each => $"{each.Channel} {each.State} {each.Severity} {each.Key}", StringComparer.Ordinal)
+                .TakeLast(MaxDeliveries)],
             Truncated = Truncated || other.Truncated || alerts.Count > MaxAlerts,
         };
     }

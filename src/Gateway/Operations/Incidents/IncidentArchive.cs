@@ -24,7 +24,9 @@ internal sealed class IncidentArchive(ArchiveIntake intake, ArchiveStore archive
         row = row with { Key = $"{incident.Id}-{RecordRow.KeyOf(row.Body)}" };
 
         // A copy at the previous end tells a scan that the versions there are outdated.
-        RecordRow[] copy = incident.Episodes() is [.., { End: { } previous }, _] ? [row with { At = previous.ToUnixTimeMilliseconds() }] : [];
+        RecordRow[] copy = incident.Episodes() is [.., { End: { } previous }, _]
+            ? [row with { At = previous.ToUnixTimeMilliseconds() }]
+            : [];
         return incident.Views().Select(alert => alert.Id).Union(incident.Ids())
             .Select(id => new RecordRow(RecordKinds.IncidentId, id, row.At, incident.Id, "{}"))
             .Append(row).Concat(copy);

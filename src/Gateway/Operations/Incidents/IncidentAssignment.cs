@@ -35,7 +35,8 @@ internal static class IncidentAssignment
 
     /// <summary>Finds the incident that a returning problem reopens.</summary>
     /// <returns>Also the problem's start. Some rules date a problem that returns before its earlier end.</returns>
-    public static (Incident? Incident, DateTimeOffset Since) RecentOf(HealthProblem problem, IEnumerable<Incident> all, DateTimeOffset now)
+    public static (Incident? Incident, DateTimeOffset Since) RecentOf(
+        HealthProblem problem, IEnumerable<Incident> all, DateTimeOffset now)
     {
         var (incident, last) = all.SelectMany(each => each.Views(), (each, alert) => (Incident: each, Alert: alert))
             .Where(each => KeyOf(each.Alert.Problem) == KeyOf(problem))

@@ -43,7 +43,8 @@ internal static class IncidentEntries
     }
 
     /// <summary>Has the wording of the same action in the list of changes, so that the timeline recognizes the duplicate.</summary>
-    public static IncidentEntry OfAction(DateTimeOffset at, string region, string? actor, string operation, string resource, string result, string? reason)
+    public static IncidentEntry OfAction(
+        DateTimeOffset at, string region, string? actor, string operation, string resource, string result, string? reason)
     {
         var action = new AuditedAction(operation, resource, result, reason);
         return Of(action.ToEvent(at, actor), region) with

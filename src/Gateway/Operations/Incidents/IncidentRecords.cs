@@ -54,7 +54,9 @@ internal sealed class IncidentRecords(
         var covering = regions.ToDictionary(region => region.Id, region => region.Silences.Covering());
         var alerts = details.Alerts.Select(alert => ForCaller(incident, alert, context) with
         {
-            SilencedUntil = alert.ResolvedAt is null ? covering.GetValueOrDefault(alert.Problem.Region!)?.Invoke(alert)?.Until : null,
+            SilencedUntil = alert.ResolvedAt is null
+                ? covering.GetValueOrDefault(alert.Problem.Region!)?.Invoke(alert)?.Until
+                : null,
         });
         return details with
         {

@@ -14,7 +14,8 @@ internal sealed class IncidentRepairs(NearbyEntries nearby, IReadOnlyList<Monito
     private static readonly string[] Reads = ["test", "preview", "get", "list", "export", "verify"];
 
     /// <summary>Changes whenever this gateway has applied an action to an attached system.</summary>
-    public List<AppliedAction?> Latest => [.. regions.Select(region => region.Systems.Applied.Recent is [.., var last] ? last : null)];
+    public List<AppliedAction?> Latest =>
+        [.. regions.Select(region => region.Systems.Applied.Recent is [.., var last] ? last : null)];
 
     /// <summary>Reads the recent actions once, for any number of alerts.</summary>
     public Func<IncidentAlert, List<IncidentEntry>> Read(DateTimeOffset from, DateTimeOffset to)
@@ -29,7 +30,8 @@ internal sealed class IncidentRepairs(NearbyEntries nearby, IReadOnlyList<Monito
                 .Where(action => Changes(action, problem)).Select(action => EntryOf(action, problem.Region!));
             return
             [
-                .. from entry in audited.Value.Where(each => Applies(each, problem) && affected.AreConcernedBy(each)).Concat(applied)
+                .. from entry in audited.Value.Where(each => Applies(each, problem) && affected.AreConcernedBy(each))
+                .Concat(applied)
                    where entry.Event.At >= problem.Since && !(entry.Event.At > view.ResolvedAt)
                    select entry with { Relation = IncidentRelations.Nearby, IsRelated = true, IsRepair = true },
             ];
@@ -79,7 +81,8 @@ internal sealed class IncidentRepairs(NearbyEntries nearby, IReadOnlyList<Monito
     private static IncidentEntry EntryOf(AppliedAction applied, string region)
     {
         var resource = AuditContexts.ResourceOf(Routes.OfSystem(applied.System, "actions", applied.Action.Name, applied.Target));
-        return IncidentEntries.OfAction(applied.At, region, applied.Actor, "actOnSystem", resource, IAuditReporter.Done, applied.Reason)
+        return IncidentEntries.OfAction(
+            applied.At, region, applied.Actor, "actOnSystem", resource, IAuditReporter.Done, applied.Reason)
             with { Count = applied.Amount?.Count, Unit = applied.Amount?.Unit };
     }
 }

@@ -119,7 +119,8 @@ internal static partial class IncidentReport
         }
 
         var rows = evidence.Figures
-            .Select(each => (each.Name.Replace('_', ' '), each.Text ?? Time(each.Time) ?? Invariant($"{each.Value:N0} {each.Unit}")))
+            .Select(each => (each.Name.Replace('_', ' '),
+                each.Text ?? Time(each.Time) ?? Invariant($"{each.Value:N0} {each.Unit}")))
             .Concat(evidence.Prefixes.Select(each => ($"prefix {each.Name}", SizeOf(each))))
             .Concat(evidence.Documents.Select(each => ($"document {each.Key}", $"conflict {each.ConflictId}")));
         return rows.Select(row => Row(alert.Problem.Subject, Time(evidence.At), row.Item1, row.Item2));
@@ -131,7 +132,8 @@ internal static partial class IncidentReport
     private static IEnumerable<string> ErrorsOf(AlertView alert) =>
         alert.Problem is { Info.DetailIsError: true, Detail: { } detail }
             ? [Row(alert.Problem.Subject, null, detail, null)]
-            : alert.Errors?.Select(each => Row(alert.Problem.Subject, Invariant($"{each.Count:N0}"), each.Error, each.Example)) ?? [];
+            : alert.Errors?.Select(each =>
+                Row(alert.Problem.Subject, Invariant($"{each.Count:N0}"), each.Error, each.Example)) ?? [];
 
     private static IEnumerable<string> Section(string title, params IEnumerable<string> lines) => ["", $"## {title}", "", .. lines];
 

@@ -44,7 +44,8 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         foreach (var repair in IncidentRecords.RepairsOf(incident, details, rights))
         {
             // The audit log has the same action, dated at the end of its request and without its count.
-            var copy = entries.Where(entry => !entry.IsRepair && entry.Event.Message == repair.Event.Message && Gap(entry, repair) <= Skew)
+            var copy = entries.Where(
+                entry => !entry.IsRepair && entry.Event.Message == repair.Event.Message && Gap(entry, repair) <= Skew)
                 .MinBy(entry => Gap(entry, repair));
             entries.RemoveAll(entry => ReferenceEquals(entry, copy));
             entries.Add(repair);
@@ -64,7 +65,9 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
 
     private static TimeSpan Gap(IncidentEntry one, IncidentEntry other) => (one.Event.At - other.Event.At).Duration();
 
-    /// <summary>A node counts the time without a leader only while it runs. The incident has the duration of a lost quorum.</summary>
+    /// <summary>
+    /// A node counts the time without a leader only while it runs. The incident has the duration of a lost quorum.
+    /// </summary>
     private static IncidentEntry WithoutSecondDuration(IncidentEntry entry, IncidentDetails details)
     {
         if (entry.Event is not { Code: "leader.elected_after_gap", Arguments: { } arguments } item
@@ -73,8 +76,10 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
             return entry;
         }
 
-        var message = CodedMessage.Of("leader.elected", [.. arguments.Where(each => each.Key != "leaderlessMs").Select(each => (each.Key, (object?)each.Value))]);
-        return entry with { Event = item with { Code = message.Code, Arguments = message.Arguments, Message = message.ToEnglish() } };
+        var message = CodedMessage.Of("leader.elected", [.. arguments.Where(each => each.Key != "leaderlessMs")
+            .Select(each => (each.Key, (object?)each.Value))]);
+        return entry
+            with { Event = item with { Code = message.Code, Arguments = message.Arguments, Message = message.ToEnglish() } };
     }
 
     /// <summary>Returns the nearest entry of each group, then the second nearest, and so on. A cap then cuts only the groups with the most entries.</summary>

@@ -106,7 +106,8 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         foreach (var incident in byId.Count == 0 ? [] : store.All.Select(stored => stored.Incident))
         {
             // A later occurrence with the same id is assigned like a new alert.
-            Change(incident, known => byId.TryGetValue(known.View.Id, out var alert) && !(known.View.ResolvedAt < alert.Problem.Since)
+            Change(incident, known => byId.TryGetValue(known.View.Id, out var alert)
+                && !(known.View.ResolvedAt < alert.Problem.Since)
                 ? Apply(known, alert)
                 : known);
         }
@@ -128,7 +129,8 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             Ending = alert.Ending,
             AcknowledgedBy = alert.AcknowledgedBy ?? view.AcknowledgedBy,
         };
-        return WithRepairs(known with { View = view, Version = known.Version + 1 }, repairs.Read(view.Problem.Since, time.GetUtcNow()));
+        return WithRepairs(
+            known with { View = view, Version = known.Version + 1 }, repairs.Read(view.Problem.Since, time.GetUtcNow()));
     }
 
     /// <summary>
@@ -137,7 +139,8 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
     /// </summary>
     private void RecordEvidence(List<TrackedAlert> alerts)
     {
-        _peaks = _peaks.IntersectBy(alerts.Where(alert => alert.Fires).Select(alert => alert.Current.Id), each => each.Key).ToDictionary();
+        _peaks = _peaks.IntersectBy(alerts.Where(alert => alert.Fires).Select(alert => alert.Current.Id), each => each.Key)
+            .ToDictionary();
         foreach (var alert in alerts.Where(alert => alert is { Fires: true, IsOwn: true }))
         {
             var view = alert.Current;
@@ -147,7 +150,8 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             }
 
             var stored = incident.EvidenceOf(view);
-            var isNewPeak = view.Peak is { } peak && peak.Value == view.Problem.Value && peak != _peaks.GetValueOrDefault(view.Id).Peak;
+            var isNewPeak = view.Peak is { } peak && peak.Value == view.Problem.Value
+                && peak != _peaks.GetValueOrDefault(view.Id).Peak;
             if (isNewPeak)
             {
                 _peaks[view.Id] = (view.Peak, evidence);

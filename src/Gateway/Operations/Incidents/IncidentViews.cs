@@ -77,7 +77,8 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
     }
 
     /// <summary>An incident needs a new acknowledgement when it reopens, or when a more severe alert joins it.</summary>
-    private static bool StillApplies(IncidentAcknowledgement acknowledgement, List<AlertView> alerts, List<IncidentEpisode> episodes)
+    private static bool StillApplies(
+        IncidentAcknowledgement acknowledgement, List<AlertView> alerts, List<IncidentEpisode> episodes)
     {
         var firing = alerts.FindAll(alert => alert.ResolvedAt is null);
         var acknowledged = firing.Exists(alert => alert.AcknowledgedBy is not null) ? firing : alerts;
@@ -114,7 +115,8 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
             IncidentId = incident.Id,
             Evidence = alert.Evidence is not { } evidence ? null : evidence with
             {
-                Documents = [.. evidence.Documents.Where(each => rights.AllowsDocument(AccessLevels.Read, each.Collection, each.Key))],
+                Documents =
+                    [.. evidence.Documents.Where(each => rights.AllowsDocument(AccessLevels.Read, each.Collection, each.Key))],
                 Prefixes = incident.PrefixesOf(stored),
             },
         };

@@ -24,7 +24,8 @@ internal sealed class KeyPrefixRecorder(Region region, SystemSet systems, Incide
         string? cursor = null;
         for (var page = 0; page < MaxPages && (page == 0 || cursor is not null); page++)
         {
-            var keys = await system.Get<IKeyBrowser>().ListAsync(new("", [""], new(PageRows, cursor, IsPart: false)) { Delimiter = ":" });
+            var keys = await system.Get<IKeyBrowser>()
+                .ListAsync(new("", [""], new(PageRows, cursor, IsPart: false)) { Delimiter = ":" });
             found.AddRange(keys.Folders.Select(folder => new AlertPrefix($"{folder.Prefix}*", folder.Keys, folder.MemoryBytes)));
             found.AddRange(keys.Keys.Select(key => new AlertPrefix(key.Name, 1, key.MemoryBytes)).Except(found).ToList());
             cursor = keys.NextCursor;
@@ -51,7 +52,8 @@ internal sealed class KeyPrefixRecorder(Region region, SystemSet systems, Incide
             try
             {
                 var prefixes = await watch.UseAsync(ScanAsync, cancel);
-                store.Merge(incident with { Alerts = [.. incident.Alerts.Select(each => IsDue(each) ? each with { Prefixes = prefixes } : each)] });
+                store.Merge(incident with { Alerts = [.. incident.Alerts.Select(each =>
+                    IsDue(each) ? each with { Prefixes = prefixes } : each)] });
             }
             catch (RefusedRequestException)
             {
@@ -61,5 +63,6 @@ internal sealed class KeyPrefixRecorder(Region region, SystemSet systems, Incide
     }
 
     private bool IsDue(IncidentAlert alert) => alert.View.Problem.Region == region.Id
-        && alert is { Prefixes: null, View: { ResolvedAt: null, Problem.Cause: SystemCauses.OutOfMemory or SystemCauses.Evictions } };
+        && alert is { Prefixes: null,
+            View: { ResolvedAt: null, Problem.Cause: SystemCauses.OutOfMemory or SystemCauses.Evictions } };
 }

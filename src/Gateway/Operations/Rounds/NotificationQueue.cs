@@ -12,7 +12,7 @@ namespace Quorate.Gateway.Rounds;
 internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords records, TimeProvider time)
 {
     private static readonly string Returned = FormattableString.Invariant(
-        $"The problem is back, and may come and go. Its end is reported when it has stayed away for {IncidentScope.ReopenWindow.Minutes} minutes.");
+        $"The problem is back, and may come and go. Its end is reported after {IncidentScope.ReopenWindow.Minutes} quiet minutes.");
 
     private volatile IReadOnlyList<QueuedNotification> _all = [];
 
@@ -37,7 +37,8 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
         }
 
         var byIncident = alerts.ToLookup(each => each.View.IncidentId);
-        var plans = channels.Select(channel => new Plan(channel, byIncident, clusters, silenced, incidents, records, time.GetUtcNow()));
+        var plans = channels.Select(
+            channel => new Plan(channel, byIncident, clusters, silenced, incidents, records, time.GetUtcNow()));
         _all = [.. plans.SelectMany(plan => plan.NotificationsOf(alerts))];
     }
 
@@ -159,7 +160,8 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
         {
             var incident = incidents.Of(alert.View);
             var view = alert.View with { Evidence = alert.Alert.Evidence ?? incident?.EvidenceOf(alert.View) };
-            var due = new DueAlert(alert.Region.Ledger, view, ToldOf(alert), next) { EpisodeCount = incident?.Episodes().Count ?? 1 };
+            var due =
+                new DueAlert(alert.Region.Ledger, view, ToldOf(alert), next) { EpisodeCount = incident?.Episodes().Count ?? 1 };
             if (next == AlertRecord.Acknowledged)
             {
                 return due with { View = view with { AcknowledgedBy = AcknowledgerOf(alert) } };
@@ -213,7 +215,8 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             }
 
             var order = due.Min(each => OrderOf(each.View));
-            var open = byIncident[first.View.IncidentId].Where(IsOpenAtChannel).ExceptBy(due.Select(each => each.View.Id), each => each.View.Id)
+            var open = byIncident[first.View.IncidentId].Where(IsOpenAtChannel)
+                .ExceptBy(due.Select(each => each.View.Id), each => each.View.Id)
                 .ToList();
             if (first.Next == AlertStates.Firing)
             {

@@ -18,8 +18,8 @@ public sealed record AlertEvidence(DateTimeOffset At, IReadOnlyList<AlertFigure>
 /// <summary>One measurement. It has either a value with a unit, a text or a time.</summary>
 /// <param name="Name">What was measured, such as <c>failed</c>, <c>memory</c> or <c>holder</c>.</param>
 /// <param name="Unit">
-/// One of <c>jobs</c>, <c>messages</c>, <c>records</c>, <c>documents</c>, <c>blocks</c>, <c>bytes</c>, <c>seconds</c>, <c>clients</c>,
-/// <c>consumers</c>, <c>workers</c>, <c>nodes</c>: the unit of the value; null without one.
+/// One of <c>jobs</c>, <c>messages</c>, <c>records</c>, <c>documents</c>, <c>blocks</c>, <c>bytes</c>, <c>seconds</c>,
+/// <c>clients</c>, <c>consumers</c>, <c>workers</c>, <c>nodes</c>: the unit of the value; null without one.
 /// </param>
 public sealed record AlertFigure(string Name, double? Value, string? Unit, string? Text, DateTimeOffset? Time);
 

@@ -87,7 +87,9 @@ public sealed record AlertView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AlertEnding? Ending { get; init; }
 
-    /// <summary>The measurements of the affected object. Present in an incident and in notifications, if the rule has any.</summary>
+    /// <summary>
+    /// The measurements of the affected object. Present in an incident and in notifications, if the rule has any.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AlertEvidence? Evidence { get; init; }
 }

@@ -41,10 +41,14 @@ public sealed record IncidentView(
     /// <summary>The region of its first problem. Pass it as <c>region</c> to reach a region that another process serves.</summary>
     public string Region { get; init; } = "";
 
-    /// <summary>1, plus the number of times that the incident has reopened. A problem that returns within 5 minutes reopens it.</summary>
+    /// <summary>
+    /// 1, plus the number of times that the incident has reopened. A problem that returns within 5 minutes reopens it.
+    /// </summary>
     public int EpisodeCount { get; init; } = 1;
 
-    /// <summary>The account that last acknowledged the incident; null if none has, or if it has since reopened or become worse.</summary>
+    /// <summary>
+    /// The account that last acknowledged the incident; null if none has, or if it has since reopened or become worse.
+    /// </summary>
     public string? AcknowledgedBy { get; init; }
 
     /// <summary>When the incident was last acknowledged.</summary>
@@ -77,7 +81,9 @@ public sealed record IncidentDetails(IncidentView Incident, IReadOnlyList<AlertV
     /// <summary>The periods in which it was open, oldest first.</summary>
     public IReadOnlyList<IncidentEpisode> Episodes { get; init; } = [];
 
-    /// <summary>The messages to chat, Teams, mail and PagerDuty channels, oldest first. Empty without <c>cluster</c> read.</summary>
+    /// <summary>
+    /// The messages to chat, Teams, mail and PagerDuty channels, oldest first. Empty without <c>cluster</c> read.
+    /// </summary>
     public IReadOnlyList<IncidentDelivery> Deliveries { get; init; } = [];
 }
 
@@ -88,7 +94,9 @@ public sealed record IncidentEpisode(DateTimeOffset Start, DateTimeOffset? End);
 /// <summary>A message about an incident that a channel has accepted.</summary>
 /// <param name="State">One of <c>firing</c>, <c>acknowledged</c>, <c>partly_resolved</c>, <c>resolved</c>.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>: the worst of the reported alerts.</param>
-/// <param name="Key">For a problem that paged again because it was worse, its PagerDuty key without <c>quorate-</c>; otherwise null.</param>
+/// <param name="Key">
+/// For a problem that paged again because it was worse, its PagerDuty key without <c>quorate-</c>; otherwise null.
+/// </param>
 public sealed record IncidentDelivery(DateTimeOffset At, string Channel, string State, string Severity, string? Key);
 
 /// <summary>A note on an incident.</summary>

@@ -170,7 +170,9 @@ public sealed record NodeView(
     /// <summary>Whether the node's wall clock differs from the others by more than the allowed offset.</summary>
     public bool IsClockOff => Math.Abs(WallClockAheadMs ?? 0) > ClockBudgetMs;
 
-    /// <summary>Whether the node is unreachable after an orderly shutdown, or after a stop that this gateway could not classify.</summary>
+    /// <summary>
+    /// Whether the node is unreachable after an orderly shutdown, or after a stop that this gateway could not classify.
+    /// </summary>
     internal bool MayBeRestarting { get; init; }
 
     /// <summary>The organization that operates this member. Present only in Byzantine mode.</summary>

@@ -82,7 +82,9 @@ internal sealed class ProblemKindInfo(string name, RuleAttribute rule)
     /// <summary>Whether the problem's message names its cause, and not only a symptom.</summary>
     public bool IsDiagnosis => rule.IsDiagnosis;
 
-    /// <summary>The kinds that replace the problem when its object gets worse. The alert continues while one of them holds.</summary>
+    /// <summary>
+    /// The kinds that replace the problem when its object gets worse. The alert continues while one of them holds.
+    /// </summary>
     public IReadOnlyList<string> WorsensTo => rule.WorsensTo;
 
     public static ProblemKindInfo Of(string kind) => ByName.GetValueOrDefault(kind) ?? new(kind, Undeclared);

@@ -206,7 +206,9 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// <summary>Whether this gateway has seen neither progress nor a pause that is too long for the reader.</summary>
     internal bool IsUndecided { get; init; }
 
-    /// <summary>Whether the oldest unread record predates this gateway's observations, so that a backfill can look like lag.</summary>
+    /// <summary>
+    /// Whether the oldest unread record predates this gateway's observations, so that a backfill can look like lag.
+    /// </summary>
     internal bool IsAgeUnverified { get; init; }
 
     /// <summary>Estimated seconds to catch up at the rate of the last few minutes; null if the reader is not catching up.</summary>

@@ -35,7 +35,8 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
             ? finding with { Grace = Restarts.Grace, GraceFrom = nodes.Min(node => Restarting[node.Id]) }
             : finding;
 
-    public override AlertEvidence? EvidenceOf(HealthProblem problem) => problem.Info.About != ProblemObject.Log ? null : AlertFigures.Of(
+    public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
+        problem.Info.About != ProblemObject.Log ? null : AlertFigures.Of(
         Now,
         // Without a leader, no node counts as healthy, although some are running.
         AlertFigures.Value("healthy_voters", Topology.HasQuorum ? Topology.HealthyVoters : null, "nodes"),

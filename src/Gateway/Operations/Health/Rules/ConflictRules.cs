@@ -25,11 +25,13 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
             return null;
         }
 
-        var sizes = served.ConvertAll(each => each.Cluster.Peek(state => (state.Regions.Conflicts.Open, state.Regions.Conflicts.Count)));
+        var sizes = served.ConvertAll(
+            each => each.Cluster.Peek(state => (state.Regions.Conflicts.Open, state.Regions.Conflicts.Count)));
         var counts = (sizes.Sum(each => each.Open), sizes.Sum(each => each.Count));
         if (counts != _counts || (now - _scannedAt).Duration() >= ScanInterval)
         {
-            _facts = new([.. served.SelectMany(BlockedIn).DistinctBy(each => (each.Collection, each.Key)).GroupBy(each => each.Collection)]);
+            _facts = new([.. served.SelectMany(BlockedIn).DistinctBy(each => (each.Collection, each.Key))
+                .GroupBy(each => each.Collection)]);
             _counts = counts;
             _scannedAt = now;
         }

@@ -15,7 +15,9 @@ internal sealed record JobQueueFacts(SystemQueue Row, JobQueueView Jobs, DateTim
     /// <summary>Whether the jobs have waited ever since the queue was first seen, so that the wait may be much longer.</summary>
     public bool IsFirstWait { get; init; }
 
-    /// <summary>When no job was last ready. A job that is retried after a backoff keeps its time, but has not waited since then.</summary>
+    /// <summary>
+    /// When no job was last ready. A job that is retried after a backoff keeps its time, but has not waited since then.
+    /// </summary>
     public DateTimeOffset? EmptyAt { get; init; }
 
     /// <summary>Null if it is not known yet.</summary>

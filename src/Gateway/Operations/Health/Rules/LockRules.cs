@@ -97,7 +97,8 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
             GaveUp = steps.Count(step =>
                 step.Kind is LockTransitionKind.GaveUp or LockTransitionKind.Withdrawn && step.Time > hold?.AcquiredAt),
             Freed = steps.LastOrDefault(step => step.Token != 0 && step.Kind
-                is LockTransitionKind.Released or LockTransitionKind.Forced or LockTransitionKind.Expired or LockTransitionKind.SessionEnded),
+                is LockTransitionKind.Released or LockTransitionKind.Forced or LockTransitionKind.Expired
+                    or LockTransitionKind.SessionEnded),
         };
     }
 
@@ -107,7 +108,8 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
         /// <summary>Reads any lock, also one without waiters.</summary>
         public Func<string, LockFacts?> Find { get; init; } = _ => null;
 
-        public override AlertEvidence? EvidenceOf(HealthProblem problem) => Find(problem.Subject!) is not { } item ? null : AlertFigures.Of(
+        public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
+            Find(problem.Subject!) is not { } item ? null : AlertFigures.Of(
             Now,
             AlertFigures.Text("holder", item.Holder),
             AlertFigures.Time("held_since", item.HeldSince),
@@ -119,7 +121,8 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
             null => null,
             { } step when Times.Of(step.Time) < problem.Since => null,
             { Kind: LockTransitionKind.Released } step => new(AlertEndings.Released, $"{step.Owner} released the lock."),
-            { Kind: LockTransitionKind.Forced } step => new(AlertEndings.ForceReleased, $"An operator took the lock from {step.Owner}."),
+            { Kind: LockTransitionKind.Forced } step =>
+                new(AlertEndings.ForceReleased, $"An operator took the lock from {step.Owner}."),
             var step => new(AlertEndings.Expired, $"The lease or the session of {step.Owner} ended."),
         };
     }

@@ -45,7 +45,8 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
             _depths = (_depths.Later, queues.ToDictionary(queue => queue.Name, queue => queue.Ready), now);
         }
 
-        _emptyAt = queues.ToDictionary(queue => queue.Name, queue => queue.Ready == 0 ? now : _emptyAt.GetValueOrDefault(queue.Name));
+        _emptyAt = queues.ToDictionary(
+            queue => queue.Name, queue => queue.Ready == 0 ? now : _emptyAt.GetValueOrDefault(queue.Name));
         return new Facts(queues.ConvertAll(queue => queue with
         {
             OldestAt = _emptyAt[queue.Name] > queue.OldestAt ? _emptyAt[queue.Name] : queue.OldestAt,

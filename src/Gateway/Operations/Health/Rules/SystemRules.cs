@@ -34,7 +34,8 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
             null => !IsComplete,
 
             // These two replace each other, and do not depend on a reading.
-            var system when problem.Kind == ProblemKinds.GatewayPartitioned => SystemReach.IsDown(system.View) && target.Name == Gateway(),
+            var system when problem.Kind == ProblemKinds.GatewayPartitioned =>
+                SystemReach.IsDown(system.View) && target.Name == Gateway(),
             _ when problem.Kind == ProblemKinds.SystemAway && ReadByOthers.Contains(target.System) => false,
             { View.ReadAt: null } => true,
             _ when RowOf(target) is SystemLag { State: SystemStates.Unknown, LastState: not null } => true,
@@ -44,7 +45,9 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     }
 
     public override DateTimeOffset ReadAt(HealthProblem problem) =>
-        problem.Kind is ProblemKinds.SystemAway or ProblemKinds.GatewayPartitioned ? Now : SystemOf(problem.Target)?.View.ReadAt ?? Now;
+        problem.Kind is ProblemKinds.SystemAway or ProblemKinds.GatewayPartitioned
+            ? Now
+            : SystemOf(problem.Target)?.View.ReadAt ?? Now;
 
     public override AlertEvidence? EvidenceOf(HealthProblem problem)
     {
@@ -62,7 +65,8 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
             (null, _) => new(AlertEndings.Removed, $"{target.System} was no longer attached."),
             _ when problem.Kind == ProblemKinds.GatewayPartitioned && target.Name != Gateway() =>
                 new(AlertEndings.Unobserved, $"Gateway {target.Name} stopped reporting."),
-            _ when ReadByOthers.Contains(target.System) => new(AlertEndings.Cleared, $"Another gateway could read {target.System}."),
+            _ when ReadByOthers.Contains(target.System) =>
+                new(AlertEndings.Cleared, $"Another gateway could read {target.System}."),
             (_, null) when target is { Row: not null, Facet: SystemFacets.Lag or SystemFacets.Queues } =>
                 new(AlertEndings.Removed, $"{target.System} no longer listed '{target.Name}'."),
             (_, { } row) => AlertFigures.EndingOf(row),

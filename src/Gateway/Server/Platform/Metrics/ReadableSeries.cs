@@ -69,7 +69,8 @@ internal static partial class ReadableSeries
     {
         var target = problem.Target;
         var isLabel = problem.Kind != ProblemKinds.Custom && Areas.ContainsValue(problem.Info.Area);
-        return rights.Sees(problem) || (isLabel && rights.Reads(AccessAreas.Metrics, target.IsAttached ? target.System : target.Name))
+        return rights.Sees(problem)
+            || (isLabel && rights.Reads(AccessAreas.Metrics, target.IsAttached ? target.System : target.Name))
             || (target.Series is { } series && rights.Reads(AccessAreas.Cluster, null) && rights.Sees(series));
     }
 

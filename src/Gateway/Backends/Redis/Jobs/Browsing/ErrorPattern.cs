@@ -48,7 +48,8 @@ internal static partial class ErrorPattern
         foreach (var match in Variable().EnumerateMatches(headline))
         {
             var end = match.Index + match.Length;
-            if (parts is [.., var last] && headline[last.End..match.Index] is "" or ", " or ['-' or '.' or ':' or ',' or '/' or '+'])
+            if (parts is [.., var last]
+                && headline[last.End..match.Index] is "" or ", " or ['-' or '.' or ':' or ',' or '/' or '+'])
             {
                 parts[^1] = last.Start..end;
             }
