@@ -77,6 +77,12 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
 
             // The list of kinds covers the whole archive, including this process's notice that the host's disk is low.
             response["kinds"]?.AsArray().RemoveAll(kind => kind!.GetValue<string>() == "disk");
+
+            // 0.4.0 listed the silence of an incident, but left the end of that silence out of its alerts.
+            foreach (var alert in response["incident"] is null ? [] : response["alerts"]!.AsArray())
+            {
+                alert!["silencedUntil"] = null;
+            }
         }
 
         return Stored(responses).ToJsonString();
