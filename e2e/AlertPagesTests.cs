@@ -71,7 +71,7 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
         await tab.ConfirmAsync();
         await Expect(tab.Row("incident-figure", "dead")).ToHaveTextAsync("0");
         await Expect(tab.Row("incident-figure", "ready")).ToHaveTextAsync("2");
-        await Expect(tab.TestId("headline")).ToContainTextAsync("Resolved:");
+        await Expect(tab.TestId("incident-state")).ToHaveAttributeAsync("data-state", IncidentStates.Resolved);
 
         // Without a consumer, the queue would join the alerts of another test.
         await us.DeleteQueueAsync("parcels");

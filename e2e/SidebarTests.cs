@@ -61,6 +61,9 @@ public sealed class SidebarTests(Chromium browser)
             }
         }
 
+        await tab.TestId("nav-activity").ClickAsync();
+        await FollowAsync(tab, "[data-testid=nav-changes]", "/changes", reached);
+
         Assert.Empty(Lists.Except(reached));
         foreach (var address in Lists.Concat(Others.Select(other => other.Address)).Concat(OfRedis))
         {
