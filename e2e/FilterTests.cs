@@ -34,6 +34,8 @@ public sealed class FilterTests(Chromium browser)
 
         await redis.SayAsync("CONFIG SET maxmemory 1");
         await Expect(tab.QuorumSentence).ToHaveTextAsync("1 critical incident");
+        await Expect(tab.TestId("nav-topology-badge")).ToHaveTextAsync("1");
+        await Expect(tab.TestId("nav-leaders-badge")).ToHaveCountAsync(0);
         await us.ActOnNodeAsync("n1", FaultActions.Stop);
         await CheckOutageAsync(gateway, tab);
 

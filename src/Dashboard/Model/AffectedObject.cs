@@ -13,7 +13,7 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
 
     /// <summary>One alert for each of its other rules.</summary>
     public List<AlertView> OtherRules =>
-        [.. Alerts.OrderBy(alert => alert.State != AlertStates.Firing).DistinctBy(alert => alert.Rule).ExceptBy([Alert.Rule], alert => alert.Rule)];
+        [.. Alerts.OrderBy(alert => alert.State != AlertStates.Firing).ExceptBy([Alert.Rule], alert => alert.Rule)];
 
     /// <summary>The leading object comes first.</summary>
     public static List<AffectedObject> Of(IReadOnlyList<AlertView> alerts)

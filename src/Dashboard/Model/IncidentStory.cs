@@ -10,7 +10,8 @@ internal static class IncidentStory
     {
         // The second alert of a full server says the same as the first.
         var repeated = AffectedObject.Of(details.Alerts)
-            .SelectMany(each => each.Alerts.Where(alert => alert.Rule == ProblemKinds.SystemDegraded).DistinctBy(alert => alert.Problem.Subject).Skip(1))
+            .SelectMany(each => each.Alerts.Where(alert => alert.Rule == ProblemKinds.SystemDegraded)
+                .DistinctBy(alert => alert.Problem.Subject).Skip(1))
             .Select(alert => ((string?)alert.Problem.Kind, alert.Problem.Subject)).ToHashSet();
         var related = (timeline?.Entries ?? []).Where(entry => !entry.IsNearby() && entry.Kind != IncidentEntryKinds.Note)
             .Where(entry => !repeated.Contains((entry.Event.Who, entry.Event.Subject))).ToList();

@@ -14,7 +14,8 @@ public partial class TopBar(Clock clock, ShownRegion region, OtherRegions others
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Problems, Topics.Systems];
 
     /// <summary>The time picker links to the current second.</summary>
-    protected override object? RenderKey => (Sentence, others.ProblemsVersion, IsStale, Store.Topology?.Environment, clock.Now.ToUnixTimeSeconds());
+    protected override object? RenderKey =>
+        (Sentence, others.ProblemsVersion, IsStale, Store.Topology?.Environment, clock.Now.ToUnixTimeSeconds());
 
     private QuorumSentence Sentence =>
         (region.IsOpen ? QuorumSentence.Of(Store.Topology, Store.Regions, Text) : QuorumSentence.Of(Store.Topology, Text, clock))
