@@ -72,6 +72,23 @@ public sealed class NotificationRoundTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task FlappingProblem_ThatReturnsIntoAnOutage_LeavesNoKeyOpenAtThePager()
+    {
+        for (var episode = 1; episode <= 3; episode++)
+        {
+            List<Fault> faults = episode == 3 ? [Begin(SystemAway, "cache")] : [];
+            await _round.RunAsync(15);
+            faults.Add(Begin(JobsFailed, "cache/bull:mail"));
+            await _round.RunAsync(10);
+            faults.ForEach(fault => fault.To = _round.Now);
+        }
+
+        await _round.RunAsync(20);
+
+        Assert.Equal(["resolve", "resolve"], _round.Paged.GroupBy(each => each.Key).Select(key => key.Last().Action));
+    }
+
+    [Fact]
     public async Task WorseProblem_OfAnAcknowledgedAndSilencedIncident_PagesAgain_AndNeedsANewAcknowledgement()
     {
         await PutRuleAsync(QueueUnattended, """{"forMs":20000,"severity":"critical"}""");

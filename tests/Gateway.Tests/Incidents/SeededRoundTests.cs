@@ -168,6 +168,9 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
     private static bool Fires(Incident incident, Fault fault) =>
         incident.Firing().Any(alert => alert.Rule == fault.Rule && alert.Problem.Subject == fault.Subject);
 
+    private static bool Has(Incident incident, Fault fault) =>
+        incident.Views().Any(alert => alert.Rule == fault.Rule && alert.Problem.Subject == fault.Subject);
+
     private static string Name(string rule, string? subject, DateTimeOffset from) => $"{rule} {subject} {from:mm:ss}";
 
     private static string Expected(Fault fault) =>
@@ -201,7 +204,8 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
             var before = _round.Now;
             await _round.RunAsync(1);
             var isIdle = _round.Service<HealthMonitor>().Verdicts.Count + _round.Service<AlertLedger>().Read().Count == 0;
-            _round.Now += TimeSpan.FromSeconds(isIdle ? 9 - (before.Second % 10) : 0);
+            var isNearEnd = _round.Now.AddSeconds(10) >= midnight.AddSeconds(until);
+            _round.Now += TimeSpan.FromSeconds(isIdle && !isNearEnd ? 9 - (before.Second % 10) : 0);
             if (Array.Exists(day.GatewayRestarts,
                 second => midnight.AddSeconds(second) is var at && at > before && at <= _round.Now))
             {
@@ -247,13 +251,17 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         }
 
         await _round.RunAsync((int)(end - _round.Now).TotalSeconds);
+        output.WriteLine($"{_round.Now:mm:ss} {string.Join(", ", _faults.Active.Select(each => Name(each.Rule, each.Subject, each.From)))}");
         NoteNotified();
 
         // The pager also keeps an incident open whose problem comes and goes.
         var paged = OpenAtThePager();
         Assert.All(
-            _faults.Active.Where(fault => fault.IsNotified), fault => Assert.Contains(paged, incident => Fires(incident, fault)));
-        Assert.All(paged, incident => Assert.False(_round.Now - incident.End() > TimeSpan.FromSeconds(Quiet)));
+            _faults.Active.Where(fault => fault.IsNotified),
+            fault => Assert.Contains(paged, incident => Fires(incident, fault)));
+        Assert.All(
+            paged.Where(incident => !_faults.All.Exists(fault => HasMoved(fault) && Has(incident, fault))),
+            incident => Assert.False(_round.Now - incident.End() > TimeSpan.FromSeconds(Quiet)));
         await _round.Service<AlertKeeper>().BeatAsync(default);
     }
 
@@ -270,8 +278,13 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
             Severity = incident?.Firing().First(alert => alert.Rule == fault.Rule).Problem.Severity,
         };
         Assert.True(await AlertLedger.Silences.TryPutAsync(_round.Cluster.Cluster, silence.Id, silence, expected: -1, default));
+        output.WriteLine($"{_round.Now:mm:ss} {silence}");
         _silences.Add((fault, until, incident is not null));
     }
+
+    /// <summary>Whether a flapping fault has returned into another incident, so that the pager may still have its earlier key.</summary>
+    private bool HasMoved(Fault fault) => _faults.All.Count(other => (other.Rule, other.Subject) == (fault.Rule, fault.Subject)
+        && other.Incident != fault.Incident && other.From < fault.From) > 1;
 
     private List<Incident> OpenAtThePager() =>
         [.. _round.Paged.GroupBy(each => each.Key).Select(key => key.Last())

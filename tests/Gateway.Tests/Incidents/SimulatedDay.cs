@@ -33,7 +33,6 @@ internal sealed class SimulatedDay
     private readonly Group[] _groups;
     private readonly Period[] _deploys, _nodes, _brokers, _replica, _failover, _retries;
     private int _second;
-    private int _faultAt;
     private long _mail;
     private int _oldestMail;
 
@@ -45,7 +44,7 @@ internal sealed class SimulatedDay
         _nodes = Rolling(random.Next(9 * 3600, 10 * 3600));
         _brokers = Rolling(random.Next(13 * 3600, 14 * 3600));
         _replica = Rolling(random.Next(16 * 3600, 17 * 3600))[..2];
-        _failover = [new(_replica[0].End + 1, random.Next(2, 7))];
+        _failover = [new(_replica[0].End, random.Next(2, 7))];
         GatewayRestarts = [_nodes[1].Start + 10, BatchAt + random.Next(400, 900), random.Next(20 * 3600, 21 * 3600)];
         _groups =
         [
@@ -76,15 +75,7 @@ internal sealed class SimulatedDay
 
     public int[] GatewayRestarts { get; }
 
-    public RealFault? Fault
-    {
-        get;
-        set
-        {
-            field = value;
-            _faultAt = _second;
-        }
-    }
+    public RealFault? Fault { get; set; }
 
     private DateTimeOffset Now => At(_second);
 
@@ -181,7 +172,10 @@ internal sealed class SimulatedDay
             return null;
         }
 
-        var primary = new SystemMember("r1", "primary", SystemStates.Ok, "r1");
+        // The replica restarts first. After the failover, the former primary does.
+        var (leading, following) = _second < _failover[0].Start ? ("r1", "r2") : ("r2", "r1");
+        var primary = new SystemMember(leading, "primary", SystemStates.Ok, leading);
+        var replica = Array.Exists(_replica, Covers) ? SystemStates.Unreachable : SystemStates.Ok;
         var workers = IsDeploying || Fault == RealFault.WorkersDie ? 0 : 2;
         var reports = _second < BatchAt ? 0 : Math.Max(0, 20_000 - (10 * (_second - BatchAt)));
 
@@ -195,8 +189,8 @@ internal sealed class SimulatedDay
             Fault == RealFault.RedisIsFull
                 ? primary with { State = SystemStates.Full, Cause = SystemCauses.OutOfMemory, RejectsWrites = "It is out of memory." }
                 : primary,
-            new SystemMember("r2", "replica", Array.Exists(_replica, Covers) ? SystemStates.Unreachable : SystemStates.Ok, "r2"),
-            Jobs("mail", _mail, At(_oldestMail), Fault == RealFault.JobFails && _second > _faultAt ? 1 : 0, workers),
+            new SystemMember(following, "replica", replica, following),
+            Jobs("mail", _mail, At(_oldestMail), Fault == RealFault.JobFails ? 1 : 0, workers),
             Jobs("reports", reports, At(BatchAt), failed: 0, workers: 2),
             Jobs("hooks", pending, Now.AddHours(-1), failed: 0, workers: 2),
             new SystemLag("senders", "group", SystemStates.Ok, "outbox", "records", 1, [stream]) { Pending = pending },

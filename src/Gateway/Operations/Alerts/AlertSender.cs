@@ -136,16 +136,19 @@ internal sealed class AlertSender(
             _summarizedAt[KeyOf(queued)] = time.GetUtcNow();
         }
 
-        foreach (var sent in own.Select(item => item.Alert).Where(_ => channel.IsForPeople)
-            .GroupBy(alert => alert.View.IncidentId!))
+        var reported = own.Select(item => item.Alert).Where(_ => channel.IsForPeople);
+        foreach (var sent in reported.GroupBy(alert => alert.View.IncidentId!))
         {
             var severity = sent.Select(alert => alert.View.Problem.Severity).MinBy(ProblemGrouping.Order)!;
-            incidents.Note(sent.Key, new(time.GetUtcNow(), channel.View.Name, sent.First().Next, severity, queued.Key));
+            var delivery = new IncidentDelivery(time.GetUtcNow(), channel.View.Name, sent.First().Next, severity, queued.Key);
+            foreach (var id in queued.FormerIds.Prepend(sent.Key))
+            {
+                incidents.Note(id, delivery);
+            }
         }
 
         static Notification Under(string id, Notification message) =>
-            message with { Alerts = [.. message.Alerts.Select(alert =>
-                alert with { Group = alert.Group! with { IncidentId = id } })] };
+            message with { Alerts = [.. message.Alerts.Select(each => each with { Group = each.Group! with { IncidentId = id } })] };
     }
 
     /// <summary>Returns the alerts that this gateway sends. If neither the cluster nor the archive can decide, a duplicate is better than a loss.</summary>

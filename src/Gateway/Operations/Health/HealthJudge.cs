@@ -116,12 +116,13 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     private static bool Waits(HealthRule rule, Finding found, HealthProblem problem, AreaFacts area, HealthFacts facts)
     {
         // One reading does not show that a condition has lasted until the next poll.
-        var isUnconfirmed = rule.After > TimeSpan.Zero && area.ReadAt(problem) - problem.Since < rule.After - ReadingDelay;
+        var seenUntil = new[] { facts.Now, area.ReadAt(problem) + ReadingDelay }.Min();
+        var isUnconfirmed = rule.After > TimeSpan.Zero && seenUntil - problem.Since < rule.After;
 
         var info = problem.Info;
         var isTuned = rule.After < info.After || rule.Expression != info.Expression;
         var graceFrom = found.GraceFrom > problem.Since ? found.GraceFrom.Value : problem.Since;
-        var isRoutine = !isTuned && facts.Now < graceFrom + found.Grace && facts.Now < problem.Since + Finding.MaxGrace;
+        var isRoutine = !isTuned && found.Grace > TimeSpan.Zero && seenUntil < graceFrom + found.Grace && facts.Now < problem.Since + Finding.MaxGrace;
 
         var stall = facts.Areas.OfType<GatewayFacts>().FirstOrDefault()?.Stall;
         var mayBeOwnStall = facts.Now - stall?.EndedAt < StallWatch.Recovery && rule.Kind != ProblemKinds.GatewayStalled;

@@ -11,6 +11,15 @@ internal sealed class IncidentIndex(IEnumerable<Incident> incidents)
     public Incident? Of(AlertView alert) => _byAlert[alert.Id]
         .MaxBy(incident => incident.Views().First(each => each.Id == alert.Id).ResolvedAt ?? DateTimeOffset.MaxValue);
 
+    /// <summary>The other incidents that have one of the problems of an alert's incident.</summary>
+    public IEnumerable<Incident> WithSameProblems(AlertView alert)
+    {
+        var own = Of(alert);
+        var keys = (own?.Views() ?? []).Select(each => Incident.KeyOf(each.Problem)).ToHashSet();
+        return _byAlert.SelectMany(same => same).Distinct()
+            .Where(other => other != own && other.Views().Any(each => keys.Contains(Incident.KeyOf(each.Problem))));
+    }
+
     /// <summary>Every id that an incident of the alert has had.</summary>
     public IEnumerable<string> IdsOf(AlertView alert) => _byAlert[alert.Id].SelectMany(incident => incident.Ids());
 }

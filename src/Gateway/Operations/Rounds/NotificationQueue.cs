@@ -96,12 +96,14 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             .Where(each => OrderOf(each.View) <= OrderOf(alert.View)).Select(each => each.View.AcknowledgedBy)
             .FirstOrDefault(account => account is not null);
 
-        private IEnumerable<IncidentDelivery> DeliveriesOf(AlertView alert) =>
-            incidents.Of(alert)?.Deliveries.Where(each => each.Channel == channel.View.Name) ?? [];
+        private IEnumerable<IncidentDelivery> UnresolvedIn(Incident? incident) =>
+            (incident?.Deliveries ?? []).Where(each => each.Channel == channel.View.Name).Reverse()
+                .TakeWhile(each => each.State != AlertStates.Resolved);
 
         /// <returns>Null if the channel receives nothing about the alert now.</returns>
         private string? NextOf(Candidate alert) => (alert.View.State, ToldOf(alert)) switch
         {
+            (AlertStates.Firing, AlertStates.Firing or AlertRecord.Acknowledged) when HasMoved(alert.View) => AlertStates.Firing,
             (AlertStates.Firing, AlertStates.Firing) when channel.FollowsIncidents && AcknowledgerOf(alert) is not null =>
                 AlertRecord.Acknowledged,
 
@@ -114,6 +116,11 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             (AlertStates.Resolved, _) when IsOpenAtChannel(alert) && !AwaitsSuccessor(alert) && !IsHeld(alert) => EndOf(alert),
             _ => null,
         };
+
+        /// <summary>Whether people know an alert only from an earlier incident, whose end they have not received.</summary>
+        private bool HasMoved(AlertView alert) => channel.IsForPeople && alert.SilencedUntil is null
+            && incidents.Of(alert) is { } own && !UnresolvedIn(own).Any()
+            && incidents.WithSameProblems(alert).Any(other => other.Deliveries.Any(each => each.Channel == channel.View.Name));
 
         /// <summary>People read "resolved" only when the whole incident is.</summary>
         private string? EndOf(Candidate alert)
@@ -146,7 +153,7 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
 
             var isPending = alert.Region.Evaluation.Verdicts
                 .Any(verdict => verdict.Rule == view.Rule && verdict.Problem.Subject == view.Problem.Subject && !verdict.IsUnknown);
-            return DeliveriesOf(view).Any(each => each.State == AlertStates.Firing && each.At > firstEnd)
+            return UnresolvedIn(incidents.Of(view)).Any(each => each.State == AlertStates.Firing && each.At > firstEnd)
                 && now - view.ResolvedAt < (isPending ? 2 : 1) * IncidentScope.ReopenWindow;
         }
 
@@ -225,9 +232,12 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
                 return isWorse ? notification with { Key = $"{first.View.IncidentId}-{first.View.Id}" } : notification;
             }
 
-            var keys = DeliveriesOf(first.View).Reverse().TakeWhile(each => each.State != AlertStates.Resolved)
+            // A problem can return into another incident before the channel has received its end. The earlier key ends with it.
+            var inherited = incidents.WithSameProblems(first.View)
+                .Where(other => UnresolvedIn(other).Any() && !byIncident[other.Id].Any(IsOpenAtChannel)).ToList();
+            var keys = inherited.Append(incidents.Of(first.View)).SelectMany(UnresolvedIn)
                 .Where(each => first.Next == AlertStates.Resolved || ProblemGrouping.Order(each.Severity) >= order)
-                .Select(each => each.Key).OfType<string>();
+                .Select(each => each.Key).OfType<string>().Concat(inherited.SelectMany(other => other.Ids()));
             return notification with
             {
                 FormerIds = [.. due.SelectMany(each => incidents.IdsOf(each.View)).Concat(keys).Except([first.View.IncidentId!])],
