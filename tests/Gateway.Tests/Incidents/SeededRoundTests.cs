@@ -297,6 +297,9 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
             fault.IsNotified |= !_silences.Exists(silence => silence.Until > _round.Now && (silence.IsOfIncident
                 ? silence.Like.Incident == fault.Incident && (silence.Like.IsCritical || !fault.IsCritical) && !fault.IsEarly
                 : silence.Like.Rule == fault.Rule && (silence.Like.Subject ?? fault.Subject) == fault.Subject));
+
+            // It has joined its outage by now.
+            fault.IsEarly = false;
         }
     }
 }
