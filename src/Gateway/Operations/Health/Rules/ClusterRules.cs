@@ -117,7 +117,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         from node in facts.Topology.Nodes
         let words = node.Health switch
         {
-            _ when facts.IsOnlyUnreachableHere(node) => $"is unreachable from gateway {facts.Gateway}, but the leader reaches it",
+            _ when facts.IsOnlyUnreachableHere(node) => $"is unreachable from gateway {facts.Gateway}",
             NodeHealths.Unreachable => "is down (not responding)",
             NodeHealths.Stopped => "is down (stopped)",
             NodeHealths.Isolated when facts.Topology.HasQuorum => "is partitioned from the leader",
