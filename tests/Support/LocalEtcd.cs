@@ -6,6 +6,11 @@ internal sealed class LocalEtcd(LocalServer[] members) : IAsyncDisposable
     /// <summary>Of the user that <see cref="EnableAuthAsync"/> creates, for a URL.</summary>
     public const string Credentials = "quorate:p%40ss@";
 
+    /// <summary><c>QUORATE_TEST_ETCD</c> is the path of another etcd than the one on the <c>PATH</c>.</summary>
+    private static readonly string Program = Environment.GetEnvironmentVariable("QUORATE_TEST_ETCD") is [_, ..] path
+        ? path
+        : "etcd";
+
     public LocalServer[] Members => members;
 
     public string Hosts => string.Join(',', members.Select(member => member.Address));
@@ -13,7 +18,7 @@ internal sealed class LocalEtcd(LocalServer[] members) : IAsyncDisposable
     public static async Task<LocalEtcd> StartAsync(int count = 1, params string[] options)
     {
         var peers = Array.ConvertAll(FreePort.Next(count), port => $"http://127.0.0.1:{port}");
-        var etcd = new LocalEtcd([.. FreePort.Next(count).Select((port, i) => new LocalServer("etcd", port,
+        var etcd = new LocalEtcd([.. FreePort.Next(count).Select((port, i) => new LocalServer(Program, port,
         [
             $"--name=e{i + 1}", $"--listen-client-urls=http://127.0.0.1:{port}", $"--advertise-client-urls=http://127.0.0.1:{port}", $"--listen-peer-urls={peers[i]}",
             $"--initial-advertise-peer-urls={peers[i]}", $"--initial-cluster={string.Join(',', peers.Select((peer, n) => $"e{n + 1}={peer}"))}", "--election-timeout=500", "--bcrypt-cost=4", .. options,

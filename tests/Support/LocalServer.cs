@@ -15,7 +15,7 @@ internal class LocalServer(string program, int port, string[] arguments) : IAsyn
 
     public string Address => $"127.0.0.1:{port}";
 
-    public string Folder { get; } = Directory.CreateTempSubdirectory($"quorate-{program}-").FullName;
+    public string Folder { get; } = Directory.CreateTempSubdirectory($"quorate-{Path.GetFileName(program)}-").FullName;
 
     public int Id => _process!.Id;
 

@@ -56,6 +56,34 @@ public sealed class EtcdCompatibilityTests(GuardedFixture gateways)
     }
 
     [EtcdFact]
+    public async Task Connection_WhoseTokenEnds_AuthenticatesAgain_InEveryConcurrentCall_AndAfterAFailedMember()
+    {
+        await using var stub = await StubEtcd.StartAsync();
+        await stub.Etcd.EnableAuthAsync(DocumentedPermissions.LogBackends, "Run on the default prefix");
+        var address = ConnectionString.Parse($"etcd://{LocalEtcd.Credentials}{stub.Address},{stub.Etcd.Hosts}");
+        using var connection = new EtcdConnection(address);
+        await ReadAsync();
+
+        // Deleting a user ends its tokens.
+        foreach (var failsOver in (bool[])[false, true])
+        {
+            await stub.Etcd.SayAsync("--user=root:r user delete quorate");
+            await stub.Etcd.SayAsync("--user=root:r user add quorate:p@ss");
+            await stub.Etcd.SayAsync("--user=root:r user grant-role quorate quorate");
+            if (failsOver)
+            {
+                stub.Errors["Range"] = StubEtcd.Learner;
+            }
+
+            await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => ReadAsync()));
+        }
+
+        Assert.Equal(stub.Etcd.Hosts, connection.Host);
+
+        Task<RangeResponse> ReadAsync() => connection.RangeAsync(new(EtcdConnection.Prefix("quorate/")), default);
+    }
+
+    [EtcdFact]
     public async Task Log_WhenStatusAndCompactNeedRoot_RunsAndTrims_AndNamesBoth()
     {
         await using var stub = await StubEtcd.StartAsync();

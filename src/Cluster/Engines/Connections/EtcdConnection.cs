@@ -9,10 +9,13 @@ namespace Quorate.Engines.Connections;
 /// <summary>Asks one member of an etcd, and the next once that has failed. Signs in where the connection string has a user, and again when the token has ended.</summary>
 public sealed class EtcdConnection(ConnectionString address) : IDisposable
 {
+    private const int MaxRenewals = 3;
+
     private readonly ConcurrentDictionary<string, GrpcChannel> _channels = new();
+    private readonly SemaphoreSlim _authenticating = new(1);
 
     // Empty while etcd has authentication turned off.
-    private volatile string? _token;
+    private string? _token;
     private int _current;
 
     public string Host => address.Hosts[_current];
@@ -50,33 +53,30 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
     }));
 
     /// <exception cref="RpcException">etcd does not answer, or refuses the password.</exception>
-    public async ValueTask<CallOptions> OptionsAsync(CancellationToken cancel)
-    {
-        if (address.User is null)
-        {
-            return new CallOptions(cancellationToken: cancel);
-        }
-
-        var token = _token ??= await AuthenticateAsync(cancel);
-        return token == "" ? new CallOptions(cancellationToken: cancel) : new CallOptions([new("token", token)], cancellationToken: cancel);
-    }
+    public async ValueTask<CallOptions> OptionsAsync(CancellationToken cancel) => OptionsOf(await TokenAsync(cancel), cancel);
 
     /// <summary>Makes a call that does no harm when it is made twice.</summary>
     /// <param name="member">As <c>host:port</c>; null: any.</param>
     /// <exception cref="RpcException">etcd does not answer, or refuses.</exception>
     public async Task<T> AskAsync<T>(Func<GrpcChannel, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancel, string? member = null)
     {
-        for (var attempt = 1; ; attempt++)
+        var attempt = 1;
+        var renewals = 0;
+        while (true)
         {
             var asked = _current;
+            string? token = null;
             try
             {
-                using var answer = call(Channel(member ?? address.Hosts[asked]), await OptionsAsync(cancel));
+                token = await TokenAsync(cancel);
+                using var answer = call(Channel(member ?? address.Hosts[asked]), OptionsOf(token, cancel));
                 return await answer;
             }
-            catch (RpcException error) when (attempt == 1 && _token is not null && error.StatusCode is StatusCode.Unauthenticated or StatusCode.InvalidArgument)
+            catch (RpcException error) when (token is not null && renewals < MaxRenewals && RejectsToken(error))
             {
-                _token = null;
+                // A concurrent call may already have replaced the token.
+                Interlocked.CompareExchange(ref _token, null, token);
+                renewals++;
             }
             catch (Exception error) when (member is null && CanTryAnotherMember(error))
             {
@@ -85,6 +85,8 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
                 {
                     throw;
                 }
+
+                attempt++;
             }
         }
     }
@@ -122,6 +124,34 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
     private static bool CanTryAnotherMember(Exception error) =>
         error is OperationCanceledException or RpcException { StatusCode: StatusCode.Unavailable or StatusCode.Internal }
         || (error is RpcException { StatusCode: StatusCode.FailedPrecondition } rejection && rejection.Status.Detail.Contains("not supported for learner"));
+
+    /// <summary>etcd reports a missing token, and one from before a change of users or roles, as an invalid argument.</summary>
+    private static bool RejectsToken(RpcException error) => error.StatusCode == StatusCode.Unauthenticated
+        || error.Status.Detail.Contains("user name is empty") || error.Status.Detail.Contains("revision of auth store is old");
+
+    private static CallOptions OptionsOf(string? token, CancellationToken cancel) =>
+        string.IsNullOrEmpty(token) ? new(cancellationToken: cancel) : new([new("token", token)], cancellationToken: cancel);
+
+    /// <returns>Null without a user.</returns>
+    private async ValueTask<string?> TokenAsync(CancellationToken cancel)
+    {
+        var token = Volatile.Read(ref _token);
+        if (token is not null || address.User is null)
+        {
+            return token;
+        }
+
+        // etcd hashes the password for each authentication, so concurrent calls share one.
+        await _authenticating.WaitAsync(cancel);
+        try
+        {
+            return _token ??= await AuthenticateAsync(cancel);
+        }
+        finally
+        {
+            _authenticating.Release();
+        }
+    }
 
     /// <returns>The token, or an empty string if authentication is not enabled. Once it is, the next request fails and authenticates again.</returns>
     private async Task<string> AuthenticateAsync(CancellationToken cancel)

@@ -56,7 +56,8 @@ internal sealed class EtcdKeyBrowser(EtcdConnection connection, Budget budget) :
             from = listing.FirstShown(from ?? end);
         }
 
-        var (sizes, expiries) = (await SizesAsync(keys), await ExpiriesAsync(keys));
+        var sizes = await ReadSizesAndLeasesAsync(keys);
+        var expiries = await ExpiriesAsync(keys);
         var rows = keys.Select(key => (
             KeyListing.ByteString(key.Key.Span),
             KeyFormat.KeyOf(key.Key.ToByteArray(), SystemKeyTypes.Text, sizes.GetValueOrDefault(key.Key), null, expiries.GetValueOrDefault(key.Lease))));
@@ -92,16 +93,31 @@ internal sealed class EtcdKeyBrowser(EtcdConnection connection, Budget budget) :
 
     private Task<RangeResponse> RangeAsync(RangeRequest range) => budget.AskAsync("Range", cancel => connection.RangeAsync(range, cancel));
 
-    private async Task<Dictionary<ByteString, long?>> SizesAsync(List<KeyValue> keys)
+    /// <summary>
+    /// Also sets the lease of each key. etcd 3.7 omits it from a range of keys only, unless that is sorted by value.
+    /// </summary>
+    private async Task<Dictionary<ByteString, long?>> ReadSizesAndLeasesAsync(List<KeyValue> keys)
     {
-        var (sizes, bytes) = (new Dictionary<ByteString, long?>(), 0L);
-        foreach (var some in keys.Chunk(ValuesPerRequest).TakeWhile(_ => bytes < MaxValueBytes))
+        var sizes = new Dictionary<ByteString, long?>();
+        var bytes = 0L;
+        foreach (var some in keys.Chunk(ValuesPerRequest))
         {
-            var values = await budget.AskAsync(
-                "Range", cancel => Task.WhenAll(some.Select(key => connection.RangeAsync(new() { Key = key.Key, Serializable = true }, cancel))), some.Length);
-            foreach (var found in values.SelectMany(response => response.Kvs))
+            var omitsValues = bytes >= MaxValueBytes;
+            var ranges = some.Select(key => new RangeRequest
             {
-                (sizes[found.Key], bytes) = (found.Value.Length, bytes + found.Value.Length);
+                Key = key.Key,
+                Serializable = true,
+                KeysOnly = omitsValues,
+                SortTarget = RangeRequest.Types.SortTarget.Value,
+            });
+            var responses = await budget.AskAsync(
+                "Range", cancel => Task.WhenAll(ranges.Select(range => connection.RangeAsync(range, cancel))), some.Length);
+            foreach (var (key, response) in some.Zip(responses).Where(each => each.Second.Kvs.Count > 0))
+            {
+                var found = response.Kvs[0];
+                key.Lease = found.Lease;
+                sizes[key.Key] = omitsValues ? null : found.Value.Length;
+                bytes += found.Value.Length;
             }
         }
 
