@@ -49,6 +49,18 @@ public sealed class KafkaLogTests : EngineContract, IDisposable
             Assert.ThrowsAnyAsync<Confluent.Kafka.KafkaException>(() => FirstAsync(engine.Commands)));
     }
 
+    /// <summary>The mock never responds to DescribeConfigs or CreateTopics.</summary>
+    [Theory]
+    [InlineData("quorate")]
+    [InlineData("missing")]
+    [Trait("Category", "Slow")]
+    public async Task Prepare_ThatTimesOut_FailsInsteadOfGivingAdvice(string topic)
+    {
+        using var engine = new KafkaEngine(ConnectionString.Parse($"kafka://{_kafka.Hosts}/{topic}"));
+
+        await Assert.ThrowsAnyAsync<Confluent.Kafka.KafkaException>(() => engine.PrepareAsync(default));
+    }
+
     protected override ILogEngine Open() => new KafkaEngine(ConnectionString.Parse(_kafka.Log));
 
     protected override async Task DisturbAsync(Func<Task> progress)

@@ -24,13 +24,21 @@ public sealed class KafkaConnection : IDisposable
     private readonly Lock _gate = new();
     private volatile Error? _lastError;
     private volatile bool _hasResponded;
+    private volatile string[] _discovered;
     private bool _isDisposed;
     private int _metadataCalls;
 
     /// <param name="createsTopics">Whether a broker may create a topic because it is named.</param>
     public KafkaConnection(ConnectionString address, bool createsTopics = false)
+        : this(address, createsTopics, [])
+    {
+    }
+
+    /// <param name="discovered">The brokers that an earlier connection has found, as <c>host:port</c>.</param>
+    public KafkaConnection(ConnectionString address, bool createsTopics, string[] discovered)
     {
         _address = address;
+        _discovered = discovered;
         var settings = _producing = new ProducerConfig(Settings())
         {
             Acks = Acks.All,
@@ -59,6 +67,10 @@ public sealed class KafkaConnection : IDisposable
     /// <inheritdoc cref="IsOld"/>
     public static bool IsOldBroker(ConnectionString address) => address["version"] is { } version && Version.Parse(version) < new Version(0, 10);
 
+    /// <summary>The brokers of a cluster, as <c>host:port</c>.</summary>
+    public static string[] HostsOf(Metadata metadata) =>
+        [.. metadata.Brokers.Select(each => each.Host.Contains(':') ? $"[{each.Host}]:{each.Port}" : $"{each.Host}:{each.Port}")];
+
     /// <param name="topic">Null: of all topics.</param>
     /// <exception cref="KafkaException">With the reason why a connection failed last: a request only says that it timed out, also when a password is wrong.</exception>
     public async Task<Metadata> MetadataAsync(string? topic, TimeSpan patience)
@@ -67,6 +79,7 @@ public sealed class KafkaConnection : IDisposable
         {
             var metadata = await Blocking(() => GetMetadata(topic, patience));
             (_lastError, _hasResponded) = (null, true);
+            _discovered = HostsOf(metadata);
             return metadata;
         }
         catch (KafkaException error) when (!_hasResponded && error.Error.Code is ErrorCode.Local_Transport or ErrorCode.Local_TimedOut
@@ -237,9 +250,12 @@ public sealed class KafkaConnection : IDisposable
         return reason[..Math.Min(reason.Length, MaxTokenFailureLength)];
     }
 
+    /// <summary>A new client must also connect while the brokers in the connection string are down.</summary>
+    private string BootstrapServers() => string.Join(',', _address.Hosts.Union(_discovered));
+
     private Dictionary<string, string> Settings() => new Dictionary<string, string?>
     {
-        ["bootstrap.servers"] = string.Join(',', _address.Hosts),
+        ["bootstrap.servers"] = BootstrapServers(),
         ["client.id"] = "quorate",
         ["reconnect.backoff.max.ms"] = "1000",
 
@@ -269,5 +285,6 @@ public sealed class KafkaConnection : IDisposable
     }.Where(setting => setting.Value is not null).ToDictionary(setting => setting.Key, setting => setting.Value!);
 
     private IProducer<byte[]?, byte[]?> CreateProducer(ProducerConfig settings, Action<Error>? failed = null) =>
-        new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => (Note + failed)(error)).Build();
+        new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(settings.ToDictionary()) { BootstrapServers = BootstrapServers() })
+            .SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => (Note + failed)(error)).Build();
 }

@@ -80,6 +80,12 @@ public sealed class KafkaEngine : ILogEngine
 
     public void Dispose() => _kafka.Dispose();
 
+    /// <summary>Such an error propagates, and the caller prepares the log again. A new topic can be unknown for a moment.</summary>
+    private static bool IsTransient(ErrorCode code) => code is ErrorCode.Local_TimedOut or ErrorCode.Local_TimedOutQueue
+        or ErrorCode.Local_Transport or ErrorCode.Local_AllBrokersDown or ErrorCode.Local_Resolve or ErrorCode.Local_DestroyBroker
+        or ErrorCode.RequestTimedOut or ErrorCode.NetworkException or ErrorCode.NotController or ErrorCode.BrokerNotAvailable
+        or ErrorCode.LeaderNotAvailable or ErrorCode.ThrottlingQuotaExceeded or ErrorCode.UnknownTopicOrPart;
+
     private async Task<IEnumerable<string>> PrepareAsync(string topic, Metadata cluster)
     {
         var isUnsafe = _address.Has("unsafe");
@@ -104,12 +110,13 @@ public sealed class KafkaEngine : ILogEngine
             _needed = int.Parse(settings.GetValueOrDefault(InSync, "2"), CultureInfo.InvariantCulture);
             return Judge(topic, copies ?? Copies, settings);
         }
-        catch (KafkaException error) when (KafkaConnection.CauseOf(error) is { Code: not ErrorCode.UnknownTopicOrPart } cause)
+        catch (KafkaException error) when (KafkaConnection.CauseOf(error) is { } cause && !IsTransient(cause.Code))
         {
-            // A new topic can be unknown for a moment. That error propagates, and the next attempt checks the topic.
+            var isDenied = cause.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed;
+            var advice = isDenied ? " Grant DescribeConfigs on the topic." : "";
             var names = string.Join(", ", Safe.Select(rule => rule.Name));
             return Judge(topic, copies ?? Copies, new Dictionary<string, string>())
-                .Append($"The settings {names} of the topic '{topic}' cannot be checked ({cause.Reason}). Grant DescribeConfigs on the topic.");
+                .Append($"The settings {names} of the topic '{topic}' cannot be checked ({cause.Reason}).{advice}");
         }
     }
 
@@ -129,6 +136,11 @@ public sealed class KafkaEngine : ILogEngine
             }
             catch (KafkaException error) when (KafkaConnection.CauseOf(error) is { Code: not ErrorCode.TopicAlreadyExists } cause)
             {
+                if (IsTransient(cause.Code) && !_address.Has("unsafe"))
+                {
+                    throw;
+                }
+
                 if (cause.Code is not (ErrorCode.PolicyViolation or ErrorCode.InvalidConfig) || attempt == Omissions.Length - 1)
                 {
                     return (cause.Reason, false);

@@ -27,6 +27,9 @@ internal sealed record Frame(FrameKind Kind, long Id = 0, long Session = 0, stri
 
     public byte[] Body { get; init; } = [];
 
+    /// <summary>The brokers that the gateway knows, separated by commas. A restarted worker connects to them too.</summary>
+    public string Brokers { get; init; } = "";
+
     /// <summary>Skips whatever the runtime or a startup hook printed before the greeting.</summary>
     public static void ReadGreeting(BinaryReader reader)
     {
@@ -42,6 +45,7 @@ internal sealed record Frame(FrameKind Kind, long Id = 0, long Session = 0, stri
     {
         var frame = new Frame((FrameKind)reader.ReadByte(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadString(), reader.ReadString())
         {
+            Brokers = reader.ReadString(),
             Body = reader.ReadInt32() is >= 0 and <= MaxBodyBytes and var length ? new byte[length] : throw new IOException("A frame is too large."),
         };
         reader.BaseStream.ReadExactly(frame.Body);
@@ -55,6 +59,7 @@ internal sealed record Frame(FrameKind Kind, long Id = 0, long Session = 0, stri
         writer.Write(Session);
         writer.Write(Address);
         writer.Write(Type);
+        writer.Write(Brokers);
         writer.Write(Body.Length);
         writer.Write(Body);
         writer.Flush();

@@ -20,6 +20,7 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
     private readonly Budget _budget;
     private readonly KafkaSupervisor _supervisor;
     private WorkerConnection? _used;
+    private volatile string _brokers = "";
     private bool _isDisposed;
 
     public KafkaClient(ConnectionString address, Budget budget, KafkaSupervisor supervisor)
@@ -64,7 +65,11 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
     /// <exception cref="IOException">The worker failed, so the outcome is unknown.</exception>
     public async Task<T> CallAsync<T>(KafkaCall<T> call, CancellationToken cancel)
     {
-        var frame = new Frame(FrameKind.Call, 0, _session, _address.WithSecrets, call.GetType().FullName!) { Body = PipeJson.Write<object>(call) };
+        var frame = new Frame(FrameKind.Call, 0, _session, _address.WithSecrets, call.GetType().FullName!)
+        {
+            Brokers = _brokers,
+            Body = PipeJson.Write<object>(call),
+        };
         var worker = await _supervisor.ConnectAsync().WaitAsync(cancel);
         cancel.ThrowIfCancellationRequested();
         Task<byte[]> response;
@@ -74,7 +79,13 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
             response = _isDisposed ? throw new IOException("The system was detached.") : (_used = worker).CallAsync(frame, cancel);
         }
 
-        return PipeJson.Read<T>(await response);
+        var result = PipeJson.Read<T>(await response);
+        if (result is Metadata metadata)
+        {
+            _brokers = string.Join(',', KafkaConnection.HostsOf(metadata));
+        }
+
+        return result;
     }
 
     public void Dispose()

@@ -7,7 +7,7 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Kafka.Worker;
 
 /// <summary>The worker's clients for one attached system. They are disposed after the system is detached and its last call has ended.</summary>
-internal sealed class KafkaSession(string connectionString)
+internal sealed class KafkaSession(string connectionString, string brokers)
 {
     private const int MaxExclusiveClients = 8;
     private const int CoordinatorRetryMs = 200;
@@ -22,7 +22,9 @@ internal sealed class KafkaSession(string connectionString)
     public ConnectionString Address => field ??= ConnectionString.Parse(connectionString);
 
     /// <summary>The shared client. Requests to a group's coordinator must use <see cref="AtCoordinatorAsync"/> instead.</summary>
-    public KafkaConnection Kafka => Resource(() => new KafkaConnection(Address));
+    public KafkaConnection Kafka =>
+        Resource(
+            () => new KafkaConnection(Address, createsTopics: false, brokers.Split(',', StringSplitOptions.RemoveEmptyEntries)));
 
     /// <summary>Returns the session's only instance of a type, for state that outlasts a call. It is lost when the worker restarts.</summary>
     public T Resource<T>(Func<T> create)

@@ -72,7 +72,8 @@ internal sealed class KafkaWorker(Stream input, Stream output)
         switch (frame.Kind)
         {
             case FrameKind.Call:
-                var session = _sessions[frame.Session] = _sessions.GetValueOrDefault(frame.Session) ?? new(frame.Address);
+                var session = _sessions[frame.Session] = _sessions.GetValueOrDefault(frame.Session)
+                    ?? new(frame.Address, frame.Brokers);
                 var cancel = _running[frame.Id] = new();
                 session.Retain();
                 _ = Task.Run(() => ExecuteAsync(frame, session, cancel.Token));
