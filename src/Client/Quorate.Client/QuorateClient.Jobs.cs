@@ -84,7 +84,7 @@ public sealed partial class QuorateClient
     public Task<JobWorkers> ListJobWorkersAsync(string system, string? queue = null, CancellationToken cancellation = default) =>
         GetAsync<JobWorkers>(WithQuery(Routes.OfSystem(system, "job-workers"), ("queue", queue)), cancellation);
 
-    /// <summary>Lists the running and recent actions on jobs that this gateway has started, newest first.</summary>
+    /// <summary>Lists the running and recent actions on jobs, newest first.</summary>
     public Task<Page<JobOperation>> ListJobOperationsAsync(string system, CancellationToken cancellation = default) =>
         GetAsync<Page<JobOperation>>(Routes.OfSystem(system, "job-operations"), cancellation);
 

@@ -18,6 +18,7 @@ internal sealed class BackendsModule : GatewayModule
             WorkerCommand.Find, RealTime.Clock, provider.GetRequiredService<ILogger<KafkaSupervisor>>()));
 
     public override void AddToRegion(IServiceCollection services) => services
+        .AddSingleton<SharedStamps>()
         .AddSingleton<IBackend, RedisBackend>()
         .AddSingleton<IBackend, KafkaBackend>()
         .AddSingleton<IBackend, EtcdBackend>()

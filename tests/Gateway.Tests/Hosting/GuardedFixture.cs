@@ -26,13 +26,20 @@ public sealed class GuardedFixture : IAsyncLifetime
     /// <summary>Applies to both gateways.</summary>
     internal GatewayTime Time { get; } = new();
 
+    /// <summary>As <c>Auth:Mode</c>.</summary>
+    internal string Mode { get; init; } = "Tokens";
+
+    /// <summary>Whether <see cref="Admin"/> sends its requests for an attached system to the two gateways in turn.</summary>
+    internal bool Alternates { get; set; } = Environment.GetEnvironmentVariable("QUORATE_TEST_ALTERNATE") == "true";
+
     public async Task InitializeAsync()
     {
-        Plain = await ClusterFixture.StartAsync(Time.Register, "--Auth:Mode=Tokens");
+        Plain = await ClusterFixture.StartAsync(Time.Register, $"--Auth:Mode={Mode}");
         Strict = await ClusterFixture.JoinAsync(
-            Plain, Time.Register, "--Auth:Mode=Tokens",
-            "--Approvals:Operations=forceReleaseLock,purgeQueue,removeMember,resolveConflicts");
-        _clients.Add(new HttpClient(new AccessChangeWait(Strict)) { BaseAddress = Plain.Address });
+            Plain, Time.Register, $"--Auth:Mode={Mode}",
+            $"--Approvals:Operations={(Mode == "None" ? "" : "forceReleaseLock,purgeQueue,removeMember,resolveConflicts")}");
+        var handler = new AccessChangeWait(Strict) { InnerHandler = new Alternation(this) };
+        _clients.Add(new HttpClient(handler) { BaseAddress = Plain.Address });
         Admin = new QuorateClient(_clients[^1], Plain.Token);
     }
 
@@ -61,7 +68,26 @@ public sealed class GuardedFixture : IAsyncLifetime
         await Plain.DisposeAsync();
     }
 
-    private sealed class AccessChangeWait(ClusterFixture other) : DelegatingHandler(new HttpClientHandler())
+    private sealed class Alternation(GuardedFixture gateways) : HttpClientHandler
+    {
+        private int _requests;
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            // The system itself is added and removed at the gateway whose polls the tests inspect.
+            var path = request.RequestUri!.AbsolutePath;
+            var isForSystem = path.StartsWith(Routes.Systems + "/", StringComparison.Ordinal)
+                && path.IndexOf('/', Routes.Systems.Length + 1) > 0;
+            if (gateways.Alternates && isForSystem && Interlocked.Increment(ref _requests) % 2 == 0)
+            {
+                request.RequestUri = new(gateways.Strict.Address, request.RequestUri.PathAndQuery);
+            }
+
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
+
+    private sealed class AccessChangeWait(ClusterFixture other) : DelegatingHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)

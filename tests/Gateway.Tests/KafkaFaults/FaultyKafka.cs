@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 
 namespace Quorate.Gateway.Tests.KafkaFaults;
 
@@ -11,6 +12,11 @@ internal enum Fault
     MoveLeaders,
     AddPartitions,
     RecreateTopic,
+    LoseNamedBroker,
+    StartWhileFrozen,
+    UncleanElection,
+    Backlog,
+    Undo,
 }
 
 /// <summary>The brokers of the fault test: those in <c>QUORATE_TEST_KAFKA</c>, or otherwise librdkafka's mock.</summary>
@@ -43,6 +49,17 @@ internal abstract class FaultyKafka : IAsyncDisposable
     /// <summary>Deletes the topic if it exists, and creates it.</summary>
     public abstract Task CreateTopicAsync(int partitions);
 
+    /// <summary>Creates a further topic, and returns its name.</summary>
+    public abstract Task<string> CreateOtherAsync(int partitions);
+
+    /// <summary>Runs a step while the first broker of <see cref="Hosts"/> is down or frozen.</summary>
+    public abstract Task WithoutFirstAsync(bool isFrozen, Func<Task> step);
+
+    /// <summary>Creates a topic, and makes a replica its leader that lacks the records of the second step.</summary>
+    /// <param name="replicated">Receives the topic's name.</param>
+    public virtual Task<string> ElectUncleanlyAsync(Random random, Func<string, Task> replicated, Func<Task> unreplicated) =>
+        throw new NotSupportedException();
+
     /// <summary>Causes a fault and ends it.</summary>
     /// <returns>What was done.</returns>
     public abstract Task<string> InjectAsync(Fault fault, Random random);
@@ -59,12 +76,30 @@ internal abstract class FaultyKafka : IAsyncDisposable
         private const int FreezeMs = 4000;
 
         private readonly MockKafka _mock = new();
+        private readonly List<(string Name, int Partitions)> _others = [];
 
         public override string Hosts => _mock.Hosts;
 
         public override string Log => _mock.Log;
 
-        public override Fault[] Faults => [Fault.Kill, Fault.Freeze, Fault.Slow, Fault.MoveLeaders, Fault.RecreateTopic];
+        public override Fault[] Faults =>
+            [Fault.Kill, Fault.Freeze, Fault.Slow, Fault.MoveLeaders, Fault.RecreateTopic, Fault.LoseNamedBroker, Fault.Backlog];
+
+        public override Task<string> CreateOtherAsync(int partitions)
+        {
+            var name = $"test-{Guid.NewGuid():N}";
+            _mock.Create(name, partitions);
+            _others.Add((name, partitions));
+            return Task.FromResult(name);
+        }
+
+        public override async Task WithoutFirstAsync(bool isFrozen, Func<Task> step)
+        {
+            Lead(2);
+            _mock.SetUp(false, 1);
+            await step();
+            _mock.SetUp(true, 1);
+        }
 
         public override Task CreateTopicAsync(int partitions)
         {
@@ -110,9 +145,12 @@ internal abstract class FaultyKafka : IAsyncDisposable
             _mock.Elect("quorate", 0, broker);
             _mock.Elect("quorate-snapshots", 0, broker);
             _mock.SetCoordinator(Group, broker);
-            for (var partition = 0; partition < Partitions; partition++)
+            foreach (var (topic, partitions) in _others.Append((Topic, Partitions)))
             {
-                _mock.Elect(Topic, partition, broker);
+                for (var partition = 0; partition < partitions; partition++)
+                {
+                    _mock.Elect(topic, partition, broker);
+                }
             }
         }
     }
@@ -124,14 +162,59 @@ internal abstract class FaultyKafka : IAsyncDisposable
     {
         private static readonly TimeSpan RepairTime = TimeSpan.FromMinutes(5);
 
+        private readonly List<string> _others = [];
+
         public override string Hosts => hosts;
 
         /// <summary>Without a control command, one broker is enough.</summary>
         public override string Log => $"kafka://{hosts}/{Topic}-log{(control is null ? "?unsafe=true" : "")}";
 
-        public override Fault[] Faults => control is null ? [Fault.AddPartitions, Fault.RecreateTopic] : Enum.GetValues<Fault>();
+        public override Fault[] Faults =>
+            control is null ? [Fault.AddPartitions, Fault.RecreateTopic, Fault.Backlog, Fault.Undo] : Enum.GetValues<Fault>();
 
-        private string[] Topics => [Topic, $"{Topic}-log", $"{Topic}-log-snapshots"];
+        private string[] Topics => [Topic, $"{Topic}-log", $"{Topic}-log-snapshots", .. _others];
+
+        public override Task<string> CreateOtherAsync(int partitions) =>
+            CreateOtherAsync(
+                new TopicSpecification { NumPartitions = partitions, ReplicationFactor = (short)Math.Min(Brokers().Count, 3) });
+
+        public override async Task WithoutFirstAsync(bool isFrozen, Func<Task> step)
+        {
+            var first = Brokers().Single(each => hosts.Split(',')[0].EndsWith($":{each.Port}", StringComparison.Ordinal)).BrokerId;
+            await ControlAsync(isFrozen ? "freeze" : "kill", first);
+            try
+            {
+                await step();
+            }
+            finally
+            {
+                await ControlAsync(isFrozen ? "thaw" : "start", first);
+            }
+        }
+
+        public override async Task<string> ElectUncleanlyAsync(
+            Random random, Func<string, Task> replicated, Func<Task> unreplicated)
+        {
+            int[] brokers = [.. Brokers().Select(each => each.BrokerId).Order()];
+            random.Shuffle(brokers);
+            var leader = brokers[0];
+            var follower = brokers[1];
+            var topic = await CreateOtherAsync(new TopicSpecification
+            {
+                NumPartitions = 1,
+                ReplicasAssignments = new() { [0] = [leader, follower] },
+                Configs = new() { ["unclean.leader.election.enable"] = "true", ["min.insync.replicas"] = "1" },
+            });
+            await replicated(topic);
+            await ControlAsync("stop", follower);
+            await unreplicated();
+            await ControlAsync("kill", leader);
+            await ControlAsync("start", follower);
+            await UntilAsync(metadata => metadata.Topics.Find(each => each.Topic == topic)?.Partitions[0].Leader == follower);
+            await ControlAsync("start", leader);
+            await UntilHealthyAsync();
+            return $"from broker {leader} to {follower}";
+        }
 
         public override async Task CreateTopicAsync(int partitions)
         {
@@ -188,6 +271,22 @@ internal abstract class FaultyKafka : IAsyncDisposable
 
         /// <summary>A new client, which has no stale metadata and no connection to a frozen broker.</summary>
         private IAdminClient Admin() => new AdminClientBuilder(Settings()).Build();
+
+        private List<BrokerMetadata> Brokers()
+        {
+            using var admin = Admin();
+            return admin.GetMetadata(RequestTimeout).Brokers;
+        }
+
+        private async Task<string> CreateOtherAsync(TopicSpecification topic)
+        {
+            using var admin = Admin();
+            topic.Name = $"test-{Guid.NewGuid():N}";
+            await admin.CreateTopicsAsync([topic]);
+            _others.Add(topic.Name);
+            await UntilAsync(metadata => metadata.Topics.Exists(each => each.Topic == topic.Name));
+            return topic.Name;
+        }
 
         private async Task UntilAsync(Predicate<Metadata> holds)
         {

@@ -26,14 +26,17 @@ public sealed class KafkaLedgerTests(ITestOutputHelper output)
         var random = new Random(seed);
         await using var kafka = FaultyKafka.Start();
         await kafka.CreateTopicAsync(2);
-        string[] settings = [$"--Cluster:Log={kafka.Log}", $"--Systems:events=kafka://{kafka.Hosts}?allow=produce,consume,tail"];
+        var system = $"kafka://{kafka.Hosts.Split(',')[0]}?allow=produce,consume,tail,reset-offsets,delete-offsets,delete-group";
+        string[] settings = [$"--Cluster:Log={kafka.Log}", $"--Systems:events={system}"];
         await using var first = await ClusterFixture.StartAsync(settings);
         await using var second = await ClusterFixture.StartAsync(settings);
         await Task.WhenAll(RecordGateways.UntilReadAsync(first), RecordGateways.UntilReadAsync(second));
         using HttpClient near = new() { BaseAddress = first.Address }, far = new() { BaseAddress = second.Address };
         var ledger = new Ledger(kafka);
+        QuorateClient[] gateways = [new(near), new(far)];
+        var variations = new Variations(gateways, kafka, ledger);
 
-        await using (var workload = new Workload([new(near), new(far)], kafka, ledger))
+        await using (var workload = new Workload(gateways, kafka, ledger, await kafka.CreateOtherAsync(partitions: 1)))
         {
             Assert.Empty(await workload.RecoverAsync(2 * Eventually.Deadline));
             var running = Stopwatch.StartNew();
@@ -43,9 +46,16 @@ public sealed class KafkaLedgerTests(ITestOutputHelper output)
                 random.Shuffle(faults);
                 foreach (var fault in faults)
                 {
-                    var what = fault == Fault.RecreateTopic
-                        ? await RecreateAsync(kafka, ledger, workload, random.Next(1, 5))
-                        : await kafka.InjectAsync(fault, random);
+                    var what = await (fault switch
+                    {
+                        Fault.RecreateTopic => RecreateAsync(kafka, ledger, workload, random.Next(1, 5)),
+                        Fault.LoseNamedBroker => LoseNamedBrokerAsync(kafka, ledger, workload),
+                        Fault.StartWhileFrozen => StartWhileFrozenAsync(kafka, settings[0]),
+                        Fault.UncleanElection => variations.ElectUncleanlyAsync(random),
+                        Fault.Backlog => variations.ConsumeBacklogAsync(random),
+                        Fault.Undo => variations.UndoAsync(random),
+                        _ => kafka.InjectAsync(fault, random),
+                    });
                     await RecoverAsync($@"{running.Elapsed:hh\:mm\:ss} {fault} {what}", kafka, ledger, workload);
                 }
             }
@@ -57,6 +67,8 @@ public sealed class KafkaLedgerTests(ITestOutputHelper output)
             ledger.CheckRead(written, workload.LiveTail, isExact: true);
             ledger.CheckRead(written, workload.ResumingTail, isExact: true);
             ledger.CheckRead(written, workload.Consumer, isExact: false);
+            output.WriteLine(
+                $"The quiet group received its acknowledged record again {workload.ReportedReturns} times, with a warning.");
         }
 
         // A new gateway has only what is in the log.
@@ -89,6 +101,23 @@ public sealed class KafkaLedgerTests(ITestOutputHelper output)
             await ledger.WriteAsync(Math.Min(length + 3, MaxBurst));
         });
         return $"with {partitions} partitions";
+    }
+
+    private static async Task<string> LoseNamedBrokerAsync(FaultyKafka kafka, Ledger ledger, Workload workload)
+    {
+        await kafka.WithoutFirstAsync(isFrozen: false, async () =>
+            ledger.Require(await workload.RecoverAsync(2 * MaxRecovery), "did not recover without the named broker"));
+        return "until all clients had recovered";
+    }
+
+    private static async Task<string> StartWhileFrozenAsync(FaultyKafka kafka, string log)
+    {
+        await kafka.WithoutFirstAsync(isFrozen: true, async () =>
+        {
+            await using var gateway = await ClusterFixture.StartAsync(log);
+            await gateway.Cluster.ReadAsync(state => state.AppliedIndex, default);
+        });
+        return "of a third gateway";
     }
 
     private async Task RecoverAsync(string fault, FaultyKafka kafka, Ledger ledger, Workload workload)

@@ -24,9 +24,12 @@ internal sealed class Workload : IAsyncDisposable
     private readonly Ledger _ledger;
     private readonly Task _following;
     private string? _receipt;
+    private bool _hasQuietRecord;
+    private bool _hasQuietAck;
     private string _cursor = "earliest";
 
-    public Workload(QuorateClient[] gateways, FaultyKafka kafka, Ledger ledger)
+    /// <param name="quiet">An empty topic that receives one record. Its group keeps polling.</param>
+    public Workload(QuorateClient[] gateways, FaultyKafka kafka, Ledger ledger, string quiet)
     {
         _gateways = gateways;
         _kafka = kafka;
@@ -38,12 +41,16 @@ internal sealed class Workload : IAsyncDisposable
         }
 
         Start("consumer", ConsumeAsync);
+        Start("quiet consumer", step => ConsumeQuietAsync(gateways[step % 2], quiet));
         Start("resuming tail", ResumeAsync);
         _following = Task.Run(FollowAsync);
     }
 
     /// <summary>Set once all brokers know the partition.</summary>
     public int LastPartition { get; set; }
+
+    /// <summary>A commit can expire during a long outage, if <c>offsets.retention.minutes</c> is low.</summary>
+    public int ReportedReturns { get; private set; }
 
     public Reading Consumer { get; } = new("consumer");
 
@@ -172,6 +179,33 @@ internal sealed class Workload : IAsyncDisposable
             Events, _kafka.Topic, new(FaultyKafka.Group, Max: 1000, VisibilityMs: 3000), _stop.Token);
         _ledger.Received(Consumer, batch.Records, batch.Missed);
         _receipt = batch.Receipt;
+    }
+
+    private async Task ConsumeQuietAsync(QuorateClient gateway, string topic)
+    {
+        if (!_hasQuietRecord)
+        {
+            NewRecord[] record = [new(JsonSerializer.SerializeToElement(1))];
+            _hasQuietRecord = (await gateway.ProduceRecordsAsync(Events, topic, record, cancellation: _stop.Token)).Failed == 0;
+        }
+
+        var batch = await gateway.ConsumeRecordsAsync(Events, topic, new(FaultyKafka.Group, VisibilityMs: 3000), _stop.Token);
+        if (batch.Receipt is null)
+        {
+            return;
+        }
+
+        if (_hasQuietAck && batch.Warning?.Contains("delivered again") == true)
+        {
+            ReportedReturns++;
+        }
+        else if (_hasQuietAck)
+        {
+            _ledger.Require(batch.Records, "returned silently after their acknowledgement");
+        }
+
+        await gateway.AckRecordsAsync(Events, topic, batch.Receipt, _stop.Token);
+        _hasQuietAck = true;
     }
 
     /// <summary>Reads one batch, and resumes in the next step on the other gateway.</summary>

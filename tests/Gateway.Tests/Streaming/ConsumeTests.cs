@@ -64,6 +64,27 @@ public sealed class ConsumeTests(RecordGateways gateways) : RecordTestBase(gatew
     }
 
     [Fact]
+    public async Task Partitions_WithABacklog_TakeTurns_OnAnyGateway()
+    {
+        string[] backlog = [.. Enumerable.Range(0, 40).Select(number => $"{number}")];
+        await ProduceAsync(0, backlog);
+        await ProduceAsync(1, backlog);
+
+        foreach (var pair in (QuorateClient[][])[[First, Second], [Second, First], [First, First]])
+        {
+            List<SystemRecord> records = [];
+            foreach (var gateway in pair)
+            {
+                var batch = await NextAsync(gateway, max: 5);
+                await gateway.AckRecordsAsync(Events, Topic, batch.Receipt!);
+                records.AddRange(batch.Records);
+            }
+
+            Assert.Equal([0, 1], records.Select(record => record.Partition).Distinct().Order());
+        }
+    }
+
+    [Fact]
     public async Task GroupWithAnotherMember_KeepsItsOffsets()
     {
         await ProduceAsync(0, "a");

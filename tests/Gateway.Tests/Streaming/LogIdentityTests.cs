@@ -26,6 +26,19 @@ public sealed class LogIdentityTests(RecordGateways gateways) : RecordTestBase(g
     }
 
     [Fact]
+    public async Task Preview_OfAnEarlierTopic_IsRefused()
+    {
+        var request = new SystemActionRequest(Value: "v");
+        var preview = await First.PreviewSystemActionAsync(Events, SystemActions.Publish, Topic, request);
+        await RecreateAsync();
+
+        var action = Second.ActOnSystemAsync(Events, SystemActions.Publish, Topic, request with { Preview = preview.Id }, "a test");
+
+        await GuardedFixture.RefusedAsync(ErrorCodes.ActionRefused, action);
+        Assert.Equal(New.Length, End(0));
+    }
+
+    [Fact]
     public async Task Ack_AfterAResetBeyondTheBatch_IsStale_AlsoWhenItIsRepeated()
     {
         await ProduceAsync(0, "a", "b", "c");

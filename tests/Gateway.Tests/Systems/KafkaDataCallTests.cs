@@ -101,8 +101,8 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
         {
             mock.SetCoordinator("g", broker);
             await Eventually.HoldsAsync(
-                async () => await Record.ExceptionAsync(() => groups.CommitAsync("g", "orders", new() { [0] = broker })) is null);
-            Assert.Equal(broker, (await groups.CommittedAsync("g", "orders", [0]))[0]);
+                async () => await Record.ExceptionAsync(() => groups.CommitAsync("g", "orders", new(new() { [0] = broker }, []))) is null);
+            Assert.Equal(broker, (await groups.CommittedAsync("g", "orders", [0])).Offsets[0]);
         }
     }
 
@@ -214,6 +214,24 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
 
         Assert.Equal("These partitions returned no records in time: 0.", batch.Warning);
         Assert.Equal(request.From, batch.Next);
+    }
+
+    [Fact]
+    public async Task NewClients_WhileTheNamedBrokerIsDown_UseTheDiscoveredOnes()
+    {
+        using var mock = new MockKafka("orders");
+        mock.Elect("orders", 0, 2);
+        mock.SetCoordinator("g", 2);
+        using var system = Open($"kafka://{mock.Hosts.Split(',')[0]}");
+        var log = system.Get<IRecordLog>();
+        await log.DescribeAsync("orders");
+        mock.SetUp(false, broker: 1);
+
+        await Eventually.HoldsAsync(async () => await log.ProduceAsync("orders", [new(0, null, [1], [])]) is [{ Error: null }]);
+        await Eventually.HoldsAsync(
+            async () => (await log.FetchAsync(new("orders", new() { [0] = 0 }, 1, 1000, 0))).Records.Count > 0);
+        await Eventually.HoldsAsync(
+            async () => await Record.ExceptionAsync(() => system.Get<IGroupOffsets>().CommittedAsync("g", "orders", [0])) is null);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         _topic = await _kafka.CreateAsync();
         await _kafka.ProduceAsync(_topic, 10);
         await _kafka.CommitAsync(_topic, 3);
-        _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Hosts}?allow=reset-offsets,delete-offsets");
+        _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Hosts}?allow=reset-offsets,delete-offsets,delete-group");
     }
 
     public async Task DisposeAsync()
@@ -57,16 +57,80 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Undo_OfOnePartition_KeepsTheOthers_AndOneWithoutACommitReturnsToItsStart()
+    public async Task Undo_OfOnePartition_KeepsTheOthers_AndOneWithoutACommitHasNoneAgain()
     {
         _topic = await _kafka.CreateAsync(partitions: 2);
         await _kafka.ProduceAsync(_topic, 4);
         await _kafka.ProduceAsync(_topic, 5, partition: 1);
         await _kafka.CommitAsync(_topic, 2);
+        var reset = await ConsequencesAsync("latest");
+        Assert.Contains("The group will skip 2 records.", reset);
+        Assert.Contains("The group has no commit in partition 1. There it will read 0 records, and skip 5 records.", reset);
         await _system.ActAsync(ResetOffsets, _kafka.Group, To("latest"));
 
+        Assert.Contains(await ConsequencesAsync("previous"), each => each.Contains("no commit in partition 1, with 5 records"));
         Assert.Equal([new($"{_topic}:0", "4", "2")], await _system.ActAsync(ResetOffsets, _kafka.Group, To("previous") with { Partition = 0 }));
-        Assert.Equal([new($"{_topic}:1", "5", "0")], await _system.ActAsync(ResetOffsets, _kafka.Group, To("previous")));
+        Assert.Equal([new($"{_topic}:1", "5", null)], await _system.ActAsync(ResetOffsets, _kafka.Group, To("previous")));
+        Assert.Equal("2 none", await CommitsAsync());
+    }
+
+    [Fact]
+    public async Task Undo_AfterSeveralChanges_RestoresEachEarlierState()
+    {
+        _topic = await _kafka.CreateAsync(partitions: 2);
+        await _kafka.ProduceAsync(_topic, 9);
+        await _kafka.ProduceAsync(_topic, 9, partition: 1);
+        await _kafka.CommitAsync(_topic, 1);
+        await _system.ActAsync(ResetOffsets, _kafka.Group, To("4") with { Partition = 0 });
+        await _system.ActAsync(ResetOffsets, _kafka.Group, To("5") with { Partition = 1 });
+        await _kafka.CommitAsync(_topic, 9);
+        await _system.ActAsync(DeleteGroup, _kafka.Group);
+        await gateways.Admin.PutSystemAsync(_system.Name, $"kafka://{_kafka.Hosts},127.0.0.1:{FreePort.Next()}?allow=reset-offsets");
+
+        foreach (var state in (string[])["9 5", "9 none", "1 none"])
+        {
+            await _system.ActAsync(ResetOffsets, _kafka.Group, To("previous"));
+            Assert.Equal(state, await CommitsAsync());
+        }
+
+        Assert.Contains(
+            "is left to undo", await _system.PreviewFailsAsync(ErrorCodes.ActionRefused, ResetOffsets, _kafka.Group, To("previous")));
+    }
+
+    [Fact]
+    public async Task Preview_WarnsOfACommitWithoutMembers_ButNotOfAReset()
+    {
+        await _system.ActAsync(ResetOffsets, _kafka.Group, To("4"));
+        Assert.DoesNotContain(await ConsequencesAsync("latest"), each => each.Contains("recently"));
+        Assert.Contains(await ConsequencesAsync("latest"), each => each.Contains("cannot rule out"));
+
+        await _kafka.CommitAsync(_topic, 5);
+        await _system.RowAsync<SystemLag>(_kafka.Group, row => row.Behind == 5);
+
+        Assert.Contains(await ConsequencesAsync("latest"), each => each.Contains("committed recently"));
+    }
+
+    [Fact]
+    public async Task Undo_WithoutThePermissionToDelete_SaysWhatItCannotRestore()
+    {
+        using var stub = new StubKafka();
+        stub.Grant(DocumentedPermissions.Systems, "Monitor depth and lag", ResetOffsets);
+        stub.Create("orders", partitions: 2);
+        await stub.ProduceAsync("orders", ("k", "v"));
+        stub.Commits[("g", "orders", 0)] = 0;
+        stub.Groups["g"] = new(0);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{stub.Address}?allow=reset-offsets");
+
+        foreach (var to in (string[])["latest", "previous"])
+        {
+            var preview = await gateways.Admin.PreviewSystemActionAsync(system.Name, ResetOffsets, "g", new("orders", to));
+            Assert.Contains(preview.Consequences!, each => each.Contains("cannot return partition 1 to having no commit"));
+            await system.ActAsync(ResetOffsets, "g", new("orders", to));
+        }
+
+        Assert.Equal(0, stub.Commits[("g", "orders", 0)]);
+        Assert.Contains(
+            "lacks Delete", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, ResetOffsets, "g", new("orders", "previous")));
     }
 
     [Fact]
@@ -138,6 +202,12 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     private SystemActionRequest To(string to) => new(_topic, to);
+
+    private async Task<string> CommitsAsync()
+    {
+        var preview = await gateways.Admin.PreviewSystemActionAsync(_system.Name, ResetOffsets, _kafka.Group, To("latest"));
+        return string.Join(' ', preview.Changes.Select(change => change.Before ?? "none"));
+    }
 
     private async Task<IReadOnlyList<string>> ConsequencesAsync(string to) =>
         (await gateways.Admin.PreviewSystemActionAsync(_system.Name, ResetOffsets, _kafka.Group, To(to))).Consequences!;

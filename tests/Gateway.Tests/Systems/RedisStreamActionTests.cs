@@ -30,6 +30,59 @@ public sealed class RedisStreamActionTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task Undo_AfterSeveralResets_RestoresEachEarlierState_WithItsLag()
+    {
+        await using var redis = await StartAsync(entries: 10);
+        await using var system = await AddAsync(redis);
+        var consequences = await ConsequencesAsync(system, ResetOffsets, "g", new("s", "latest"));
+        Assert.Contains(consequences, each => each.Contains("within the last minute"));
+        var states = new Stack<string>();
+        foreach (var to in (string[])["latest", "6-0"])
+        {
+            states.Push(await GroupAsync());
+            await system.ActAsync(ResetOffsets, "g", new("s", to));
+        }
+
+        foreach (var state in states)
+        {
+            await system.ActAsync(ResetOffsets, "g", new("s", "previous"));
+            Assert.Equal(state, await GroupAsync());
+        }
+
+        await system.PreviewFailsAsync(ErrorCodes.ActionRefused, ResetOffsets, "g", new("s", "previous"));
+
+        async Task<string> GroupAsync() =>
+            $"{await redis.ExecuteAsync("EVAL", "return cjson.encode(redis.call('XINFO', 'GROUPS', 's'))", 0)}";
+    }
+
+    [RedisFact]
+    public async Task PreviewAndUndo_DoNotApplyToAStreamThatWasCreatedAgain()
+    {
+        await using var redis = await StartAsync(entries: 10);
+        await using var system = await AddAsync(redis);
+        await system.ActAsync(ResetOffsets, "g", new("s", "5-0"));
+        var delivered = $"4-{ulong.MaxValue}";
+
+        await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(
+            ResetOffsets, "g", new("s", "latest"), () => redis.SayAsync("DEL s", "XADD s 20-0 f v", $"XGROUP CREATE s g {delivered}")));
+
+        Assert.Contains(
+            "created again", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, ResetOffsets, "g", new("s", "previous")));
+    }
+
+    [RedisFact]
+    public async Task Consume_AfterItsGroupWasDestroyed_Warns()
+    {
+        await using var redis = await StartAsync(entries: 3);
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=consume");
+        Assert.Null((await gateways.Admin.ConsumeRecordsAsync(system.Name, "s", new("mine"))).Warning);
+
+        await redis.SayAsync("XGROUP DESTROY s mine");
+
+        Assert.Contains("no longer existed", (await gateways.Admin.ConsumeRecordsAsync(system.Name, "s", new("mine"))).Warning);
+    }
+
+    [RedisFact]
     public async Task NewGroup_StartsAtATime()
     {
         await using var redis = await StartAsync(entries: 10);

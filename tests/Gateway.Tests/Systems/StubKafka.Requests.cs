@@ -16,7 +16,8 @@ internal sealed partial class StubKafka
 
     private (short Key, short Version, Action<KafkaWire, Principal> Respond)[] Apis =>
     [
-        (0, 3, Produce), (Fetch, 4, FetchRecords), (2, 2, ListOffsets), (3, 8, Metadata), (8, 2, OffsetCommit), (9, 2, OffsetFetch), (10, 0, FindCoordinator),
+        (0, 3, Produce), (Fetch, 4, FetchRecords), (2, 2, ListOffsets), (3, 8, Metadata), (8, 6, OffsetCommit),
+        (9, 5, OffsetFetch), (10, 0, FindCoordinator),
         (15, 3, DescribeGroups), (16, 0, ListGroups), (18, 3, ApiVersions), (19, 4, CreateTopics), (21, 0, DeleteRecords), (32, 1, DescribeConfigs),
         (37, 0, CreatePartitions), (42, 1, DeleteGroups), (44, 0, IncrementalAlterConfigs), (ConsumerGroupDescribe, 0, DescribeNewGroups),
         (22, 0, InitProducerId), (47, 0, DeleteOffsets),
@@ -69,6 +70,7 @@ internal sealed partial class StubKafka
             if (error == None)
             {
                 BinaryPrimitives.WriteInt64BigEndian(batch, log.End);
+                BinaryPrimitives.WriteInt32BigEndian(batch.AsSpan(12), log.Epoch);
                 log.End += BinaryPrimitives.ReadInt32BigEndian(batch.AsSpan(23)) + 1;
                 log.Batches.Add((log.End, batch));
             }
@@ -87,6 +89,12 @@ internal sealed partial class StubKafka
             if (error != None || _topics[topic].DeniesRead)
             {
                 wire.Put(ErrorCode.TopicAuthorizationFailed, -1L, -1L, 0, 0);
+                return;
+            }
+
+            if (from < log.Start)
+            {
+                wire.Put(ErrorCode.OffsetOutOfRange, -1L, -1L, 0, 0);
                 return;
             }
 
@@ -116,18 +124,22 @@ internal sealed partial class StubKafka
 
     private void OffsetCommit(KafkaWire wire, Principal principal)
     {
-        var (group, _, _, _) = (wire.Text(), wire.Int32(), wire.Text(), wire.Int64());
+        var (group, _, _) = (wire.Text(), wire.Int32(), wire.Text());
+        wire.Put(NoThrottle);
+        CommitRequests++;
         var hasMembers = Groups.GetValueOrDefault(group)?.Members > 0;
         ErrorCode[] errors =
             [principal.OnGroup(group, AclOperation.Read), principal.OnTopic(AclOperation.Read), hasMembers ? ErrorCode.UnknownMemberId : CommitError];
         var error = Array.Find(errors, each => each != None);
         wire.EachPartition((topic, partition) =>
         {
-            var (offset, _) = (wire.Int64(), wire.Text());
+            var (offset, epoch, _) = (wire.Int64(), wire.Int32(), wire.Text());
             wire.Put(error);
             if (error == None)
             {
                 Commits[(group, topic, partition)] = offset;
+                _commitEpochs[(group, topic, partition)] = epoch;
+                Groups.TryAdd(group, new(0));
             }
         });
     }
@@ -138,10 +150,15 @@ internal sealed partial class StubKafka
         var topics = wire.Items(() => (Name: wire.Text(), Partitions: wire.Items(wire.Int32)!))
             ?? [.. Commits.Keys.Where(key => key.Group == group)
                 .GroupBy(key => key.Topic, (topic, keys) => (topic, keys.Select(key => key.Partition).ToList()))];
+        wire.Put(NoThrottle);
         wire.PutEach(topics, topic =>
         {
             wire.Put(topic.Name);
-            wire.PutEach(topic.Partitions, partition => wire.Put(partition, Commits.GetValueOrDefault((group, topic.Name, partition), -1), "", None));
+            wire.PutEach(topic.Partitions, partition =>
+            {
+                var key = (group, topic.Name, partition);
+                wire.Put(partition, Commits.GetValueOrDefault(key, -1), _commitEpochs.GetValueOrDefault(key, -1), "", None);
+            });
         });
         wire.Put(principal.OnGroup(group, AclOperation.Describe));
     }

@@ -17,6 +17,7 @@ internal sealed partial class StubKafka : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, Topic> _topics = new();
+    private readonly Dictionary<(string Group, string Topic, int Partition), int> _commitEpochs = [];
     private readonly Lazy<IProducer<byte[]?, byte[]?>> _producer;
     private volatile HashSet<(string Resource, AclOperation Operation)> _acls = [];
 
@@ -41,6 +42,8 @@ internal sealed partial class StubKafka : IDisposable
 
     /// <summary>Whether the broker is from before Kafka 4.0, and lacks ConsumerGroupDescribe.</summary>
     public bool IsClassic { get; init; }
+
+    public int CommitRequests { get; private set; }
 
     /// <summary>The error with which offset commits fail.</summary>
     public ErrorCode CommitError { get; set; }
@@ -186,12 +189,22 @@ internal sealed partial class StubKafka : IDisposable
         /// <summary>Imitates what the client library returns for a leader that does not respond: a negative offset without an error.</summary>
         public bool HasNoOffsets { get; set; }
 
+        public int Epoch { get; private set; }
+
         public long Start { get; set; }
 
         public long End { get; set; }
 
         /// <summary>The first offset of an open transaction.</summary>
         public long? OpenAt { get; set; }
+
+        /// <summary>Elects a leader that has only the records before an offset.</summary>
+        public void Elect(long end)
+        {
+            Batches.RemoveAll(batch => batch.End > end);
+            End = end;
+            Epoch++;
+        }
 
         /// <summary>The start of the first batch with a record at or after a time, or -1.</summary>
         public long OffsetAt(long unixMs) => Batches.Where(batch => batch.End > Start && BinaryPrimitives.ReadInt64BigEndian(batch.Bytes.AsSpan(35)) >= unixMs)

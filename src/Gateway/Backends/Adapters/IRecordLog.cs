@@ -15,6 +15,13 @@ internal interface IRecordLog
     /// <param name="time">Null for the ends of the partitions.</param>
     Task<Dictionary<int, long>> OffsetsAsync(string topic, int[] partitions, DateTimeOffset? time);
 
+    /// <summary>The oldest retained offsets. Omits partitions that cannot be read now.</summary>
+    Task<Dictionary<int, long>> StartsAsync(string topic, int[] partitions) => Task.FromResult<Dictionary<int, long>>([]);
+
+    /// <summary>The leader epochs of the last records before some offsets. Omits those that cannot be read now.</summary>
+    Task<Dictionary<int, long>> EpochsAsync(string topic, Dictionary<int, long> offsets) =>
+        Task.FromResult<Dictionary<int, long>>([]);
+
     /// <summary>The current ends of the partitions, and those of them at which an open transaction hides later records.</summary>
     async Task<(Dictionary<int, long> Ends, int[] Blocked)> StableEndsAsync(string topic, int[] partitions) =>
         (await OffsetsAsync(topic, partitions, time: null), []);
@@ -37,11 +44,14 @@ internal interface IGroupOffsets
     /// <summary>Whether consumers outside Quorate are members of the group.</summary>
     Task<bool> HasMembersAsync(string group);
 
+    /// <summary>Whether the name belongs to a group that accepts no commits, such as a share group.</summary>
+    Task<bool> IsOtherTypeAsync(string group);
+
     /// <returns><see cref="IRecordLog.Oldest"/> for a partition without a commit.</returns>
-    Task<Dictionary<int, long>> CommittedAsync(string group, string topic, int[] partitions);
+    Task<LogPosition> CommittedAsync(string group, string topic, int[] partitions);
 
     /// <summary>Commits without joining the group, so the system rejects the commit if the group has members.</summary>
-    Task CommitAsync(string group, string topic, Dictionary<int, long> offsets);
+    Task CommitAsync(string group, string topic, LogPosition position);
 }
 
 /// <param name="Unreached">Names the ranges that were not searched.</param>
@@ -67,6 +77,9 @@ internal sealed record RawRecord(int Partition, byte[]? Key, byte[]? Value, KeyV
     [System.Text.Json.Serialization.JsonIgnore]
     public string? Id { get; init; }
 
+    /// <summary>The epoch of the leader that wrote the record; -1 if the system has none.</summary>
+    public int Epoch { get; init; } = -1;
+
     public int Size() => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(header => header.Key.Length + (header.Value?.Length ?? 0));
 }
 
@@ -81,14 +94,31 @@ internal sealed record FetchRequest(string Topic, Dictionary<int, long> From, in
     /// How long an open transaction must have stopped a partition before the warning names it. Null never names one.
     /// </summary>
     public int? BlockedMs { get; init; }
+
+    /// <summary>Whether a batch that is not full also waits briefly for the partitions that have not responded yet.</summary>
+    public bool AwaitsEveryPartition { get; init; }
+
+    /// <summary>Whether the fetch ends at the ends of the partitions, without waiting for records in transit.</summary>
+    public bool IsImmediate { get; init; }
 }
 
 /// <param name="Next">Has every requested partition. It also advances over transaction markers, aborted records and jumps.</param>
 /// <param name="Warning">Set if the fetch ended before each partition had responded, or stopped at an open transaction.</param>
-internal sealed record RecordBatch(List<RawRecord> Records, Dictionary<int, long> Next, List<OffsetJump> Jumps, string? Warning = null);
+internal sealed record RecordBatch(
+    List<RawRecord> Records, Dictionary<int, long> Next, List<OffsetJump> Jumps, string? Warning = null)
+{
+    /// <summary>Whether a limit or a slow broker may have kept a partition's records out of the batch.</summary>
+    public bool IsPartial { get; init; }
+
+    /// <summary>The leader epochs of <see cref="Next"/>. Only <see cref="Truncations"/> sets them.</summary>
+    public Dictionary<int, long> Epochs { get; init; } = [];
+}
 
 /// <summary>An offset that the partition does not have, and the oldest offset that it has.</summary>
 internal sealed record OffsetJump(int Partition, long From, long To)
 {
+    /// <summary>Whether a new leader has written other records up to <see cref="From"/>, so the partition is not shorter.</summary>
+    public bool IsRewritten { get; init; }
+
     public MissedRecords ToView() => new($"{Partition}:{From}", $"{Partition}:{To}", To > From ? "deleted" : "truncated");
 }

@@ -26,6 +26,9 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     public long Bytes { get; private set; }
 
+    /// <inheritdoc cref="LogCursor.CanHaveEpochs"/>
+    public bool IssuesEpochs { get; init; }
+
     /// <summary>The filters <c>key</c>, <c>header</c> and <c>field</c>, and the encoding.</summary>
     public TailOptions Options { get; init; } = new();
 

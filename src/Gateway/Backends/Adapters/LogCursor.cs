@@ -1,27 +1,43 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>
-/// A position with the log that it belongs to: <c>position@log</c>. The cursor of a time range ends with <c>@from@to</c>.
+/// A position with the log that it belongs to: <c>position@log</c>. The cursor of a time range continues with <c>@from@to</c>.
+/// Known leader epochs come last, as <c>@partition:epoch,…</c>.
 /// </summary>
 /// <param name="Position">As the caller wrote it.</param>
 /// <param name="LogId">Null for a bare position.</param>
 internal sealed record LogCursor(string? Position, string? LogId = null, TimestampRange? Range = null)
 {
+    /// <inheritdoc cref="LogPosition"/>
+    public Dictionary<int, long> Epochs { get; init; } = [];
+
+    /// <summary>Version 0.4.0 rejects a cursor with epochs, so they are issued only once the upgrade is final.</summary>
+    public static bool CanHaveEpochs(ClusterClient cluster) =>
+        cluster.Peek(state => state.Formats.Version) >= FormatTable.KeepsUnseenWrites;
+
     /// <remarks>Any other text is returned as the position, which its reader validates.</remarks>
-    public static LogCursor Parse(string? text) => text?.Split('@') switch
+    public static LogCursor Parse(string? text)
     {
-        [var position, var log] when IsLogId(log) => new(position, log),
-        [var position, var log, var from, var to]
-            when IsLogId(log) && long.TryParse(from, out var start) && long.TryParse(to, out var end) =>
-            new(position, log, new(start, end)),
-        _ => new(text),
-    };
+        var parts = text?.Split('@') ?? [];
+        var epochs = parts.Length is 3 or 5 ? Positions.Parse(parts[^1]) : null;
+        return parts[..(parts.Length - (epochs is null ? 0 : 1))] switch
+        {
+            [var position, var log] when IsLogId(log) => new(position, log) { Epochs = epochs ?? [] },
+            [var position, var log, var from, var to]
+                when IsLogId(log) && long.TryParse(from, out var start) && long.TryParse(to, out var end) =>
+                new(position, log, new(start, end)) { Epochs = epochs ?? [] },
+            _ => new(text),
+        };
+    }
 
     /// <returns>Null if the log has no identity.</returns>
     public string? Format()
     {
         var range = Range is null ? "" : FormattableString.Invariant($"@{Range.FromMs}@{Range.ToMs}");
-        return LogId is null ? null : $"{Position}@{LogId}{range}";
+        var epochs = Epochs.Count == 0 ? "" : $"@{Positions.Format(Epochs)}";
+        return LogId is null ? null : $"{Position}@{LogId}{range}{epochs}";
     }
 
     private static bool IsLogId(string text) => text.Length > 0 && text.All(char.IsAsciiHexDigitLower);

@@ -4,96 +4,207 @@ using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Adapters;
 
-/// <summary>The last change of a group's offsets in one topic or stream.</summary>
+/// <summary>A change of a group's offsets in one topic or stream.</summary>
 /// <param name="Log">Identifies the topic's incarnation; null if the system does not report it.</param>
 /// <param name="Before">By partition. A partition that had no offset is absent.</param>
 /// <param name="After">By partition. A deleted offset is absent.</param>
-internal sealed record OffsetChange(DateTimeOffset At, string? Log, Dictionary<int, string> Before, Dictionary<int, string> After);
-
-/// <summary>Keeps the last change of each group and topic in the replicated state, so that any gateway can undo it.</summary>
-/// <param name="system">The name and the address of the system.</param>
-internal sealed class OffsetHistory(ClusterClient cluster, string system)
+internal sealed record OffsetChange(DateTimeOffset At, string? Log, Dictionary<int, string> Before, Dictionary<int, string> After)
 {
-    /// <summary>For all systems together: an eighth of the space for gateway records. The oldest changes are deleted first.</summary>
+    /// <summary>The system's address at the time. Null in records of version 0.4.0.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>The leader epochs of <see cref="Before"/>.</summary>
+    public Dictionary<int, long>? Epochs { get; init; }
+
+    /// <summary>The counter <c>entries-read</c> of a stream's group before the change.</summary>
+    public long? EntriesRead { get; init; }
+
+    /// <summary>
+    /// In a stored record, which is the last change or undo: the changes that can be undone, newest first. Version 0.4.0 stored
+    /// only one change.
+    /// </summary>
+    public List<OffsetChange>? Undoable { get; init; }
+
+    public IEnumerable<int> Partitions() => Before.Keys.Union(After.Keys).Order();
+
+    public bool HasEffect() => Before.Count != After.Count || Before.Except(After).Any();
+
+    public OffsetChange Only(HashSet<int> partitions) => this with
+    {
+        Before = Before.Where(each => partitions.Contains(each.Key)).ToDictionary(),
+        After = After.Where(each => partitions.Contains(each.Key)).ToDictionary(),
+    };
+}
+
+/// <summary>
+/// Keeps the recent changes of each group and topic in the replicated state, so that any gateway can undo them in turn.
+/// </summary>
+/// <param name="unsaved">The records that the cluster has not accepted.</param>
+internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, ConcurrentDictionary<string, OffsetChange> unsaved)
+{
+    /// <summary>
+    /// For all systems together: an eighth of the space for gateway records. The oldest records are deleted first.
+    /// </summary>
     private const int MaxBytes = 512 << 10;
     private const int MaxUnsaved = 100;
+    private const int MaxChanges = 10;
+
+    /// <summary>Earlier changes are dropped once a record has this many partitions.</summary>
+    private const int MaxPartitions = 5000;
+    private const int MaxConflicts = 5;
 
     private static readonly SharedRecords<OffsetChange> Records = new("offset-changes/");
 
-    private readonly ConcurrentDictionary<string, OffsetChange> _unsaved = new();
+    /// <summary>What the preview of a change says about undoing it.</summary>
+    public string Notice => cluster.IsCurrent()
+        ? "The current offsets are recorded, so this change can be undone."
+        : "Quorate has no quorum, so only this gateway can undo this change, and only until it restarts.";
 
-    /// <summary>What a preview says about undoing it. A new group has no offsets to return to.</summary>
-    public string[] NoticeOf(OffsetChange change) => change.Before.Count switch
+    /// <summary>The last change or undo, with the changes that can be undone. Null if there is none.</summary>
+    public async Task<OffsetChange?> FindAsync(string group, string topic)
     {
-        0 => [],
-        _ when cluster.IsCurrent() => ["The current offsets are recorded, so this change can be undone."],
-        _ => ["Quorate has no quorum, so only this gateway can undo this change, and only until it restarts."],
-    };
-
-    /// <exception cref="RefusedRequestException">No change is recorded.</exception>
-    public async Task<OffsetChange> RequireAsync(string group, string topic)
-    {
-        try
-        {
-            // Another gateway may have made the change a moment ago.
-            await cluster.ReadAsync(state => state.AppliedIndex, CancellationToken.None);
-        }
-        catch (NoQuorumException)
-        {
-            // The preview shows the offsets that this gateway knows.
-        }
-
-        return Find(NameOf(group, topic)) ?? throw Plan.Refuse($"No change of the offsets of '{group}' in '{topic}' is recorded.");
+        // Another gateway may have made a change a moment ago. Without a quorum, the result is what this gateway knows.
+        await cluster.TryCatchUpAsync();
+        return Find(Records.Read(cluster), group, topic);
     }
 
-    /// <summary>Records a change before it is applied, because a request that times out may still take effect.</summary>
-    public async Task ApplyAsync(string group, string topic, OffsetChange change, Func<Task> apply)
+    /// <summary>Selects the change that an undo reverts, and says what its preview must add.</summary>
+    /// <param name="partition">Null for the last change of any partition.</param>
+    /// <exception cref="RefusedRequestException">No change is recorded.</exception>
+    public (OffsetChange Undone, List<string> Notes) RequireUndoable(OffsetChange? last, string group, string topic, int? partition)
     {
-        if (change.Before.Count == change.After.Count && !change.Before.Except(change.After).Any())
+        var changes = last?.Undoable!.FindAll(change => partition is null || change.Partitions().Contains(partition.Value)) ?? [];
+        if (changes is [])
         {
-            // A repeated reset must not replace the offsets that the first one recorded.
-            await apply();
-            return;
+            var where = partition is null ? $"'{topic}'" : $"partition {partition} of '{topic}'";
+            throw Plan.Refuse($"No change of the offsets of '{group}' in {where} is left to undo.");
         }
 
-        var name = NameOf(group, topic);
-        var earlier = Find(name);
-        await SaveAsync(name, change);
+        List<string> notes = [];
+        if (changes[0] is { Address: { } address } && address != system.Address)
+        {
+            notes.Add($"The change was made while the system had the address {address}.");
+        }
+
+        if (changes.Count > 1)
+        {
+            var at = OffsetRequests.TextOf(changes[0].At);
+            notes.Add($"This undoes only the change at {at}. Earlier changes to undo: {changes.Count - 1}.");
+        }
+
+        return (changes[0], notes);
+    }
+
+    /// <summary>Records changes before they are applied, because a request that times out may still take effect.</summary>
+    /// <param name="changes">By topic.</param>
+    public async Task ApplyAsync(string group, Dictionary<string, OffsetChange> changes, Func<Task> apply)
+    {
+        // A repeated reset must not need an undo of its own.
+        var effective = changes.Where(each => each.Value.HasEffect())
+            .ToDictionary(each => each.Key, each => each.Value with { Address = system.Address });
+        await Task.WhenAll(effective.Select(each => SaveAsync(group, each.Key, each.Value, earlier => [each.Value, .. earlier])));
         try
         {
             await apply();
         }
         catch (Exception error) when (error is RefusedRequestException or SystemFailure { Gap.IsDenied: true })
         {
-            await SaveAsync(name, earlier);
+            await Task.WhenAll(effective.Select(each => RemoveAsync(group, each.Key, each.Value, each.Value with { After = [] })));
             throw;
         }
 
         await EvictAsync();
     }
 
-    private string NameOf(string group, string topic) =>
-        Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<string[]>([system, group, topic])), 0, 16);
-
-    private OffsetChange? Find(string name)
+    /// <summary>Forgets a change only after its undo has succeeded, so that a failed undo can be repeated.</summary>
+    /// <param name="undone">The part of a change that is undone.</param>
+    public async Task UndoAsync(string group, string topic, OffsetChange undone, OffsetChange undo, Func<Task> apply)
     {
-        OffsetChange?[] known = [_unsaved.GetValueOrDefault(name), Records.Read(cluster).GetValueOrDefault(name)?.Value];
-        return known.MaxBy(change => change?.At);
+        await apply();
+        await RemoveAsync(group, topic, undone, undo);
     }
 
-    private async Task SaveAsync(string name, OffsetChange? change)
+    private static string HashOf(params string[] parts) =>
+        Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(parts)), 0, 16);
+
+    private static List<OffsetChange> Bounded(IEnumerable<OffsetChange> changes)
     {
-        _unsaved.TryRemove(name, out _);
-        var isSaved = await Records.TryPutAsync(cluster, name, change, expected: -1, CancellationToken.None);
-        if (isSaved == true || change is null)
+        List<OffsetChange> kept = [];
+        foreach (var change in changes.Where(change => change.Partitions().Any()).Take(MaxChanges))
         {
-            return;
+            if (kept.Sum(each => each.Partitions().Count()) < MaxPartitions)
+            {
+                kept.Add(change);
+            }
         }
 
-        _unsaved[name] = change;
-        if (_unsaved.Count > MaxUnsaved)
+        return kept;
+    }
+
+    private string NameOf(string group, string topic) => HashOf(system.Name, group, topic);
+
+    /// <summary>Version 0.4.0 included the address, so an edit of the connection string lost the record.</summary>
+    private string FormerNameOf(string group, string topic) => HashOf($"{system.Name} {system.Address}", group, topic);
+
+    private OffsetChange? Find(Dictionary<string, Shared<OffsetChange>> stored, string group, string topic)
+    {
+        var name = NameOf(group, topic);
+        OffsetChange?[] known = [unsaved.GetValueOrDefault(name), stored.GetValueOrDefault(name)?.Value];
+        var last = known.MaxBy(change => change?.At);
+        if (stored.GetValueOrDefault(FormerNameOf(group, topic))?.Value is { } former && !(last?.At >= former.At))
         {
-            _unsaved.TryRemove(_unsaved.MinBy(each => each.Value.At));
+            return former with { Undoable = [former, .. last?.Undoable ?? []] };
+        }
+
+        return last;
+    }
+
+    private Task RemoveAsync(string group, string topic, OffsetChange removed, OffsetChange last)
+    {
+        return SaveAsync(group, topic, last, changes => changes.Select(Remainder));
+
+        OffsetChange Remainder(OffsetChange change) =>
+            change.At == removed.At ? change.Only([.. change.Partitions().Except(removed.Partitions())]) : change;
+    }
+
+    private async Task SaveAsync(
+        string group, string topic, OffsetChange last, Func<List<OffsetChange>, IEnumerable<OffsetChange>> update)
+    {
+        var name = NameOf(group, topic);
+        for (var conflicts = 0; ; conflicts++)
+        {
+            await cluster.TryCatchUpAsync();
+            var stored = Records.Read(cluster);
+            var record = last with { Undoable = Bounded(update(Find(stored, group, topic)?.Undoable ?? [])) };
+            var expected = conflicts < MaxConflicts ? stored.GetValueOrDefault(name)?.Revision ?? 0 : -1;
+            var isSaved = await Records.TryPutAsync(cluster, name, record, expected, CancellationToken.None);
+            if (isSaved == false)
+            {
+                continue;
+            }
+
+            if (isSaved is null)
+            {
+                KeepInMemory(name, record);
+                return;
+            }
+
+            unsaved.TryRemove(name, out _);
+            if (stored.TryGetValue(FormerNameOf(group, topic), out var former))
+            {
+                await Records.TryPutAsync(cluster, FormerNameOf(group, topic), null, former.Revision, CancellationToken.None);
+            }
+
+            return;
+        }
+    }
+
+    private void KeepInMemory(string name, OffsetChange record)
+    {
+        unsaved[name] = record;
+        if (unsaved.Count > MaxUnsaved)
+        {
+            unsaved.TryRemove(unsaved.MinBy(each => each.Value.At));
         }
     }
 

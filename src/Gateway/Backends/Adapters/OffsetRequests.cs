@@ -40,9 +40,11 @@ internal static class OffsetRequests
         return sentences is [] ? ["The group will skip no record, and will read no record again."] : sentences;
     }
 
-    public static string Moved(OffsetChange undone) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"The group has moved since the change at {undone.At.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC. The undo also discards that progress.");
+    public static string Moved(OffsetChange undone) =>
+        $"The group has moved since the change at {TextOf(undone.At)}. The undo also discards that progress.";
+
+    public static string TextOf(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
     public static string Records(long count) => count == 1 ? "1 record" : string.Create(CultureInfo.InvariantCulture, $"{count:N0} records");
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
@@ -12,6 +13,9 @@ internal sealed record PolledGroup(string Name, KafkaGroup? Description, Diction
 {
     /// <summary>The commits that have not moved since the previous poll, or that it did not have.</summary>
     public List<KeyValuePair<TopicPartition, long>> Unmoved { get; init; } = [];
+
+    /// <summary>When a poll last found each commit changed while the group had no members.</summary>
+    public Dictionary<TopicPartition, DateTimeOffset> MovedAt { get; init; } = [];
 
     /// <summary>Null until the offsets of its topics have been read. The same rows are repeated until its next poll.</summary>
     public SystemLag[]? Rows { get; set; }
@@ -30,18 +34,52 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[
     private const int GroupsPerCall = 50;
     private const int MinGroupsPerCall = 5;
 
-    private readonly Dictionary<string, PolledGroup> _known = [];
+    private readonly ConcurrentDictionary<string, PolledGroup> _known = [];
     private string _last = "";
     private bool _canDescribe;
 
+    /// <summary>The groups of the last poll. All commits of any other group are new.</summary>
+    private Dictionary<string, KafkaGroup>? _listed;
+
     public IEnumerable<PolledGroup> All => _known.Values;
+
+    /// <summary>The time of the first poll; null before it.</summary>
+    public DateTimeOffset? Since { get; private set; }
+
+    /// <summary>When the current commits of a group were first seen, if they have changed while it had no members.</summary>
+    public Dictionary<TopicPartition, DateTimeOffset> MovesOf(
+        string group, Dictionary<TopicPartition, long> commits, DateTimeOffset now)
+    {
+        Dictionary<TopicPartition, DateTimeOffset> moves = [];
+
+        // Members commit once more when they leave.
+        var before = _known.GetValueOrDefault(group) ?? (_listed?.ContainsKey(group) == false ? new(group, null, []) : null);
+        if (before is null || before.Description?.Members > 0)
+        {
+            return moves;
+        }
+
+        foreach (var (partition, offset) in commits)
+        {
+            if (before.Commits.GetValueOrDefault(partition, -1) != offset)
+            {
+                moves[partition] = now;
+            }
+            else if (before.MovedAt.TryGetValue(partition, out var at))
+            {
+                moves[partition] = at;
+            }
+        }
+
+        return moves;
+    }
 
     public async Task ReadAsync(Reading reading, IEnumerable<TopicMetadata> topics)
     {
         var listed = await reading.OrGapAsync(groups.ListAsync());
         var names = All.Where(group => listed is null || group.Rows is not []).Select(group => group.Name)
             .Union(configured).Union(listed?.Keys.AsEnumerable() ?? []).Except([KafkaReplay.Group]).Order(StringComparer.Ordinal).ToList();
-        _known.Keys.Except(names).ToList().ForEach(name => _known.Remove(name));
+        _known.Keys.Except(names).ToList().ForEach(name => _known.TryRemove(name, out _));
 
         // Brokers that cannot list groups also need the partitions to be named.
         var all = topics.SelectMany(KafkaTopics.PartitionsOf).ToList();
@@ -58,10 +96,16 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[
             var before = _known.GetValueOrDefault(name) ?? new(name, null, []);
             var description = listed?.GetValueOrDefault(name) is { Members: not null } classic ? classic : described.GetValueOrDefault(name);
             _known[name] = commits.TryGetValue(name, out var offsets) && (offsets.Count > 0 || description is not null)
-                ? new(name, description, offsets) { Unmoved = [.. offsets.Where(it => before.Commits.GetValueOrDefault(it.Key, it.Value) == it.Value)] }
+                ? new(name, description, offsets)
+                {
+                    Unmoved = [.. offsets.Where(it => before.Commits.GetValueOrDefault(it.Key, it.Value) == it.Value)],
+                    MovedAt = MovesOf(name, offsets, reading.At),
+                }
                 : before with { Rows = Array.ConvertAll(before.Rows ?? [], Reading.AsUnknown) };
         }
 
+        _listed = listed;
+        Since ??= reading.At;
         reading.GapIf(_known.Count < names.Count, SystemFacets.Lag, $"Only {_known.Count} of {names.Count} consumer groups have been read so far.");
         reading.GapIf(
             described.Any(each => each.Value.Members > 0 && listed?.ContainsKey(each.Key) == false),

@@ -8,15 +8,51 @@ namespace Quorate.Gateway.Kafka;
 
 /// <summary>Plans the actions on a Kafka.</summary>
 internal sealed class KafkaActions(
-    KafkaClient kafka, KafkaChecks checks, KafkaReplay replay, KafkaAdministration administration, KafkaOffsets offsets) : ISystemActions
+    KafkaClient kafka, KafkaChecks checks, IRecordLog log, KafkaReplay replay, KafkaAdministration administration,
+    KafkaOffsets offsets)
+    : ISystemActions
 {
-    public Task<Plan> PlanAsync(
+    /// <summary>
+    /// A preview's id ends with the identities of its topics, so it does not apply to a topic that was created again.
+    /// </summary>
+    public async Task<Plan> PlanAsync(
+        ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history)
+    {
+        var parts = request.Preview?.Split('~');
+        var plan = await PlanChangeAsync(action, target, request with { Preview = parts?[0] }, checkpoints, history);
+
+        // The id of version 0.4.0 has no identities.
+        if (parts is [_])
+        {
+            return plan;
+        }
+
+        var suffix = plan.IdSuffix;
+        foreach (var topic in TopicsOf(action.Name, target, request))
+        {
+            suffix += $"~{(await log.DescribeAsync(topic))?.LogId}";
+        }
+
+        return plan with { IdSuffix = suffix };
+    }
+
+    /// <summary>The plan of <c>delete-group</c> covers the identities of the topics that it finds.</summary>
+    private static string[] TopicsOf(string action, string target, SystemActionRequest request) => action switch
+    {
+        SystemActions.CreateTopic or SystemActions.DeleteGroup => [],
+        SystemActions.ResetOffsets or SystemActions.DeleteOffsets => [request.Topic!],
+        SystemActions.Replay => [target, request.To!],
+        _ => [target],
+    };
+
+    private Task<Plan> PlanChangeAsync(
         ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history) => action.Name switch
     {
         SystemActions.Replay => replay.PlanAsync(target, request, checkpoints),
         SystemActions.Publish => PlanPublishAsync(target, request),
         SystemActions.ResetOffsets => offsets.PlanResetAsync(target, request, history),
         SystemActions.DeleteOffsets => offsets.PlanDeleteAsync(target, request.Topic!, history),
+        SystemActions.DeleteGroup => offsets.PlanDeleteGroupAsync(target, history),
         _ => administration.PlanAsync(action.Name, target, request),
     };
 

@@ -1,22 +1,17 @@
-using Confluent.Kafka.Admin;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
 using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka;
 
-/// <summary>Plans the actions that create and change topics, and that delete groups.</summary>
-internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRetention retention)
+/// <summary>Plans the actions that create and change topics.</summary>
+internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics, KafkaRetention retention)
 {
     private const string BrokerDefault = "broker default";
-
-    private const string OffsetsDeleted =
-        "The committed offsets are deleted. A consumer that uses the group again starts at the oldest or the latest record, as it is configured.";
 
     public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) => action switch
     {
         _ when kafka.IsOld => throw Plan.Refuse($"This broker is too old for the action {action}."),
-        SystemActions.DeleteGroup => PlanDeleteGroupAsync(target),
         _ when target.StartsWith("__", StringComparison.Ordinal) => throw Plan.Refuse("Names that begin with '__' belong to Kafka's internal topics."),
         SystemActions.CreateTopic => PlanCreateAsync(target, request),
         SystemActions.AddPartitions => PlanAddPartitionsAsync(target, request.Partitions!.Value),
@@ -73,30 +68,6 @@ internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics,
         var (consequences, skipped) = await retention.ForecastAsync(topic, before, request);
         var plan = await ValidatedAsync("IncrementalAlterConfigs", new SetTopicSettings(topic, after), changes, consequences);
         return plan with { Seen = new object?[] { changes, before.GetValueOrDefault(KafkaRetention.Policy) }, Skipped = skipped };
-    }
-
-    private async Task<Plan> PlanDeleteGroupAsync(string group)
-    {
-        if (!(await groups.ListAsync()).ContainsKey(group))
-        {
-            throw Plan.Refuse($"The group '{group}' does not exist, or its coordinator did not list it.");
-        }
-
-        var doubts = await groups.RequireNoKnownMembersAsync(group);
-        var committed = await groups.CommitsAsync(group, null);
-        if (doubts.Length > 0 && committed.Count == 0)
-        {
-            throw Plan.Refuse($"The broker reports neither members nor offsets of '{group}', so the preview cannot show what is deleted.");
-        }
-
-        await checks.RequireOnGroupAsync(group, AclOperation.Delete);
-        var commits = committed.OrderBy(each => each.Key.Topic, StringComparer.Ordinal).ThenBy(each => each.Key.Partition.Value)
-            .Select(each => new SystemChange($"{each.Key.Topic}:{each.Key.Partition.Value}", $"{each.Value}", null)).ToList();
-        return new([new("group", group, null), .. commits], () => new DeleteGroup(group).RequireAsync(kafka, "DeleteGroups"))
-        {
-            Objects = [.. committed.Keys.Select(partition => RelatedObject.TopicOf(group, partition.Topic)).Distinct()],
-            Consequences = commits is [] ? doubts : [OffsetsDeleted, .. doubts],
-        };
     }
 
     private async Task<int> RequirePartitionsAsync(string topic) =>

@@ -17,7 +17,8 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var log = new KafkaRecordLog(kafka, topics);
         var groups = new KafkaGroups(kafka);
         var checks = new KafkaChecks(kafka, topics);
-        var monitor = new KafkaMonitor(topics, new(kafka), new(kafka, groups, address.List("groups")), new(kafka, topics));
+        var poller = new GroupPoller(kafka, groups, address.List("groups"));
+        var monitor = new KafkaMonitor(topics, new(kafka), poller, new(kafka, topics));
 
         // The cache's clock also limits its requests to the registry.
         var decoder = address.Registry is null ? IRecordDecoder.None
@@ -28,9 +29,9 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             new KafkaInspector(topics, log, decoder),
             decoder,
             new KafkaActions(
-                kafka, checks, new(kafka, budget, topics, groups, checks),
-                new(kafka, topics, groups, checks, new(topics, monitor, budget.Time)),
-                new(kafka, topics, groups, checks, log)),
+                kafka, checks, log, new(kafka, budget, topics, groups, checks),
+                new(kafka, topics, new(topics, monitor, budget.Time)),
+                new(kafka, topics, groups, checks, log, poller)),
             log,
             kafka);
     }

@@ -39,6 +39,13 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
         var reading = new Reading(described.ReadAt);
         var partitions = polled.SelectMany(row => row.Parts, (row, part) => new TopicPartition(row.Reads, part.Partition)).ToList();
         var commits = partitions is [] ? null : await reading.OrGapAsync(groups.CommitsAsync(group, partitions));
+        if (polled is [])
+        {
+            var unpolled = await reading.OrGapAsync(groups.CommitsAsync(group, null));
+            var hasTopics = unpolled?.Count > 0 || described.Members?.Any(member => member.Assignment.Count > 0) == true;
+            reading.GapIf(hasTopics, SystemFacets.Lag, "The lag of this group has not been read yet.");
+        }
+
         return described with
         {
             Topics = [.. polled.Select(row => KafkaLag.WithCommits(row, commits ?? []))],

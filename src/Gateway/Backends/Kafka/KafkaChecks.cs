@@ -48,6 +48,20 @@ internal sealed class KafkaChecks(KafkaClient kafka, KafkaTopics topics)
         RequireOperation(described?.GetValueOrDefault(group)?.Permissions, needed, $"the group '{group}'");
     }
 
+    /// <summary>False if the broker does not report permissions.</summary>
+    public async Task<bool> IsDeniedOnGroupAsync(string group, AclOperation needed)
+    {
+        // librdkafka aborts if a coordinator lacks the request. A broker that can list groups can also describe them.
+        if (await AskOptionalAsync("ListGroups", new ListGroups()) is null)
+        {
+            return false;
+        }
+
+        var granted =
+            (await AskOptionalAsync("DescribeGroups", new DescribeGroups([group])))?.GetValueOrDefault(group)?.Permissions;
+        return granted is [_, ..] && !granted.Contains(needed) && !granted.Contains(AclOperation.All);
+    }
+
     /// <inheritdoc cref="RequireOperation" path="/returns"/>
     public async Task<bool> RequireOnTopicAsync(string topic, AclOperation needed) =>
         RequireOperation(await AskOptionalAsync("DescribeTopics", new DescribeTopicPermissions(topic)), needed, $"the topic '{topic}'");

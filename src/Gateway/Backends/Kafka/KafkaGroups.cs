@@ -51,8 +51,8 @@ internal sealed class KafkaGroups(KafkaClient kafka)
         kafka.AskAsync("OffsetFetch", new FetchManyCommits(groups, partitions));
 
     /// <exception cref="RefusedRequestException">The group has members.</exception>
-    public Task ResetAsync(string group, Dictionary<TopicPartition, long> offsets) =>
-        new ResetOffsets(group, offsets).RequireAsync(kafka, $"OffsetCommit {group}");
+    public Task ResetAsync(string group, Dictionary<TopicPartition, long> offsets, Dictionary<int, long> epochs) =>
+        new ResetOffsets(group, offsets, epochs).RequireAsync(kafka, $"OffsetCommit {group}");
 
     /// <param name="partitions">Null for all.</param>
     public Task<Dictionary<TopicPartition, long>> CommitsAsync(string group, List<TopicPartition>? partitions) =>

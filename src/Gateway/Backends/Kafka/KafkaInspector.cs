@@ -23,6 +23,20 @@ internal sealed class KafkaInspector(KafkaTopics topics, IRecordLog log, IRecord
         var newest = inspection.WantsNewest ? await new NewestRecords(topics, ranges, inspection.Limit).SearchAsync() : null;
         var starts = newest?.Starts ?? await StartsAsync(inspection, cursor.Position, topic);
         var found = await FetchAsync(starts, ranges, inspection);
+        var truncations = await TruncationsAsync(inspection.Target, cursor, starts, found);
+        foreach (var jump in truncations)
+        {
+            var partition = new TopicPartition(inspection.Target, jump.Partition);
+            skipped.Add(TopicRanges.Skip(
+                partition, $"The partition was truncated before offset {jump.From}. Reading continued at {jump.To}."));
+            starts[partition] = Math.Min(starts[partition], jump.To);
+        }
+
+        if (truncations.Count > 0)
+        {
+            found = await FetchAsync(starts, ranges, inspection);
+        }
+
         if (newest is not null)
         {
             var wanted = newest.Found.Select(record => (record.Partition, record.Offset)).ToHashSet();
@@ -40,26 +54,46 @@ internal sealed class KafkaInspector(KafkaTopics topics, IRecordLog log, IRecord
         var next = string.Join(',', found.Records.Skip(taken).Select(record => (record.Partition, record.Offset))
             .Concat(found.Rest.Where(slice => !found.Errors.ContainsKey(slice.Partition)).Select(slice => (slice.Partition, Offset: slice.From)))
             .DistinctBy(each => each.Partition).Select(each => $"{each.Partition.Partition.Value}:{each.Offset}"));
+
+        // The offset 0 for all partitions means their oldest records.
+        var isExplicit = cursor.Position?.Contains(':') == true;
         skipped.AddRange([.. topic.OfflineGaps, .. topic.OpenTransactions, .. found.Errors.Select(each => TopicRanges.Skip(each.Key, each.Value.Reason))]);
-        skipped.AddRange(starts.Where(start => start.Value > 0 && start.Value < ranges.GetValueOrDefault(start.Key).Low)
+        skipped.AddRange(starts.Where(start => start.Value > 0 || isExplicit)
+            .Where(start => start.Value < ranges.GetValueOrDefault(start.Key).Low)
             .Select(start => TopicRanges.Skip(start.Key, $"Offsets {start.Value} to {ranges[start.Key].Low - 1} have been deleted.")));
-        skipped.AddRange(starts.Where(start => cursor.Position?.Contains(':') == true && ranges.ContainsKey(start.Key))
+        skipped.AddRange(starts.Where(start => isExplicit && ranges.ContainsKey(start.Key))
             .Where(start => start.Value > ranges[start.Key].High)
             .Select(start => TopicRanges.Skip(
             start.Key, $"Offset {start.Value} is beyond the end. The topic may have been created again.")));
         skipped.AddRange(inspection.Undecoded);
+        var epochs = inspection.IssuesEpochs ? Truncations.EpochsAfter(cursor.Epochs, records.Take(taken)) : [];
         return inspection.Result("topic", next.Length > 0 ? next : null, topic.Offline is [] ? ranges.Values.Sum(range => range.High - range.Low) : null) with
         {
             Skipped = skipped is [] ? null : skipped,
-            Cursor = next.Length > 0 ? new LogCursor(next, cursor.LogId ?? await LogIdAsync(inspection)).Format() : null,
+            Cursor = next.Length > 0
+                ? new LogCursor(next, cursor.LogId ?? await LogIdAsync(inspection)) { Epochs = epochs }.Format()
+                : null,
         };
+    }
+
+    private async Task<List<OffsetJump>> TruncationsAsync(
+        string topic, LogCursor cursor, Dictionary<TopicPartition, long> starts, Fetched found)
+    {
+        if (cursor.Epochs.Count == 0)
+        {
+            return [];
+        }
+
+        var from = starts.ToDictionary(each => each.Key.Partition.Value, each => each.Value);
+        var request = new FetchRequest(topic, from, 0, 0, 0) { LogId = cursor.LogId };
+        return await Truncations.FindAsync(log, request, cursor.Epochs, found.Records.ConvertAll(RawOf));
     }
 
     private async Task<string?> LogIdAsync(Inspection inspection) => (await log.DescribeAsync(inspection.Target))?.LogId;
 
     private async Task<Dictionary<TopicPartition, long>> StartsAsync(Inspection inspection, string? position, TopicRanges topic)
     {
-        if (position is not null)
+        if (position is not (null or Positions.Earliest))
         {
             return PositionsOf(inspection, position, [.. topic.Ranges.Keys, .. topic.Offline]);
         }
@@ -70,7 +104,10 @@ internal sealed class KafkaInspector(KafkaTopics topics, IRecordLog log, IRecord
     }
 
     private static RawRecord RawOf(KafkaRecord record) =>
-        new(record.Partition.Partition, record.Message.Key, record.Message.Value, record.Message.Headers, record.Offset, record.Time());
+        new(record.Partition.Partition, record.Message.Key, record.Message.Value, record.Message.Headers, record.Offset, record.Time())
+        {
+            Epoch = record.Epoch,
+        };
 
     private static void Add(Inspection inspection, RawRecord record, DecodedRecord decoded)
     {

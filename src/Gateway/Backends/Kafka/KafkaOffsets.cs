@@ -3,21 +3,115 @@ using Confluent.Kafka.Admin;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
 using Quorate.Gateway.Kafka.Worker;
+using static Quorate.Gateway.Kafka.OffsetPreviews;
 using Offsets = System.Collections.Generic.Dictionary<Confluent.Kafka.TopicPartition, long>;
 
 namespace Quorate.Gateway.Kafka;
 
-/// <summary>Plans the reset, the undo and the deletion of a group's offsets in one topic.</summary>
-internal sealed class KafkaOffsets(KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog records)
+/// <summary>Plans the reset, the undo and the deletion of a group's offsets, and the deletion of a group.</summary>
+internal sealed class KafkaOffsets(
+    KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog records, GroupPoller poller)
 {
-    private static Dictionary<int, string> TextOf(IEnumerable<KeyValuePair<TopicPartition, long>> offsets) =>
-        offsets.ToDictionary(each => each.Key.Partition.Value, each => each.Value.ToString(CultureInfo.InvariantCulture));
+    /// <summary>Longer than the usual intervals of checkpoints, at which Flink and Spark commit.</summary>
+    private static readonly TimeSpan Recently = TimeSpan.FromMinutes(15);
 
-    private static List<SystemChange> ChangesOf(string topic, OffsetChange change) =>
-    [
-        .. change.Before.Keys.Union(change.After.Keys).Order().Select(partition =>
-            new SystemChange($"{topic}:{partition}", change.Before.GetValueOrDefault(partition), change.After.GetValueOrDefault(partition))),
-    ];
+    public async Task<Plan> PlanResetAsync(string group, SystemActionRequest request, OffsetHistory history)
+    {
+        var topic = request.Topic!;
+        var source = await checks.RequireSourceAsync(topic, request.Partition);
+        if (request.To == ResetTargets.Previous)
+        {
+            return await PlanUndoAsync(group, request, source, history);
+        }
+
+        var after = AsPreviewed(Clamped(source, await OffsetsOfAsync(source, request.To!)), request.Preview);
+        var (before, doubts) = await RequireChangeableAsync(group, request, history);
+        var replaced = before.Where(each => after.ContainsKey(each.Key));
+        var change = await ChangeOfAsync(group, topic, replaced, after);
+        var changes = ChangesOf(topic, change);
+        var added = after.Keys.Except(before.Keys).ToList();
+        string[] notice = added.Count > 0 && await WhyCannotDeleteAsync(group) is { } why
+            ? [$"An undo cannot return {Partitions(added)} to having no commit. {why}"]
+            : [history.Notice];
+
+        // Retention may have passed a previewed offset. A consumer would treat a commit before the start as out of range.
+        var commits = Clamped(source, after);
+        var isFromEarlierRelease = request.Preview?.Contains('.') == false;
+        Task ApplyAsync() => CommitAsync(group, topic, commits, []);
+        return new Plan(changes, () => history.ApplyAsync(group, new() { [topic] = change }, ApplyAsync))
+        {
+            Seen = changes.ConvertAll(each => each with { After = null }),
+            IdSuffix = isFromEarlierRelease ? "" : SuffixOf(after),
+            Consequences = [.. Describe(source, before, after, []), .. doubts, .. notice],
+            Skipped = [.. source.OfflineGaps],
+        };
+    }
+
+    public async Task<Plan> PlanDeleteAsync(string group, string topic, OffsetHistory history)
+    {
+        RequireCurrentBroker(SystemActions.DeleteOffsets);
+        var before = await CommitsAsync(group, topic);
+        if (before.Count == 0)
+        {
+            throw Plan.Refuse($"The group '{group}' has no offsets in '{topic}'.");
+        }
+
+        if ((await groups.DescribeAsync(group))?.Topics.Contains(topic) == true)
+        {
+            throw Plan.Refuse($"'{topic}' is assigned to a member of the group '{group}'. Stop that consumer first.");
+        }
+
+        await checks.RequireOnTopicAsync(topic, AclOperation.Read);
+        await checks.RequireOnGroupAsync(group, AclOperation.Delete);
+        var change = await ChangeOfAsync(group, topic, before, []);
+        Task ApplyAsync() => DeleteAsync(group, [.. before.Keys]);
+        return new(ChangesOf(topic, change), () => history.ApplyAsync(group, new() { [topic] = change }, ApplyAsync))
+        {
+            Consequences =
+            [
+                $"The group keeps its offsets in other topics. If it reads '{topic}' again, it {AsConfigured}.",
+                .. await ActivityAsync(group, before, history),
+                history.Notice,
+            ],
+        };
+    }
+
+    public async Task<Plan> PlanDeleteGroupAsync(string group, OffsetHistory history)
+    {
+        RequireCurrentBroker(SystemActions.DeleteGroup);
+        if (!(await groups.ListAsync()).ContainsKey(group))
+        {
+            throw Plan.Refuse($"The group '{group}' does not exist, or its coordinator did not list it.");
+        }
+
+        var doubts = await groups.RequireNoKnownMembersAsync(group);
+        var committed = await groups.CommitsAsync(group, null);
+        if (doubts.Length > 0 && committed.Count == 0)
+        {
+            throw Plan.Refuse($"The broker reports neither members nor offsets of '{group}', so the preview cannot show what is deleted.");
+        }
+
+        await checks.RequireOnGroupAsync(group, AclOperation.Delete);
+        Dictionary<string, OffsetChange> deleted = [];
+        foreach (var topic in committed.GroupBy(each => each.Key.Topic).OrderBy(each => each.Key, StringComparer.Ordinal))
+        {
+            deleted[topic.Key] = await ChangeOfAsync(group, topic.Key, topic, []);
+        }
+
+        string[] effects =
+        [
+            $"The committed offsets are deleted. If the group is used again, it {AsConfigured}.",
+            .. await ActivityAsync(group, committed, history),
+            $"{history.Notice} An undo restores one topic, and needs allow={SystemActions.ResetOffsets}.",
+        ];
+        List<SystemChange> changes = [new("group", group, null), .. deleted.SelectMany(each => ChangesOf(each.Key, each.Value))];
+        return new(changes, () => history.ApplyAsync(group, deleted, () => new DeleteGroup(group).RequireAsync(kafka, "DeleteGroups")))
+        {
+            Seen = new object[] { changes, deleted.Values.Select(change => change.Log).ToList() },
+            Objects = [.. deleted.Keys.Select(topic => RelatedObject.TopicOf(group, topic))],
+            Consequences = deleted.Count == 0 ? doubts : [.. effects, .. doubts],
+        };
+    }
 
     /// <summary>
     /// The end of a partition advances between the preview and the action. The preview's id carries its offsets, so that the action skips no
@@ -36,73 +130,11 @@ internal sealed class KafkaOffsets(KafkaClient kafka, KafkaTopics topics, KafkaG
             pair => long.TryParse(pair.Second, NumberStyles.None, null, out var offset) ? Math.Min(offset, pair.First.Value) : pair.First.Value);
     }
 
-    /// <summary>A partition without a commit counts from its start.</summary>
-    private static List<string> Describe(TopicRanges source, Offsets before, Offsets after)
-    {
-        var moves = after.Select(each => Clamp(source, each.Key, each.Value) - Clamp(source, each.Key, before.GetValueOrDefault(each.Key)))
-            .ToList();
-        var sentences = OffsetRequests.Describe(moves.Where(move => move > 0).Sum(), -moves.Where(move => move < 0).Sum());
-        if (moves.Exists(move => move != 0))
-        {
-            sentences.Add("The numbers count offsets. A topic with compaction or transactions has fewer records than offsets.");
-        }
+    private static string SuffixOf(Offsets after) =>
+        string.Concat(TextOf(after).OrderBy(each => each.Key).Select(each => $".{each.Value}"));
 
-        return sentences;
-    }
-
-    private static Offsets Clamp(TopicRanges source, Offsets offsets) =>
+    private static Offsets Clamped(TopicRanges source, Offsets offsets) =>
         offsets.ToDictionary(each => each.Key, each => Clamp(source, each.Key, each.Value));
-
-    private static long Clamp(TopicRanges source, TopicPartition partition, long offset) =>
-        Math.Clamp(offset, source.Ranges[partition].Low, source.Ranges[partition].High);
-
-    public async Task<Plan> PlanResetAsync(string group, SystemActionRequest request, OffsetHistory history)
-    {
-        var topic = request.Topic!;
-        var source = await checks.RequireSourceAsync(topic, request.Partition);
-        var log = await LogOfAsync(topic);
-        var undone = request.To == ResetTargets.Previous ? await history.RequireAsync(group, topic) : null;
-        var wanted = undone is null ? await OffsetsOfAsync(source, request.To!) : Restore(undone, source, log);
-        var doubts = await groups.RequireNoKnownMembersAsync(group);
-        var before = await CommitsAsync(group, topic);
-        OffsetRequests.RequireGroup(group, request, before.Count > 0);
-        await checks.RequireCommitAsync(group, topic);
-
-        var after = AsPreviewed(Clamp(source, wanted), request.Preview);
-        var replaced = before.Where(each => after.ContainsKey(each.Key));
-        var change = new OffsetChange(kafka.Time.GetUtcNow(), log, TextOf(replaced), TextOf(after));
-        var changes = ChangesOf(topic, change);
-        var recorded = RemainderOf(undone, after) ?? WithStarts(change, source, isNewGroup: before.Count == 0);
-
-        // Retention may have passed a previewed offset. A consumer would treat a commit before the start as out of range.
-        var commits = Clamp(source, after);
-        var isFromEarlierRelease = request.Preview?.Contains('.') == false;
-        return new Plan(changes, () => history.ApplyAsync(group, topic, recorded, () => groups.ResetAsync(group, commits)))
-        {
-            Seen = changes.ConvertAll(each => each with { After = undone is null ? null : each.After }),
-            IdSuffix = isFromEarlierRelease ? "" : string.Concat(changes.Select(each => $".{each.After}")),
-            Consequences =
-                [.. Describe(source, before, after), .. UndoNotes(undone, before, wanted, source), .. doubts, .. history.NoticeOf(recorded)],
-            Skipped = [.. source.OfflineGaps],
-        };
-    }
-
-    /// <summary>After an undo of some partitions, the others can still be undone.</summary>
-    /// <returns>Null if no partition remains.</returns>
-    private static OffsetChange? RemainderOf(OffsetChange? undone, Offsets restored)
-    {
-        var partitions = restored.Keys.Select(each => each.Partition.Value).ToHashSet();
-        var rest = undone?.Before.Where(each => !partitions.Contains(each.Key)).ToDictionary();
-        return rest is { Count: > 0 } ? undone! with { Before = rest } : null;
-    }
-
-    /// <summary>The preview counts a partition without a commit from its start, so an undo returns there.</summary>
-    private static OffsetChange WithStarts(OffsetChange change, TopicRanges source, bool isNewGroup)
-    {
-        var starts = TextOf(source.Ranges.Select(each => KeyValuePair.Create(each.Key, each.Value.Low)));
-        var before = change.After.Keys.ToDictionary(each => each, each => change.Before.GetValueOrDefault(each, starts[each]));
-        return isNewGroup ? change : change with { Before = before };
-    }
 
     private static Offsets Restore(OffsetChange undone, TopicRanges source, string? log)
     {
@@ -114,63 +146,141 @@ internal sealed class KafkaOffsets(KafkaClient kafka, KafkaTopics topics, KafkaG
             throw Plan.Refuse("The recorded offsets do not belong to this log. The topic was truncated, or deleted and created again.");
         }
 
-        return wanted.Count > 0 ? wanted : throw Plan.Refuse("The group had no offsets in these partitions before the change.");
+        return wanted;
     }
 
-    private static IEnumerable<string> UndoNotes(OffsetChange? undone, Offsets commits, Offsets wanted, TopicRanges source)
+    private async Task<Plan> PlanUndoAsync(string group, SystemActionRequest request, TopicRanges source, OffsetHistory history)
     {
-        if (undone is null)
+        var topic = request.Topic!;
+        var (undone, notes) = history.RequireUndoable(await history.FindAsync(group, topic), group, topic, request.Partition);
+        var log = await LogOfAsync(topic);
+        var wanted = Restore(undone, source, log);
+        var (before, doubts) = await RequireChangeableAsync(group, request, history);
+        var emptied = source.Ranges.Keys.Where(each => undone.After.ContainsKey(each.Partition)).Except(wanted.Keys).ToList();
+        var deleted = emptied.FindAll(before.ContainsKey);
+        if (deleted.Count > 0 && await WhyCannotDeleteAsync(group) is { } why)
         {
-            yield break;
+            var sentence = $"The undo cannot return {Partitions(deleted)} to having no commit. {why}";
+            notes.Add(wanted.Count > 0 ? sentence : throw Plan.Refuse(sentence));
+            emptied = [.. emptied.Except(deleted)];
+            deleted = [];
         }
 
-        var now = TextOf(commits);
-        if (wanted.Keys.Any(each => now.GetValueOrDefault(each.Partition) != undone.After.GetValueOrDefault(each.Partition)))
+        if (wanted.Count + emptied.Count == 0)
         {
-            yield return OffsetRequests.Moved(undone);
+            throw Plan.Refuse("The partitions of the change are offline or did not respond.");
         }
 
-        var expired = wanted.Sum(each => Math.Max(source.Ranges[each.Key].Low - each.Value, 0));
-        if (expired > 0)
+        var after = AsPreviewed(Clamped(source, wanted), request.Preview);
+        var replaced = before.Where(each => after.ContainsKey(each.Key) || deleted.Contains(each.Key));
+        var undo = new OffsetChange(kafka.Time.GetUtcNow(), log, TextOf(replaced), TextOf(after));
+        var restored = undone.Only([.. after.Keys.Concat(emptied).Select(each => each.Partition.Value)]);
+        var changes = ChangesOf(topic, undo);
+        return new(changes, () => history.UndoAsync(group, topic, restored, undo, ApplyAsync))
         {
-            yield return $"Retention has deleted {OffsetRequests.Records(expired)} after the previous offsets. The group cannot read them.";
+            Seen = new object[] { changes, undone.At },
+            IdSuffix = SuffixOf(after),
+            Consequences =
+                [.. Describe(source, before, after, deleted), .. UndoNotes(undone, undo, wanted, source), .. notes, .. doubts],
+            Skipped = [.. source.OfflineGaps],
+        };
+
+        async Task ApplyAsync()
+        {
+            if (after.Count > 0)
+            {
+                await CommitAsync(group, topic, Clamped(source, after), undone.Epochs ?? []);
+            }
+
+            if (deleted.Count > 0)
+            {
+                await DeleteAsync(group, deleted);
+            }
         }
     }
 
-    public async Task<Plan> PlanDeleteAsync(string group, string topic, OffsetHistory history)
+    private async Task<OffsetChange> ChangeOfAsync(
+        string group, string topic, IEnumerable<KeyValuePair<TopicPartition, long>> replaced, Offsets after)
+    {
+        var before = TextOf(replaced);
+        var epochs = before.Count == 0 ? null : (await records.CommittedAsync(group, topic, [.. before.Keys])).Epochs;
+        return new(kafka.Time.GetUtcNow(), await LogOfAsync(topic), before, TextOf(after)) { Epochs = epochs };
+    }
+
+    /// <summary>Commits with leader epochs, so that a consumer notices a later truncation.</summary>
+    private async Task CommitAsync(string group, string topic, Offsets offsets, Dictionary<int, long> known)
+    {
+        var others = offsets.Where(each => !known.ContainsKey(each.Key.Partition))
+            .ToDictionary(each => each.Key.Partition.Value, each => each.Value);
+        await groups.ResetAsync(group, offsets, known.Concat(await records.EpochsAsync(topic, others)).ToDictionary());
+    }
+
+    /// <returns>The group's commits in the topic, and the reasons why a change may not last.</returns>
+    private async Task<(Offsets Commits, string[] Doubts)> RequireChangeableAsync(
+        string group, SystemActionRequest request, OffsetHistory history)
+    {
+        var doubts = await groups.RequireNoKnownMembersAsync(group);
+        var commits = await CommitsAsync(group, request.Topic!);
+        OffsetRequests.RequireGroup(group, request, commits.Count > 0);
+        await checks.RequireCommitAsync(group, request.Topic!);
+        return (commits, [.. doubts, .. await ActivityAsync(group, commits, history)]);
+    }
+
+    /// <summary>A consumer that assigns its partitions is not a member, and Kafka does not report the time of a commit.</summary>
+    private async Task<string[]> ActivityAsync(string group, Offsets commits, OffsetHistory history)
+    {
+        var now = kafka.Time.GetUtcNow();
+        var moves = poller.MovesOf(group, commits, now).Where(each => now - each.Value < Recently)
+            .OrderByDescending(each => each.Value);
+        foreach (var topic in moves.GroupBy(each => each.Key.Topic))
+        {
+            // The offsets that an action has set are not those of a consumer.
+            var written = (await history.FindAsync(group, topic.Key))?.After ?? [];
+            var committed = topic.Where(each => written.GetValueOrDefault(each.Key.Partition) != $"{commits[each.Key]}").ToList();
+            if (committed is [var last, ..])
+            {
+                return
+                [
+                    $"The group has committed recently without members, last seen at {OffsetRequests.TextOf(last.Value)}. "
+                    + "If that consumer is still running, its next commit overwrites this change. Stop it first.",
+                ];
+            }
+        }
+
+        if (commits.Count == 0 || now - poller.Since >= Recently)
+        {
+            return [];
+        }
+
+        return
+        [
+            $"This gateway has watched the system only since {OffsetRequests.TextOf(poller.Since ?? now)}, so it cannot rule out "
+            + "a running consumer that assigns its partitions.",
+        ];
+    }
+
+    private async Task<string?> WhyCannotDeleteAsync(string group)
+    {
+        if (kafka.IsOld || kafka.SimulatedGroups is not null)
+        {
+            return "This broker cannot delete offsets.";
+        }
+
+        return await checks.IsDeniedOnGroupAsync(group, AclOperation.Delete)
+            ? "The Kafka principal lacks Delete on the group."
+            : null;
+    }
+
+    private void RequireCurrentBroker(string action)
     {
         if (kafka.IsOld)
         {
-            throw Plan.Refuse($"This broker is too old for the action {SystemActions.DeleteOffsets}.");
+            throw Plan.Refuse($"This broker is too old for the action {action}.");
         }
-
-        var before = await CommitsAsync(group, topic);
-        if (before.Count == 0)
-        {
-            throw Plan.Refuse($"The group '{group}' has no offsets in '{topic}'.");
-        }
-
-        if ((await groups.DescribeAsync(group))?.Topics.Contains(topic) == true)
-        {
-            throw Plan.Refuse($"'{topic}' is assigned to a member of the group '{group}'. Stop that consumer first.");
-        }
-
-        await checks.RequireOnTopicAsync(topic, AclOperation.Read);
-        await checks.RequireOnGroupAsync(group, AclOperation.Delete);
-        var change = new OffsetChange(kafka.Time.GetUtcNow(), await LogOfAsync(topic), TextOf(before), []);
-        var deletion = new DeleteOffsets(group, [.. before.Keys]);
-        return new(ChangesOf(topic, change), () => history.ApplyAsync(group, topic, change, DeleteAsync))
-        {
-            Consequences =
-            [
-                $"The group keeps its offsets in other topics. If it reads '{topic}' again, it starts at the oldest or the latest record, "
-                    + "as its consumers are configured.",
-                .. history.NoticeOf(change),
-            ],
-        };
-
-        Task DeleteAsync() => deletion.RequireAsync(kafka, "OffsetDelete");
     }
+
+    private Task DeleteAsync(string group, List<TopicPartition> partitions) =>
+        new DeleteOffsets(group, partitions).RequireAsync(kafka, "OffsetDelete");
 
     private async Task<Offsets> CommitsAsync(string group, string topic)
     {

@@ -8,6 +8,9 @@ namespace Quorate.Gateway.Kafka;
 /// <summary>The data path of an attached Kafka. Its callers are bounded, so it does not use the request budget of monitoring.</summary>
 internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IRecordLog, IGroupOffsets
 {
+    /// <summary>Finding an epoch fetches one batch of its partition.</summary>
+    private const int MaxEpochs = 1000;
+
     /// <summary>Longer than the producer's <c>message.timeout.ms</c>, so that the producer has stopped retrying when a call fails.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
 
@@ -35,6 +38,34 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
                 .ToDictionary(each => each.Key, each => each.Value < 0 ? ends[each.Key] : each.Value);
     }
 
+    public async Task<Dictionary<int, long>> StartsAsync(string topic, int[] partitions)
+    {
+        var call = new ListOffsets(Named(topic, partitions), ListOffsets.Earliest, IsolationLevel.ReadUncommitted);
+        return ByNumber((partitions is [] ? null : await TryCallAsync(call)) ?? []);
+    }
+
+    public async Task<Dictionary<int, long>> EpochsAsync(string topic, Dictionary<int, long> offsets)
+    {
+        Dictionary<int, long> epochs = [];
+        var wanted = offsets.Where(each => each.Value > 0 && !kafka.IsOld).Take(MaxEpochs).ToList();
+
+        // The offset before a position can be the marker of a transaction.
+        for (var back = 1; back <= 2 && wanted.Count > 0; back++)
+        {
+            var slices = wanted.ConvertAll(each => new Slice(new(topic, each.Key), Math.Max(each.Value - back, 0), each.Value));
+            var found = await TryCallAsync(new FetchRecords(slices, slices.Count) { FirstOnly = true, OmitsData = true });
+            foreach (var record in found?.Records.Where(record => record.Epoch >= 0) ?? [])
+            {
+                epochs[record.Partition.Partition] = record.Epoch;
+            }
+
+            var unread = found?.Rest ?? slices;
+            wanted.RemoveAll(each => epochs.ContainsKey(each.Key) || unread.Exists(slice => slice.Partition.Partition == each.Key));
+        }
+
+        return epochs;
+    }
+
     /// <remarks>The last stable offset is read after the end, so that it is lower only while a transaction is open.</remarks>
     public async Task<(Dictionary<int, long> Ends, int[] Blocked)> StableEndsAsync(string topic, int[] partitions)
     {
@@ -50,6 +81,10 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
     {
         var offsets = await OffsetsAsync(topic, [.. ends.Keys], time);
         List<Slice> slices = [.. offsets.Select(each => new Slice(new(topic, each.Key), each.Value, ends[each.Key]))];
+
+        // The timestamps that a broker sets are in order.
+        var firsts = await topics.FetchAsync(new(slices, slices.Count) { FirstOnly = true, OmitsData = true });
+        slices.RemoveAll(slice => firsts.Records.Exists(record => record.Partition == slice.Partition && record.HasAppendTime));
         var later = await topics.FetchAsync(new(slices, NewestRecords.RecordsPerRound, AheadKiB: 256) { OmitsData = true });
         foreach (var record in later.Records.Where(record => record.UnixMs < time.ToUnixTimeMilliseconds()))
         {
@@ -88,14 +123,30 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
         }
     }
 
-    public async Task<Dictionary<int, long>> CommittedAsync(string group, string topic, int[] partitions)
+    public async Task<bool> IsOtherTypeAsync(string group)
     {
-        var found = ByNumber(await CallAsync("OffsetFetch", new FetchCommits(group, Named(topic, partitions))));
-        return partitions.ToDictionary(partition => partition, partition => found.GetValueOrDefault(partition, IRecordLog.Oldest));
+        try
+        {
+            // A Kafka Streams group has unknown members too, but it has commits.
+            return !kafka.IsOld && kafka.SimulatedGroups is null
+                && await CallAsync("DescribeGroups", new DescribeMembers(group)) is { Members: null }
+                && await CallAsync("OffsetFetch", new FetchCommits(group, null)) is { Count: 0 };
+        }
+        catch (SystemFailure)
+        {
+            // The coordinator still rejects the commit.
+            return false;
+        }
     }
 
-    public Task CommitAsync(string group, string topic, Dictionary<int, long> offsets) =>
-        CallAsync("OffsetCommit", new CommitOffsets(group, offsets.ToDictionary(each => new TopicPartition(topic, each.Key), each => each.Value)));
+    public Task<LogPosition> CommittedAsync(string group, string topic, int[] partitions) =>
+        CallAsync("OffsetFetch", new FetchPosition(group, topic, partitions));
+
+    public Task CommitAsync(string group, string topic, LogPosition position)
+    {
+        var offsets = position.Offsets.ToDictionary(each => new TopicPartition(topic, each.Key), each => each.Value);
+        return CallAsync("OffsetCommit", new CommitOffsets(group, offsets) { Epochs = position.Epochs });
+    }
 
     private static List<TopicPartition> Named(string topic, int[] partitions) => [.. partitions.Select(partition => new TopicPartition(topic, partition))];
 
@@ -119,6 +170,18 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
             : throw Failure("ListOffsets", $"These partitions did not respond: {string.Join(", ", partitions.Except(found.Keys))}.");
     }
 
+    private async Task<T?> TryCallAsync<T>(KafkaCall<T> call)
+    {
+        try
+        {
+            return await CallAsync("", call);
+        }
+        catch (SystemFailure)
+        {
+            return default;
+        }
+    }
+
     private async Task<T> CallAsync<T>(string what, KafkaCall<T> call)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
@@ -130,6 +193,10 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
         catch (KafkaException error) when (error.Error.Code is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration or ErrorCode.RebalanceInProgress)
         {
             throw Plan.Refuse("The group has other members, so the broker rejected the commit. Stop those consumers, or use another group.");
+        }
+        catch (KafkaException error) when (call is CommitOffsets && error.Error.Code == ErrorCode.GroupIdNotFound)
+        {
+            throw Plan.Refuse("The broker rejected the commit, because the group is not a consumer group. Use another group.");
         }
         catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
         {

@@ -4,7 +4,7 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Composes the capabilities of an attached Redis.</summary>
-internal sealed class RedisBackend : IBackend
+internal sealed class RedisBackend(SharedStamps stamps) : IBackend
 {
     public string Kind => ConnectionString.Redis;
 
@@ -18,7 +18,7 @@ internal sealed class RedisBackend : IBackend
         var guard = new JobKeyGuard(jobs, budget.Time);
         var catalog = new JobCatalog(jobs, budget.Time, budget.Stopping);
         var writer = new JobWriter(address, budget, redis, topology);
-        var previews = new JobPreviews(writer, budget.Time);
+        var previews = new JobPreviews(writer, stamps, budget.Time);
         var jobActions = new JobActions(catalog, writer, previews, budget.Stopping);
         var queues = new RedisQueues(address, redis, new RedisStreams(redis));
         var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, new ScanPace(budget.Time, budget.Stopping));

@@ -7,14 +7,17 @@ namespace Quorate.Gateway.Streaming;
 /// <summary>Delivers the records of a topic to a consumer group, at least once.</summary>
 /// <remarks>
 /// A batch starts at the group's committed offsets, and its acknowledgement commits the offsets after it. No commit can therefore skip a record.
-/// The gateway keeps no state in memory and never joins the group. <see cref="PartitionLeases"/> only prevent concurrent delivery.
+/// The gateway keeps no state in memory and never joins the group. <see cref="PartitionLeases"/> prevent concurrent delivery, and
+/// let the partitions take turns on all gateways.
 /// </remarks>
-internal sealed class GroupConsumer(
-    SystemTopics topics, string system, string topic, ClusterClient cluster, TimeProvider time, HttpContext context)
+internal sealed class GroupConsumer(SystemTopics topics, string system, string topic, ClusterClient cluster, HttpContext context)
 {
     private const int DefaultRecords = 100;
     private const int MaxBatchBytes = 1 << 20;
     private const int RoundMs = 1000;
+
+    private const string Recreated =
+        "The group no longer existed, and was created again at the oldest entry. Acknowledged entries can be delivered again.";
 
     private static readonly TimeSpan LeasePoll = TimeSpan.FromMilliseconds(100);
 
@@ -31,30 +34,33 @@ internal sealed class GroupConsumer(
         var encoding = RecordFormat.RequireEncoding(request.Encoding, "encoding") ?? RecordEncodings.Json;
 
         using var admitted = topics.Consumers.Take(context.Rights());
+        var leases = new PartitionLeases(cluster, topics.Time, system, topic, group);
         if (topics.Log is IEntryLog log)
         {
-            var consumer = new EntryConsumer(group, Receipts.NewNonce(_owner), () => NoteCreated(group));
-            return await PollAsync(() => log.ConsumeAsync(topic, consumer, max, MaxBatchBytes, visibility, encoding), waitMs, cancel);
+            return await PollAsync(
+                leases, consumer => log.ConsumeAsync(topic, consumer, max, MaxBatchBytes, visibility, encoding), waitMs, cancel);
         }
 
-        var leases = new PartitionLeases(cluster, time, system, topic, group);
         var end = RealTime.Clock.GetTickCount() + waitMs;
+        string? renewalWarning = null;
         for (var conflicts = 0; ;)
         {
             var roundMs = (int)Math.Clamp(end - RealTime.Clock.GetTickCount(), 0, RoundMs);
-            var (layout, committed, fetched, lost) =
-                await topics.WithLayoutAsync(topic, shared => ReadAsync(shared, leases, group, max, roundMs, cancel));
-            var warning = ReadWarnings.Join(layout.Warning, fetched.Warning);
+            var round = await topics.WithLayoutAsync(topic, shared => ReadAsync(shared, leases, max, roundMs, cancel));
+            var (layout, committed, fetched, state) = round;
+            renewalWarning ??= round.RenewalWarning;
+            var warning = ReadWarnings.Join(layout.Warning, fetched.Warning, renewalWarning);
             cancel.ThrowIfCancellationRequested();
             int[] read = [.. fetched.Records.Select(record => record.Partition).Union(fetched.Jumps.Select(jump => jump.Partition))];
             if (read.Length > 0)
             {
                 var decode = await topics.DecoderAsync(topic, fetched.Records);
+                await RequireConsumerGroupAsync(group, committed, state);
                 var batch = new Delivery(group, layout.LogId, committed.Only(read), fetched.Next.Only(read));
-                if (await TryLeaseAsync(leases, batch, visibility) is { } receipt)
+                if (await TryLeaseAsync(leases, batch, round, visibility) is { } receipt)
                 {
                     var records = fetched.Records.ConvertAll(record => decode(record).AddTo(RecordFormat.ViewOf(record, encoding)));
-                    return new(records, receipt, [.. lost.Concat(fetched.Jumps).Select(jump => jump.ToView())], warning);
+                    return new(records, receipt, [.. state.Lost.Concat(fetched.Jumps).Select(jump => jump.ToView())], warning);
                 }
 
                 // Another consumer was first. Other partitions can still have records.
@@ -94,23 +100,23 @@ internal sealed class GroupConsumer(
         context.NoteParts([Routes.OfSystem(system, "groups", batch.Group)]);
         using var share = topics.RequestShares.Take(context.Rights());
         using var admitted = await SystemTopics.AdmitAsync(topics.Requests, "requests", cancel);
-        var leases = new PartitionLeases(cluster, time, system, topic, batch.Group);
+        var leases = new PartitionLeases(cluster, topics.Time, system, topic, batch.Group);
         if (!await IsOnCurrentLogAsync(batch))
         {
-            throw Stale(receipt, "The topic was deleted or created again since the batch was delivered.");
+            throw Stale(receipt, "The batch is from another topic, or its topic was deleted or created again.");
         }
 
-        var (isLeased, isRevoked) = await leases.FindAsync(receipt, cancel);
+        var (lease, isRevoked) = await leases.FindAsync(receipt, cancel);
         var committed = await CommittedAsync(batch);
 
         // An earlier attempt may have committed some of the partitions.
-        if (isLeased && committed.All(each => each.Value == batch.From[each.Key] || each.Value == batch.Next[each.Key]))
+        if (lease is not null && committed.All(each => IsUnchanged(each.Key, each.Value) || each.Value == batch.Next[each.Key]))
         {
             await RequireNoMembersAsync(batch.Group);
-            await topics.Groups.CommitAsync(batch.Group, topic, batch.Next);
-            await leases.ReleaseAsync(receipt);
+            await topics.Groups.CommitAsync(batch.Group, topic, new(batch.Next, lease.Epochs));
+            await leases.ReleaseAsync(receipt, batch.LogId, batch.Next);
         }
-        else if (isLeased)
+        else if (lease is not null)
         {
             await leases.RevokeAsync(receipt);
             throw Stale(receipt);
@@ -122,6 +128,9 @@ internal sealed class GroupConsumer(
 
         return new(batch.Group, Positions.Format(batch.Next));
 
+        bool IsUnchanged(int partition, long offset) =>
+            offset == batch.From[partition] || (offset < 0 && lease.Age >= GroupCommits.EarliestExpiry);
+
         // Later batches may have been committed since the first acknowledgement.
         bool IsRepeated(int partition, long offset) =>
             offset != batch.From[partition]
@@ -129,20 +138,50 @@ internal sealed class GroupConsumer(
     }
 
     /// <summary>Reads the partitions that no batch has leased, from their committed offsets.</summary>
-    private async Task<Round> ReadAsync(
-        TopicLayout layout, PartitionLeases leases, string group, int max, int waitMs, CancellationToken cancel)
+    /// <remarks>
+    /// The partition that responds first can fill a batch. It is then left out until the others have had their turn.
+    /// </remarks>
+    private async Task<Round> ReadAsync(TopicLayout layout, PartitionLeases leases, int max, int waitMs, CancellationToken cancel)
     {
-        await RequireNoMembersAsync(group);
-        var (taken, lost) = await leases.TakenAsync(layout.LogId, cancel);
-        int[] free = [.. layout.Partitions.Except(layout.Offline).Except(taken)];
+        await RequireNoMembersAsync(leases.Group);
+        var state = await leases.ReadStateAsync(layout.LogId, cancel);
+        int[] free = [.. layout.Partitions.Except(layout.Offline).Except(state.Taken)];
         if (free.Length == 0)
         {
-            return new(layout, [], new([], [], []), lost);
+            return new(layout, [], new([], [], []), state);
         }
 
-        var committed = await topics.Groups.CommittedAsync(group, topic, free);
-        var request = new FetchRequest(topic, committed, max, MaxBatchBytes, waitMs) { LogId = layout.LogId, BlockedMs = 0 };
-        return new(layout, committed, await topics.Log.FetchAsync(request), lost);
+        var committed = await topics.Groups.CommittedAsync(leases.Group, topic, free);
+        var warning = state.NeedsRenewal
+            ? await GroupCommits.RenewAsync(topics.Groups, leases, layout.LogId, committed, _owner)
+            : null;
+        int[] waiting = [.. free.Except(state.Served)];
+        if (waiting.Length > 0 && waiting.Length < free.Length)
+        {
+            var turn = await FetchAsync(committed.Only(waiting), isImmediate: true);
+            if (turn.Records.Count + turn.Jumps.Count > 0)
+            {
+                return new(layout, committed.Offsets, turn, state) { RenewalWarning = warning };
+            }
+        }
+
+        var fetched = await FetchAsync(committed, isImmediate: false);
+        return new(layout, committed.Offsets, fetched, state with { Served = [] }) { RenewalWarning = warning };
+
+        async Task<RecordBatch> FetchAsync(LogPosition from, bool isImmediate)
+        {
+            // Reading from a known start shows a deletion before the first commit.
+            var offsets = from.Offsets.ToDictionary(
+                each => each.Key, each => each.Value < 0 ? state.Starts.At(each.Key) : each.Value);
+            var request = new FetchRequest(topic, offsets, max, MaxBatchBytes, waitMs)
+            {
+                LogId = layout.LogId,
+                BlockedMs = 0,
+                AwaitsEveryPartition = true,
+                IsImmediate = isImmediate,
+            };
+            return GroupCommits.Report(await topics.Log.FetchCheckedAsync(request, from.Epochs), from.Offsets, state.Reached);
+        }
     }
 
     private static RefusedRequestException Stale(
@@ -160,21 +199,29 @@ internal sealed class GroupConsumer(
         }
     }
 
-    private async Task<ConsumedRecords> PollAsync(Func<Task<ConsumedRecords>> consume, long waitMs, CancellationToken cancel)
+    private async Task<ConsumedRecords> PollAsync(
+        PartitionLeases leases, Func<EntryConsumer, Task<ConsumedRecords>> consume, long waitMs, CancellationToken cancel)
     {
+        var isCreated = false;
+        var consumer = new EntryConsumer(leases.Group, Receipts.NewNonce(_owner), () =>
+        {
+            isCreated = true;
+            NoteCreated(leases.Group);
+        });
         for (var end = RealTime.Clock.GetTickCount() + waitMs; ; await Task.Delay(IEntryLog.Poll, RealTime.Clock, cancel))
         {
             topics.Detached.ThrowIfCancellationRequested();
-            var batch = await consume();
+            var batch = await consume(consumer);
             if (batch.Records.Count + batch.Missed.Count > 0 || RealTime.Clock.GetTickCount() >= end)
             {
-                return batch;
+                var wasUsed = await leases.MarkUsedAsync();
+                return isCreated && wasUsed ? batch with { Warning = ReadWarnings.Join(batch.Warning, Recreated) } : batch;
             }
         }
     }
 
     /// <returns>The receipt; null if another consumer has received the records, or the topic was created again.</returns>
-    private async Task<string?> TryLeaseAsync(PartitionLeases leases, Delivery batch, TimeSpan visibility)
+    private async Task<string?> TryLeaseAsync(PartitionLeases leases, Delivery batch, Round round, TimeSpan visibility)
     {
         if (!await IsOnCurrentLogAsync(batch))
         {
@@ -184,7 +231,9 @@ internal sealed class GroupConsumer(
         // Release 0.3.0 does not parse the first part of a receipt.
         var head = batch.LogId is null ? Receipts.NewNonce(_owner) : $"{Receipts.NewNonce(_owner)}.{batch.LogId}";
         var receipt = $"{head}~{Positions.Format(batch.From)}~{Positions.Format(batch.Next)}~{batch.Group}";
-        if (!await leases.TryTakeAsync(receipt, batch.LogId, batch.Next, visibility, _owner?.Suffix))
+        var ends = new LogPosition(batch.Next, round.Fetched.Epochs).Only(batch.Next.Keys);
+        var state = round.State with { Served = round.ServedAfter(), Starts = await StartsAsync(round) };
+        if (!await leases.TryTakeAsync(receipt, batch.LogId, ends, visibility, _owner?.Suffix, state))
         {
             return null;
         }
@@ -195,14 +244,32 @@ internal sealed class GroupConsumer(
             return receipt;
         }
 
-        await leases.ReleaseAsync(receipt);
+        await leases.ReleaseAsync(receipt, batch.LogId, []);
         return null;
+    }
+
+    private async Task<Dictionary<int, long>> StartsAsync(Round round)
+    {
+        var uncommitted = round.Committed.Where(each => each.Value < 0).Select(each => each.Key);
+        int[] unknown = [.. uncommitted.Except(round.State.Starts.Keys).Except(round.State.Reached.Keys)];
+        return round.State.Starts.Concat(await topics.Log.StartsAsync(topic, unknown)).ToDictionary();
     }
 
     private async Task<bool> IsOnCurrentLogAsync(Delivery batch) =>
         batch.LogId is null || (await topics.RefreshAsync(topic))?.LogId == batch.LogId;
 
-    private Task<Dictionary<int, long>> CommittedAsync(Delivery batch) => topics.Groups.CommittedAsync(batch.Group, topic, [.. batch.Next.Keys]);
+    private async Task<Dictionary<int, long>> CommittedAsync(Delivery batch) =>
+        (await topics.Groups.CommittedAsync(batch.Group, topic, [.. batch.Next.Keys])).Offsets;
+
+    /// <summary>The check asks every broker, so it is left out for a group that has committed.</summary>
+    private async Task RequireConsumerGroupAsync(string group, Dictionary<int, long> committed, GroupState state)
+    {
+        var isNew = state.Reached.Count == 0 && committed.Values.All(offset => offset < 0);
+        if (isNew && await topics.Groups.IsOtherTypeAsync(group))
+        {
+            throw Plan.Refuse($"'{group}' is a share group, or another group that accepts no commits. Use another group.");
+        }
+    }
 
     private async Task RequireNoMembersAsync(string group)
     {
@@ -212,7 +279,19 @@ internal sealed class GroupConsumer(
         }
     }
 
-    private sealed record Round(TopicLayout Layout, Dictionary<int, long> Committed, RecordBatch Fetched, List<OffsetJump> Lost);
+    private sealed record Round(TopicLayout Layout, Dictionary<int, long> Committed, RecordBatch Fetched, GroupState State)
+    {
+        public string? RenewalWarning { get; init; }
+
+        /// <summary>
+        /// Only the partition with most of the batch has had its turn. A batch with all waiting records ends the turns.
+        /// </summary>
+        public int[] ServedAfter()
+        {
+            var largest = Fetched.Records.CountBy(record => record.Partition).OrderByDescending(each => each.Value).Take(1);
+            return Fetched.IsPartial ? [.. State.Served, .. largest.Select(each => each.Key)] : [];
+        }
+    }
 
     private sealed record Delivery(string Group, string? LogId, Dictionary<int, long> From, Dictionary<int, long> Next);
 }

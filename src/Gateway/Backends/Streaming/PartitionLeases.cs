@@ -1,10 +1,26 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Streaming;
+
+/// <param name="Taken">The leased partitions.</param>
+/// <param name="Lost">The offsets that the group had reached in an earlier topic of this name.</param>
+/// <param name="Reached">The offsets that the group has acknowledged, or was seen to have committed.</param>
+/// <param name="Served">The partitions that have had their turn. They wait while another partition has records.</param>
+internal sealed record GroupState(
+    int[] Taken, List<OffsetJump> Lost, Dictionary<int, long> Reached, int[] Served, bool NeedsRenewal)
+{
+    /// <summary>The oldest offsets of the partitions without a commit, when the group received its first batch.</summary>
+    public Dictionary<int, long> Starts { get; init; } = [];
+}
+
+/// <param name="Epochs">The leader epochs of the offsets after the batch.</param>
+internal sealed record LeasedBatch(Dictionary<int, long> Epochs, TimeSpan Age);
 
 /// <summary>The unacknowledged batches of one group and topic, in the replicated state. A partition belongs to at most one batch at a time.</summary>
 internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, string system, string topic, string group)
@@ -13,7 +29,7 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
     private const int MaxConflicts = 100;
 
     /// <summary>Of one account. All accounts share it as in <see cref="AccountShares"/>. Alerts need the rest of the table.</summary>
-    private const long MaxBytes = GatewayRecordTable.MaxBytes / 8;
+    private const long MaxBytes = GatewayRecordTable.MaxBytes * 3 / 16;
     private const int RecordOverhead = 256;
 
     /// <summary>
@@ -22,51 +38,113 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
     /// </summary>
     private const string RevokedMark = "-";
     private const int MaxRevoked = 8;
+
+    /// <summary>The id of an entry that leases nothing. It has the offsets that the group has reached, and the turns.</summary>
     private const string Bookmark = "last";
 
     private static readonly TimeSpan RevokedMemory = TimeSpan.FromHours(1);
 
     private readonly string _name = Prefix + Hash($"{system}/{topic}/{group}");
 
-    /// <returns>The leased partitions; and the ends of the last batches from an earlier topic of this name.</returns>
-    public async Task<(int[] Taken, List<OffsetJump> Lost)> TakenAsync(string? logId, CancellationToken cancel)
+    public string Topic => topic;
+
+    public string Group => group;
+
+    public async Task<GroupState> ReadStateAsync(string? logId, CancellationToken cancel)
     {
         var leases = LeasesOf(await ReadAsync(cancel));
         var lost = leases.Where(lease => !lease.IsOn(logId))
-            .SelectMany(lease => lease.Partitions.Zip(lease.Ends ?? [], (partition, end) => new OffsetJump(partition, end, 0)));
-        return ([.. leases.Where(lease => Holds(lease, logId)).SelectMany(lease => lease.Partitions)],
-            [.. lost.DistinctBy(jump => jump.Partition)]);
+            .SelectMany(lease => lease.Offsets().Select(end => new OffsetJump(end.Key, end.Value, 0)))
+            .DistinctBy(jump => jump.Partition).ToList();
+        int[] taken = [.. leases.Where(lease => Holds(lease, logId)).SelectMany(lease => lease.Partitions)];
+        var bookmark = BookmarkOf(leases, logId);
+
+        // A partition whose batches keep expiring is leased at nearly every regular renewal.
+        var hasExpired = leases.Any(lease => lease.Id != Bookmark && !lease.IsRevoked() && !IsLive(lease));
+        var isDue = hasExpired || (time.GetUtcNow() - bookmark.At).Duration() >= GroupCommits.RenewalInterval;
+
+        // The lease of a renewal would discard the report of an earlier topic.
+        return new(taken, lost, bookmark.Offsets(), bookmark.Served ?? [], NeedsRenewal: isDue && lost is [])
+        {
+            Starts = bookmark.Starts ?? [],
+        };
     }
 
-    /// <summary>An expired lease counts until the next batch of the group is leased. It is then revoked.</summary>
-    public async Task<(bool IsLeased, bool IsRevoked)> FindAsync(string receipt, CancellationToken cancel)
+    /// <summary>An expired lease counts until the group's next batch or renewal is leased. It is then revoked.</summary>
+    /// <returns>Null if the batch is not leased.</returns>
+    public async Task<(LeasedBatch? Batch, bool IsRevoked)> FindAsync(string receipt, CancellationToken cancel)
     {
-        var ids = Array.ConvertAll(LeasesOf(await ReadAsync(cancel)), lease => lease.Id);
-        return (ids.Contains(Hash(receipt)), ids.Contains(RevokedMark + Hash(receipt)));
+        var leases = LeasesOf(await ReadAsync(cancel));
+        var found = Array.Find(leases, lease => lease.Id == Hash(receipt));
+        var isRevoked = Array.Exists(leases, lease => lease.Id == RevokedMark + Hash(receipt));
+        var age = found?.At > DateTimeOffset.MinValue ? time.GetUtcNow() - found.At : TimeSpan.Zero;
+        return (found is null ? null : new(found.Epochs ?? [], age), isRevoked);
     }
 
-    /// <param name="ends">The offsets after the batch.</param>
+    /// <summary>Records that a group which needs no leases is in use, if the cluster has a quorum.</summary>
+    /// <returns>Whether that was already recorded.</returns>
+    public async Task<bool> MarkUsedAsync()
+    {
+        if (cluster.Peek(state => state.GatewayRecords.Get(_name)) is not null)
+        {
+            return true;
+        }
+
+        try
+        {
+            if (cluster.IsCurrent())
+            {
+                await RequireSpaceAsync(owner: null);
+                return await PutAsync(_name, [BookmarkOf([], null)], expected: 0) is GatewayRecordRefused { IsFull: false };
+            }
+        }
+        catch (Exception error)
+            when (error is NoQuorumException or OverloadedException or DiskFullException or RefusedRequestException)
+        {
+            // The next request tries again.
+        }
+
+        return false;
+    }
+
+    /// <param name="ends">The position after the batch.</param>
+    /// <param name="state">Has the new turns and starts; null keeps them.</param>
     /// <returns>False if another batch has one of the partitions.</returns>
     public async Task<bool> TryTakeAsync(
-        string receipt, string? logId, Dictionary<int, long> ends, TimeSpan duration, string? owner)
+        string receipt, string? logId, LogPosition ends, TimeSpan duration, string? owner, GroupState? state = null)
     {
         await RequireSpaceAsync(owner);
-        var taken = new Lease(
-            Hash(receipt), [.. ends.Keys], time.GetUtcNow() + duration, owner) { LogId = logId, Ends = [.. ends.Values] };
-        return await ChangeAsync(leases => leases.Any(lease => Holds(lease, logId) && lease.Partitions.Any(ends.ContainsKey))
-            ? null
-            : [.. Revoke(leases.Where(lease => lease.Id != Bookmark), lease => !Holds(lease, logId)), taken]);
+        var taken = new Lease(Hash(receipt), [.. ends.Offsets.Keys], time.GetUtcNow() + duration, owner)
+        {
+            LogId = logId,
+            Ends = [.. ends.Offsets.Values],
+            Epochs = ends.Epochs,
+            At = time.GetUtcNow(),
+        };
+        return await ChangeAsync(leases =>
+        {
+            if (leases.Any(lease => Holds(lease, logId) && lease.Partitions.Any(ends.Offsets.ContainsKey)))
+            {
+                return null;
+            }
+
+            var bookmark = BookmarkOf(leases, logId) with { Owner = owner };
+            bookmark = state is null ? bookmark : bookmark with { Served = state.Served, Starts = state.Starts };
+            var others = Revoke(leases.Where(lease => lease.Id != Bookmark), lease => !Holds(lease, logId));
+            return [.. others, taken, bookmark];
+        });
     }
 
-    /// <summary>
-    /// Frees the partitions. The last batch stays as a bookmark, so that the group's next request notices another log.
-    /// </summary>
-    public Task ReleaseAsync(string receipt) => ChangeAsync(leases =>
-    [
-        .. leases.Where(lease => lease.Id != Hash(receipt) && lease.Id != Bookmark),
-        .. leases.Where(lease => lease.Id == Hash(receipt) && lease.LogId is not null)
-            .Select(lease => lease with { Id = Bookmark, ExpiresAt = DateTimeOffset.MinValue }),
-    ]);
+    /// <summary>Frees the partitions, and records the offsets that were committed.</summary>
+    public Task ReleaseAsync(string receipt, string? logId, Dictionary<int, long> committed) =>
+        ReleaseAsync(receipt, logId, bookmark => bookmark.With(committed));
+
+    /// <summary>A commit that has moved back does not replace the known offset, so that the next batch reports it.</summary>
+    public Task EndRenewalAsync(string id, string? logId, Dictionary<int, long> commits) => ReleaseAsync(id, logId, bookmark =>
+    {
+        var known = bookmark.Offsets();
+        return bookmark.With(commits.Where(each => each.Value > known.At(each.Key))) with { At = time.GetUtcNow() };
+    });
 
     /// <summary>Frees the partitions of a batch that was not committed.</summary>
     public Task RevokeAsync(string receipt) => ChangeAsync(leases => Revoke(leases, lease => lease.Id == Hash(receipt)));
@@ -76,6 +154,13 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
     private static Lease[] LeasesOf(GatewayRecord? record) => record is null ? [] : JsonSerializer.Deserialize<Lease[]>(record.Value.Span)!;
 
     private static RefusedRequestException Full() => new(ApiProblems.Overload("Too many batches are unacknowledged."));
+
+    private static Lease BookmarkOf(Lease[] leases, string? logId) =>
+        Array.Find(leases, lease => lease.Id == Bookmark && lease.IsOn(logId))
+        ?? new(Bookmark, [], DateTimeOffset.MinValue, null) { LogId = logId };
+
+    private Task<bool> ReleaseAsync(string receipt, string? logId, Func<Lease, Lease> update) => ChangeAsync(leases =>
+        [.. leases.Where(lease => lease.Id != Hash(receipt) && lease.Id != Bookmark), update(BookmarkOf(leases, logId))]);
 
     private bool IsLive(Lease lease) => lease.ExpiresAt > time.GetUtcNow();
 
@@ -115,7 +200,7 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
         throw Full();
     }
 
-    /// <summary>Deletes the records of abandoned groups once the limit is reached.</summary>
+    /// <summary>Once the limit is reached, deletes the older half of the records that have no batch in flight.</summary>
     private async Task RequireSpaceAsync(string? owner)
     {
         var all = cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList());
@@ -132,7 +217,8 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
             throw Full();
         }
 
-        await Task.WhenAll(abandoned.Select(record => PutAsync(record.Name, [], record.Revision)));
+        var oldest = abandoned.OrderBy(record => record.Revision).Take((abandoned.Count + 1) / 2);
+        await Task.WhenAll(oldest.Select(record => PutAsync(record.Name, [], record.Revision)));
 
         static int SizeOf(GatewayRecord record) => record.Value.Length + RecordOverhead;
     }
@@ -145,6 +231,28 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
 
         /// <summary>The offset after the batch in each of the partitions.</summary>
         public long[]? Ends { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public Dictionary<int, long>? Epochs { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public int[]? Served { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public Dictionary<int, long>? Starts { get; init; }
+
+        /// <summary>When a batch was leased, or when the bookmark's commits were last renewed.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public DateTimeOffset At { get; init; }
+
+        public Dictionary<int, long> Offsets() => Partitions.Zip(Ends ?? []).ToDictionary();
+
+        public Lease With(IEnumerable<KeyValuePair<int, long>> offsets)
+        {
+            var all = offsets.UnionBy(Offsets(), each => each.Key).ToDictionary();
+            var starts = Starts?.ExceptBy(all.Keys, each => each.Key).ToDictionary();
+            return this with { Partitions = [.. all.Keys], Ends = [.. all.Values], Starts = starts?.Count > 0 ? starts : null };
+        }
 
         public bool IsOn(string? logId) => LogId is null || LogId == logId;
 

@@ -110,7 +110,7 @@ internal static class RecordEndpoints
 
     private static GroupConsumer ConsumerOf(SegmentName name, SegmentName topic, HttpContext context) => new(
         Require(name, topic, SystemCapabilities.Consume, context), name.Value, topic.Value,
-        context.RequestServices.GetRequiredService<ClusterClient>(), context.RequestServices.GetRequiredService<TimeProvider>(), context);
+        context.RequestServices.GetRequiredService<ClusterClient>(), context);
 
     private static SystemTopics Require(SegmentName name, SegmentName topic, string capability, HttpContext context)
     {

@@ -28,6 +28,7 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
     private readonly Lock _gate = new();
     private readonly List<TailBatch> _retained = [];
     private Dictionary<int, long> _next = ends;
+    private Dictionary<int, long> _epochs = [];
     private Task _fetching = Task.CompletedTask;
     private long _first;
     private long _bytes;
@@ -71,7 +72,9 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
                     // The distance between two offsets of a stream says nothing about the records between them.
                     var lead = topics.Log is IEntryLog ? long.MaxValue : MaxLead;
                     var from = _next.ToDictionary(each => each.Key, each => position.At(each.Key) - each.Value > lead ? position[each.Key] : each.Value);
-                    _fetching = Task.Run(async () => Retain(await FetchAsync(from, addsPartitions: true)), CancellationToken.None);
+                    var start = new LogPosition(
+                        from, _epochs.Where(each => from.At(each.Key) == _next.At(each.Key)).ToDictionary());
+                    _fetching = Task.Run(async () => Retain(await FetchAsync(start, addsPartitions: true)), CancellationToken.None);
                 }
 
                 fetching = _fetching;
@@ -82,8 +85,9 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
     }
 
     /// <summary>Reads one batch. A failure is an empty batch with a warning, after a pause.</summary>
-    public async Task<TailBatch> FetchAsync(Dictionary<int, long> from, bool addsPartitions)
+    public async Task<TailBatch> FetchAsync(LogPosition start, bool addsPartitions)
     {
+        var from = start.Offsets;
         try
         {
             var layout = await topics.LayoutAsync(topic);
@@ -95,11 +99,12 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
             from = addsPartitions ? from.Only(layout.Partitions) : from;
             var began = RealTime.Clock.GetTimestamp();
             var waitMs = addsPartitions ? WaitMs : 0;
-            var fetched = await topics.Log.FetchAsync(new(topic, from, MaxBatchRecords, MaxBatchBytes, waitMs)
+            var request = new FetchRequest(topic, from, MaxBatchRecords, MaxBatchBytes, waitMs)
             {
                 LogId = logId,
                 BlockedMs = addsPartitions ? BlockedMs : null,
-            });
+            };
+            var fetched = await topics.Log.FetchCheckedAsync(request, start.Epochs);
 
             // The library continues at the same offsets in a topic that was created again during the fetch.
             var waitedMs = RealTime.Clock.GetElapsedTime(began).TotalMilliseconds;
@@ -113,13 +118,21 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
             return new(
                 from, fetched.Next, [.. fetched.Records.Select((record, i) => (record, decoded[i].AddTo(RecordFormat.ViewOf(record))))], fetched.Jumps,
                 ReadWarnings.Join(layout.Warning, fetched.Warning),
-                fetched.Records.Sum(record => record.Size() + Overhead) + decoded.Sum(each => each.Bytes) + (from.Count * Overhead));
+                fetched.Records.Sum(record => record.Size() + Overhead) + decoded.Sum(each => each.Bytes) + (from.Count * Overhead))
+            {
+                FromEpochs = start.Epochs,
+                NextEpochs = fetched.Epochs,
+            };
         }
         catch (Exception error) when (error is SystemFailure or RefusedRequestException)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(WaitMs), topics.Time, topics.Detached)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return new(from, from, [], [], error.Message, from.Count * Overhead);
+            return new(from, from, [], [], error.Message, from.Count * Overhead)
+            {
+                FromEpochs = start.Epochs,
+                NextEpochs = start.Epochs,
+            };
         }
     }
 
@@ -139,6 +152,7 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
         {
             _retained.Add(batch);
             (_next, _bytes) = (batch.Next, _bytes + batch.Bytes);
+            _epochs = batch.NextEpochs;
             for (; _bytes > MaxRetainedBytes && _retained.Count > 1; _first++)
             {
                 _bytes -= _retained[0].Bytes;
@@ -154,6 +168,10 @@ internal sealed record TailBatch(
 {
     /// <summary>The layout of the topic that now has the reader's name; null while the reader's log exists.</summary>
     public TopicLayout? Replacement { get; init; }
+
+    public Dictionary<int, long> FromEpochs { get; init; } = [];
+
+    public Dictionary<int, long> NextEpochs { get; init; } = [];
 
     /// <summary>What a viewer sends if it has no filter and begins at <see cref="From"/>.</summary>
     public SharedRecords Views { get; } = new([.. Records.Select(each => each.View)]);

@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Streaming;
 
 /// <summary>What the data requests for one attached system share on this gateway: their limits, recent metadata and the readers of tails.</summary>
 /// <param name="detached">Cancelled when the system is removed, or its connection string changes.</param>
-internal sealed class SystemTopics(AttachedSystem system, TimeProvider time, CancellationToken detached)
+internal sealed class SystemTopics(AttachedSystem system, ClusterClient cluster, TimeProvider time, CancellationToken detached)
 {
     // The limits of one account.
     public const int MaxConsumers = 32;
@@ -31,6 +31,9 @@ internal sealed class SystemTopics(AttachedSystem system, TimeProvider time, Can
     public CancellationToken Detached => detached;
 
     public TimeProvider Time => time;
+
+    /// <inheritdoc cref="LogCursor.CanHaveEpochs"/>
+    public bool IssuesEpochs => LogCursor.CanHaveEpochs(cluster);
 
     /// <summary>Requests that produce, acknowledge or start a tail.</summary>
     public ConcurrencyLimiter Requests { get; } = new(new() { PermitLimit = 32, QueueLimit = AccountShares.CapacityFactor * MaxRequests });
@@ -108,6 +111,14 @@ internal sealed class SystemTopics(AttachedSystem system, TimeProvider time, Can
 
         return Recent(key, () => Log.OffsetsAsync(topic, layout.Partitions, time: null));
     }
+
+    /// <inheritdoc cref="IRecordLog.StartsAsync"/>
+    public Task<Dictionary<int, long>> StartsAsync(string topic, string? logId, int[] partitions) =>
+        Recent(("starts", logId, KeyOf(topic, string.Join(',', partitions))), () => Log.StartsAsync(topic, partitions));
+
+    /// <inheritdoc cref="IRecordLog.EpochsAsync"/>
+    public Task<Dictionary<int, long>> EpochsAsync(string topic, string? logId, Dictionary<int, long> offsets) =>
+        Recent(("epochs", logId, KeyOf(topic, Positions.Format(offsets))), () => Log.EpochsAsync(topic, offsets));
 
     /// <returns>A function that decodes any of the records, if the system has schemas.</returns>
     public async Task<Func<RawRecord, DecodedRecord>> DecoderAsync(string topic, List<RawRecord> records) =>

@@ -13,6 +13,9 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
 
     private readonly TailSearch _search = new(options);
     private Dictionary<int, long> _position = [];
+    private Dictionary<int, long> _epochs = [];
+    private Dictionary<int, long> _resumedAt = [];
+    private bool _issuesEpochs;
     private string? _logId;
 
     /// <summary>Only the first step can reject the request. The tail ends when the system is detached.</summary>
@@ -36,13 +39,12 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
                 {
                     // The shared reader could skip records for a faster viewer, so a tail with an end never follows it.
                     using var turn = await SystemTopics.AdmitAsync(topics.CatchUps, "viewers", cancel);
-                    batch = await reader.FetchAsync(_position.Only(_search.Unfinished(_position)), addsPartitions: false);
+                    batch = await reader.FetchAsync(PositionIn(_search.Unfinished(_position)), addsPartitions: false);
                 }
                 else if (behind.Length > 0)
                 {
                     using var turn = await SystemTopics.AdmitAsync(topics.CatchUps, "viewers", cancel);
-                    batch =
-                        await reader.FetchAsync(isStalled ? new(_position) : _position.Only(behind), addsPartitions: isStalled);
+                    batch = await reader.FetchAsync(PositionIn(isStalled ? _position.Keys : behind), addsPartitions: isStalled);
 
                     // A partition that cannot be read must not stop those that have caught up.
                     isStalled |= batch.Warning is not null;
@@ -51,6 +53,11 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
                 {
                     (number, batch) = await reader.ReadAsync(number, _position, cancel);
                     number++;
+                    behind = Unverified(batch);
+                    if (behind.Length > 0)
+                    {
+                        continue;
+                    }
                 }
 
                 TailMessage message;
@@ -110,6 +117,9 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
             ? await topics.Log.StableEndsAsync(topic, layout.Partitions)
             : (await topics.EndsAsync(topic, layout), []);
         _position = await FindStartAsync(cursor.Position, layout, ends);
+        _epochs = cursor.Epochs.Where(each => _position.ContainsKey(each.Key)).ToDictionary();
+        _resumedAt = _position.Only(_epochs.Keys);
+        _issuesEpochs = topics.IssuesEpochs;
         var isReplaced = expected is not null && expected != layout.LogId;
         var missed = isReplaced ? Restart(layout) : [];
         RecordProducer.RequirePartitions(layout, "position", _position.Keys);
@@ -124,9 +134,25 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
 
         _search.Resume(cursor.Range, isReplaced);
         await _search.StartAsync(topics.Log, topic, layout, ends, blocked);
+        await CompletePositionAsync(layout);
         return (ends, MessageOf([], missed, ReadWarnings.Join(layout.Warning, _search.IsBounded ? null : _search.Unreached)));
 
         List<OffsetJump> Beyond() => [.. from each in _position where each.Value > ends.At(each.Key) select new OffsetJump(each.Key, each.Value, 0)];
+    }
+
+    /// <summary>
+    /// A position without an offset cannot show a later deletion, and one without an epoch cannot show a truncation.
+    /// </summary>
+    private async Task CompletePositionAsync(TopicLayout layout)
+    {
+        var read = layout.Partitions.Where(partition => (options.Partition ?? partition) == partition).ToList();
+        if (_issuesEpochs && _logId is not null && !_search.IsBounded)
+        {
+            var unknown = _position.Only(read.Except(_epochs.Keys).Where(partition => _position.At(partition) > 0));
+            _epochs = _epochs.Concat(await topics.EpochsAsync(topic, _logId, unknown)).ToDictionary();
+        }
+
+        _position = _position.Concat(await topics.StartsAsync(topic, _logId, [.. read.Except(_position.Keys)])).ToDictionary();
     }
 
     private async Task<Dictionary<int, long>> FindStartAsync(
@@ -148,6 +174,7 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
     {
         var left = _position.Count > 0 ? _position : new() { [0] = 0 };
         _position = layout.Partitions.ToDictionary(partition => partition, _ => 0L);
+        _epochs = [];
         _logId = layout.LogId;
         return [.. left.OrderBy(each => each.Key).Select(each => new OffsetJump(each.Key, Math.Max(each.Value, 0), 0).ToView())];
     }
@@ -166,6 +193,47 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         }
     }
 
+    private LogPosition PositionIn(IEnumerable<int> partitions) => new LogPosition(_position, _epochs).Only(partitions);
+
+    /// <summary>
+    /// The partitions with a new leader in which the shared reader has checked another position for a truncation.
+    /// </summary>
+    private int[] Unverified(TailBatch batch)
+    {
+        return [.. _epochs.Where(each => batch.NextEpochs.At(each.Key) > each.Value && IsDoubtful(each.Key)).Select(each => each.Key)];
+
+        bool IsDoubtful(int partition)
+        {
+            var own = _position.At(partition);
+            var isChecked = batch.From.At(partition) == own && batch.FromEpochs.At(partition) == _epochs[partition];
+            return !isChecked && batch.From.At(partition) <= own && own < batch.Next.At(partition);
+        }
+    }
+
+    private void AdvanceEpoch(TailBatch batch, int partition, long before)
+    {
+        var position = _position[partition];
+        if (position == before && _epochs.ContainsKey(partition))
+        {
+            return;
+        }
+
+        // After skipped records, the earlier epoch would report a truncation.
+        if (before < batch.From.At(partition))
+        {
+            _epochs.Remove(partition);
+        }
+
+        // A search can end within the batch.
+        var epoch = position == batch.Next[partition]
+            ? batch.NextEpochs.At(partition)
+            : batch.Records.LastOrDefault(each => each.Raw.Partition == partition && each.Raw.Offset < position).Raw?.Epoch ?? -1;
+        if (epoch >= 0 && position <= batch.Next[partition])
+        {
+            _epochs[partition] = epoch;
+        }
+    }
+
     private TailMessage Advance(TailBatch batch)
     {
         List<MissedRecords> missed =
@@ -179,7 +247,11 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         {
             missed.Add(jump.ToView());
             _position[jump.Partition] = jump.To;
-            if (jump.To < jump.From)
+
+            // The search has read its ends after a truncation that its cursor reveals.
+            var isEarlier = jump.IsRewritten && jump.From == _resumedAt.At(jump.Partition)
+                && options.Until is null or TailOptions.End;
+            if (jump.To < jump.From && !isEarlier)
             {
                 _search.Abandon(jump.Partition);
             }
@@ -192,7 +264,9 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         ];
         foreach (var (partition, next) in batch.Next)
         {
-            _position[partition] = Math.Max(_position.At(partition), Math.Min(next, _search.LimitOf(partition)));
+            var before = _position.At(partition);
+            _position[partition] = Math.Max(before, Math.Min(next, _search.LimitOf(partition)));
+            AdvanceEpoch(batch, partition, before);
         }
 
         return MessageOf(records.SequenceEqual(batch.Views, ReferenceEqualityComparer.Instance) ? batch.Views : records, missed, batch.Warning);
@@ -204,7 +278,7 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         return new(records, position, missed, _search.IsBounded ? ReadWarnings.Join(warning, _search.Unreached) : warning)
         {
             Progress = _search.ProgressAt(_position),
-            Cursor = new LogCursor(position, _logId, _search.Range).Format(),
+            Cursor = new LogCursor(position, _logId, _search.Range) { Epochs = _issuesEpochs ? _epochs : [] }.Format(),
         };
     }
 }

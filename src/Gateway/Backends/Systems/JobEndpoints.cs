@@ -63,17 +63,26 @@ internal static class JobEndpoints
         return ReadAsync(systems.Require(name.Value), jobs => jobs.GroupFailuresAsync(queue.Value, state, byPattern), context, queue.Value);
     }
 
-    /// <summary>Lists the running and the 50 most recent actions on jobs that this gateway has started, newest first.</summary>
-    private static Ok<Page<JobOperation>> ListJobOperations(SegmentName name, SystemSet systems, HttpContext context) =>
-        TypedResults.Ok(new Page<JobOperation>(OperationsOf(systems.Require(name.Value), context), null));
+    /// <summary>Lists the running and the 50 most recent actions on jobs, newest first.</summary>
+    private static async Task<Ok<Page<JobOperation>>> ListJobOperations(SegmentName name, SystemSet systems, HttpContext context) =>
+        TypedResults.Ok(new Page<JobOperation>(await OperationsOfAsync(systems.Require(name.Value), context), null));
 
-    /// <summary>Returns the progress of an action on jobs. Only the gateway that started the action has it.</summary>
-    private static Ok<JobOperation> GetJobOperation(SegmentName name, SegmentName id, SystemSet systems, HttpContext context) => TypedResults.Ok(
-        OperationsOf(systems.Require(name.Value), context).FirstOrDefault(operation => operation.Id == id.Value)
-        ?? throw NotFound($"This gateway has no job operation '{id.Value}' for the system '{name.Value}'."));
+    /// <summary>
+    /// Returns the progress of an action on jobs. On another gateway than the one that runs it, it can be a second old.
+    /// </summary>
+    private static async Task<Ok<JobOperation>> GetJobOperation(
+        SegmentName name, SegmentName id, SystemSet systems, HttpContext context)
+    {
+        var operations = await OperationsOfAsync(systems.Require(name.Value), context);
+        return TypedResults.Ok(operations.Find(operation => operation.Id == id.Value)
+            ?? throw NotFound($"The system '{name.Value}' has no recent job operation '{id.Value}'."));
+    }
 
-    private static IReadOnlyList<JobOperation> OperationsOf(SystemWatch watch, HttpContext context) =>
-        [.. (watch.Attached.Find<IJobCatalog>()?.Operations ?? []).Where(each => context.Rights().ReadsIn(watch.View.Name, each.Queue))];
+    private static async Task<List<JobOperation>> OperationsOfAsync(SystemWatch watch, HttpContext context)
+    {
+        var operations = await context.RequestServices.GetRequiredService<SharedOperations>().ListAsync(watch);
+        return operations.FindAll(each => context.Rights().ReadsIn(watch.View.Name, each.Queue));
+    }
 
     /// <param name="queue">The queue that the request names, if any.</param>
     public static Task<Ok<T>> ReadAsync<T>(SystemWatch watch, Func<IJobCatalog, Task<T>> read, HttpContext context, string? queue = null) =>

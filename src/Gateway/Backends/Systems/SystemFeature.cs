@@ -13,6 +13,8 @@ internal static class SystemFeature
         .AddSingleton<SystemSet>()
         .AddSingleton<IPayloadPolicies>(provider => provider.GetRequiredService<SystemSet>())
         .AddHostedService(provider => provider.GetRequiredService<SystemSet>())
+        .AddSingleton<SharedOperations>()
+        .AddRoutes(SystemCatchUp.ApplyTo)
         .AddRoutes(SystemEndpoints.Map)
         .AddRoutes(TopicEndpoints.Map)
         .AddRoutes(SystemUseEndpoints.Map)

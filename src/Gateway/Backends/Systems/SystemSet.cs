@@ -28,7 +28,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     private readonly SemaphoreSlim _following = new(1);
     private readonly Dictionary<string, (long Revision, SystemWatch Watch)> _kept = [];
     private readonly ConcurrentDictionary<string, ReplayCheckpoints> _checkpoints = new();
-    private readonly ConcurrentDictionary<string, OffsetHistory> _offsets = new();
+    private readonly ConcurrentDictionary<string, OffsetChange> _unsavedOffsets = new();
     private readonly List<SystemWatch> _fixed;
     private readonly List<SystemWatch> _attached = [];
     private readonly ClusterClient _cluster;
@@ -37,6 +37,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     private readonly MonitoringFaults _faults;
     private readonly IEnumerable<IBackend> _backends;
     private readonly TimeProvider _time;
+    private (int Count, long Revision) _followed;
 
     /// <exception cref="StartupException">A name or a connection string is wrong; lists every error.</exception>
     public SystemSet(
@@ -79,6 +80,9 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     /// <summary>Whether <see cref="All"/> includes the systems that were added through the API.</summary>
     public bool HasStored { get; private set; }
+
+    /// <summary>Whether the mirror has a change of the stored systems that <see cref="FollowAsync"/> has not applied.</summary>
+    public bool IsOutdated => Kept.VersionOf(_cluster) != _followed;
 
     public bool RequiresGrants => All.Any(watch => watch.View.Payloads == PayloadPolicies.Granted);
 
@@ -125,7 +129,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     public ReplayCheckpoints CheckpointsOf(string name) => _checkpoints.GetOrAdd(name, system => new(_cluster, system, _time));
 
-    public OffsetHistory OffsetHistoryOf(SystemView system) => _offsets.GetOrAdd($"{system.Name} {system.Address}", key => new(_cluster, key));
+    public OffsetHistory OffsetHistoryOf(SystemView system) => new(_cluster, system, _unsavedOffsets);
 
     /// <summary>
     /// Adds a system for the lifetime of this process, unless its name is taken. Replaces one that was added in this way.
@@ -164,6 +168,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         await _following.WaitAsync();
         try
         {
+            var version = Kept.VersionOf(_cluster);
             if (Kept.ReadCurrent(_cluster) is not { } stored)
             {
                 return;
@@ -183,6 +188,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             }
 
             HasStored = true;
+            _followed = version;
         }
         finally
         {

@@ -143,6 +143,7 @@ internal static class SystemUseEndpoints
                 what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit)
             {
                 Options = what == Inspection.Messages ? MessageOptions(context) : new(),
+                IssuesEpochs = LogCursor.CanHaveEpochs(context.RequestServices.GetRequiredService<ClusterClient>()),
             };
             var found = await (system.Find<ISystemInspector>() ?? throw inspection.NotHere()).InspectAsync(inspection);
             await Task.Delay(TimeSpan.FromSeconds(inspection.Bytes / BytesPerSecond), watch.Time);
@@ -193,12 +194,19 @@ internal static class SystemUseEndpoints
                     watch.Refresh();
                 }
 
+                var operation = request.Preview is null ? null : plan.Follow?.Invoke(watch.Refresh);
+                if (operation is not null)
+                {
+                    var operations = context.RequestServices.GetRequiredService<SharedOperations>();
+                    await operations.ShareAsync(watch.View, system.Get<IJobCatalog>(), operation);
+                }
+
                 return TypedResults.Ok(new SystemPreview(id, plan.Changes)
                 {
                     Consequences = plan.Consequences is [] ? null : plan.Consequences,
                     Count = plan.Count,
                     Skipped = plan.Skipped is [] ? null : plan.Skipped,
-                    Operation = request.Preview is null ? null : plan.Follow?.Invoke(watch.Refresh),
+                    Operation = operation,
                 });
             },
             context);

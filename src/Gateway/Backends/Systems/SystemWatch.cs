@@ -172,6 +172,17 @@ internal sealed class SystemWatch : IAsyncDisposable
         return Task.WhenAny(next, Task.Delay(TimeSpan.FromMilliseconds(500), RealTime.Clock));
     }
 
+    /// <summary>Waits briefly for the first poll, which finds the servers that other requests use.</summary>
+    public async Task AwaitFirstPollAsync(CancellationToken cancel)
+    {
+        var next = _read.Next;
+        if (View.Freshness == SystemFreshness.Connecting)
+        {
+            await next.WaitAsync(2 * Budget.Patience, RealTime.Clock, cancel)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     /// <summary>Has it read again at once.</summary>
     public void Refresh()
     {

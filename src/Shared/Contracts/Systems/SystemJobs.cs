@@ -249,7 +249,7 @@ public sealed record JobErrorGroup(
 /// <param name="IsComplete">If false, repeat the request to follow the count.</param>
 public sealed record JobPreviewCount(long Selected, long Skipped, long Scanned, long Total, bool IsComplete);
 
-/// <summary>The progress of an action on jobs. Only the gateway that runs the action has it.</summary>
+/// <summary>The progress of an action on jobs.</summary>
 /// <param name="Action">One of <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>.</param>
 /// <param name="Queue">The name of the queue's row.</param>
 /// <param name="State">One of <c>running</c>, <c>done</c>, <c>failed</c>.</param>

@@ -61,10 +61,11 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
         Task<SystemPreview> ActAsync(SystemActionRequest request, SystemPreview preview) => other.ActOnSystemAsync(
             queue.System.Name, SystemActions.DeleteJobs, "sidekiq:mail", request with { Preview = preview.Id }, "a test");
 
-        // The id of a small selection names its jobs, so some of them may leave.
+        // The id of a small selection names its jobs, so some of them may leave. The stamps of a large one were evicted.
         var junk = AllReady with { Text = "junk" };
         var few = await queue.PreviewAsync(SystemActions.DeleteJobs, junk);
         var many = await queue.PreviewAsync(SystemActions.DeleteJobs, AllReady);
+        await EvictAsync();
         await redis.SayAsync("LPOP queue:mail");
         await SidekiqData.PushAsync(redis, 301, 310, "true");
         await GuardedFixture.RefusedAsync(ErrorCodes.ActionRefused, ActAsync(AllReady, many));
@@ -73,10 +74,28 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
         await queue.RowAsync(jobs => jobs.Ready == 307);
 
         many = await queue.PreviewAsync(SystemActions.DeleteJobs, AllReady);
+        await EvictAsync();
         await SidekiqData.PushAsync(redis, 311, 315, "true");
         await ActAsync(AllReady, many);
         await queue.RowAsync(jobs => jobs.Ready == 5);
         Assert.Equal(["j311", "j312", "j313", "j314", "j315"], (await queue.ListAsync(JobStates.Ready)).Items.Select(job => job.Id));
+
+        // With the shared stamps, jobs of a large selection may leave too.
+        await SidekiqData.PushAsync(redis, 316, 500, "true");
+        many = await queue.PreviewAsync(SystemActions.DeleteJobs, AllReady);
+        await redis.SayAsync("LPOP queue:mail");
+        await SidekiqData.PushAsync(redis, 501, 502, "true");
+        await ActAsync(AllReady, many);
+        await queue.RowAsync(jobs => jobs.Ready == 2);
+
+        async Task EvictAsync()
+        {
+            var records = new Quorate.Gateway.Hosting.SharedRecords<byte[]>("job-preview/");
+            foreach (var name in records.Read(gateways.Plain.Cluster).Keys)
+            {
+                await records.TryPutAsync(gateways.Plain.Cluster, name, null, expected: -1, default);
+            }
+        }
     }
 
     [RedisFact]

@@ -96,9 +96,10 @@ internal sealed record DeleteGroup(string Group) : AdminCall
 }
 
 /// <summary>The broker rejects the request while the group has members.</summary>
-internal sealed record ResetOffsets(string Group, Dictionary<TopicPartition, long> Offsets) : AdminCall
+internal sealed record ResetOffsets(string Group, Dictionary<TopicPartition, long> Offsets, Dictionary<int, long> Epochs) : AdminCall
 {
-    protected override Task SendAsync(KafkaSession session) => new CommitOffsets(Group, Offsets).RunAsync(session, CancellationToken.None);
+    protected override Task SendAsync(KafkaSession session) =>
+        new CommitOffsets(Group, Offsets) { Epochs = Epochs }.RunAsync(session, CancellationToken.None);
 }
 
 /// <summary>The broker rejects the request while a member subscribes to the topic.</summary>

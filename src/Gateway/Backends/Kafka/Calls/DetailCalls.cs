@@ -39,11 +39,15 @@ internal sealed record DescribeMembers(string Group) : KafkaCall<SystemGroup?>
 
         // The list reports a KIP-848 group as dead, and can omit a group whose coordinator failed.
         return (session.Kafka.IsOld ? null : await DescribeAsync(session)) is { } group
-            ? ViewOf($"{group.State}", group.PartitionAssignor, group.Coordinator?.Id, group.Members.Select(member =>
+            ? ViewOf(StateOf(group), group.PartitionAssignor, group.Coordinator?.Id, group.Members.Select(member =>
                 MemberOf(member.ConsumerId, member.ClientId, member.Host, member.Assignment?.TopicPartitions ?? [])))
             : listed is null ? null
             : ViewOf(Unknown, null, listed.Broker.BrokerId, null);
     }
+
+    /// <summary>The library has no value for the KIP-848 states Assigning and Reconciling, in which a group has members.</summary>
+    private static string StateOf(ConsumerGroupDescription group) =>
+        group is { State: ConsumerGroupState.Unknown, Members: [_, ..] } ? "Reconciling" : $"{group.State}";
 
     private static SystemGroupMember MemberOf(string id, string? client, string? host, List<TopicPartition> assigned) => new(
         id, client ?? "", host?.TrimStart('/') ?? "",
@@ -68,7 +72,7 @@ internal sealed record DescribeMembers(string Group) : KafkaCall<SystemGroup?>
         {
             "Stable" => "stable",
             "Empty" or "Dead" => Empty,
-            "PreparingRebalance" or "CompletingRebalance" or "AwaitingSync" => "rebalancing",
+            "PreparingRebalance" or "CompletingRebalance" or "AwaitingSync" or "Reconciling" => "rebalancing",
             _ => Unknown,
         },
         string.IsNullOrEmpty(assignor) ? null : assignor, coordinator, members?.OrderBy(member => member.Id, StringComparer.Ordinal).ToList(), [], [],

@@ -3,6 +3,7 @@ using System.Text;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka.Calls;
@@ -97,13 +98,44 @@ internal sealed record FetchManyCommits(string[] Groups, List<TopicPartition>? P
     }
 }
 
+/// <summary>Reads the commits in one topic with their leader epochs.</summary>
+internal sealed record FetchPosition(string Group, string Topic, int[] Partitions) : KafkaCall<LogPosition>
+{
+    public override async Task<LogPosition> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        var named = Partitions.Select(partition => new TopicPartition(Topic, partition)).ToList();
+        var results = await session.AtCoordinatorAsync(
+            (admin, timeout) => admin.ListConsumerGroupOffsetsAsync([new(Group, named)], new() { RequestTimeout = timeout }));
+        var commits = results[0].Partitions.FindAll(each => each.Offset >= 0);
+        var offsets = commits.ToDictionary(each => each.Partition.Value, each => each.Offset.Value);
+        var epochs = commits.Where(each => each.LeaderEpoch >= 0)
+            .ToDictionary(each => each.Partition.Value, each => (long)each.LeaderEpoch!);
+        return new(offsets.Only(Partitions), epochs);
+    }
+}
+
 /// <summary>The broker rejects the commit while the group has members.</summary>
 internal sealed record CommitOffsets(string Group, Dictionary<TopicPartition, long> Offsets) : KafkaCall<bool>
 {
+    /// <summary>The leader epochs by partition, for offsets in one topic.</summary>
+    public Dictionary<int, long> Epochs { get; init; } = [];
+
     public override async Task<bool> RunAsync(KafkaSession session, CancellationToken cancel)
     {
-        var offsets = Offsets.Select(each => new TopicPartitionOffset(each.Key, each.Value)).ToList();
-        await session.AtCoordinatorAsync((admin, timeout) => admin.AlterConsumerGroupOffsetsAsync([new(Group, offsets)], new() { RequestTimeout = timeout }));
-        return true;
+        var offsets = Offsets
+            .Select(each => new TopicPartitionOffset(each.Key, each.Value, (int)Epochs.GetValueOrDefault(each.Key.Partition, -1)))
+            .ToList();
+        try
+        {
+            await session.AtCoordinatorAsync(
+                (admin, timeout) => admin.AlterConsumerGroupOffsetsAsync([new(Group, offsets)], new() { RequestTimeout = timeout }));
+            return true;
+        }
+        catch (KafkaException error) when (Epochs.Count > 0
+            && KafkaConnection.CauseOf(error).Code is ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch)
+        {
+            // Kafka stores any epoch. Other implementations, such as librdkafka's mock, accept only the current one.
+            return await (this with { Epochs = [] }).RunAsync(session, cancel);
+        }
     }
 }

@@ -23,6 +23,12 @@ internal sealed record KafkaMessage(byte[]? Key, byte[]? Value, KeyValuePair<str
 /// <summary>A message at its place in the log.</summary>
 internal sealed record KafkaRecord(TopicPartition Partition, long Offset, long UnixMs, KafkaMessage Message)
 {
+    /// <inheritdoc cref="Adapters.RawRecord.Epoch"/>
+    public int Epoch { get; init; } = -1;
+
+    /// <summary>Whether the broker set the timestamp, as with <c>message.timestamp.type=LogAppendTime</c>.</summary>
+    public bool HasAppendTime { get; init; }
+
     public string Position() => $"{Partition.Partition.Value}:{Offset}";
 
     public DateTimeOffset? Time() => TimeOf(UnixMs);

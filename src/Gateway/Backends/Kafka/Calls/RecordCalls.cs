@@ -79,7 +79,11 @@ internal sealed record FetchRecords(IReadOnlyList<Slice> Slices, int MaxRecords,
             }
 
             var message = OmitsData ? KafkaMessage.Empty : KafkaMessage.Of(read.Message);
-            found.Records.Add(new(slice.Partition, read.Offset, read.Message.Timestamp.UnixTimestampMs, message));
+            found.Records.Add(new(slice.Partition, read.Offset, read.Message.Timestamp.UnixTimestampMs, message)
+            {
+                Epoch = read.LeaderEpoch ?? -1,
+                HasAppendTime = read.Message.Timestamp.Type == TimestampType.LogAppendTime,
+            });
             return message.Size();
         }
         catch (ConsumeException failure) when (failure.ConsumerRecord is { Topic: not null } at)

@@ -18,6 +18,9 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic, string? l
 
     /// <summary>The partitions whose end has not been reached since their last record.</summary>
     private HashSet<int> _unfinished = [];
+
+    /// <summary>The partitions that have returned neither a record nor their end since they were assigned.</summary>
+    private HashSet<int> _silent = [];
     private Dictionary<int, long> _next = [];
 
     public string Topic => topic;
@@ -47,14 +50,15 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic, string? l
         while (records.Count < request.MaxRecords && bytes < request.MaxBytes
             && RealTime.Clock.GetElapsedTime(began) < KafkaClient.BrokerTimeout)
         {
-            var read = Poll(records.Count == 0 ? FetchWaitMs : _unfinished.Count > 0 ? FetchWaitMs / 5 : 0, jumps);
+            var read = Poll(WaitMsOf(request, hasRecords: records.Count > 0), jumps);
             if (read is { IsPartitionEOF: false })
             {
                 records.Add(RecordOf(read));
                 bytes += records[^1].Size();
             }
 
-            var hasWaited = RealTime.Clock.GetElapsedTime(began).TotalMilliseconds >= Math.Max(request.WaitMs, MinWaitMs);
+            var hasWaited = request.IsImmediate
+                || RealTime.Clock.GetElapsedTime(began).TotalMilliseconds >= Math.Max(request.WaitMs, MinWaitMs);
             if (records.Count > 0 ? read is null : hasWaited && _unfinished.Count == 0)
             {
                 break;
@@ -69,7 +73,10 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic, string? l
         var blocked = request.BlockedMs is { } blockedMs && !kafka.IsOld
             ? _transactions.Find(_consumer, _next, _unfinished, blockedMs, isIdle: records.Count == 0)
             : [];
-        return new(records, new(_next), jumps, ReadWarnings.Join(silent, ReadWarnings.OpenTransactions(blocked)));
+        return new(records, new(_next), jumps, ReadWarnings.Join(silent, ReadWarnings.OpenTransactions(blocked)))
+        {
+            IsPartial = records.Count >= request.MaxRecords || bytes >= request.MaxBytes || _silent.Count > 0,
+        };
     }
 
     public void Dispose() => _consumer.Dispose();
@@ -79,12 +86,32 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic, string? l
     private static RawRecord RecordOf(ConsumeResult<byte[]?, byte[]?> read)
     {
         var message = KafkaMessage.Of(read.Message);
-        return new(read.Partition, message.Key, message.Value, message.Headers, read.Offset, KafkaRecord.TimeOf(read.Message.Timestamp.UnixTimestampMs));
+        var at = KafkaRecord.TimeOf(read.Message.Timestamp.UnixTimestampMs);
+        return new(read.Partition, message.Key, message.Value, message.Headers, read.Offset, at) { Epoch = read.LeaderEpoch ?? -1 };
+    }
+
+    /// <summary>
+    /// How long one poll waits. A broker holds the fetch of a partition without new records for <see cref="FetchWaitMs"/>.
+    /// </summary>
+    private int WaitMsOf(FetchRequest request, bool hasRecords)
+    {
+        if (_unfinished.Count == 0 && (hasRecords || request.IsImmediate))
+        {
+            return 0;
+        }
+
+        if (!hasRecords)
+        {
+            return FetchWaitMs;
+        }
+
+        return request.AwaitsEveryPartition && _silent.Count > 0 ? 2 * FetchWaitMs : FetchWaitMs / 5;
     }
 
     private void Assign()
     {
         _unfinished = [.. _next.Keys];
+        _silent = [.. _next.Keys];
         _consumer.Assign(_next.Select(each => new TopicPartitionOffset(topic, each.Key, each.Value)));
     }
 
@@ -97,6 +124,7 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic, string? l
             {
                 _next[read.Partition] = Math.Max(_next[read.Partition], read.Offset.Value + (read.IsPartitionEOF ? 0 : 1));
                 _ = read.IsPartitionEOF ? _unfinished.Remove(read.Partition) : _unfinished.Add(read.Partition);
+                _silent.Remove(read.Partition);
             }
 
             return read;

@@ -14,7 +14,9 @@ internal sealed class PackedRecords<T>(Func<RawRecord[], T> create) : JsonConver
         using var input = new BinaryReader(new MemoryStream(reader.GetBytesFromBase64()));
         return create(Items<RawRecord>(() => new(
             input.ReadInt32(), Bytes(), Bytes(), Items(() => KeyValuePair.Create(input.ReadString(), Bytes())), input.ReadInt64(),
-            input.ReadInt64() is not Null and var ticks ? new DateTimeOffset(ticks, TimeSpan.Zero) : null)));
+            input.ReadInt64() is not Null and var ticks
+                ? new DateTimeOffset(ticks, TimeSpan.Zero)
+                : null) { Epoch = input.ReadInt32() }));
 
         byte[]? Bytes() => input.ReadInt32() is not Null and var length ? input.ReadBytes(length) : null;
 
@@ -40,6 +42,7 @@ internal sealed class PackedRecords<T>(Func<RawRecord[], T> create) : JsonConver
 
             output.Write(record.Offset);
             output.Write(record.At?.UtcTicks ?? Null);
+            output.Write(record.Epoch);
         }
 
         writer.WriteBase64StringValue(packed.GetBuffer().AsSpan(0, (int)packed.Length));

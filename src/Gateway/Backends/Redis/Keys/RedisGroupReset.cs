@@ -8,6 +8,7 @@ namespace Quorate.Gateway.Redis;
 internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology, RedisScripts scripts, JobKeyGuard guard)
 {
     private const int MaxCountRequests = 25;
+    private const int ActiveMs = 60_000;
 
     private const string Functions = """
         local function map(reply)
@@ -28,8 +29,14 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
     private const string Describe = Functions + """
         local stream, group = map(redis.call('XINFO', 'STREAM', KEYS[1])), findGroup(ARGV[1])
         local first = stream['first-entry']
+        local idle = false
+        if (group.consumers or 0) > 0 and group.consumers <= 1000 then
+            for _, each in ipairs(redis.call('XINFO', 'CONSUMERS', KEYS[1], ARGV[1])) do
+                idle = math.min(idle or math.huge, map(each).idle)
+            end
+        end
         return {first and first[1] or false, stream['last-generated-id'], stream.length, stream['entries-added'] or false,
-            group['last-delivered-id'] or false, group.pending or 0}
+            group['last-delivered-id'] or false, group.pending or 0, group['entries-read'] or false, idle}
         """;
 
     /// <summary>ARGV: the id to count after, the last id. Returns the count, and the id to continue after or false.</summary>
@@ -66,29 +73,49 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
         OffsetRequests.RequireGroup(group, request, state.Delivered is not null);
         await scripts.RequireScriptAsync(server, [stream], ["XGROUP", state.Delivered is null ? "CREATE" : "SETID", stream, group, "0"]);
 
-        var undone = request.To == ResetTargets.Previous ? await history.RequireAsync(group, stream) : null;
+        OffsetChange? undone = null;
+        List<string> notes = [];
+        if (request.To == ResetTargets.Previous)
+        {
+            (undone, notes) = history.RequireUndoable(await history.FindAsync(group, stream), group, stream, partition: null);
+        }
+        else
+        {
+            notes.Add(state.Delivered is null ? "An undo does not remove the new group." : history.Notice);
+        }
+
         var wanted = undone is null ? UInt128.Min(TargetOf(request.To!), state.Last) : Restore(undone, state);
 
         // The stream grows between the preview and the action. The action skips no entry that the preview did not count.
-        var previewed = IdOf(request.Preview?.Split('.')[^1] ?? "");
-        var after = UInt128.Min(previewed ?? UInt128.MaxValue, UInt128.Max(wanted, state.Start));
+        var previewed = request.Preview?.Split('.') ?? [""];
+        var after = UInt128.Min(IdOf(previewed[^1]) ?? UInt128.MaxValue, UInt128.Max(wanted, state.Start));
 
-        var change = new OffsetChange(redis.Time.GetUtcNow(), Log: null, OffsetOf(state.Delivered), OffsetOf(after));
+        // The id of version 0.4.0 has no mark. Another mark makes the id of the preview outdated.
+        var mark = previewed is [_, var earlier, _] && state.Continues(earlier) ? earlier : state.Mark;
+        var change = new OffsetChange(redis.Time.GetUtcNow(), state.Mark, OffsetOf(state.Delivered), OffsetOf(after))
+        {
+            EntriesRead = state.Read,
+        };
         var before = change.Before.GetValueOrDefault(0);
-        object[] arguments = [group, before ?? "", TextOf(after), .. ReadCounterOf(state, after)];
-        return new([new(stream, before, TextOf(after))], () => history.ApplyAsync(group, stream, change, ApplyAsync))
+        object[] counter = after == wanted && undone?.EntriesRead is { } read ? ["ENTRIESREAD", read] : ReadCounterOf(state, after);
+        object[] arguments = [group, before ?? "", TextOf(after), .. counter];
+        return new([new(stream, before, TextOf(after))], RecordAndApplyAsync)
         {
             Seen = new[] { before, undone?.Before[0] },
-            IdSuffix = $".{TextOf(after)}",
-            Consequences =
-                [.. await DescribeAsync(server, stream, state, after), .. NotesOf(state, undone, wanted), .. history.NoticeOf(change)],
+            IdSuffix = previewed.Length == 2 ? $".{TextOf(after)}" : $".{mark}.{TextOf(after)}",
+            Consequences = [.. await DescribeAsync(server, stream, state, after), .. NotesOf(state, undone, wanted), .. notes],
         };
+
+        Task RecordAndApplyAsync() => undone is null
+            ? history.ApplyAsync(group, new() { [stream] = change }, ApplyAsync)
+            : history.UndoAsync(group, stream, undone, change, ApplyAsync);
 
         Task ApplyAsync() => scripts.RunAsync(server, Apply, [stream], arguments);
     }
 
     private static State StateOf(RedisResult reply) => new(
-        IdOf($"{reply[0]}"), IdOf($"{reply[1]}")!.Value, (long)reply[2], (long?)reply[3], IdOf($"{reply[4]}"), (long)reply[5]);
+        IdOf($"{reply[0]}"), IdOf($"{reply[1]}")!.Value, (long)reply[2], (long?)reply[3], IdOf($"{reply[4]}"), (long)reply[5],
+        (long?)reply[6], (long?)reply[7]);
 
     /// <summary>An entry id as one number, so that ids can be compared and decremented.</summary>
     private static UInt128? IdOf(string text) => text.Split('-') is [var time, var sequence]
@@ -117,7 +144,7 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
     private static UInt128 Restore(OffsetChange undone, State state)
     {
         var previous = IdOf(undone.Before.GetValueOrDefault(0, "")) ?? throw Plan.Refuse("The group did not exist before the change.");
-        return previous <= state.Last ? previous
+        return previous <= state.Last && state.Continues(undone.Log) ? previous
             : throw Plan.Refuse("The recorded offset does not belong to this stream. The stream was deleted and created again.");
     }
 
@@ -131,7 +158,11 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
 
     private static IEnumerable<string> NotesOf(State state, OffsetChange? undone, UInt128 wanted)
     {
-        if (undone is not null && IdOf(undone.After[0]) != state.Delivered)
+        if (undone is not null && state.Delivered is null)
+        {
+            yield return "The group was deleted. The undo creates it again, without its consumers and pending entries.";
+        }
+        else if (undone is not null && IdOf(undone.After[0]) != state.Delivered)
         {
             yield return OffsetRequests.Moved(undone);
         }
@@ -139,6 +170,11 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
         if (undone is not null && wanted < state.Start)
         {
             yield return "The previous offset is before the first entry of the stream, so records that followed it may have expired.";
+        }
+
+        if (state.IdleMs < ActiveMs)
+        {
+            yield return "A consumer has used the group within the last minute. It continues at the new offset immediately.";
         }
 
         if (state.Pending > 0)
@@ -169,9 +205,34 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
 
     /// <param name="First">Null if the stream is empty.</param>
     /// <param name="Delivered">Null if the group does not exist.</param>
-    private sealed record State(UInt128? First, UInt128 Last, long Length, long? Added, UInt128? Delivered, long Pending)
+    /// <param name="IdleMs">Of the consumer that was last active; null if it is not known.</param>
+    private sealed record State(
+        UInt128? First, UInt128 Last, long Length, long? Added, UInt128? Delivered, long Pending, long? Read, long? IdleMs)
     {
+        /// <summary>
+        /// A stream has no identity. Its last id and its number of added entries show whether it was created again.
+        /// </summary>
+        public string Mark => $"{TextOf(Last)}_{Added}";
+
         /// <summary>The offset of a group that will read all remaining entries. It is 0-0 only if no entry was removed.</summary>
         public UInt128 Start => Added == Length ? UInt128.Zero : (First - 1) ?? Last;
+
+        /// <summary>Whether the stream can have grown from the state of an earlier <see cref="Mark"/>.</summary>
+        public bool Continues(string? mark)
+        {
+            if (mark?.Split('_') is not [var id, var count] || IdOf(id) is not { } last)
+            {
+                return mark is null;
+            }
+
+            if (Added is null || !long.TryParse(count, out var added))
+            {
+                return Last >= last;
+            }
+
+            // If all entries are newer than the mark, the stream must have removed those that the mark counted.
+            var hasRemovedThem = !(First > last) || Added - Length >= added;
+            return Last >= last && Added >= added && hasRemovedThem;
+        }
     }
 }

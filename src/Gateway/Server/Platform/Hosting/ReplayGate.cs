@@ -23,6 +23,23 @@ internal static class ReplayGate
     /// <summary>Whether the mirror follows a leader. Only then does a missing record prove anything, and only then can a change be replicated.</summary>
     public static bool IsCurrent(this ClusterClient cluster) => cluster is { HasLeader: true, IsReplaying: false };
 
+    /// <summary>Waits briefly until the mirror has what other gateways have written. Without a quorum, it stays as it is.</summary>
+    public static async Task TryCatchUpAsync(this ClusterClient cluster)
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(3));
+        try
+        {
+            if (cluster.IsCurrent())
+            {
+                await cluster.ReadAsync(state => state.AppliedIndex, deadline.Token);
+            }
+        }
+        catch (Exception error) when (error is NoQuorumException or OverloadedException or OperationCanceledException)
+        {
+            // The caller also works without a quorum.
+        }
+    }
+
     /// <summary>The progress of the replay; null while the mirror is current.</summary>
     public static StateLoading? Loading(this ClusterClient cluster) =>
         cluster.Peek(state => cluster.IsReplaying ? new StateLoading(state.AppliedIndex.Value, cluster.ReplayTarget?.Value) : null);

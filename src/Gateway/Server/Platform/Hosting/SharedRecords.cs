@@ -31,6 +31,13 @@ internal sealed class SharedRecords<T>(string prefix)
         };
     }
 
+    /// <summary>Changes whenever a record is written or deleted. Nothing is parsed.</summary>
+    public (int Count, long Revision) VersionOf(ClusterClient cluster)
+    {
+        var records = Range(cluster);
+        return (records.Count, records.Select(record => record.Revision).DefaultIfEmpty().Max());
+    }
+
     /// <param name="value">Null deletes it.</param>
     /// <param name="expected">As in <see cref="GatewayRecordPut"/>.</param>
     public GatewayRecordPut Put(string name, T? value, long expected = -1) => new(prefix + name, value is null ? [] : JsonSerializer.SerializeToUtf8Bytes(value, ContractJson.Options), expected);

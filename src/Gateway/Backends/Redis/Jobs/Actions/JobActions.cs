@@ -225,7 +225,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
 
         async Task ExecuteAsync(JobRun started, PlanCaller caller)
         {
-            var selected = stamps ?? await new JobCensus(queue, action, filter, writer).RecoverAsync(selection, stop);
+            var selected = stamps ?? await previews.RecoverAsync(new(queue, action, filter, writer), selection, stop);
             started.Skip(counted?.Findings.SkipReasons
                 ?? new Dictionary<string, long> { ["The preview has skipped the job."] = selection.Skipped });
             var execution = new JobExecution(queue, sets, new(queue, action, writer), writer, started);

@@ -26,7 +26,8 @@ internal sealed class JobExport(JobCatalog catalog, JobWriter writer, JobPreview
         await writer.PrimaryAsync(queue);
         var stamps = selection.Stamps ?? previews.Find(queue, SystemActions.DeleteJobs, selection)?.Stamps;
         var census = new JobCensus(queue, SystemActions.DeleteJobs, filter with { State = selection.States[0] }, writer);
-        return ReadAsync(queue, sets, async () => stamps ?? await census.RecoverAsync(selection, cancel), mayRead, cancel);
+        return ReadAsync(
+            queue, sets, async () => stamps ?? await previews.RecoverAsync(census, selection, cancel), mayRead, cancel);
     }
 
     private static JobRecordItem ItemOf(string key, string type, string? name, byte[] value) => Utf8.IsValid(value)

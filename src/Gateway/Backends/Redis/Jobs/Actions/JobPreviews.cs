@@ -3,7 +3,7 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>The running counts of one Redis, and the jobs of its recent bulk previews. Requests arrive one at a time.</summary>
-internal sealed class JobPreviews(JobWriter writer, TimeProvider time)
+internal sealed class JobPreviews(JobWriter writer, SharedStamps shared, TimeProvider time)
 {
     private const int MaxCounting = 4;
     private const int MaxKept = 200;
@@ -39,6 +39,7 @@ internal sealed class JobPreviews(JobWriter writer, TimeProvider time)
         if (result is not null)
         {
             Keep(new(queue.Name, action, result, time.GetTimestamp()));
+            await shared.SaveAsync(result.Selection, result.Stamps);
         }
 
         return (counting.Census.Progress, result);
@@ -50,6 +51,11 @@ internal sealed class JobPreviews(JobWriter writer, TimeProvider time)
         _kept.RemoveAll(each => time.GetElapsedTime(each.At) > Lifetime);
         return _kept.FindLast(each => each.Queue == queue.Name && each.Action == action && each.Jobs.Selection.Suffix == suffix)?.Jobs;
     }
+
+    /// <summary>Finds the stamps of a preview that another gateway has counted.</summary>
+    /// <exception cref="RefusedRequestException">They are not stored, and the jobs have changed since.</exception>
+    public async Task<long[]> RecoverAsync(JobCensus census, JobSelection selection, CancellationToken cancel) =>
+        await shared.FindAsync(selection) ?? await census.RecoverAsync(selection, cancel);
 
     private Counting Start(JobQueue queue, string action, JobFilter filter)
     {

@@ -1,6 +1,4 @@
-using Quorate.Gateway.Adapters;
-
-namespace Quorate.Gateway.Streaming;
+namespace Quorate.Gateway.Adapters;
 
 /// <summary>The text form of the next offset of each partition: <c>0:17,1:4</c>. A partition that is left out starts at its oldest record.</summary>
 internal static class Positions

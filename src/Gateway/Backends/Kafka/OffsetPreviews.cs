@@ -1,0 +1,78 @@
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+using Offsets = System.Collections.Generic.Dictionary<Confluent.Kafka.TopicPartition, long>;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>The changes and sentences in the previews of Kafka's offset actions.</summary>
+internal static class OffsetPreviews
+{
+    public const string AsConfigured = "starts at the oldest or the latest record, as its consumers are configured";
+
+    public static Dictionary<int, string> TextOf(IEnumerable<KeyValuePair<TopicPartition, long>> offsets) =>
+        offsets.ToDictionary(each => each.Key.Partition.Value, each => each.Value.ToString(CultureInfo.InvariantCulture));
+
+    public static List<SystemChange> ChangesOf(string topic, OffsetChange change) =>
+    [
+        .. change.Partitions().Select(partition =>
+            new SystemChange($"{topic}:{partition}", change.Before.GetValueOrDefault(partition), change.After.GetValueOrDefault(partition))),
+    ];
+
+    public static long Clamp(TopicRanges source, TopicPartition partition, long offset) =>
+        Math.Clamp(offset, source.Ranges[partition].Low, source.Ranges[partition].High);
+
+    /// <summary>The consumers' settings decide where a partition without a commit starts, so it is counted separately.</summary>
+    /// <param name="deleted">The partitions that lose their commit.</param>
+    public static List<string> Describe(TopicRanges source, Offsets before, Offsets after, List<TopicPartition> deleted)
+    {
+        var moves = after.Keys.Where(before.ContainsKey)
+            .Select(each => Clamp(source, each, after[each]) - Clamp(source, each, before[each]))
+            .ToList();
+        var sentences = moves is []
+            ? []
+            : OffsetRequests.Describe(moves.Where(move => move > 0).Sum(), -moves.Where(move => move < 0).Sum());
+        var added = after.Keys.Except(before.Keys).ToList();
+        if (added.Count > 0)
+        {
+            var read = OffsetRequests.Records(added.Sum(each => source.Ranges[each].High - Clamp(source, each, after[each])));
+            var skipped = OffsetRequests.Records(added.Sum(each => Clamp(source, each, after[each]) - source.Ranges[each].Low));
+            sentences.Add($"The group has no commit in {Partitions(added)}. There it will read {read}, and skip {skipped}.");
+        }
+
+        if (deleted.Count > 0)
+        {
+            var held = OffsetRequests.Records(deleted.Sum(each => source.Ranges[each].High - source.Ranges[each].Low));
+            sentences.Add($"The group will again have no commit in {Partitions(deleted)}, with {held}. There it {AsConfigured}.");
+        }
+
+        if (moves.Exists(move => move != 0) || added.Count + deleted.Count > 0)
+        {
+            sentences.Add("The numbers count offsets. A topic with compaction or transactions has fewer records than offsets.");
+        }
+
+        return sentences;
+    }
+
+    /// <param name="wanted">The offsets to restore, before retention is considered.</param>
+    public static IEnumerable<string> UndoNotes(OffsetChange undone, OffsetChange undo, Offsets wanted, TopicRanges source)
+    {
+        if (undo.Before.Any(each => each.Value != undone.After.GetValueOrDefault(each.Key)))
+        {
+            yield return OffsetRequests.Moved(undone);
+        }
+
+        var expired = wanted.Sum(each => Math.Max(source.Ranges[each.Key].Low - each.Value, 0));
+        if (expired > 0)
+        {
+            yield return $"Retention has deleted {OffsetRequests.Records(expired)} after the previous offsets. The group cannot read them.";
+        }
+
+        if (wanted.Count > 0)
+        {
+            yield return "The undo does not restore the metadata that a consumer committed with the offsets.";
+        }
+    }
+
+    public static string Partitions(List<TopicPartition> partitions) =>
+        partitions is [var only] ? $"partition {only.Partition.Value}" : $"{partitions.Count} partitions";
+}

@@ -1,0 +1,61 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.DataProtection;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Keeps the stamps of recent previews in the replicated state, under their digest, for the other gateways.</summary>
+/// <remarks>They are encrypted, because a stamp could confirm a guess of a hidden payload.</remarks>
+internal sealed class SharedStamps(ClusterClient cluster, IDataProtectionProvider protection)
+{
+    private const int MaxStamps = 10_000;
+
+    /// <summary>For all systems together. The oldest previews are deleted first.</summary>
+    private const int MaxBytes = 384 << 10;
+
+    private static readonly SharedRecords<byte[]> Records = new("job-preview/");
+
+    private readonly IDataProtector _protector = protection.CreateProtector("job previews");
+
+    public async Task SaveAsync(JobSelection selection, long[] stamps)
+    {
+        if (selection.Stamps is not null || stamps.Length > MaxStamps)
+        {
+            return;
+        }
+
+        var encrypted = _protector.Protect(MemoryMarshal.AsBytes(stamps.AsSpan()).ToArray());
+        await Records.TryPutAsync(cluster, NameOf(selection), encrypted, expected: -1, CancellationToken.None);
+        var total = 0;
+        foreach (var (name, record) in Records.Read(cluster).OrderByDescending(each => each.Value.Revision))
+        {
+            total += System.Buffers.Text.Base64.GetMaxEncodedToUtf8Length(record.Value.Length);
+            if (total > MaxBytes)
+            {
+                await Records.TryPutAsync(cluster, name, null, record.Revision, CancellationToken.None);
+            }
+        }
+    }
+
+    /// <returns>Null if they are not stored, or this gateway cannot decrypt them.</returns>
+    public async Task<long[]?> FindAsync(JobSelection selection)
+    {
+        await cluster.TryCatchUpAsync();
+        if (!Records.Read(cluster).TryGetValue(NameOf(selection), out var record))
+        {
+            return null;
+        }
+
+        try
+        {
+            return MemoryMarshal.Cast<byte, long>(_protector.Unprotect(record.Value)).ToArray();
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+    }
+
+    private static string NameOf(JobSelection selection) => Convert.ToHexStringLower(selection.Proof);
+}

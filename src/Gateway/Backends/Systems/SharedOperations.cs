@@ -1,0 +1,77 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>Copies the progress of actions on jobs to the replicated state, so that every gateway can report it.</summary>
+internal sealed class SharedOperations(ClusterClient cluster, TimeProvider time)
+{
+    /// <summary>For all systems together. The operations that reported first are deleted first.</summary>
+    private const int MaxStored = 200;
+    private const int MaxListed = 50;
+
+    private const string Silent =
+        "The gateway that runs the operation has stopped reporting. More jobs than these may have changed.";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(1);
+    private static readonly SharedRecords<Report> Records = new("job-operation/");
+
+    /// <summary>Stores an operation that this gateway has started, and then its progress until it ends.</summary>
+    public async Task ShareAsync(SystemView system, IJobCatalog jobs, JobOperation started)
+    {
+        var isStored = await PutAsync(system, started);
+        _ = Task.Run(async () =>
+        {
+            var operation = started;
+
+            // The final state is written again after an election.
+            while (operation.EndedAt is null || (!isStored && time.GetUtcNow() - operation.EndedAt < MaxSilence))
+            {
+                await Task.Delay(Interval, RealTime.Clock);
+                operation = jobs.Operations.FirstOrDefault(each => each.Id == started.Id) ?? Abandoned(operation, time.GetUtcNow());
+                isStored = await PutAsync(system, operation);
+            }
+
+            foreach (var (name, record) in Records.Read(cluster).OrderByDescending(each => each.Value.Revision).Skip(MaxStored))
+            {
+                await Records.TryPutAsync(cluster, name, null, record.Revision, CancellationToken.None);
+            }
+        });
+    }
+
+    /// <summary>The running and the most recent operations of all gateways, newest first.</summary>
+    public async Task<List<JobOperation>> ListAsync(SystemWatch watch)
+    {
+        await cluster.TryCatchUpAsync();
+        var own = watch.Attached.Find<IJobCatalog>()?.Operations ?? [];
+        var shared = Records.Read(cluster).Values.Select(each => each.Value)
+            .Where(report => report.System == watch.View.Name).ToList();
+
+        // A caller that has seen an operation end here must not see it running on another gateway.
+        var running = shared.Where(report => report.Operation.EndedAt is null).Select(report => report.Operation.Id).ToHashSet();
+        foreach (var ended in own.Where(operation => operation.EndedAt is not null && running.Contains(operation.Id)))
+        {
+            await PutAsync(watch.View, ended);
+        }
+
+        var all = own.UnionBy(shared.Select(ViewOf), operation => operation.Id).OrderByDescending(operation => operation.StartedAt);
+        return [.. all.Where((operation, index) => index < MaxListed || operation.EndedAt is null)];
+    }
+
+    private static JobOperation Abandoned(JobOperation operation, DateTimeOffset at) =>
+        operation.EndedAt is null ? operation with { State = JobOperation.Failed, EndedAt = at, Error = Silent } : operation;
+
+    private JobOperation ViewOf(Report report) =>
+        time.GetUtcNow() - report.At > MaxSilence ? Abandoned(report.Operation, report.At) : report.Operation;
+
+    private async Task<bool> PutAsync(SystemView system, JobOperation operation)
+    {
+        // An error group's id is a digest of payloads, and a backup shows every record.
+        var stored = system.Payloads is null ? operation : operation with { ErrorGroup = null };
+        var report = new Report(system.Name, stored, time.GetUtcNow());
+        return await Records.TryPutAsync(cluster, operation.Id, report, expected: -1, CancellationToken.None) == true;
+    }
+
+    private sealed record Report(string System, JobOperation Operation, DateTimeOffset At);
+}
