@@ -108,6 +108,22 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         await _system.RowAsync<SystemLag>(_kafka.Group, row => row.Behind == 5);
 
         Assert.Contains(await ConsequencesAsync("latest"), each => each.Contains("committed recently"));
+        await _system.ActAsync(ResetOffsets, _kafka.Group, To("6"));
+        Assert.Contains(await ConsequencesAsync("previous"), each => each.Contains("committed recently"));
+    }
+
+    [Fact]
+    public async Task Preview_AfterResetsOfSinglePartitions_SeesNoConsumer()
+    {
+        var group = _kafka.Group + "-new";
+        _topic = await _kafka.CreateAsync(partitions: 2);
+        await _kafka.ProduceAsync(_topic, 9, partition: 1);
+        await _system.ActAsync(ResetOffsets, group, To("earliest") with { NewGroup = true });
+        await _system.ActAsync(ResetOffsets, group, To("5") with { Partition = 1 });
+
+        var preview = await gateways.Admin.PreviewSystemActionAsync(_system.Name, ResetOffsets, group, To("latest"));
+
+        Assert.DoesNotContain(preview.Consequences!, each => each.Contains("recently"));
     }
 
     [Fact]

@@ -78,7 +78,10 @@ public sealed class RedisStreamActionTests(GuardedFixture gateways)
         Assert.Null((await gateways.Admin.ConsumeRecordsAsync(system.Name, "s", new("mine"))).Warning);
 
         await redis.SayAsync("XGROUP DESTROY s mine");
+        await gateways.Admin.ConsumeRecordsAsync(system.Name, "later", new("mine"));
+        await redis.SayAsync("XADD later 1-0 f v");
 
+        Assert.Null((await gateways.Admin.ConsumeRecordsAsync(system.Name, "later", new("mine"))).Warning);
         Assert.Contains("no longer existed", (await gateways.Admin.ConsumeRecordsAsync(system.Name, "s", new("mine"))).Warning);
     }
 

@@ -16,6 +16,9 @@ internal sealed record OffsetChange(DateTimeOffset At, string? Log, Dictionary<i
     /// <summary>The leader epochs of <see cref="Before"/>.</summary>
     public Dictionary<int, long>? Epochs { get; init; }
 
+    /// <summary>When a consumer without membership was last seen to commit. The change itself hides that commit.</summary>
+    public DateTimeOffset? CommittedAt { get; init; }
+
     /// <summary>The counter <c>entries-read</c> of a stream's group before the change.</summary>
     public long? EntriesRead { get; init; }
 
@@ -175,7 +178,15 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
         {
             await cluster.TryCatchUpAsync();
             var stored = Records.Read(cluster);
-            var record = last with { Undoable = Bounded(update(Find(stored, group, topic)?.Undoable ?? [])) };
+            var earlier = Find(stored, group, topic);
+
+            // The record keeps the offset that was last set in each partition, which distinguishes it from a consumer's commit.
+            var untouched = earlier?.After.ExceptBy(last.Partitions(), each => each.Key) ?? [];
+            var record = last with
+            {
+                After = last.After.Concat(untouched).ToDictionary(),
+                Undoable = Bounded(update(earlier?.Undoable ?? [])),
+            };
             var expected = conflicts < MaxConflicts ? stored.GetValueOrDefault(name)?.Revision ?? 0 : -1;
             var isSaved = await Records.TryPutAsync(cluster, name, record, expected, CancellationToken.None);
             if (isSaved == false)

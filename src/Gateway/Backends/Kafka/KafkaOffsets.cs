@@ -27,7 +27,8 @@ internal sealed class KafkaOffsets(
         var after = AsPreviewed(Clamped(source, await OffsetsOfAsync(source, request.To!)), request.Preview);
         var (before, doubts) = await RequireChangeableAsync(group, request, history);
         var replaced = before.Where(each => after.ContainsKey(each.Key));
-        var change = await ChangeOfAsync(group, topic, replaced, after);
+        var committedAt = await CommittedAtAsync(group, before, history);
+        var change = await ChangeOfAsync(group, topic, replaced, after) with { CommittedAt = committedAt };
         var changes = ChangesOf(topic, change);
         var added = after.Keys.Except(before.Keys).ToList();
         string[] notice = added.Count > 0 && await WhyCannotDeleteAsync(group) is { } why
@@ -173,7 +174,10 @@ internal sealed class KafkaOffsets(
 
         var after = AsPreviewed(Clamped(source, wanted), request.Preview);
         var replaced = before.Where(each => after.ContainsKey(each.Key) || deleted.Contains(each.Key));
-        var undo = new OffsetChange(kafka.Time.GetUtcNow(), log, TextOf(replaced), TextOf(after));
+        var undo = new OffsetChange(kafka.Time.GetUtcNow(), log, TextOf(replaced), TextOf(after))
+        {
+            CommittedAt = await CommittedAtAsync(group, before, history),
+        };
         var restored = undone.Only([.. after.Keys.Concat(emptied).Select(each => each.Partition.Value)]);
         var changes = ChangesOf(topic, undo);
         return new(changes, () => history.UndoAsync(group, topic, restored, undo, ApplyAsync))
@@ -226,25 +230,33 @@ internal sealed class KafkaOffsets(
         return (commits, [.. doubts, .. await ActivityAsync(group, commits, history)]);
     }
 
-    /// <summary>A consumer that assigns its partitions is not a member, and Kafka does not report the time of a commit.</summary>
+    /// <summary>Kafka does not report the time of a commit. A consumer that assigns its partitions is not a member.</summary>
+    /// <returns>When such a consumer was last seen to commit; null if it was not.</returns>
+    private async Task<DateTimeOffset?> CommittedAtAsync(string group, Offsets commits, OffsetHistory history)
+    {
+        List<DateTimeOffset?> times = [];
+        var moves = poller.MovesOf(group, commits, kafka.Time.GetUtcNow()).ToLookup(each => each.Key.Topic);
+        foreach (var topic in commits.Keys.Select(partition => partition.Topic).Distinct())
+        {
+            // The offsets that an action has set are not those of a consumer.
+            var last = await history.FindAsync(group, topic);
+            var others = moves[topic].Where(each => last?.After.GetValueOrDefault(each.Key.Partition) != $"{commits[each.Key]}");
+            times.AddRange([last?.CommittedAt, .. others.Select(each => (DateTimeOffset?)each.Value)]);
+        }
+
+        return times.Max();
+    }
+
     private async Task<string[]> ActivityAsync(string group, Offsets commits, OffsetHistory history)
     {
         var now = kafka.Time.GetUtcNow();
-        var moves = poller.MovesOf(group, commits, now).Where(each => now - each.Value < Recently)
-            .OrderByDescending(each => each.Value);
-        foreach (var topic in moves.GroupBy(each => each.Key.Topic))
+        if (await CommittedAtAsync(group, commits, history) is { } at && now - at < Recently)
         {
-            // The offsets that an action has set are not those of a consumer.
-            var written = (await history.FindAsync(group, topic.Key))?.After ?? [];
-            var committed = topic.Where(each => written.GetValueOrDefault(each.Key.Partition) != $"{commits[each.Key]}").ToList();
-            if (committed is [var last, ..])
-            {
-                return
-                [
-                    $"The group has committed recently without members, last seen at {OffsetRequests.TextOf(last.Value)}. "
-                    + "If that consumer is still running, its next commit overwrites this change. Stop it first.",
-                ];
-            }
+            return
+            [
+                $"The group has committed recently without members, last seen at {OffsetRequests.TextOf(at)}. "
+                + "If that consumer is still running, its next commit overwrites this change. Stop it first.",
+            ];
         }
 
         if (commits.Count == 0 || now - poller.Since >= Recently)

@@ -214,7 +214,7 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
             var batch = await consume(consumer);
             if (batch.Records.Count + batch.Missed.Count > 0 || RealTime.Clock.GetTickCount() >= end)
             {
-                var wasUsed = await leases.MarkUsedAsync();
+                var wasUsed = batch.Receipt is not null && await leases.MarkUsedAsync();
                 return isCreated && wasUsed ? batch with { Warning = ReadWarnings.Join(batch.Warning, Recreated) } : batch;
             }
         }
