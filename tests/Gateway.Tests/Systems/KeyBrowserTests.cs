@@ -130,6 +130,7 @@ public sealed class KeyBrowserTests(GuardedFixture gateways)
         Assert.Equal(["/app/a/1", "/app/b/1"], (await ScanAsync(Admin, system, pattern: "/app/*/1")).Keys.Select(key => key.Name));
         Assert.Equal("value", (await ReadAsync(system, "/app/c"))[0].Elements[0].Value!.Data);
         Assert.NotNull((await ReadAsync(system, $"/app/e/{lease}"))[0].Key.ExpiresAt);
+        Assert.NotNull(Assert.Single((await ScanAsync(Admin, system, "/app/e/")).Keys).ExpiresAt);
         await RefusedAsync(ErrorCodes.SystemUnavailable, Admin.ListSystemKeysAsync(system.Name));
         await RefusedAsync(ErrorCodes.InvalidArgument, Admin.TestSystemAsync(url + "?allow=delete-key"));
 
