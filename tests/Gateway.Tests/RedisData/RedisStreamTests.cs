@@ -139,6 +139,45 @@ public sealed class RedisStreamTests(GuardedFixture gateways) : RedisDataTestBas
         Assert.Equal("truncated", Assert.Single(messages.SelectMany(message => message.Missed)).Cause);
     }
 
+    [RedisFact]
+    public async Task Consume_ReportsTrimmedAndRepeatedEntries_AndNoEmptyRange()
+    {
+        var redis = await StartAsync();
+        await redis.SayAsync("XADD s 1-0 value old", "XTRIM s MAXLEN 0", "XGROUP CREATE s start 0");
+        Assert.Empty((await Client.ConsumeRecordsAsync(Name, "s", new("g"))).Missed);
+        await redis.SayAsync("XADD s 2-0 value lost", "XADD s 3-1 value a", "XADD s 4-0 value b", "XTRIM s MAXLEN 2");
+
+        Assert.Equal(("a b", "1-1 3-1", null), await TakeAsync("g"));
+        Assert.Equal(("a b", "0-1 3-1", null), await TakeAsync("start"));
+        Assert.Equal(("a b", "", null), await TakeAsync("new"));
+
+        await redis.SayAsync("XGROUP SETID s g 3-0", "XGROUP CREATE s unsure 2-5");
+        var again = await TakeAsync("g");
+        Assert.Equal(("a b", ""), (again.Values, again.Missed));
+        Assert.EndsWith("It had reached 4-1.", again.Warning);
+        Assert.Contains("may have been empty", (await TakeAsync("unsure")).Warning);
+
+        async Task<(string Values, string Missed, string? Warning)> TakeAsync(string group)
+        {
+            var batch = await Client.ConsumeRecordsAsync(Name, "s", new(group));
+            await Client.AckRecordsAsync(Name, "s", batch.Receipt!);
+            return (ValuesOf(batch), string.Concat(batch.Missed.Select(range => $"{range.From} {range.To}")), batch.Warning);
+        }
+    }
+
+    [RedisFact]
+    public async Task Page_ThatContinuesAtATrimmedEntry_ReportsIt()
+    {
+        var redis = await StartAsync();
+        await redis.SayAsync("XADD s 1-0 value a", "XADD s 2-0 value b", "XADD s 3-0 value c");
+        Assert.Equal(3, (await Client.SearchSystemMessagesAsync(Name, "s", "earliest")).Scanned);
+        Assert.Null((await Client.SearchSystemMessagesAsync(Name, "s", "2-0")).Skipped);
+
+        await redis.SayAsync("XTRIM s MAXLEN 1");
+
+        Assert.Contains("begins after 2-0", Assert.Single((await Client.SearchSystemMessagesAsync(Name, "s", "2-0")).Skipped!).Why);
+    }
+
     private static string ValuesOf(ConsumedRecords batch) => string.Join(' ', batch.Records.Select(record => record.Value));
 
     private async Task ConsumeAsync(string program)

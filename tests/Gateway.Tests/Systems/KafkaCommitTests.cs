@@ -93,6 +93,20 @@ public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Deletion_InAPartitionThatTheGroupHasOnlySeenEmpty_IsReported()
+    {
+        _stub.Create("quiet", partitions: 1);
+        Assert.Empty((await gateways.Admin.ConsumeRecordsAsync(_system.Name, "quiet", new("g"))).Records);
+        _stub["quiet"].Partitions[0].Start = 1;
+        await _stub.ProduceAsync("quiet", ("k", "a"), ("k", "b"));
+
+        var other = gateways.At(gateways.Strict, gateways.Plain.Token!);
+        var batch = await other.ConsumeRecordsAsync(_system.Name, "quiet", new("g", WaitMs: 60_000));
+
+        Assert.Equal(new("0:0", "0:1", "deleted"), Assert.Single(batch.Missed));
+    }
+
+    [Fact]
     public async Task ShareGroup_ReceivesNoRecords()
     {
         _stub.Groups["g"] = new(1) { IsShare = true };

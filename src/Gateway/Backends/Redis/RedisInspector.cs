@@ -27,6 +27,7 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
         var counts = type switch { "string" => "STRLEN", "list" => "LLEN", "stream" => "XLEN", "hash" => "HLEN", "set" => "SCARD", "zset" => "ZCARD", _ => null };
         var length = counts is null ? null : (long?)await redis.AskAsync(server, counts, inspection.Target);
         var next = inspection.Position ?? (type == "stream" && inspection.From is { } time ? $"{Math.Max(time.ToUnixTimeMilliseconds(), 0)}" : "0");
+        next = next == Positions.Earliest ? "0" : next;
         if (!Position().IsMatch(next) || (type != "stream" && next.Contains('-')))
         {
             throw inspection.WrongPosition("a number or a stream entry id");
@@ -44,8 +45,11 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
             next = await (type == "stream" ? ReadEntriesAsync(server, next, inspection) : ReadPageAsync(server, type, length, next, inspection));
         }
 
-        return inspection.Result(type, next, type == "string" ? null : length)
-            with { ExpiresAt = redis.EndOf(await redis.AskAsync(server, "PTTL", inspection.Target)) };
+        return inspection.Result(type, next, type == "string" ? null : length) with
+        {
+            ExpiresAt = redis.EndOf(await redis.AskAsync(server, "PTTL", inspection.Target)),
+            Skipped = type == "stream" ? await TrimmedAsync(server, inspection) : null,
+        };
     }
 
     private static int CountOf(Inspection inspection) => inspection.Text is null ? Math.Min(inspection.Limit, PageSize) : PageSize;
@@ -71,6 +75,23 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
         }
 
         return page.Rows is not [] && index < length ? $"{index}" : null;
+    }
+
+    /// <summary>A page continues at the id of an entry, so a stream that now begins after that id has lost entries.</summary>
+    private async Task<List<SystemGap>?> TrimmedAsync(string server, Inspection inspection)
+    {
+        if (EntryIds.Parse(inspection.Position) is null or (0, 0))
+        {
+            return null;
+        }
+
+        var id = inspection.Position!;
+        if (await redis.AskAsync(server, "XREVRANGE", inspection.Target, id, "-", "COUNT", 1) is not { Length: 0 })
+        {
+            return null;
+        }
+
+        return [new("XRANGE", $"The stream begins after {id}. Any entries from that id up to its first one have been deleted.")];
     }
 
     private async Task<string?> ReadEntriesAsync(string server, string from, Inspection into)

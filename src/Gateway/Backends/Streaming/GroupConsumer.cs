@@ -19,6 +19,9 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
     private const string Recreated =
         "The group no longer existed, and was created again at the oldest entry. Acknowledged entries can be delivered again.";
 
+    private const string MovedBack =
+        "Acknowledged entries can be delivered again, because the group was moved back or Redis lost writes. It had reached";
+
     private static readonly TimeSpan LeasePoll = TimeSpan.FromMilliseconds(100);
 
     private readonly Owner? _owner = Owner.Of(context);
@@ -34,7 +37,7 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
         var encoding = RecordFormat.RequireEncoding(request.Encoding, "encoding") ?? RecordEncodings.Json;
 
         using var admitted = topics.Consumers.Take(context.Rights());
-        var leases = new PartitionLeases(cluster, topics.Time, system, topic, group);
+        var leases = LeasesOf(group);
         if (topics.Log is IEntryLog log)
         {
             return await PollAsync(
@@ -69,6 +72,10 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
                     continue;
                 }
             }
+            else if (state.Lost is [])
+            {
+                await NoteStartsAsync(leases, round);
+            }
 
             if (RealTime.Clock.GetTickCount() >= end || topics.Detached.IsCancellationRequested)
             {
@@ -90,6 +97,7 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
         {
             var acknowledged = await log.AckAsync(topic, receipt) ?? throw Stale(receipt!);
             context.NoteParts([Routes.OfSystem(system, "streams", topic, "groups", acknowledged.Group)]);
+            await LeasesOf(acknowledged.Group).NoteAcknowledgedAsync(acknowledged.Position);
             return acknowledged;
         }
 
@@ -100,7 +108,7 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
         context.NoteParts([Routes.OfSystem(system, "groups", batch.Group)]);
         using var share = topics.RequestShares.Take(context.Rights());
         using var admitted = await SystemTopics.AdmitAsync(topics.Requests, "requests", cancel);
-        var leases = new PartitionLeases(cluster, topics.Time, system, topic, batch.Group);
+        var leases = LeasesOf(batch.Group);
         if (!await IsOnCurrentLogAsync(batch))
         {
             throw Stale(receipt, "The batch is from another topic, or its topic was deleted or created again.");
@@ -214,9 +222,38 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
             var batch = await consume(consumer);
             if (batch.Records.Count + batch.Missed.Count > 0 || RealTime.Clock.GetTickCount() >= end)
             {
-                var wasUsed = batch.Receipt is not null && await leases.MarkUsedAsync();
-                return isCreated && wasUsed ? batch with { Warning = ReadWarnings.Join(batch.Warning, Recreated) } : batch;
+                return batch with { Warning = ReadWarnings.Join(batch.Warning, await RepeatsAsync(batch)) };
             }
+        }
+
+        async Task<string?> RepeatsAsync(ConsumedRecords batch)
+        {
+            if (batch.Records is not [var first, ..])
+            {
+                return null;
+            }
+
+            var wasUsed = await leases.MarkUsedAsync();
+            if (isCreated && wasUsed)
+            {
+                return Recreated;
+            }
+
+            var reached = leases.ReadAcknowledged();
+            var isEarlier = EntryIds.Parse(reached)?.CompareTo(EntryIds.Parse(first.Position).GetValueOrDefault()) > 0;
+            return isEarlier ? $"{MovedBack} {reached}." : null;
+        }
+    }
+
+    private PartitionLeases LeasesOf(string group) => new(cluster, topics.Time, system, topic, group);
+
+    /// <summary>Records can arrive in an empty partition and expire between two requests.</summary>
+    private async Task NoteStartsAsync(PartitionLeases leases, Round round)
+    {
+        var starts = await StartsAsync(round);
+        if (starts.Count > round.State.Starts.Count)
+        {
+            await leases.NoteStartsAsync(round.Layout.LogId, starts, _owner?.Suffix);
         }
     }
 

@@ -15,7 +15,7 @@ namespace Quorate.Gateway.Streaming;
 internal sealed record GroupState(
     int[] Taken, List<OffsetJump> Lost, Dictionary<int, long> Reached, int[] Served, bool NeedsRenewal)
 {
-    /// <summary>The oldest offsets of the partitions without a commit, when the group received its first batch.</summary>
+    /// <summary>The oldest offsets of the partitions without a commit, when the group first read them.</summary>
     public Dictionary<int, long> Starts { get; init; } = [];
 }
 
@@ -43,6 +43,7 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
     private const string Bookmark = "last";
 
     private static readonly TimeSpan RevokedMemory = TimeSpan.FromHours(1);
+    private static readonly TimeSpan OptionalWrite = TimeSpan.FromSeconds(1);
 
     private readonly string _name = Prefix + Hash($"{system}/{topic}/{group}");
 
@@ -81,30 +82,23 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
         return (found is null ? null : new(found.Epochs ?? [], age), isRevoked);
     }
 
-    /// <summary>Records that a group which needs no leases is in use, if the cluster has a quorum.</summary>
+    /// <summary>Records that a stream's group, which needs no leases, is in use.</summary>
     /// <returns>Whether that was already recorded.</returns>
-    public async Task<bool> MarkUsedAsync()
+    public async Task<bool> MarkUsedAsync() => cluster.Peek(state => state.GatewayRecords.Get(_name)) is not null
+        || await TryBookmarkAsync(entryId: null, expected: 0) is GatewayRecordRefused { IsFull: false };
+
+    /// <summary>Records the position after the last acknowledged entry of a stream's group.</summary>
+    public Task NoteAcknowledgedAsync(string position) => TryBookmarkAsync(position, expected: -1);
+
+    /// <inheritdoc cref="Lease.EntryId"/>
+    public string? ReadAcknowledged() =>
+        BookmarkOf(LeasesOf(cluster.Peek(state => state.GatewayRecords.Get(_name))), logId: null).EntryId;
+
+    /// <inheritdoc cref="GroupState.Starts"/>
+    public async Task NoteStartsAsync(string? logId, Dictionary<int, long> starts, string? owner)
     {
-        if (cluster.Peek(state => state.GatewayRecords.Get(_name)) is not null)
-        {
-            return true;
-        }
-
-        try
-        {
-            if (cluster.IsCurrent())
-            {
-                await RequireSpaceAsync(owner: null);
-                return await PutAsync(_name, [BookmarkOf([], null)], expected: 0) is GatewayRecordRefused { IsFull: false };
-            }
-        }
-        catch (Exception error)
-            when (error is NoQuorumException or OverloadedException or DiskFullException or RefusedRequestException)
-        {
-            // The next request tries again.
-        }
-
-        return false;
+        await RequireSpaceAsync(owner);
+        await ReleaseAsync(receipt: "", logId, bookmark => (bookmark with { Starts = starts, Owner = owner }).With([]));
     }
 
     /// <param name="ends">The position after the batch.</param>
@@ -161,6 +155,30 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
 
     private Task<bool> ReleaseAsync(string receipt, string? logId, Func<Lease, Lease> update) => ChangeAsync(leases =>
         [.. leases.Where(lease => lease.Id != Hash(receipt) && lease.Id != Bookmark), update(BookmarkOf(leases, logId))]);
+
+    /// <summary>Consuming a stream needs no quorum, so this write is optional, and the caller waits only briefly.</summary>
+    private async Task<CommandResult?> TryBookmarkAsync(string? entryId, long expected)
+    {
+        try
+        {
+            return cluster.IsCurrent() ? await WriteAsync().WaitAsync(OptionalWrite, RealTime.Clock) : null;
+        }
+        catch (Exception error) when (error
+            is NoQuorumException or OverloadedException or DiskFullException or RefusedRequestException or TimeoutException)
+        {
+            return null;
+        }
+
+        async Task<CommandResult> WriteAsync()
+        {
+            if (cluster.Peek(state => state.GatewayRecords.Get(_name)) is null)
+            {
+                await RequireSpaceAsync(owner: null);
+            }
+
+            return await PutAsync(_name, [BookmarkOf([], null) with { EntryId = entryId }], expected);
+        }
+    }
 
     private bool IsLive(Lease lease) => lease.ExpiresAt > time.GetUtcNow();
 
@@ -240,6 +258,10 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public Dictionary<int, long>? Starts { get; init; }
+
+        /// <summary>The position that a stream's group has acknowledged; null if it is not known.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public string? EntryId { get; init; }
 
         /// <summary>When a batch was leased, or when the bookmark's commits were last renewed.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

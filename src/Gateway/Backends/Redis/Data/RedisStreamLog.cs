@@ -7,6 +7,8 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The records of Redis streams. It polls for new entries, because a blocking read would stall the shared connection.</summary>
 internal sealed class RedisStreamLog(RedisDataPath path) : IEntryLog
 {
+    private const string MayBeEmpty = "Redis cannot count the trimmed entries, so the missed range may have been empty.";
+
     /// <summary>How many entries were ever added before each offset at which a recent read ended. Ids alone do not show a trimmed entry.</summary>
     private readonly MemoryCache _ranks = path.Time.CreateCache(sizeLimit: 10_000);
 
@@ -74,7 +76,9 @@ internal sealed class RedisStreamLog(RedisDataPath path) : IEntryLog
             var waitMs = Math.Max(request.WaitMs, next == from ? IEntryLog.Poll.TotalMilliseconds : 0);
             if (page.Records.Count > 0 || isLost || RealTime.Clock.GetElapsedTime(began).TotalMilliseconds >= waitMs)
             {
-                return new(page.Records, new() { [0] = next }, isLost ? [new(0, from, page.First)] : [], page.End == 0 ? Missing(topic) : null);
+                var doubt = isLost && (rank is null || removed is null) ? MayBeEmpty : null;
+                var warning = page.End == 0 ? Missing(topic) : doubt;
+                return new(page.Records, new() { [0] = next }, isLost ? [new(0, from, page.First)] : [], warning);
             }
         }
     }
@@ -98,7 +102,8 @@ internal sealed class RedisStreamLog(RedisDataPath path) : IEntryLog
 
         var records = Array.ConvertAll(RedisServers.Items(reply[2]), entry => RecordFormat.ViewOf(StreamEntries.RecordOf(entry), encoding));
         var receipt = records is [] ? null : $"{reply[1]}~{records[0].Position}~{records[^1].Position}~{records.Length}~{group}";
-        return new(records, receipt, Array.ConvertAll(RedisServers.Items(reply[3]), MissedOf), null);
+        var missed = RedisServers.Items(reply[3]).Select(MissedOf).Where(range => range.From != range.To).ToList();
+        return new(records, receipt, missed, missed.Count > 0 && (long)reply[5] == 1 ? MayBeEmpty : null);
     }
 
     public async Task<AckRecordsResponse?> AckAsync(string topic, string? receipt)

@@ -45,7 +45,8 @@ internal static class StreamScripts
 
     /// <summary>
     /// ARGV: the group, a nonce, the visibility in milliseconds, the most entries, the most bytes. Returns false without a stream; or <c>member</c> and
-    /// the name of another consumer; or <c>batch</c>, the lease, the entries, the ranges of deleted entries, and 1 if it created the group.
+    /// the name of another consumer; or <c>batch</c>, the lease, the entries, the ranges of deleted entries, 1 if it created the group,
+    /// and 1 if the range of trimmed entries may have been empty.
     /// </summary>
     /// <remarks>
     /// Each batch is pending at a consumer of its own, <c>quorate:nonce:deadline</c>. The name is the lease, so all gateways see it, and it expires by the
@@ -57,9 +58,10 @@ internal static class StreamScripts
         local stream = describe()
         if not stream then return false end
         local group = findGroup(name)
-        local created = group and 0 or 1
+        local created, added, first = group and 0 or 1, stream['entries-added'], stream['first-entry']
         if not group then
-            redis.call('XGROUP', 'CREATE', key, name, '0')
+            local counter = added and not first and {'ENTRIESREAD', string.format('%.0f', added)} or {}
+            redis.call('XGROUP', 'CREATE', key, name, first and '0' or '$', unpack(counter))
             group = findGroup(name)
         end
 
@@ -72,10 +74,10 @@ internal static class StreamScripts
             isLeased = isLeased or (consumer.pending > 0 and tonumber(deadline) > now)
             if consumer.pending == 0 then unused[#unused + 1] = consumer.name end
         end
-        if isLeased then return {'batch', '', {}, {}, created} end
+        if isLeased then return {'batch', '', {}, {}, created, 0} end
 
         local lease = ARGV[2] .. ':' .. string.format('%.0f', now + ARGV[3])
-        local entries, missed, bytes = {}, {}, 0
+        local entries, missed, bytes, doubt = {}, {}, 0, 0
         for _, pending in ipairs(redis.call('XPENDING', key, name, '-', '+', most)) do
             if bytes >= maxBytes then break end
             local entry = redis.call('XRANGE', key, pending[1], pending[1])[1]
@@ -89,10 +91,11 @@ internal static class StreamScripts
         end
 
         if group.pending == 0 then
-            local last, added, first = group['last-delivered-id'], stream['entries-added'], stream['first-entry']
-            local removed = added and added - stream.length
-            if last ~= '0-0' and last ~= stream['last-generated-id'] and removed ~= 0 and not redis.call('XREVRANGE', key, last, '-', 'COUNT', 1)[1]
-                and not (removed and group['entries-read'] and group['entries-read'] >= removed) then
+            local last, removed = group['last-delivered-id'], added and added - stream.length
+            local seen = last == '0-0' and 0 or group['entries-read']
+            local canLose = last ~= stream['last-generated-id'] and removed ~= 0 and (last ~= '0-0' or (removed and created == 0))
+            if canLose and not redis.call('XREVRANGE', key, last, '-', 'COUNT', 1)[1] and not (removed and seen and seen >= removed) then
+                doubt = removed and seen and stream['max-deleted-entry-id'] == '0-0' and 0 or 1
                 missed[1] = {last, first and first[1] or stream['last-generated-id'], first and 'between' or 'through'}
                 last = first and last or stream['last-generated-id']
                 redis.call('XGROUP', 'SETID', key, name, last, unpack(removed and {'ENTRIESREAD', string.format('%.0f', removed)} or {}))
@@ -104,7 +107,7 @@ internal static class StreamScripts
         for _, consumer in ipairs(#entries > 0 and unused or {}) do redis.call('XGROUP', 'DELCONSUMER', key, name, consumer) end
         local at = findGroup(name)['last-delivered-id']
         if #entries > 0 and at ~= entries[#entries][1] then lease = lease .. ':' .. at end
-        return {'batch', lease, entries, missed, created}
+        return {'batch', lease, entries, missed, created, doubt}
         """;
 
     /// <summary>ARGV: the group, the lease, the first id, the last id, the count. Returns the id up to which the range is acknowledged, or false.</summary>
