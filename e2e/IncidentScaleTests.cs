@@ -103,7 +103,8 @@ public sealed class IncidentScaleTests(Chromium browser, ITestOutputHelper outpu
         {
             opened.Add((
                 await OpenAsync("/", "overview-figure"),
-                await OpenAsync(Routes.IncidentPage(incident.Id), "incident-cause", "queue-redrive", "incident-entry", "archive-chart")));
+                await OpenAsync(
+                    Routes.IncidentPage(incident.Id), "incident-cause", "queue-redrive", "incident-entry", "archive-chart")));
         }
 
         // The first round loads the code of both pages.

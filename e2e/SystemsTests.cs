@@ -122,8 +122,10 @@ public sealed class SystemsTests(Chromium browser)
         Assert.Equal(PayloadPolicies.Granted, (await gateway.Client.ListSystemsAsync()).Items[^1].Payloads);
 
         await tab.GoAsync("/timeline");
-        await Expect(tab.TestId("event-row").Filter(new() { HasText = "Retried jobs" }).GetByTestId("event-who")).ToHaveTextAsync("admin");
-        await Expect(tab.Page.Locator("[data-testid=event-row][data-topic='system.alert.fired']").First).ToContainTextAsync("bull:mail");
+        await Expect(tab.TestId("event-row").Filter(new() { HasText = "Retried jobs" }).GetByTestId("event-who"))
+            .ToHaveTextAsync("admin");
+        await Expect(tab.Page.Locator("[data-testid=event-row][data-topic='system.alert.fired']").First)
+            .ToContainTextAsync("bull:mail");
 
         foreach (var look in Look.All)
         {

@@ -30,7 +30,8 @@ internal sealed partial class Tab : IAsyncDisposable
     public ILocator QuorumSentence => TestId("quorum-sentence");
 
     /// <summary>The top bar has the state of the quorum as the tooltip of its link.</summary>
-    public Task ExpectQuorumAsync(string pattern) => Expect(TestId("open-incidents")).ToHaveAttributeAsync("title", new Regex(pattern));
+    public Task ExpectQuorumAsync(string pattern) =>
+        Expect(TestId("open-incidents")).ToHaveAttributeAsync("title", new Regex(pattern));
 
     public ILocator Dialog => TestId("confirm-dialog");
 

@@ -5,7 +5,9 @@ internal static class IncidentStory
 {
     public const string Delivery = "delivery";
 
-    /// <param name="timeline">Null until it is read. It can be older than the incident, which therefore supplies notes and repairs.</param>
+    /// <param name="timeline">
+    /// Null until it is read. It can be older than the incident, which therefore supplies notes and repairs.
+    /// </param>
     public static List<IncidentEntry> Of(IncidentDetails details, IncidentTimeline? timeline, Text text)
     {
         // The second alert of a full server says the same as the first.
@@ -15,7 +17,8 @@ internal static class IncidentStory
             .Select(alert => ((string?)alert.Problem.Kind, alert.Problem.Subject)).ToHashSet();
         var related = (timeline?.Entries ?? []).Where(entry => !entry.IsNearby() && entry.Kind != IncidentEntryKinds.Note)
             .Where(entry => !repeated.Contains((entry.Event.Who, entry.Event.Subject))).ToList();
-        var repairs = details.Repairs.Where(repair => !related.Exists(entry => entry.IsRepair && entry.Event.At == repair.Event.At));
+        var repairs = details.Repairs.Where(
+            repair => !related.Exists(entry => entry.IsRepair && entry.Event.At == repair.Event.At));
         var notes = details.Notes.Select(note => Own(IncidentEntryKinds.Note, note.At, note.Text) with { Actor = note.By });
         var returns = details.Episodes.Skip(1).Select(each => Own(IncidentEntryKinds.Event, each.Start, text["Incident.Returned"]));
         var deliveries = details.Deliveries.Where(each => text.Has($"Delivery.{each.State}"))
@@ -29,7 +32,8 @@ internal static class IncidentStory
 
     /// <summary>The alert whose end an entry reports; null for any other entry.</summary>
     public static AlertView? EndedBy(this IncidentDetails details, IncidentEntry entry) => details.Alerts.FirstOrDefault(alert =>
-        alert.ResolvedAt == entry.Event.At && alert.Problem.Kind == entry.Event.Who && alert.Problem.Subject == entry.Event.Subject);
+        alert.ResolvedAt == entry.Event.At && alert.Problem.Kind == entry.Event.Who
+            && alert.Problem.Subject == entry.Event.Subject);
 
     private static IncidentEntry Own(string kind, DateTimeOffset at, string words) =>
         new(kind, IncidentRelations.Incident, SystemView.Own, null, new(0, at, "", ProblemSeverities.Info, null, words));

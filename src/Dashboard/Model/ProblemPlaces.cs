@@ -14,7 +14,8 @@ public static class ProblemPlaces
         problem.Kind == ProblemKinds.SystemDegraded && SystemCauses.IsOfServer(problem.Cause);
 
     /// <summary>The words of a link to the place of a problem, or to the list if there are many.</summary>
-    internal static string ActionOf(this Text text, HealthProblem problem, bool isList = false) => (PageOf(problem.Kind), isList) switch
+    internal static string ActionOf(this Text text, HealthProblem problem, bool isList = false) =>
+        (PageOf(problem.Kind), isList) switch
     {
         (_, false) when IsOfServer(problem) => text["Board.ViewServer"],
         (Addresses.Leaders, _) when problem.Kind == ProblemKinds.SystemDegraded => text["Problems.Act.systems"],

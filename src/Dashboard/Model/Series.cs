@@ -23,7 +23,8 @@ public sealed record ChartScale(DateTimeOffset From, DateTimeOffset To, double T
         TimeSpan.FromHours(1), TimeSpan.FromHours(6), TimeSpan.FromDays(1), TimeSpan.FromDays(2), TimeSpan.FromDays(7), TimeSpan.FromDays(28), TimeSpan.FromDays(91),
     ];
 
-    private static readonly double[] RoundSeconds = [60, 120, 240, 600, 1200, 1800, 3600, 7200, 21_600, 43_200, 86_400, 172_800, 691_200];
+    private static readonly double[] RoundSeconds =
+        [60, 120, 240, 600, 1200, 1800, 3600, 7200, 21_600, 43_200, 86_400, 172_800, 691_200];
 
     /// <param name="least">The least that the axis reaches.</param>
     /// <param name="shortest">The least time that it spans; null: <see cref="ShortestSpan"/>.</param>

@@ -151,7 +151,8 @@ public class LayoutTests : ConsoleContext
         HealthProblem[] problems =
         [
             In("a", ProblemKinds.DeadLetters, "mail", severity), In("a", ProblemKinds.QueueBehind, "mail", severity),
-            In("b", ProblemKinds.DeadLetters, "orders", severity), In("c", ProblemKinds.LockAwaited, "report", ProblemSeverities.Warning),
+            In("b", ProblemKinds.DeadLetters, "orders", severity),
+            In("c", ProblemKinds.LockAwaited, "report", ProblemSeverities.Warning),
         ];
 
         Feed.Snapshot(Topics.Problems, new ProblemsView(Examples.Now, problems, [.. problems.CountBy(each => (each.Kind, each.Severity))

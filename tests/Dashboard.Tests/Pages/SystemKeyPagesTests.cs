@@ -132,7 +132,8 @@ public class SystemKeyPagesTests : ConsoleContext
 
         var page = Open<StreamPage>("/systems/stream?system=shop&stream=mails");
 
-        Assert.Equal("g has stopped: no consumer is active, and it is 7 behind in mails.", Find(page, "stream-diagnosis").TextContent);
+        Assert.Equal(
+            "g has stopped: no consumer is active, and it is 7 behind in mails.", Find(page, "stream-diagnosis").TextContent);
         Eventually(page, () => Assert.Equal(["stopped", "stopped"], All(page, "row-state").Select(state => state.TextContent.Trim())));
         Assert.Contains("It has stopped.", Assert.Single(All(page, "row-problem")).TextContent);
         Assert.Equal(["length", "lag", "time"], All(page, "lag-chart").Select(chart => chart.GetAttribute("data-key")));

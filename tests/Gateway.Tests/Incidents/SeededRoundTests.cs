@@ -251,7 +251,8 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         }
 
         await _round.RunAsync((int)(end - _round.Now).TotalSeconds);
-        output.WriteLine($"{_round.Now:mm:ss} {string.Join(", ", _faults.Active.Select(each => Name(each.Rule, each.Subject, each.From)))}");
+        output.WriteLine(
+            $"{_round.Now:mm:ss} {string.Join(", ", _faults.Active.Select(each => Name(each.Rule, each.Subject, each.From)))}");
         NoteNotified();
 
         // The pager also keeps an incident open whose problem comes and goes.
@@ -282,7 +283,9 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         _silences.Add((fault, until, incident is not null));
     }
 
-    /// <summary>Whether a flapping fault has returned into another incident, so that the pager may still have its earlier key.</summary>
+    /// <summary>
+    /// Whether a flapping fault has returned into another incident, so that the pager may still have its earlier key.
+    /// </summary>
     private bool HasMoved(Fault fault) => _faults.All.Count(other => (other.Rule, other.Subject) == (fault.Rule, fault.Subject)
         && other.Incident != fault.Incident && other.From < fault.From) > 1;
 

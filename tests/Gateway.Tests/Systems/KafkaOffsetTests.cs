@@ -94,7 +94,8 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         }
 
         Assert.Contains(
-            "is left to undo", await _system.PreviewFailsAsync(ErrorCodes.ActionRefused, ResetOffsets, _kafka.Group, To("previous")));
+            "is left to undo",
+            await _system.PreviewFailsAsync(ErrorCodes.ActionRefused, ResetOffsets, _kafka.Group, To("previous")));
     }
 
     [Fact]

@@ -53,7 +53,8 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     internal bool IsNeeded { get; set; }
 
     /// <summary>A template can show words for a missing value, so it counts as filled unless the table says otherwise.</summary>
-    internal bool IsFilledBy(TRow row) => Has?.Invoke(row) ?? ((Cell is not null && !Table.IsSparse) || By(row) is not (null or ""));
+    internal bool IsFilledBy(TRow row) =>
+        Has?.Invoke(row) ?? ((Cell is not null && !Table.IsSparse) || By(row) is not (null or ""));
 
     protected override void OnInitialized()
     {

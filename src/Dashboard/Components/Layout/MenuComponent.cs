@@ -39,7 +39,8 @@ public abstract class MenuComponent : LiveComponent
     /// <summary>The pages that the mode has and that the account can use.</summary>
     protected IEnumerable<MenuPage> Pages => MenuPage.Offered(Store.Topology, User);
 
-    private protected IReadOnlyList<SystemTab> AttachedTabs => Systems.FirstOrDefault(each => each.Name == Attached?.System) is { } open
+    private protected IReadOnlyList<SystemTab> AttachedTabs =>
+        Systems.FirstOrDefault(each => each.Name == Attached?.System) is { } open
         ? SystemTabs.Of(open, Regions.Problems)
         : [];
 

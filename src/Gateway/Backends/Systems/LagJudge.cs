@@ -17,14 +17,32 @@ internal sealed class LagJudge
 
     private Dictionary<string, Track> _tracks = [];
 
+    /// <summary>The longest recent pause of each reader, by its id.</summary>
+    public Dictionary<string, Schedule> Observed { get; private set; } = [];
+
+    /// <summary>Returns the stored schedule of a reader, by its id.</summary>
+    public Func<string, Schedule?> Stored { get; set; } = _ => null;
+
     /// <summary>Readers that are not among these are forgotten.</summary>
     /// <param name="resets">The offsets that operators have set.</param>
     public List<SystemLag> Judge(IEnumerable<SystemLag> readers, DateTimeOffset now, OffsetHistory? resets = null)
     {
-        (var before, _tracks) = (_tracks, []);
-        return [.. readers.Select(reader => (_tracks[reader.Id] = before.GetValueOrDefault(reader.Id) ?? new()).Judge(
-            reader, now, part =>
-                resets?.HasSet(reader.Name, reader.Reads, part.Partition, PartitionProgress.DeliveredOf(part)) == true))];
+        var before = _tracks;
+        _tracks = [];
+        List<SystemLag> judged = [];
+        foreach (var reader in readers)
+        {
+            var track = before.GetValueOrDefault(reader.Id) ?? new();
+            _tracks[reader.Id] = track;
+            track.Stored = Stored(reader.Id);
+            judged.Add(track.Judge(reader, now, IsReset));
+
+            bool IsReset(SystemPosition part) =>
+                resets?.HasSet(reader.Name, reader.Reads, part.Partition, PartitionProgress.DeliveredOf(part)) == true;
+        }
+
+        Observed = _tracks.ToDictionary(each => each.Key, each => each.Value.Longest);
+        return judged;
     }
 
     /// <summary>A partition in which the reader is behind.</summary>
@@ -38,6 +56,11 @@ internal sealed class LagJudge
         private DateTimeOffset? _movedAt;
         private bool _hadMembers;
         private (SystemLag Read, SystemLag Judged) _last;
+        private Schedule? _adopted;
+
+        public Schedule? Stored { get; set; }
+
+        public Schedule Longest => _parts.Values.Select(part => part.Longest).DefaultIfEmpty().MaxBy(each => each.Length);
 
         /// <summary>A row that was not read again says nothing new.</summary>
         public SystemLag Judge(SystemLag reader, DateTimeOffset now, Func<SystemPosition, bool> isReset) =>
@@ -61,6 +84,12 @@ internal sealed class LagJudge
             foreach (var position in reader.Parts)
             {
                 var part = _parts[position.Partition] = _parts.GetValueOrDefault(position.Partition) ?? new(position, now);
+                if (Stored is { } schedule && schedule != _adopted)
+                {
+                    part.Adopt(schedule);
+                    _movedAt ??= schedule.At;
+                }
+
                 _movedAt = part.Note(reader, position, now, isReset) ? now : _movedAt;
                 isInDoubt |= position.Caveat == SystemCaveats.MayBeTrimmed;
                 if (position.Caveat is SystemCaveats.CommitBeyondEnd or SystemCaveats.MayBeMarker)
@@ -77,6 +106,7 @@ internal sealed class LagJudge
                 }
             }
 
+            _adopted = Stored;
             var window = waits.Select(wait => wait.Patience).Append(Window).Max();
             _lately.Enqueue((now, reader.Behind));
             while (now - _lately.Peek().At > window)

@@ -1,5 +1,8 @@
 namespace Quorate.Gateway.Systems;
 
+/// <summary>How long a reader usually pauses, and when such a pause last ended.</summary>
+internal readonly record struct Schedule(TimeSpan Length, DateTimeOffset At);
+
 /// <summary>Follows one reader in one partition: when it moves, how often it usually does, and when the records arrived.</summary>
 internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset firstAt)
 {
@@ -26,6 +29,16 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
 
     /// <summary>Whether a verdict has counted it as stopped or stalled since its last progress.</summary>
     public bool IsStuck { get; set; }
+
+    /// <summary>Its longest recent interval, and when that ended.</summary>
+    public Schedule Longest => _reads.Interval;
+
+    /// <summary>Takes over an interval that another gateway, or an earlier run of this one, has observed.</summary>
+    public void Adopt(Schedule schedule)
+    {
+        _commits.Adopt(schedule);
+        _reads.Adopt(schedule);
+    }
 
     /// <param name="isCommitting">Whether the position advances only with a periodic commit.</param>
     public TimeSpan PatienceOf(bool isCommitting) => isCommitting ? _commits.Patience : _reads.Patience;
@@ -111,9 +124,12 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
         private int _moves;
         private DateTimeOffset _movedAt;
         private DateTimeOffset _overdueUntil;
-        private (TimeSpan Length, DateTimeOffset At) _interval;
 
-        public TimeSpan Patience => Max(LagJudge.Patience, 2 * Max(_interval.Length, _moves < EnoughMoves ? assumed : default));
+        public Schedule Interval { get; private set; }
+
+        public TimeSpan Patience => Max(LagJudge.Patience, 2 * Max(Interval.Length, _moves < EnoughMoves ? assumed : default));
+
+        public void Adopt(Schedule schedule) => Interval = schedule.Length > Interval.Length ? schedule : Interval;
 
         /// <param name="waited">How long the reader was behind before this move.</param>
         public void Note(DateTimeOffset now, TimeSpan waited)
@@ -127,9 +143,9 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
             _overdueUntil = isOverdue ? now : _overdueUntil;
             _movedAt = now;
             _moves = Math.Min(_moves + 1, EnoughMoves);
-            if (!isOutage && (length >= _interval.Length || now - _interval.At > 2 * _interval.Length))
+            if (!isOutage && (length >= Interval.Length || now - Interval.At > 2 * Interval.Length))
             {
-                _interval = (length, now);
+                Interval = new(length, now);
             }
         }
 

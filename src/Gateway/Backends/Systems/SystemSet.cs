@@ -210,6 +210,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         _fixed.ForEach(Start);
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), _time.OnSharedTicks());
         var names = new KeyMemoryStore(_cluster, _time);
+        var schedules = new ScheduleStore(_cluster, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await _faults.GuardAsync("attached systems", RoundAsync, stoppingToken);
@@ -221,6 +222,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             await RecordPoliciesAsync(stop);
             await Task.WhenAll(_checkpoints.Values.Select(each => each.FlushAsync())).WaitAsync(stop);
             await names.SyncAsync(All.Skip(1)).WaitAsync(stop);
+            await schedules.SyncAsync(All.Skip(1).ToDictionary(watch => watch.View.Name, watch => watch.Lag), stop);
         }
     }
 

@@ -48,7 +48,6 @@ internal sealed class SystemWatch : IAsyncDisposable
     private readonly CancellationTokenRegistration _shutdown;
     private readonly ConcurrencyLimiter _users = new(new() { PermitLimit = 1, QueueLimit = AccountShares.CapacityFactor * MaxUsersOfAccount });
     private readonly AccountShares _shares = new(MaxUsersOfAccount, "concurrent requests to the system");
-    private readonly LagJudge _lag = new();
     private readonly Pulse _wake = new();
     private readonly Pulse _read = new();
     private readonly Budget _budget;
@@ -76,6 +75,8 @@ internal sealed class SystemWatch : IAsyncDisposable
     }
 
     public SystemPicture Picture { get; private set; }
+
+    public LagJudge Lag { get; } = new();
 
     /// <summary>The connection string without its secrets; null for our own cluster.</summary>
     public string? MaskedConnection { get; private set; }
@@ -322,7 +323,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     private SystemPicture PictureOf(Reading reading)
     {
         var readers = View.Kind == SystemView.Own ? reading.Rows.OfType<SystemLag>()
-            : _lag.Judge(reading.Rows.OfType<SystemLag>(), reading.At, _resets);
+            : Lag.Judge(reading.Rows.OfType<SystemLag>(), reading.At, _resets);
         var all = reading.Rows.Where(row => row is not SystemLag).Concat(readers).ToLookup(row => SystemFacets.Of(row.GetType()));
         reading.Gaps.UnionWith(all.Where(facet => facet.Count() > MaxRows).Select(facet => new SystemGap(facet.Key, $"Only the worst {MaxRows} of {facet.Count()} are listed.")));
         var rows = all.SelectMany(facet => SystemPicture.WorstFirst(facet).Take(MaxRows).Select(row => row with { System = View.Name }).DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal));

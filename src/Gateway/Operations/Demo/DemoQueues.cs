@@ -45,7 +45,8 @@ internal sealed class DemoQueues(Func<Command, CancellationToken, Task<CommandRe
         var mails = await TakeAsync(Mails, "demo/postman", 20, cancel);
         foreach (var arrives in mails.GroupBy(mail => mail.Id % 50 != 7, mail => mail.Receipt))
         {
-            await execute(arrives.Key ? new QueueAck(Mails, [.. arrives]) : new QueueNack(Mails, [.. arrives], DelayMs: 2_000), cancel);
+            await execute(
+                arrives.Key ? new QueueAck(Mails, [.. arrives]) : new QueueNack(Mails, [.. arrives], DelayMs: 2_000), cancel);
         }
     }
 

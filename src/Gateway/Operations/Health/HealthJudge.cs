@@ -122,7 +122,8 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var info = problem.Info;
         var isTuned = rule.After < info.After || rule.Expression != info.Expression;
         var graceFrom = found.GraceFrom > problem.Since ? found.GraceFrom.Value : problem.Since;
-        var isRoutine = !isTuned && found.Grace > TimeSpan.Zero && seenUntil < graceFrom + found.Grace && facts.Now < problem.Since + Finding.MaxGrace;
+        var isRoutine = !isTuned && found.Grace > TimeSpan.Zero && seenUntil < graceFrom + found.Grace
+            && facts.Now < problem.Since + Finding.MaxGrace;
 
         var stall = facts.Areas.OfType<GatewayFacts>().FirstOrDefault()?.Stall;
         var mayBeOwnStall = facts.Now - stall?.EndedAt < StallWatch.Recovery && rule.Kind != ProblemKinds.GatewayStalled;

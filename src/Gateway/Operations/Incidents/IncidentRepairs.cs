@@ -73,6 +73,7 @@ internal sealed class IncidentRepairs(NearbyEntries nearby, IReadOnlyList<Monito
         // A system is saved only if the gateway can connect with the saved settings.
         "putSystem" => problem.Kind == ProblemKinds.SystemAway,
         "putQueue" => problem.Kind == ProblemKinds.QueueFull,
+        "putAlertChannel" or "putWorkflow" or "putProcedure" or "putLimit" => false,
 
         // The actions of an account with break-glass access do not repair the alert about that access.
         _ => entry.System == SystemView.Own && problem.Kind != ProblemKinds.GlassBroken,
