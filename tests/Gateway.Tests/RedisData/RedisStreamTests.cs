@@ -147,6 +147,7 @@ public sealed class RedisStreamTests(GuardedFixture gateways) : RedisDataTestBas
         Assert.Empty((await Client.ConsumeRecordsAsync(Name, "s", new("g"))).Missed);
         await redis.SayAsync("XADD s 2-0 value lost", "XADD s 3-1 value a", "XADD s 4-0 value b", "XTRIM s MAXLEN 2");
 
+        Assert.Single((await Client.ConsumeRecordsAsync(Name, "s", new("g", VisibilityMs: 1))).Missed);
         Assert.Equal(("a b", "1-1 3-1", null), await TakeAsync("g"));
         Assert.Equal(("a b", "0-1 3-1", null), await TakeAsync("start"));
         Assert.Equal(("a b", "", null), await TakeAsync("new"));
@@ -159,7 +160,7 @@ public sealed class RedisStreamTests(GuardedFixture gateways) : RedisDataTestBas
 
         async Task<(string Values, string Missed, string? Warning)> TakeAsync(string group)
         {
-            var batch = await Client.ConsumeRecordsAsync(Name, "s", new(group));
+            var batch = await Client.ConsumeRecordsAsync(Name, "s", new(group, WaitMs: 60_000));
             await Client.AckRecordsAsync(Name, "s", batch.Receipt!);
             return (ValuesOf(batch), string.Concat(batch.Missed.Select(range => $"{range.From} {range.To}")), batch.Warning);
         }

@@ -99,6 +99,21 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Undo_OfADeletion_RemovesALaterCommitFromAPartitionThatHadNone()
+    {
+        _topic = await _kafka.CreateAsync(partitions: 2);
+        await _kafka.ProduceAsync(_topic, 4);
+        await _kafka.CommitAsync(_topic, 2);
+        Assert.Single(await _system.ActAsync(DeleteOffsets, _kafka.Group, new(_topic)));
+        var groups = _system.Watch.Attached.Get<Adapters.IGroupOffsets>();
+        await groups.CommitAsync(_kafka.Group, _topic, new(new() { [0] = 4, [1] = 0 }, []));
+
+        await _system.ActAsync(ResetOffsets, _kafka.Group, To("previous"));
+
+        Assert.Equal("2 none", await CommitsAsync());
+    }
+
+    [Fact]
     public async Task Preview_WarnsOfACommitWithoutMembers_ButNotOfAReset()
     {
         await _system.ActAsync(ResetOffsets, _kafka.Group, To("4"));

@@ -87,6 +87,32 @@ public sealed class KafkaTruncationTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task ReplayAndPreview_FromBeforeAnUncleanElection_SkipNoNewRecord()
+    {
+        using var stub = new StubKafka();
+        stub.Grant(DocumentedPermissions.Systems, "Monitor depth and lag", "consume", SystemActions.Replay);
+        var log = stub.Create(Topic).Partitions[0];
+        stub.Create("copy");
+        await stub.ProduceAsync(Topic, Records("old", 4));
+        stub.Commits[("g", Topic, 0)] = 1;
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{stub.Address}?allow=replay,reset-offsets");
+        await system.ActAsync(SystemActions.Replay, Topic, new(To: "copy"));
+
+        await GuardedFixture.RefusedAsync(
+            ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ResetOffsets, "g", new(Topic, "latest"), ElectAsync));
+
+        var replay = await gateways.Admin.PreviewSystemActionAsync(system.Name, SystemActions.Replay, Topic, new(To: "copy"));
+        Assert.Equal("0:2–7", Assert.Single(replay.Changes).Subject);
+        Assert.Contains("truncated at 2", Assert.Single(replay.Skipped!).Why);
+
+        Task ElectAsync()
+        {
+            log.Elect(2);
+            return stub.ProduceAsync(Topic, Records("new", 6));
+        }
+    }
+
+    [Fact]
     public async Task Commit_AtABrokerThatRejectsAnEarlierEpoch_Succeeds()
     {
         using var mock = new MockKafka(Topic);

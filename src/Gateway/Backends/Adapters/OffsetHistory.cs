@@ -16,6 +16,9 @@ internal sealed record OffsetChange(DateTimeOffset At, string? Log, Dictionary<i
     /// <summary>The leader epochs of <see cref="Before"/>.</summary>
     public Dictionary<int, long>? Epochs { get; init; }
 
+    /// <summary>For a deletion: the partitions that had no offset to delete.</summary>
+    public int[]? Uncommitted { get; init; }
+
     /// <summary>When a consumer without membership was last seen to commit. The change itself hides that commit.</summary>
     public DateTimeOffset? CommittedAt { get; init; }
 
@@ -28,7 +31,7 @@ internal sealed record OffsetChange(DateTimeOffset At, string? Log, Dictionary<i
     /// </summary>
     public List<OffsetChange>? Undoable { get; init; }
 
-    public IEnumerable<int> Partitions() => Before.Keys.Union(After.Keys).Order();
+    public IEnumerable<int> Partitions() => Before.Keys.Union(After.Keys).Union(Uncommitted ?? []).Order();
 
     public bool HasEffect() => Before.Count != After.Count || Before.Except(After).Any();
 
@@ -36,6 +39,7 @@ internal sealed record OffsetChange(DateTimeOffset At, string? Log, Dictionary<i
     {
         Before = Before.Where(each => partitions.Contains(each.Key)).ToDictionary(),
         After = After.Where(each => partitions.Contains(each.Key)).ToDictionary(),
+        Uncommitted = Uncommitted?.Where(partitions.Contains).ToArray(),
     };
 }
 

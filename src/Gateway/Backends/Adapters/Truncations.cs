@@ -77,6 +77,24 @@ internal static class Truncations
         return found;
     }
 
+    /// <summary>Checks a position by the records before it, so that it needs no later record.</summary>
+    public static async Task<List<OffsetJump>> FindBeforeAsync(IRecordLog log, string topic, LogPosition position)
+    {
+        List<OffsetJump> found = [];
+        var request = new FetchRequest(topic, position.Offsets, MaxRecords: 1, MaxBytes: 1, WaitMs: 0);
+        var current = await log.EpochsAsync(topic, position.Offsets.Only(position.Epochs.Keys));
+        foreach (var partition in current.Keys.Where(each => current[each] > position.Epochs[each]))
+        {
+            var next = position.Offsets[partition];
+            if (await FirstNewAsync(log, request, partition, next, position.Epochs[partition]) is { } first)
+            {
+                found.Add(new(partition, next, first) { IsRewritten = true });
+            }
+        }
+
+        return found;
+    }
+
     public static Dictionary<int, long> EpochsAfter(Dictionary<int, long> epochs, IEnumerable<RawRecord> records)
     {
         var after = new Dictionary<int, long>(epochs);

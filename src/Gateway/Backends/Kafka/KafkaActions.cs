@@ -21,10 +21,10 @@ internal sealed class KafkaActions(
         var parts = request.Preview?.Split('~');
         var plan = await PlanChangeAsync(action, target, request with { Preview = parts?[0] }, checkpoints, history);
 
-        // The id of version 0.4.0 has no identities.
+        // The id of version 0.4.0 has neither identities nor epochs.
         if (parts is [_])
         {
-            return plan;
+            return plan with { IdSuffix = plan.IdSuffix?.Split('~')[0] ?? "" };
         }
 
         var suffix = plan.IdSuffix;

@@ -29,7 +29,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             new KafkaInspector(topics, log, decoder),
             decoder,
             new KafkaActions(
-                kafka, checks, log, new(kafka, budget, topics, groups, checks),
+                kafka, checks, log, new(kafka, budget, topics, groups, checks, log),
                 new(kafka, topics, new(topics, monitor, budget.Time)),
                 new(kafka, topics, groups, checks, log, poller)),
             log,

@@ -58,6 +58,6 @@ internal sealed class KafkaGroups(KafkaClient kafka)
     public Task<Dictionary<TopicPartition, long>> CommitsAsync(string group, List<TopicPartition>? partitions) =>
         kafka.AskAsync($"OffsetFetch {group}", new FetchCommits(group, partitions));
 
-    public Task CommitAsync(string group, Dictionary<TopicPartition, long> offsets) =>
-        kafka.AskAsync($"OffsetCommit {group}", new CommitOffsets(group, offsets));
+    public Task CommitAsync(string group, Dictionary<TopicPartition, long> offsets, Dictionary<int, long>? epochs = null) =>
+        kafka.AskAsync($"OffsetCommit {group}", new CommitOffsets(group, offsets) { Epochs = epochs ?? [] });
 }

@@ -38,11 +38,14 @@ internal sealed class KafkaOffsets(
         // Retention may have passed a previewed offset. A consumer would treat a commit before the start as out of range.
         var commits = Clamped(source, after);
         var isFromEarlierRelease = request.Preview?.Contains('.') == false;
-        Task ApplyAsync() => CommitAsync(group, topic, commits, []);
+
+        // Epochs never decrease, so their sum changes if a new leader has replaced the records that the preview counted.
+        var epochs = await records.EpochsAsync(topic, after.ToDictionary(each => each.Key.Partition.Value, each => each.Value));
+        Task ApplyAsync() => groups.ResetAsync(group, commits, epochs);
         return new Plan(changes, () => history.ApplyAsync(group, new() { [topic] = change }, ApplyAsync))
         {
             Seen = changes.ConvertAll(each => each with { After = null }),
-            IdSuffix = isFromEarlierRelease ? "" : SuffixOf(after),
+            IdSuffix = isFromEarlierRelease ? "" : $"{SuffixOf(after)}~{epochs.Values.Sum()}",
             Consequences = [.. Describe(source, before, after, []), .. doubts, .. notice],
             Skipped = [.. source.OfflineGaps],
         };
@@ -157,7 +160,8 @@ internal sealed class KafkaOffsets(
         var log = await LogOfAsync(topic);
         var wanted = Restore(undone, source, log);
         var (before, doubts) = await RequireChangeableAsync(group, request, history);
-        var emptied = source.Ranges.Keys.Where(each => undone.After.ContainsKey(each.Partition)).Except(wanted.Keys).ToList();
+        var affected = undone.Partitions().ToHashSet();
+        var emptied = source.Ranges.Keys.Where(each => affected.Contains(each.Partition)).Except(wanted.Keys).ToList();
         var deleted = emptied.FindAll(before.ContainsKey);
         if (deleted.Count > 0 && await WhyCannotDeleteAsync(group) is { } why)
         {
@@ -208,7 +212,12 @@ internal sealed class KafkaOffsets(
     {
         var before = TextOf(replaced);
         var epochs = before.Count == 0 ? null : (await records.CommittedAsync(group, topic, [.. before.Keys])).Epochs;
-        return new(kafka.Time.GetUtcNow(), await LogOfAsync(topic), before, TextOf(after)) { Epochs = epochs };
+        var layout = await records.DescribeAsync(topic);
+        return new(kafka.Time.GetUtcNow(), layout?.LogId, before, TextOf(after))
+        {
+            Epochs = epochs,
+            Uncommitted = after.Count == 0 ? layout?.Partitions.Except(before.Keys).ToArray() : null,
+        };
     }
 
     /// <summary>Commits with leader epochs, so that a consumer notices a later truncation.</summary>

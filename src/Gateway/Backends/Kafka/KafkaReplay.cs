@@ -10,7 +10,8 @@ namespace Quorate.Gateway.Kafka;
 /// A replay copies one message at a time, so it preserves their order and knows exactly where it failed. It then saves its progress twice: as offsets of
 /// a consumer group, which Kafka's tools can show and reset, and as checkpoints, which do not expire.
 /// </summary>
-internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks)
+internal sealed class KafkaReplay(
+    KafkaClient kafka, Budget budget, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog log)
 {
     public const string Group = "quorate-replay";
 
@@ -66,6 +67,7 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
         Dictionary<TopicPartition, OffsetRange> ranges, ReplayCheckpoint[] checkpoints, List<SystemGap> skipped)
     {
         var commits = (await groups.CommitsAsync(Group, [.. ranges.Keys])).Where(commit => commit.Value <= ranges[commit.Key].High).ToDictionary();
+        await RewindAsync(commits, skipped);
         var starts = ranges.ToDictionary(range => range.Key, range => Math.Max(range.Value.Low, commits.GetValueOrDefault(range.Key)));
         var uncommitted = (from partition in ranges.Keys
                            join last in checkpoints on partition.Partition.Value equals last.Partition
@@ -83,6 +85,24 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
         }
 
         return starts;
+    }
+
+    /// <summary>Moves commits back to the first record that a new leader has written before them.</summary>
+    private async Task RewindAsync(Dictionary<TopicPartition, long> commits, List<SystemGap> skipped)
+    {
+        if (commits.Count == 0 || kafka.IsOld)
+        {
+            return;
+        }
+
+        var topic = commits.Keys.First().Topic;
+        var position = await log.CommittedAsync(Group, topic, [.. commits.Keys.Select(each => each.Partition.Value)]);
+        foreach (var jump in await Truncations.FindBeforeAsync(log, topic, position))
+        {
+            var partition = new TopicPartition(topic, jump.Partition);
+            commits[partition] = jump.To;
+            skipped.Add(TopicRanges.Skip(partition, $"The log was truncated at {jump.To}, so the replay continues there."));
+        }
     }
 
     /// <summary>Reads up to <paramref name="count"/> records in batches that are neither empty nor unbounded.</summary>
@@ -143,7 +163,10 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
         var isCommitted = false;
         try
         {
-            await (last is [] ? Task.CompletedTask : groups.CommitAsync(Group, last.ToDictionary(each => each.Partition, each => each.Offset + 1)));
+            var offsets = last.ToDictionary(each => each.Partition, each => each.Offset + 1);
+            var epochs = last.Where(each => each.Epoch >= 0)
+                .ToDictionary(each => each.Partition.Partition.Value, each => (long)each.Epoch);
+            await (last is [] ? Task.CompletedTask : groups.CommitAsync(Group, offsets, epochs));
             isCommitted = true;
         }
         finally

@@ -14,7 +14,7 @@ internal static class OffsetPreviews
 
     public static List<SystemChange> ChangesOf(string topic, OffsetChange change) =>
     [
-        .. change.Partitions().Select(partition =>
+        .. change.Partitions().Except(change.Uncommitted ?? []).Select(partition =>
             new SystemChange($"{topic}:{partition}", change.Before.GetValueOrDefault(partition), change.After.GetValueOrDefault(partition))),
     ];
 

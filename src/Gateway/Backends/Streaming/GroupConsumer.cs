@@ -16,12 +16,6 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
     private const int MaxBatchBytes = 1 << 20;
     private const int RoundMs = 1000;
 
-    private const string Recreated =
-        "The group no longer existed, and was created again at the oldest entry. Acknowledged entries can be delivered again.";
-
-    private const string MovedBack =
-        "Acknowledged entries can be delivered again, because the group was moved back or Redis lost writes. It had reached";
-
     private static readonly TimeSpan LeasePoll = TimeSpan.FromMilliseconds(100);
 
     private readonly Owner? _owner = Owner.Of(context);
@@ -97,7 +91,7 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
         {
             var acknowledged = await log.AckAsync(topic, receipt) ?? throw Stale(receipt!);
             context.NoteParts([Routes.OfSystem(system, "streams", topic, "groups", acknowledged.Group)]);
-            await LeasesOf(acknowledged.Group).NoteAcknowledgedAsync(acknowledged.Position);
+            await LeasesOf(acknowledged.Group).TryWriteAsync(new(acknowledged.Position));
             return acknowledged;
         }
 
@@ -222,26 +216,8 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
             var batch = await consume(consumer);
             if (batch.Records.Count + batch.Missed.Count > 0 || RealTime.Clock.GetTickCount() >= end)
             {
-                return batch with { Warning = ReadWarnings.Join(batch.Warning, await RepeatsAsync(batch)) };
+                return await StreamBookmark.CompleteAsync(batch, leases, isCreated);
             }
-        }
-
-        async Task<string?> RepeatsAsync(ConsumedRecords batch)
-        {
-            if (batch.Records is not [var first, ..])
-            {
-                return null;
-            }
-
-            var wasUsed = await leases.MarkUsedAsync();
-            if (isCreated && wasUsed)
-            {
-                return Recreated;
-            }
-
-            var reached = leases.ReadAcknowledged();
-            var isEarlier = EntryIds.Parse(reached)?.CompareTo(EntryIds.Parse(first.Position).GetValueOrDefault()) > 0;
-            return isEarlier ? $"{MovedBack} {reached}." : null;
         }
     }
 

@@ -82,17 +82,34 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
         return (found is null ? null : new(found.Epochs ?? [], age), isRevoked);
     }
 
-    /// <summary>Records that a stream's group, which needs no leases, is in use.</summary>
-    /// <returns>Whether that was already recorded.</returns>
-    public async Task<bool> MarkUsedAsync() => cluster.Peek(state => state.GatewayRecords.Get(_name)) is not null
-        || await TryBookmarkAsync(entryId: null, expected: 0) is GatewayRecordRefused { IsFull: false };
+    /// <summary>The bookmark of a stream's group, which needs no leases. Null if none is recorded.</summary>
+    public StreamBookmark? ReadStream() => cluster.Peek(state => state.GatewayRecords.Get(_name)) is { } record
+        ? BookmarkOf(LeasesOf(record), logId: null).Stream ?? new()
+        : null;
 
-    /// <summary>Records the position after the last acknowledged entry of a stream's group.</summary>
-    public Task NoteAcknowledgedAsync(string position) => TryBookmarkAsync(position, expected: -1);
+    /// <summary>Consuming a stream needs no quorum, so this write is optional, and the caller waits only briefly.</summary>
+    public async Task TryWriteAsync(StreamBookmark bookmark)
+    {
+        try
+        {
+            await (cluster.IsCurrent() ? WriteAsync().WaitAsync(OptionalWrite, RealTime.Clock) : Task.CompletedTask);
+        }
+        catch (Exception error) when (error
+            is NoQuorumException or OverloadedException or DiskFullException or RefusedRequestException or TimeoutException)
+        {
+            // The next acknowledgement writes it again.
+        }
 
-    /// <inheritdoc cref="Lease.EntryId"/>
-    public string? ReadAcknowledged() =>
-        BookmarkOf(LeasesOf(cluster.Peek(state => state.GatewayRecords.Get(_name))), logId: null).EntryId;
+        async Task WriteAsync()
+        {
+            if (ReadStream() is null)
+            {
+                await RequireSpaceAsync(owner: null);
+            }
+
+            await PutAsync(_name, [BookmarkOf([], null) with { Stream = bookmark }], expected: -1);
+        }
+    }
 
     /// <inheritdoc cref="GroupState.Starts"/>
     public async Task NoteStartsAsync(string? logId, Dictionary<int, long> starts, string? owner)
@@ -155,30 +172,6 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
 
     private Task<bool> ReleaseAsync(string receipt, string? logId, Func<Lease, Lease> update) => ChangeAsync(leases =>
         [.. leases.Where(lease => lease.Id != Hash(receipt) && lease.Id != Bookmark), update(BookmarkOf(leases, logId))]);
-
-    /// <summary>Consuming a stream needs no quorum, so this write is optional, and the caller waits only briefly.</summary>
-    private async Task<CommandResult?> TryBookmarkAsync(string? entryId, long expected)
-    {
-        try
-        {
-            return cluster.IsCurrent() ? await WriteAsync().WaitAsync(OptionalWrite, RealTime.Clock) : null;
-        }
-        catch (Exception error) when (error
-            is NoQuorumException or OverloadedException or DiskFullException or RefusedRequestException or TimeoutException)
-        {
-            return null;
-        }
-
-        async Task<CommandResult> WriteAsync()
-        {
-            if (cluster.Peek(state => state.GatewayRecords.Get(_name)) is null)
-            {
-                await RequireSpaceAsync(owner: null);
-            }
-
-            return await PutAsync(_name, [BookmarkOf([], null) with { EntryId = entryId }], expected);
-        }
-    }
 
     private bool IsLive(Lease lease) => lease.ExpiresAt > time.GetUtcNow();
 
@@ -259,9 +252,8 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public Dictionary<int, long>? Starts { get; init; }
 
-        /// <summary>The position that a stream's group has acknowledged; null if it is not known.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-        public string? EntryId { get; init; }
+        public StreamBookmark? Stream { get; init; }
 
         /// <summary>When a batch was leased, or when the bookmark's commits were last renewed.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
