@@ -10,7 +10,7 @@ public sealed class ReplicationTests(Chromium browser)
     {
         await using var gateway = await Gateway.StartAsync("--followers", "f1,f2");
         await using var tab = await browser.OpenAsync(gateway, "/replication");
-        await Expect(tab.Row("follower-row", "f2")).ToContainTextAsync("in sync");
+        await Expect(tab.Row("follower-row", "f2")).ToContainTextAsync("healthy");
         await tab.MarkAsync();
 
         await gateway.Client.CreateCollectionAsync("customers");

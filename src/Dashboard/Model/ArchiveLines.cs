@@ -6,6 +6,9 @@ public static class ArchiveLines
     /// <summary>More cannot be told apart; those with the highest peaks are drawn.</summary>
     public const int MaxLines = 6;
 
+    /// <summary>A busy gateway skips samples. A line continues where it has one within this time on both sides.</summary>
+    private const int MaxSkippedSeconds = 3;
+
     /// <summary>The last seconds have not reached the archive yet, which is no gap.</summary>
     private static readonly TimeSpan UnderWay = TimeSpan.FromSeconds(15);
 
@@ -44,7 +47,14 @@ public static class ArchiveLines
             var points = line.Points.ToLookup(point => point.At.AddDays(days).ToUnixTimeSeconds() / step, point => (double?)figure(point));
             return new Series(
                 words.Length > 0 ? words : text[figureName], line.Name, tone, format,
-                [.. Enumerable.Range(0, (int)Math.Max(0, last - first + 1)).Select(i => new Sample(DateTimeOffset.FromUnixTimeSeconds((first + i) * step), points[first + i].Average()))]);
+                [.. Enumerable.Range(0, (int)Math.Max(0, last - first + 1)).Select(i => new Sample(DateTimeOffset.FromUnixTimeSeconds((first + i) * step), ValueAt(first + i)))]);
+
+            double? ValueAt(long at) => points[at].Average() ?? (IsSkipped(at) ? Nearest(at, -1) : null);
+
+            bool IsSkipped(long at) => Nearest(at, -1) is not null && Nearest(at, 1) is not null;
+
+            double? Nearest(long at, int direction) => Enumerable.Range(1, (int)(MaxSkippedSeconds / step))
+                .Select(distance => points[at + (direction * distance)].Average()).FirstOrDefault(value => value is not null);
         }
     }
 

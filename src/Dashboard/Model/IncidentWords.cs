@@ -35,7 +35,7 @@ internal static class IncidentWords
     /// <summary>A few words for a chart.</summary>
     public static string Brief(this Text text, IncidentEntry repair) => AuditedAction.Of(repair.Event) is { } action
         ? text.Counted(repair, action)?.Split(':', '：')[0] ?? text.Sentence(action).Split(':', '：')[0]
-        : text.Mark(repair.Event) ?? text.Kind(repair);
+        : text.Mark(repair.Event) ?? BriefOfEvent(text, repair);
 
     public static string Of(this Text text, AlertEnding ending) => text.Translation("Ending", ending.Code) ?? ending.Message;
 
@@ -46,6 +46,12 @@ internal static class IncidentWords
         { Unit: "seconds" } => text.Seconds(figure.Value),
         _ => figure.Text is null ? Format.Number((long?)figure.Value) : Format.Name(figure.Text),
     };
+
+    private static string BriefOfEvent(Text text, IncidentEntry repair)
+    {
+        var key = $"Repair.{repair.Event.Topic}";
+        return text.Has(key) ? text[key, repair.Event.Subject] : text.Kind(repair);
+    }
 
     private static string? Counted(this Text text, IncidentEntry repair, AuditedAction action)
     {

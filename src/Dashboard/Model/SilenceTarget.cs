@@ -6,10 +6,11 @@ namespace Quorate.Dashboard.Model;
 /// <param name="IncidentId">The incident with which the silence can end; null if there is none, or more than one.</param>
 public sealed record SilenceTarget(string Rule, string? Subject = null, string? Region = null, string? IncidentId = null)
 {
-    /// <summary>The silences for a group of alerts.</summary>
+    /// <summary>The silences for a group of alerts, most severe first.</summary>
     public static IReadOnlyList<SilenceTarget> Of(IEnumerable<AlertView> alerts) =>
     [
-        .. alerts.Where(alert => alert.State != AlertStates.Resolved).GroupBy(alert => (alert.Problem.Region, alert.Rule))
+        .. alerts.Where(alert => alert.State != AlertStates.Resolved)
+            .OrderBy(alert => ProblemGrouping.Order(alert.Problem.Severity)).GroupBy(alert => (alert.Problem.Region, alert.Rule))
             .SelectMany(same => OfRule([.. same])).Distinct(),
     ];
 

@@ -153,6 +153,32 @@ public class IncidentPageTests : ConsoleContext
     }
 
     [Fact]
+    public void ResolvedOutage_HasItsOwnDuration_AlthoughANodeReturnedLater()
+    {
+        var start = Examples.Now.AddHours(-2);
+        var details = IncidentExamples.Of(Ended(ProblemKinds.NoQuorum, null, 42), Ended(ProblemKinds.NodeAway, "n2", 3600));
+        Gateway.Answer("GET", Routes.Incident(Id), details with
+        {
+            Incident = details.Incident with { Start = start, End = start.AddHours(1) },
+        });
+
+        var page = Show();
+
+        Eventually(page, () => Assert.Matches(@"(?s)lasted 42\ss,.*all alerts resolved", Find(page, "incident-state").TextContent));
+
+        AlertView Ended(string rule, string? subject, int seconds)
+        {
+            var alert = IncidentExamples.Alert(rule, subject);
+            return alert with
+            {
+                State = AlertStates.Resolved,
+                Problem = alert.Problem with { Since = start },
+                ResolvedAt = start.AddSeconds(seconds),
+            };
+        }
+    }
+
+    [Fact]
     public void BlockedDocuments_LinkToTheirComparisons()
     {
         AlertDocument[] documents = [new("orders", "a", "c1", ""), new("orders", "b", "c2", "")];

@@ -116,6 +116,44 @@ public sealed class NotificationRoundTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Alert_WhoseRuleBecomesMoreSevere_IsSentAgain_AndNeedsANewAcknowledgement()
+    {
+        var fault = Begin(DeadLetters, "mail");
+        await _round.RunAsync(8);
+        var id = Assert.Single(_round.Incidents).Incident.Id;
+        Acknowledge();
+        await _round.RunAsync(8);
+
+        await PutRuleAsync(DeadLetters, """{"severity":"critical"}""");
+        await _round.RunAsync(40);
+
+        var incident = Assert.Single(_round.Incidents).Incident;
+        Assert.Equal((ProblemSeverities.Critical, null), (incident.Severity, incident.AcknowledgedBy));
+        Assert.Equal(["warning", "critical"], Labels());
+        fault.To = _round.Now;
+        await _round.RunAsync(20);
+        var worse = _round.Paged[2].Key;
+        Assert.Equal([("trigger", id), ("acknowledge", id), ("trigger", worse), ("resolve", worse), ("resolve", id)], Paged());
+    }
+
+    [Fact]
+    public async Task Incidents_ThatEndTogether_NameTheObjectOfEachDetail_AndOneThatEndsInPartSaysSo()
+    {
+        Fault[] faults = [Begin(DeadLetters, "mail"), Begin(DeadLetters, "print")];
+        await _round.RunAsync(8);
+        Array.ForEach(faults, fault => fault.To = _round.Now);
+        await _round.RunAsync(15);
+        Assert.Matches("(mail|print): It began at", _round.Chat[^1]);
+
+        var first = Begin(NodeAway, "n1");
+        Begin(NodeAway, "n2");
+        await _round.RunAsync(15);
+        first.To = _round.Now;
+        await _round.RunAsync(15);
+        Assert.Contains(_round.Chat, text => text.StartsWith("[partly resolved]") && text.Contains("Still firing"));
+    }
+
+    [Fact]
     public async Task SilencedIncident_SendsNoLaterAlert_AndIsResolvedOnlyAsAWhole()
     {
         var (first, second, outage) = (Begin(NodeAway, "n1"), Begin(NodeAway, "n2"), Begin(NoQuorum, null));
@@ -124,18 +162,17 @@ public sealed class NotificationRoundTests : IAsyncLifetime
 
         first.To = outage.To = _round.Now;
         await _round.RunAsync(40);
-        Assert.Equal(["critical", "partly resolved"], Labels());
-        Assert.Contains("Still firing", _round.Chat[^1]);
+        Assert.Equal(["critical"], Labels());
         Assert.DoesNotContain(_round.Posted, alert => alert.Rule == NoSpareVoter);
 
         second.To = _round.Now;
         await _round.RunAsync(40);
-        Assert.Equal(["critical", "partly resolved", "resolved"], Labels());
+        Assert.Equal(["critical", "resolved"], Labels());
 
         // The silence applies again when the incident reopens.
         Begin(NodeAway, "n2");
         await _round.RunAsync(40);
-        Assert.Equal((3, 2), (_round.Chat.Count, Assert.Single(_round.Incidents).Incident.EpisodeCount));
+        Assert.Equal((2, 2), (_round.Chat.Count, Assert.Single(_round.Incidents).Incident.EpisodeCount));
     }
 
     [Fact]

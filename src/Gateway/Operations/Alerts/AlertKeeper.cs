@@ -150,6 +150,9 @@ internal sealed class AlertKeeper(
     private static IEnumerable<AlertView> OpenOf(Dictionary<string, Shared<AlertRecord>> alerts) =>
         alerts.Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved);
 
+    private static bool HasBegunToLose(HealthProblem before, HealthProblem current) =>
+        current.Cause == SystemCauses.RecordsLost && before.Cause != SystemCauses.RecordsLost;
+
     private static (string Rule, string? Subject) KeyOf(Verdict verdict) => (verdict.Rule, verdict.Problem.Subject);
 
     private static (string Rule, string? Subject) KeyOf(AlertView alert) => (alert.Rule, alert.Problem.Subject);
@@ -171,12 +174,17 @@ internal sealed class AlertKeeper(
                 : (1, now, evaluation.EndingOf(alert)));
         var peaks = _peaks.IntersectBy(alerts.Where(alert => alert.ResolvedAt is null).Select(KeyOf), each => each.Key)
             .ToDictionary();
+        var firing = alerts.Where(alert => alert.State == AlertStates.Firing).Select(KeyOf).ToHashSet();
         foreach (var (key, verdict) in verdicts.Where(each => !each.Value.IsUnknown))
         {
             var problem = verdict.Problem;
             var earlier = _peaks.GetValueOrDefault(key);
             var isSameOccurrence = peaks.ContainsKey(key) || earlier?.At >= problem.Since;
-            peaks[key] = AlertOutcome.Worst(problem, isSameOccurrence ? earlier : null, AlertOutcome.Measure(problem, now));
+            var peak = AlertOutcome.Worst(problem, isSameOccurrence ? earlier : null, AlertOutcome.Measure(problem, now));
+
+            // The record has the description with which the alert fired: a stalled group may since have lost its last consumer.
+            var isProvisional = peak?.Value == problem.Value && !firing.Contains(key);
+            peaks[key] = isProvisional && peak is not null ? peak with { Message = problem.Message } : peak;
         }
 
         _peaks = peaks;
@@ -264,12 +272,18 @@ internal sealed class AlertKeeper(
     private AlertRecord? Next(AlertRecord alert, Verdict? verdict, DateTimeOffset now)
     {
         var view = alert.View;
+        if (view.State == AlertStates.Firing && verdict is { Fires: true, IsUnknown: false, Problem: var current }
+            && (current.Severity != view.Problem.Severity || HasBegunToLose(view.Problem, current)))
+        {
+            return Regraded(alert, current, now);
+        }
+
         var absence = Cluster.HasLeader ? _absent.GetValueOrDefault(view.Id) : default;
         var isDelivered = alert.Told.Values.All(state => state == AlertStates.Resolved);
         var next = (view.State, absence.Rounds) switch
         {
             (AlertStates.Pending, _) when verdict is { Fires: true, IsUnknown: false } =>
-                WithPeak(view) with { State = AlertStates.Firing, Problem = ProblemOf(verdict) },
+                WithPeak(view with { Peak = null }) with { State = AlertStates.Firing, Problem = ProblemOf(verdict) },
             (AlertStates.Pending, >= ResolveRounds) => null,
             (AlertStates.Firing, >= ResolveRounds) => WithPeak(view) with
             {
@@ -282,6 +296,28 @@ internal sealed class AlertKeeper(
             _ => view,
         };
         return next is null ? null : alert with { View = next };
+    }
+
+    /// <summary>A problem that has become worse is sent again. A higher severity also needs a new acknowledgement.</summary>
+    private AlertRecord Regraded(AlertRecord alert, HealthProblem current, DateTimeOffset now)
+    {
+        var before = alert.View.Problem;
+        var isMoreSevere = ProblemGrouping.Order(current.Severity) < ProblemGrouping.Order(before.Severity);
+        var view = alert.View with
+        {
+            Problem = before with { Severity = current.Severity, Cause = current.Cause ?? before.Cause },
+            AcknowledgedBy = isMoreSevere ? null : alert.View.AcknowledgedBy,
+        };
+        if (!isMoreSevere && !HasBegunToLose(before, current))
+        {
+            return alert with { View = view };
+        }
+
+        // Alertmanager receives each firing alert again every minute.
+        var again = routing.Refresh(now).All.Select(channel => channel.View)
+            .Where(channel => channel.Kind != AlertChannelKinds.Alertmanager && alert.Told.ContainsKey(channel.Name))
+            .Select(channel => KeyValuePair.Create(channel.Name, AlertRecord.Raised));
+        return alert with { View = view, Told = alert.Told.SetItems(again) };
     }
 
     /// <summary>Whoever gets a new state into the cluster hands it to the archive.</summary>

@@ -17,6 +17,9 @@ internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDict
 
     /// <summary>In <see cref="Told"/>: people know that the alert has ended, and still await the end of its incident.</summary>
     public const string PartlyResolved = "partly_resolved";
+
+    /// <summary>In <see cref="Told"/>: the alert has become worse since the channel received it.</summary>
+    public const string Raised = "raised";
 }
 
 /// <summary>

@@ -39,6 +39,7 @@ internal static class GroupedNotification
                 .. due.SelectMany(each => each.Caveats).Distinct().Take(MaxDetails),
             ],
             IsPartial = isPartial,
+            IsRaised = due.Any(each => each is { Told: AlertRecord.Raised, Next: AlertStates.Firing }),
             FurtherAdvice = [.. FurtherAdviceOf(group.Cause, due)],
             IsAcknowledgement = due[0].Next == AlertRecord.Acknowledged,
         };
@@ -67,25 +68,31 @@ internal static class GroupedNotification
             .Distinct()
             .Take(MaxDetails);
 
-    /// <summary>The times, the errors and the repairs belong to the problem in the headline.</summary>
+    /// <summary>The times and the errors belong to the problem in the headline. Each repair names its object.</summary>
     private static IEnumerable<string> OutcomeOf(IReadOnlyList<DueAlert> due)
     {
         var lead = due[0].View;
         var errors = lead.Errors?.Where(_ => lead.PayloadsHidden is null).Take(MaxOutcomes) ?? [];
-        var repairs = due.Where(each => each.View.IncidentId == lead.IncidentId).SelectMany(each => each.Repairs)
-            .Select(repair => $"Repair: {Describe(repair)}").Distinct();
+        var repairs = due.SelectMany(each => each.Repairs).Select(repair => $"Repair: {Describe(repair)}").Distinct();
+        var isShared = due.Any(each => each.View.Problem.Subject != lead.Problem.Subject);
+        var owner = isShared ? $"{NameOf(lead)}: " : "";
+
+        // The further alerts are called resolved too, so a doubt about any of them is stated.
+        var endings = due.Select(each => each.View)
+            .Where((alert, index) => alert.Ending is not null && (index == 0 || alert.Ending.Code != AlertEndings.Cleared))
+            .Select(alert => isShared ? $"{NameOf(alert)}: {alert.Ending!.Message}" : alert.Ending!.Message);
         return
         [
-            $"It began at {Time(lead.Problem.Since)} and ended at {Time(lead.ResolvedAt)}.",
-            .. due[0].EpisodeCount > 1 ? new[] { Invariant($"The incident has had {due[0].EpisodeCount:N0} episodes.") } : [],
-
-            // The further alerts are called resolved too, so a doubt about any of them is stated.
-            .. due.Select(each => each.View.Ending).Where((ending, index) => index == 0 || ending?.Code != AlertEndings.Cleared)
-                .Select(ending => ending?.Message).OfType<string>().Distinct().Take(MaxDetails),
-            .. lead.Problem is { Info.DetailIsError: true, Detail: { } detail } ? new[] { $"Error: {detail}" } : [],
-            .. errors.Select(each => Invariant($"Error of {each.Count:N0} {(each.Count == 1 ? "job" : "jobs")}: {each.Error}")),
-            .. repairs.TakeLast(MaxOutcomes),
+            $"{owner}It began at {Time(lead.Problem.Since)} and ended at {Time(lead.ResolvedAt)}.",
+            .. due[0].EpisodeCount > 1 ? new[] { Invariant($"{owner}The incident has had {due[0].EpisodeCount:N0} episodes.") } : [],
+            .. endings.Distinct().Take(MaxDetails),
+            .. lead.Problem is { Info.DetailIsError: true, Detail: { } detail } ? new[] { $"{owner}Error: {detail}" } : [],
+            .. errors.Select(
+                each => Invariant($"{owner}Error of {each.Count:N0} {(each.Count == 1 ? "job" : "jobs")}: {each.Error}")),
+            .. repairs.TakeLast(isShared ? MaxDetails : MaxOutcomes),
         ];
+
+        static string NameOf(AlertView alert) => alert.Problem.Target.Name ?? alert.Problem.Subject ?? alert.Rule;
     }
 
     private static Notification Describe(

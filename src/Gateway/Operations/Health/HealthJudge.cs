@@ -54,7 +54,7 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
             return new(AlertEndings.RuleChanged, $"The rule {alert.Rule} was {change}. Its condition may still hold.");
         }
 
-        return answer!.Facts?.EndingOf(alert.Problem) ?? new(AlertEndings.Cleared, "The rule's condition no longer held.");
+        return answer!.Facts?.EndingOf(alert.Problem) ?? AlertEndings.Plain;
     }
 }
 

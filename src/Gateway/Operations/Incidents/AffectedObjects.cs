@@ -63,7 +63,7 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
 
     private static ObjectKey[] KeysOf(AuditedAction action) => action.Target switch
     {
-        _ when action.Operation is "previewSystemAction" or "testSystem" => [],
+        _ when action.Operation is "previewSystemAction" || action.Operation.StartsWith("test", StringComparison.Ordinal) => [],
         { Area: ActionTarget.Systems } target => [ObjectKey.In(target.System, target.Name)],
         { Area: "nodes" or "members" or "cluster" } target => [new(Topology, target.Name)],
         { Area: "regions" or "followers" } target =>

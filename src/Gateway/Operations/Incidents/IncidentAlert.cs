@@ -20,6 +20,10 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AlertEvidence? Evidence { get; init; }
 
+    /// <summary>When its severity last rose, which ends the earlier acknowledgements.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? RaisedAt { get; init; }
+
     /// <summary>Null until a scan has read them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AlertPrefix>? Prefixes { get; init; }
@@ -41,7 +45,8 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
             View = newest.View with
             {
                 Peak = AlertOutcome.Worst(View.Problem, View.Peak, other.View.Peak),
-                AcknowledgedBy = newest.View.AcknowledgedBy ?? View.AcknowledgedBy ?? other.View.AcknowledgedBy,
+                AcknowledgedBy = new[] { newest, this, other }.Where(copy => copy.RaisedAt == newest.RaisedAt)
+                    .Select(copy => copy.View.AcknowledgedBy).FirstOrDefault(account => account is not null),
             },
             Errors = copies.Select(copy => copy.Errors).OfType<JobErrors>()
                 .OrderBy(errors => errors.Failed).ThenBy(errors => errors.Encrypted, StringComparer.Ordinal).LastOrDefault(),

@@ -15,9 +15,17 @@ internal sealed class IncidentRecords(
     /// <summary>Removes what only readers of the audit log may see: the account and its reason.</summary>
     public static IncidentEntry WithoutAccount(IncidentEntry repair)
     {
-        var item = AuditedAction.Of(repair.Event) is { } action
-            ? (action with { Reason = null }).ToEvent(repair.Event.At, null)
-            : repair.Event;
+        var item = repair.Event;
+        if (AuditedAction.Of(item) is { } action)
+        {
+            item = (action with { Reason = null }).ToEvent(item.At, null);
+        }
+        else if (item is { Code: { } code, Arguments: { } arguments })
+        {
+            var message = new CodedMessage(code, arguments.Where(each => each.Key != "reason").ToDictionary());
+            item = item with { Arguments = message.Arguments, Message = message.ToEnglish() };
+        }
+
         return repair with { Actor = null, Event = item with { Id = repair.Event.Id, Region = repair.Event.Region, Who = null } };
     }
 

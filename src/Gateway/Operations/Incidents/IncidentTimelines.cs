@@ -33,7 +33,7 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
             .ToLookup(entry => entry.Relation == ActivityRecorder.Omitted);
 
         // Related entries have a limit of their own, so that no amount of other entries can displace them.
-        var affected = new AffectedObjects(details.Alerts);
+        var affected = new AffectedObjects(details.Alerts.Concat(details.Alerts.Select(WithAllDocuments)));
         var merged = EntryMerging.Merge(found[false]).ToLookup(affected.AreConcernedBy);
         var related = InTurns(merged[true], entry => entry.Kind, entry => Distance(entry.Event.At)).Take(MaxNearby);
         var distinct = merged[false].ToLookup(IncidentEntries.IsKeyWrite);
@@ -59,6 +59,9 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
                 || merged[true].Count() > MaxNearby,
             HidesActions: !withActions,
             failure);
+
+        // An open alert lists only the documents that are still blocked.
+        AlertView WithAllDocuments(AlertView alert) => alert with { Evidence = incident.EvidenceOf(alert) };
 
         TimeSpan Distance(DateTimeOffset at) => at - view.Start < to - at ? (at - view.Start).Duration() : to - at;
     }

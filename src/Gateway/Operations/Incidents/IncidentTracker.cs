@@ -84,7 +84,8 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
     }
 
     private static bool Differs(AlertView alert, AlertView other) =>
-        alert.State != other.State || (alert.AcknowledgedBy is not null && alert.AcknowledgedBy != other.AcknowledgedBy);
+        alert.State != other.State || alert.Problem.Severity != other.Problem.Severity
+        || (alert.AcknowledgedBy is not null && alert.AcknowledgedBy != other.AcknowledgedBy);
 
     private static IncidentAlert WithRepairs(IncidentAlert alert, Func<IncidentAlert, List<IncidentEntry>> read) =>
         read(alert) is { Count: > 0 } found ? alert.Merge(alert with { Repairs = found }) : alert;
@@ -122,8 +123,15 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             return known with { View = view };
         }
 
+        if (ProblemGrouping.Order(alert.Problem.Severity) < ProblemGrouping.Order(view.Problem.Severity))
+        {
+            known = known with { RaisedAt = time.GetUtcNow() };
+            view = view with { AcknowledgedBy = null };
+        }
+
         view = view with
         {
+            Problem = view.Problem with { Severity = alert.Problem.Severity },
             State = alert.State,
             ResolvedAt = alert.ResolvedAt,
             Ending = alert.Ending,

@@ -47,7 +47,8 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
         // A note can name any object of the incident.
         var notes = incident.Notes.Where(note => !isRestricted || note.By == rights.View.Account).ToList();
         var episodes = Incident.EpisodesOf(alerts);
-        var acknowledgement = AcknowledgementsOf(incident, alerts, rights)
+        var raisedAt = incident.Alerts.Max(alert => alert.RaisedAt);
+        var acknowledgement = AcknowledgementsOf(incident, alerts, rights).Where(each => end is not null || !(each.At < raisedAt))
             .LastOrDefault(each => end is not null || StillApplies(each, alerts, episodes));
         var view = new IncidentView(
             incident.Id,

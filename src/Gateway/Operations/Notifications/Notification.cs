@@ -24,6 +24,9 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
     /// <summary>Whether the alerts are resolved, but their incident is not. Only people receive this.</summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>Whether it repeats an alert that has become worse. A receiver must not discard it as a duplicate.</summary>
+    public bool IsRaised { get; init; }
+
     /// <summary>The documents that reject writes, each with the URL of its comparison.</summary>
     public IEnumerable<(string Label, string Url)> Documents => Alerts.Where(alert => alert.ResolvedAt is null)
         .SelectMany(alert => alert.Evidence?.Documents ?? []).Take(MaxDocuments)
@@ -42,7 +45,12 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
     /// <summary>The URL of the incident's page; null for a test message.</summary>
     public string? Incident => Alerts[0].Group?.IncidentUrl;
 
-    private string State => IsPartial ? $"partly-{Alerts[0].State}" : Alerts[0].State;
+    private string State => this switch
+    {
+        { IsPartial: true } => $"partly-{Alerts[0].State}",
+        { IsRaised: true } => $"raised-{Alerts[0].Problem.Severity}",
+        _ => Alerts[0].State,
+    };
 
     private string? Error => Alerts[0] is { State: AlertStates.Firing } first && ProblemErrors.Of(first.Group?.Cause ?? first.Problem) is { } error
         ? $"Detail: {error}"

@@ -132,7 +132,8 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             }
 
             var isAboutToEnd = remaining.TrueForAll(each => each.Alert is { Fires: true, IsEnding: true, IsOwn: true });
-            return isAboutToEnd || ToldOf(alert) == AlertRecord.PartlyResolved ? null : AlertRecord.PartlyResolved;
+            var isSilenced = remaining.TrueForAll(each => each.View.SilencedUntil is not null);
+            return isAboutToEnd || isSilenced || ToldOf(alert) == AlertRecord.PartlyResolved ? null : AlertRecord.PartlyResolved;
         }
 
         private IEnumerable<Candidate> RemainingWith(Candidate alert) => byIncident[alert.View.IncidentId]
@@ -228,7 +229,10 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             if (first.Next == AlertStates.Firing)
             {
                 // PagerDuty stays silent about a trigger for a key that was acknowledged there, which Quorate cannot see.
-                var isWorse = open.Count > 0 && open.TrueForAll(each => OrderOf(each.View) > order);
+                var sent = UnresolvedIn(incidents.Of(first.View)).Where(_ => due.Exists(each => each.Told == AlertRecord.Raised));
+                List<int> known =
+                    [.. open.Select(each => OrderOf(each.View)), .. sent.Select(each => ProblemGrouping.Order(each.Severity))];
+                var isWorse = known.Count > 0 && known.Min() > order;
                 return isWorse ? notification with { Key = $"{first.View.IncidentId}-{first.View.Id}" } : notification;
             }
 

@@ -64,4 +64,7 @@ public static class AlertEndings
 
     /// <summary>No gateway observed the end.</summary>
     public const string Unobserved = "unobserved";
+
+    /// <summary>The ending of a problem about which nothing more is known.</summary>
+    internal static AlertEnding Plain { get; } = new(Cleared, "The rule's condition no longer held.");
 }

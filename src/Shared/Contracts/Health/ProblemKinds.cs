@@ -225,8 +225,7 @@ public static class ProblemKinds
 
     /// <summary>A paused job queue has ready jobs. Subject: the id of its row. Value: the ready jobs.</summary>
     [Rule(ProblemObject.JobQueue, Warning, 60, "job_queue.ready_while_paused > 0",
-        "Resume the queue, or silence this alert while the pause is intended.", ReleasedAs = SystemDegraded, QueueRank = 7,
-        WorsensTo = [JobsUnattended])]
+        "Resume the queue, or silence this alert while the pause is intended.", ReleasedAs = SystemDegraded, QueueRank = 7)]
     public const string JobsPaused = "jobs_paused";
 
     /// <summary>The log in an etcd or a Kafka grows, because it cannot be trimmed. Detail: why.</summary>

@@ -125,7 +125,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     public static IEnumerable<Finding> AwayOnlyHere(SystemFacts facts) =>
         from system in facts.Systems
         where SystemReach.IsDown(system.View) && facts.ReadByOthers.Contains(system.View.Name)
-        let message = $"Gateway {facts.Gateway()} cannot read {system.View.Name}, although another gateway can."
+        let message = $"Gateway {facts.Gateway()} cannot read {system.View.Name}. When this began, another gateway could."
         select new Finding(OfGateway(system.View.Name, facts.Gateway()), message, Detail: system.View.Gaps[0].Why);
 
     [Finds(ProblemKinds.SystemDegraded)]
