@@ -156,9 +156,10 @@ public class IncidentPageTests : ConsoleContext
     public void ResolvedOutage_HasItsOwnDuration_AlthoughANodeReturnedLater()
     {
         var start = Examples.Now.AddHours(-2);
-        var details = IncidentExamples.Of(Ended(ProblemKinds.NoQuorum, null, 42), Ended(ProblemKinds.NodeAway, "n2", 3600));
+        var details = IncidentExamples.Of(Ended(ProblemKinds.NoQuorum, null, 42));
         Gateway.Answer("GET", Routes.Incident(Id), details with
         {
+            Alerts = [.. details.Alerts, Ended(ProblemKinds.NodeAway, "n2", 3600)],
             Incident = details.Incident with { Start = start, End = start.AddHours(1) },
         });
 
