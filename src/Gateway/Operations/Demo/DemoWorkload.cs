@@ -1,8 +1,10 @@
+using System.Diagnostics;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Demo;
 
@@ -11,13 +13,19 @@ namespace Quorate.Gateway.Demo;
 /// now and then run into a deadlock. Everything it touches is named <c>demo/…</c>, or <c>demo-…</c> in the cache.
 /// </summary>
 internal sealed class DemoWorkload(
-    ClusterClient cluster, CacheService cache, BlobRegions blobs, RegionSet regions, IConfiguration configuration, ILogger<DemoWorkload> logger)
+    ClusterClient cluster, CacheService cache, BlobRegions blobs, RegionSet regions, SystemSet systems,
+    IConfiguration configuration, ILogger<DemoWorkload> logger)
     : BackgroundService
 {
     private const string Prefix = "demo/";
 
     private static readonly string[] Products = ["anvil", "bellows", "chisel", "drill", "easel", "file", "gimlet", "hammer"];
     private static readonly string[] Workers = ["ada", "bo", "cleo", "dan", "eve"];
+
+    /// <summary>The time in which the workload fills every page.</summary>
+    private static readonly TimeSpan Opening = TimeSpan.FromMinutes(1);
+
+    private readonly Stopwatch _uptime = Stopwatch.StartNew();
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -36,28 +44,28 @@ internal sealed class DemoWorkload(
         var workflows = new DemoWorkflows(Execute);
         return Task.WhenAll(
         [
-            Forever(WriteStock, TimeSpan.FromSeconds(1), stoppingToken),
-            Forever(WriteReservation, TimeSpan.FromSeconds(4), stoppingToken),
-            .. Workers.Select((worker, number) => Forever(
+            Traffic(WriteStock, TimeSpan.FromSeconds(1), stoppingToken),
+            Traffic(WriteReservation, TimeSpan.FromSeconds(4), stoppingToken),
+            .. Workers.Select((worker, number) => Traffic(
                 cancel => TakeLock(worker, cancel), TimeSpan.FromSeconds(2 + number), stoppingToken)),
             Forever(Deadlock, TimeSpan.FromSeconds(25), stoppingToken),
-            Forever(queues.PlaceOrders, TimeSpan.FromSeconds(2), stoppingToken),
-            Forever(cancel => queues.Pack("demo/packer-1", cancel), TimeSpan.FromSeconds(2), stoppingToken),
-            Forever(cancel => queues.Pack("demo/packer-2", cancel), TimeSpan.FromSeconds(2), stoppingToken),
+            Traffic(queues.PlaceOrders, TimeSpan.FromSeconds(2), stoppingToken),
+            Traffic(cancel => queues.Pack("demo/packer-1", cancel), TimeSpan.FromSeconds(2), stoppingToken),
+            Traffic(cancel => queues.Pack("demo/packer-2", cancel), TimeSpan.FromSeconds(2), stoppingToken),
             Forever(queues.ClearDead, TimeSpan.FromMinutes(30), stoppingToken),
-            Forever(queues.SendMails, TimeSpan.FromSeconds(2), stoppingToken),
+            Traffic(queues.SendMails, TimeSpan.FromSeconds(2), stoppingToken),
             .. Workers.Take(3).Select(worker => Forever(cancel => crew.Stand(Prefix + worker, cancel), TimeSpan.FromSeconds(3), stoppingToken)),
             .. Workers.Take(3).Select(worker => Forever(cancel => crew.HandOver(Prefix + worker, cancel), TimeSpan.FromSeconds(90), stoppingToken)),
-            Forever(shop.Browse, TimeSpan.FromSeconds(3), stoppingToken),
-            Forever(shop.Reprice, TimeSpan.FromSeconds(5), stoppingToken),
-            Forever(documents.Serve, TimeSpan.FromSeconds(2), stoppingToken),
+            Traffic(shop.Browse, TimeSpan.FromSeconds(3), stoppingToken),
+            Traffic(shop.Reprice, TimeSpan.FromSeconds(5), stoppingToken),
+            Traffic(documents.Serve, TimeSpan.FromSeconds(2), stoppingToken),
             Forever(cancel => documents.Index(cluster.Peek(state => state.Sync.Last), cancel), TimeSpan.FromSeconds(8), stoppingToken),
             .. regions.Options.AreEmbedded
                 ?
                 [
-                    Forever(elsewhere.Serve, TimeSpan.FromSeconds(2), stoppingToken),
+                    Traffic(elsewhere.Serve, TimeSpan.FromSeconds(2), stoppingToken),
                     Forever(elsewhere.NoteDelivery, TimeSpan.FromSeconds(4), stoppingToken),
-                    Forever(elsewhere.FillCart, TimeSpan.FromSeconds(5), stoppingToken),
+                    Traffic(elsewhere.FillCart, TimeSpan.FromSeconds(5), stoppingToken),
                     Forever(elsewhere.Invoice, TimeSpan.FromSeconds(2), stoppingToken),
                     Forever(elsewhere.HoldLock, TimeSpan.FromSeconds(3), stoppingToken),
                 ]
@@ -67,11 +75,26 @@ internal sealed class DemoWorkload(
                     .Select((product, number) => Forever(cancel => files.TakePicture(product, cancel), TimeSpan.FromSeconds(3 + (12 * number)), stoppingToken))
                     .Append(Forever(files.SendFilm, TimeSpan.FromSeconds(4), stoppingToken))
                 : [],
-            Forever(workflows.Start, TimeSpan.FromSeconds(8), stoppingToken),
+            Traffic(workflows.Start, TimeSpan.FromSeconds(8), stoppingToken),
             .. DemoWorkflows.Queues.Select(queue => Forever(cancel => workflows.Work(queue, cancel), TimeSpan.FromMilliseconds(200), stoppingToken)),
-            Forever(crew.Tell, TimeSpan.FromSeconds(2), stoppingToken),
-            Forever(crew.Adjust, TimeSpan.FromSeconds(4), stoppingToken),
+            Traffic(crew.Tell, TimeSpan.FromSeconds(2), stoppingToken),
+            Traffic(crew.Adjust, TimeSpan.FromSeconds(4), stoppingToken),
         ]);
+    }
+
+    /// <summary>Repeats work that renews no lease. It runs at a fifth of its pace while no console is open.</summary>
+    private Task Traffic(Func<CancellationToken, Task> act, TimeSpan pause, CancellationToken stop)
+    {
+        return Forever(PacedAsync, pause, stop);
+
+        async Task PacedAsync(CancellationToken cancel)
+        {
+            await act(cancel);
+            if (_uptime.Elapsed > Opening && !systems.All.Any(system => system.IsWatched))
+            {
+                await Task.Delay(4 * pause, cancel);
+            }
+        }
     }
 
     private async Task Forever(Func<CancellationToken, Task> act, TimeSpan pause, CancellationToken stop)
