@@ -104,19 +104,21 @@ public sealed class KafkaEngine : ILogEngine
             return [];
         }
 
+        // Too few replicas are final, even if the settings cannot be read now.
+        var known = Judge(topic, copies ?? Copies, new Dictionary<string, string>()).ToList();
         try
         {
             var settings = await _kafka.TopicSettingsAsync(topic, Patience);
             _needed = int.Parse(settings.GetValueOrDefault(InSync, "2"), CultureInfo.InvariantCulture);
             return Judge(topic, copies ?? Copies, settings);
         }
-        catch (KafkaException error) when (KafkaConnection.CauseOf(error) is { } cause && !IsTransient(cause.Code))
+        catch (KafkaException error) when (KafkaConnection.CauseOf(error) is { } cause
+            && (known.Count > 0 || !IsTransient(cause.Code)))
         {
             var isDenied = cause.Code is ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed;
             var advice = isDenied ? " Grant DescribeConfigs on the topic." : "";
             var names = string.Join(", ", Safe.Select(rule => rule.Name));
-            return Judge(topic, copies ?? Copies, new Dictionary<string, string>())
-                .Append($"The settings {names} of the topic '{topic}' cannot be checked ({cause.Reason}).{advice}");
+            return known.Append($"The settings {names} of the topic '{topic}' cannot be checked ({cause.Reason}).{advice}");
         }
     }
 

@@ -78,6 +78,8 @@ internal sealed record RawRecord(int Partition, byte[]? Key, byte[]? Value, KeyV
     public string? Id { get; init; }
 
     /// <summary>The epoch of the leader that wrote the record; -1 if the system has none.</summary>
+    /// <remarks>Not in JSON, because stored idempotency keys have a hash of the JSON that earlier releases wrote.</remarks>
+    [System.Text.Json.Serialization.JsonIgnore]
     public int Epoch { get; init; } = -1;
 
     public int Size() => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(header => header.Key.Length + (header.Value?.Length ?? 0));

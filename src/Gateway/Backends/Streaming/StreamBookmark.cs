@@ -41,5 +41,7 @@ internal sealed record StreamBookmark(string? Acknowledged = null)
     }
 
     private string? WarningAt(string first) =>
-        EntryIds.Parse(Acknowledged)?.CompareTo(EntryIds.Parse(first).GetValueOrDefault()) > 0 ? $"{MovedBack} {Acknowledged}." : null;
+        EntryIds.Parse(Acknowledged)?.CompareTo(EntryIds.Parse(first).GetValueOrDefault()) > 0
+            ? $"{MovedBack} {Acknowledged}."
+            : null;
 }

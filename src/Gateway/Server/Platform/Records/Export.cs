@@ -47,9 +47,9 @@ internal static class Export
         .. Metadata.GetTypeInfo(type).Properties.Where(member => member.Get is not null).Select(member => member.Name)
             .Where(name => isByzantine || type != typeof(AuditEntry) || name != "member")
 
-            // An archived alert is always replicated, its problem has the peak, and only its incident has the errors.
+            // An archived alert is always replicated, its problem has the peak, and its incident has the rest of the record.
             .Where(name => type != typeof(AlertView)
-                || name is not ("unreplicated" or "incidentId" or "peak" or "errors" or "payloadsHidden")),
+                || name is not ("unreplicated" or "incidentId" or "peak" or "errors" or "payloadsHidden" or "ending" or "evidence")),
     ];
 
     /// <summary>A text that a spreadsheet would take for a formula gets an apostrophe.</summary>
