@@ -104,6 +104,7 @@ public sealed class IncidentEvidenceTests : IDisposable
         await _admin.In("us").PutDocumentAsync("orders", "o-7", JsonSerializer.SerializeToElement(2));
         await _admin.HealLinkAsync("eu", "us");
         var blocked = await OpenAsync("orders");
+        await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(blocked)).Alerts[0].Evidence is not null);
         var conflict = Assert.Single((await _admin.GetIncidentAsync(blocked)).Alerts[0].Evidence!.Documents).ConflictId;
         await _time.UntilAsync(() => _receiver.Bodies("/chat")
             .Exists(body => body.Contains($"/conflicts/detail?conflict={conflict}", StringComparison.Ordinal)));

@@ -31,6 +31,29 @@ public sealed class IncidentRecordTests : IDisposable
     [RedisFact]
     public Task ErrorsOfJobs_ReachOnlyCallersWithTheGrant() => RepairAsync(PayloadPolicies.Granted);
 
+    [RedisFact]
+    public async Task Record_KeepsAnErrorThatAppearsBelowThePeak()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync($"HSET {Queue}:meta opts.maxLenEvents 10000 version bullmq:5.0.0", $"SET {Queue}:id 9");
+        await FailAsync(redis, 1, 2);
+        await using var cluster = await ClusterFixture.StartAsync(
+            _time.Register, "--Cluster:Embedded:Nodes=1", $"--Systems:shop=redis://{redis.Address}");
+        _http.BaseAddress = cluster.Address;
+        var admin = new QuorateClient(_http, cluster.Token);
+        await _time.UntilAsync(async () => await ErrorsAsync() is [{ Count: 2 }]);
+
+        await redis.SayAsync($"HSET {Queue}:2 failedReason Denied", $"ZREM {Queue}:failed 1");
+
+        await _time.UntilAsync(async () => await ErrorsAsync() is [{ Error: Pattern, Count: 2 }, { Error: "Denied", Count: 1 }]);
+
+        async Task<IReadOnlyList<AlertError>?> ErrorsAsync()
+        {
+            var alert = (await admin.ListAlertsAsync()).Items.FirstOrDefault(each => each.Rule == ProblemKinds.JobsFailed);
+            return alert?.IncidentId is { } id ? (await admin.GetIncidentAsync(id)).Alerts[0].Errors : null;
+        }
+    }
+
     private async Task RepairAsync(string payloads)
     {
         await using var redis = await RedisServer.StartAsync();

@@ -12,6 +12,8 @@ internal sealed record Fault(string Rule, string? Subject, DateTimeOffset From)
 
     public int? Peak { get; set; }
 
+    public long? Lost { get; set; }
+
     /// <summary>The faults that form one incident, including this one. They share the list.</summary>
     public List<Fault> Incident { get; set; } = [];
 
@@ -84,7 +86,7 @@ internal sealed class InjectedFaults
             new SystemView(system, "redis", $"{system}:6379", SystemFreshness.Connecting, now, [], [], true, none, none, 0);
         var groups = In(system, ProblemKinds.ReaderStuck).Select(SystemRow (fault) =>
             new SystemLag(fault.Subject!.Split('/')[1], "group", SystemStates.Stopped, "orders", "records", 0,
-                [new(0, 0, fault.Value!.Value)])
+                [new(0, 0, fault.Value!.Value) { Lost = fault.Lost }])
             {
                 System = system,
             });

@@ -121,8 +121,7 @@ public sealed class NotificationRoundTests : IAsyncLifetime
         var fault = Begin(DeadLetters, "mail");
         await _round.RunAsync(8);
         var id = Assert.Single(_round.Incidents).Incident.Id;
-        Acknowledge();
-        await _round.RunAsync(8);
+        await AcknowledgeAndReplicateAsync();
 
         await PutRuleAsync(DeadLetters, """{"severity":"critical"}""");
         await _round.RunAsync(40);
@@ -134,6 +133,38 @@ public sealed class NotificationRoundTests : IAsyncLifetime
         await _round.RunAsync(20);
         var worse = _round.Paged[2].Key;
         Assert.Equal([("trigger", id), ("acknowledge", id), ("trigger", worse), ("resolve", worse), ("resolve", id)], Paged());
+    }
+
+    [Fact]
+    public async Task LostRecords_PageAgain_AndStayInTheRecord_AlthoughTheLagHasFallen()
+    {
+        var fault = Begin(ReaderStuck, "bus/billing/orders");
+        fault.Value = 20;
+        await _round.RunAsync(130);
+        await AcknowledgeAndReplicateAsync();
+
+        fault.Value = 2;
+        fault.Lost = 15;
+        await _round.RunAsync(40);
+        Assert.Equal(["trigger", "acknowledge", "trigger"], _round.Paged.Select(each => each.Action));
+        Assert.NotEqual(_round.Paged[0].Key, _round.Paged[2].Key);
+
+        fault.To = _round.Now;
+        await _round.RunAsync(20);
+        Assert.Contains("lost up to 15 records", Assert.Single(Assert.Single(_round.Incidents).Alerts).Problem.Message);
+    }
+
+    [Fact]
+    public async Task LostQuorum_IsNotReportedWithTheVotersFromBeforeIt()
+    {
+        Begin(NodeAway, "n1");
+        await _round.RunAsync(15);
+        Assert.Contains("2 of 3 voters", _round.Chat[^1]);
+
+        Begin(NodeAway, "n2");
+        await _round.RunAsync(15);
+
+        Assert.DoesNotContain("2 of 3 voters", _round.Chat.Last(text => text.StartsWith("[critical]")));
     }
 
     [Fact]
@@ -215,6 +246,13 @@ public sealed class NotificationRoundTests : IAsyncLifetime
         }
 
         _round.Store.Merge(incident with { Acknowledgements = [new(_round.Now, "ann", null)] });
+    }
+
+    private async Task AcknowledgeAndReplicateAsync()
+    {
+        Acknowledge();
+        await _round.Service<AlertLedger>().SynchronizeAsync(default);
+        await _round.RunAsync(8);
     }
 
     private async Task SilenceAsync(string rule, string? subject, string incident)

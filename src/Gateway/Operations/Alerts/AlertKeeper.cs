@@ -150,9 +150,6 @@ internal sealed class AlertKeeper(
     private static IEnumerable<AlertView> OpenOf(Dictionary<string, Shared<AlertRecord>> alerts) =>
         alerts.Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved);
 
-    private static bool HasBegunToLose(HealthProblem before, HealthProblem current) =>
-        current.Cause == SystemCauses.RecordsLost && before.Cause != SystemCauses.RecordsLost;
-
     private static (string Rule, string? Subject) KeyOf(Verdict verdict) => (verdict.Rule, verdict.Problem.Subject);
 
     private static (string Rule, string? Subject) KeyOf(AlertView alert) => (alert.Rule, alert.Problem.Subject);
@@ -265,6 +262,11 @@ internal sealed class AlertKeeper(
             view = view with { Id = last!.Value.View.Id };
         }
 
+        if (last is not null && AlertOutcome.HasWorsened(last.Value.View.Problem, view.Problem))
+        {
+            told = Raised(told);
+        }
+
         return MoveAsync(name, new AlertRecord(view, gateway.Value, told), last?.Revision ?? 0, cancel);
     }
 
@@ -273,9 +275,9 @@ internal sealed class AlertKeeper(
     {
         var view = alert.View;
         if (view.State == AlertStates.Firing && verdict is { Fires: true, IsUnknown: false, Problem: var current }
-            && (current.Severity != view.Problem.Severity || HasBegunToLose(view.Problem, current)))
+            && (current.Severity != view.Problem.Severity || AlertOutcome.HasWorsened(view.Problem, current)))
         {
-            return Regraded(alert, current, now);
+            return Regraded(alert, current);
         }
 
         var absence = Cluster.HasLeader ? _absent.GetValueOrDefault(view.Id) : default;
@@ -298,27 +300,21 @@ internal sealed class AlertKeeper(
         return next is null ? null : alert with { View = next };
     }
 
-    /// <summary>A problem that has become worse is sent again. A higher severity also needs a new acknowledgement.</summary>
-    private AlertRecord Regraded(AlertRecord alert, HealthProblem current, DateTimeOffset now)
+    /// <summary>A problem that has become worse is sent again, and needs a new acknowledgement.</summary>
+    private AlertRecord Regraded(AlertRecord alert, HealthProblem current)
     {
         var before = alert.View.Problem;
-        var isMoreSevere = ProblemGrouping.Order(current.Severity) < ProblemGrouping.Order(before.Severity);
-        var view = alert.View with
-        {
-            Problem = before with { Severity = current.Severity, Cause = current.Cause ?? before.Cause },
-            AcknowledgedBy = isMoreSevere ? null : alert.View.AcknowledgedBy,
-        };
-        if (!isMoreSevere && !HasBegunToLose(before, current))
-        {
-            return alert with { View = view };
-        }
-
-        // Alertmanager receives each firing alert again every minute.
-        var again = routing.Refresh(now).All.Select(channel => channel.View)
-            .Where(channel => channel.Kind != AlertChannelKinds.Alertmanager && alert.Told.ContainsKey(channel.Name))
-            .Select(channel => KeyValuePair.Create(channel.Name, AlertRecord.Raised));
-        return alert with { View = view, Told = alert.Told.SetItems(again) };
+        var view = alert.View with { Problem = before with { Severity = current.Severity, Cause = current.Cause ?? before.Cause } };
+        return AlertOutcome.HasWorsened(before, current)
+            ? alert with { View = WithPeak(view) with { AcknowledgedBy = null }, Told = Raised(alert.Told) }
+            : alert with { View = view };
     }
+
+    /// <summary>Alertmanager is left out, because it receives each firing alert again every minute.</summary>
+    private ImmutableDictionary<string, string> Raised(ImmutableDictionary<string, string> told) => told.SetItems(
+        routing.Refresh(time.GetUtcNow()).All.Select(channel => channel.View)
+            .Where(channel => channel.Kind != AlertChannelKinds.Alertmanager && told.ContainsKey(channel.Name))
+            .Select(channel => KeyValuePair.Create(channel.Name, AlertRecord.Raised)));
 
     /// <summary>Whoever gets a new state into the cluster hands it to the archive.</summary>
     private async Task MoveAsync(string name, AlertRecord? after, long revision, CancellationToken cancel)

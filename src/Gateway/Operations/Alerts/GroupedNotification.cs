@@ -92,7 +92,7 @@ internal static class GroupedNotification
             .. repairs.TakeLast(isShared ? MaxDetails : MaxOutcomes),
         ];
 
-        static string NameOf(AlertView alert) => alert.Problem.Target.Name ?? alert.Problem.Subject ?? alert.Rule;
+        static string NameOf(AlertView alert) => alert.Problem.Target.Name ?? alert.Problem.Target.System;
     }
 
     private static Notification Describe(

@@ -58,7 +58,8 @@ internal sealed class HistoryRecorder(
         var isRepair = AuditedAction.Of(change) is { Error: null, Operation: "actOnSystem" or "forceReleaseLock" };
         if (regionId == region.Id && (isRepair || change.Kind == "alert"))
         {
-            feed.Report(change);
+            // An alert is dated at the start of its problem, but the timeline is in the order of its entries.
+            feed.Report(isRepair ? change : change with { At = time.GetUtcNow() });
         }
     }
 

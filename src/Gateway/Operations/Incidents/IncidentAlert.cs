@@ -20,7 +20,7 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AlertEvidence? Evidence { get; init; }
 
-    /// <summary>When its severity last rose, which ends the earlier acknowledgements.</summary>
+    /// <summary>When its problem last became worse, which ends the earlier acknowledgements.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? RaisedAt { get; init; }
 
@@ -49,7 +49,8 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
                     .Select(copy => copy.View.AcknowledgedBy).FirstOrDefault(account => account is not null),
             },
             Errors = copies.Select(copy => copy.Errors).OfType<JobErrors>()
-                .OrderBy(errors => errors.Failed).ThenBy(errors => errors.Encrypted, StringComparer.Ordinal).LastOrDefault(),
+                .OrderBy(errors => (errors.Version, errors.Failed)).ThenBy(errors => errors.Encrypted, StringComparer.Ordinal)
+                .LastOrDefault(),
             Repairs = repairs.Count == 0 ? null : repairs,
             Evidence = evidence.MaxBy(each => each.At) is { } latest ? latest with { Documents = [.. documents] } : null,
             Prefixes = other.Prefixes ?? Prefixes,
@@ -57,7 +58,8 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
     }
 }
 
-/// <summary>The most frequent errors of a job queue when the most jobs had failed.</summary>
+/// <summary>The most frequent errors that a job queue has had during an alert.</summary>
+/// <param name="Failed">The most jobs that had failed at one time.</param>
 /// <param name="Policy">The system's option <c>payloads</c> at that time. It applies if no later one is known.</param>
 /// <param name="Encrypted">The errors are payloads, so files, backups and the archive have them only in this form.</param>
-internal sealed record JobErrors(double Failed, string? Policy, string Encrypted);
+internal sealed record JobErrors(double Failed, string? Policy, string Encrypted, int Version = 0);

@@ -15,7 +15,8 @@ internal static class IncidentAssignment
         AlertView alert, ProblemGroup group, IReadOnlyList<Incident> open, bool isReturning = false, Incident? recent = null)
     {
         var homes = HomesOf(alert, group, open).ToList();
-        if (recent is not null && !homes.Contains(recent) && (homes.Count == 0 || ProblemGrouping.IsRoot(alert.Problem)))
+        var isCause = ProblemGrouping.IsRoot(alert.Problem) && KeyOf(group.Cause) == KeyOf(alert.Problem);
+        if (recent is not null && !homes.Contains(recent) && (homes.Count == 0 || isCause))
         {
             homes.Add(recent);
         }

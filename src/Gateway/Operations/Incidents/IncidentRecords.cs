@@ -36,6 +36,9 @@ internal sealed class IncidentRecords(
             || (IncidentEntries.IsVisible(repair, rights) && (rights.Reads(AccessAreas.Audit, null) || repair.Actor is null))
         select repair with { IsRepair = true };
 
+    public IEnumerable<AlertError> Decrypt(AlertView alert, JobErrors? errors) =>
+        errors is null ? [] : WithErrors(alert, errors, hiddenBy: null).Errors!;
+
     public string Encrypt(IReadOnlyList<AlertError> errors) =>
         _protector.Protect(JsonSerializer.Serialize(errors, ContractJson.Options));
 

@@ -76,7 +76,8 @@ internal sealed class IncidentRepairs(NearbyEntries nearby, IReadOnlyList<Monito
         "putAlertChannel" or "putWorkflow" or "putProcedure" or "putLimit" => false,
 
         // The actions of an account with break-glass access do not repair the alert about that access.
-        _ => entry.System == SystemView.Own && problem.Kind != ProblemKinds.GlassBroken,
+        // No action undoes past elections.
+        _ => entry.System == SystemView.Own && problem.Kind is not (ProblemKinds.GlassBroken or ProblemKinds.LeadersLost),
     };
 
     private static IncidentEntry EntryOf(AppliedAction applied, string region)

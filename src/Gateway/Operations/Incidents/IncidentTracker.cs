@@ -85,6 +85,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
 
     private static bool Differs(AlertView alert, AlertView other) =>
         alert.State != other.State || alert.Problem.Severity != other.Problem.Severity
+        || AlertOutcome.HasWorsened(other.Problem, alert.Problem)
         || (alert.AcknowledgedBy is not null && alert.AcknowledgedBy != other.AcknowledgedBy);
 
     private static IncidentAlert WithRepairs(IncidentAlert alert, Func<IncidentAlert, List<IncidentEntry>> read) =>
@@ -123,7 +124,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             return known with { View = view };
         }
 
-        if (ProblemGrouping.Order(alert.Problem.Severity) < ProblemGrouping.Order(view.Problem.Severity))
+        if (AlertOutcome.HasWorsened(view.Problem, alert.Problem))
         {
             known = known with { RaisedAt = time.GetUtcNow() };
             view = view with { AcknowledgedBy = null };
@@ -131,7 +132,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
 
         view = view with
         {
-            Problem = view.Problem with { Severity = alert.Problem.Severity },
+            Problem = view.Problem with { Severity = alert.Problem.Severity, Cause = alert.Problem.Cause ?? view.Problem.Cause },
             State = alert.State,
             ResolvedAt = alert.ResolvedAt,
             Ending = alert.Ending,

@@ -1,5 +1,6 @@
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Redis;
 
 namespace Quorate.Gateway.Incidents;
 
@@ -9,7 +10,7 @@ namespace Quorate.Gateway.Incidents;
 internal sealed class JobErrorRecorder(
     IReadOnlyList<MonitoredRegion> regions, IncidentStore store, IncidentRecords records, TimeProvider time)
 {
-    private const int MaxErrors = 5;
+    private const int MaxErrors = 10;
 
     /// <summary>A queue with more failed jobs is read again only when their number has doubled.</summary>
     private const int ManyJobs = 1000;
@@ -18,40 +19,40 @@ internal sealed class JobErrorRecorder(
     private const int PauseFactor = 10;
 
     private static readonly TimeSpan QueueInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>The errors can change while their number does not.</summary>
+    private static readonly TimeSpan QuietInterval = TimeSpan.FromMinutes(5);
+
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
 
-    private volatile IReadOnlyList<AlertView> _due = [];
+    private volatile IReadOnlyList<AlertView> _firing = [];
 
-    /// <summary>For each due alert: the last attempt, and the number of failed jobs at the last success.</summary>
+    /// <summary>For each alert: the last attempt, and the number of failed jobs at the last success.</summary>
     private Dictionary<string, (DateTimeOffset At, double Failed)> _reads = [];
 
-    /// <summary>Selects this gateway's alerts that have more failed jobs than their incident has recorded.</summary>
-    public void Queue(IReadOnlyList<RegionAlerts> updated, IncidentIndex incidents) => _due =
+    /// <summary>Selects this gateway's alerts about failed jobs.</summary>
+    public void Queue(IReadOnlyList<RegionAlerts> updated) => _firing =
     [
         .. from alert in updated.SelectMany(region => region.Alerts)
            where alert is { IsOwn: true, Fires: true, IsEnding: false, Current.Problem.Kind: ProblemKinds.JobsFailed }
-           let recorded = incidents.Of(alert.Current)?.Alerts.First(each => each.View.Id == alert.Current.Id).Errors?.Failed ?? 0
-           where alert.Current.Problem.Value > (recorded > ManyJobs ? 2 * recorded : recorded)
            select alert.Current,
     ];
 
     public async Task RecordAsync(CancellationToken cancel)
     {
         var began = time.GetUtcNow();
-        var due = _due;
-        _reads = due.DistinctBy(alert => alert.Id).ToDictionary(alert => alert.Id, alert => _reads.GetValueOrDefault(alert.Id));
-        var next = due.Where(alert => alert.Problem.Value > _reads[alert.Id].Failed).MinBy(alert => _reads[alert.Id].At);
-        if (next is null || began - _reads[next.Id].At < QueueInterval)
+        var firing = _firing;
+        _reads = firing.DistinctBy(alert => alert.Id).ToDictionary(alert => alert.Id, alert => _reads.GetValueOrDefault(alert.Id));
+        if (firing.Where(alert => IsDue(alert, began)).MinBy(alert => _reads[alert.Id].At) is not { } next)
         {
             return;
         }
 
         _reads[next.Id] = (began, _reads[next.Id].Failed);
-        var errors = await ReadAsync(next, cancel);
-        if (errors is not null && store.Index.Of(next) is { } incident)
+        if (await ReadAsync(next, cancel) is var (errors, policy) && store.Index.Of(next) is { } incident)
         {
             _reads[next.Id] = (began, next.Problem.Value ?? 0);
-            var alerts = incident.Alerts.Select(alert => alert.View.Id == next.Id ? alert with { Errors = errors } : alert);
+            var alerts = incident.Alerts.Select(alert => alert.View.Id == next.Id ? WithErrors(alert, errors, policy) : alert);
             store.Merge(incident with { Alerts = [.. alerts] });
         }
 
@@ -59,8 +60,37 @@ internal sealed class JobErrorRecorder(
         await Task.Delay(pause < MaxPause ? pause : MaxPause, time, cancel);
     }
 
+    private static AlertError Combine(IEnumerable<AlertError> same) => same.MaxBy(error => error.Count)! with
+    {
+        FirstAt = same.Min(error => error.FirstAt),
+        LastAt = same.Max(error => error.LastAt),
+    };
+
+    private bool IsDue(AlertView alert, DateTimeOffset now)
+    {
+        var (at, failed) = _reads[alert.Id];
+        var value = alert.Problem.Value;
+        var hasChanged = value > ManyJobs ? value > 2 * failed : value != failed || now - at >= QuietInterval;
+        return hasChanged && now - at >= QueueInterval;
+    }
+
+    /// <summary>Adds a reading to the earlier ones, because a repair deletes jobs and retried jobs can fail differently.</summary>
+    private IncidentAlert WithErrors(IncidentAlert alert, List<AlertError> read, string? policy)
+    {
+        var earlier = records.Decrypt(alert.View, alert.Errors).ToList();
+        var all = earlier.Concat(read).GroupBy(error => ErrorPattern.Of(error.Example ?? error.Error)).Select(Combine)
+            .OrderByDescending(error => error.Count).Take(MaxErrors).ToList();
+        if (all.SequenceEqual(earlier))
+        {
+            return alert;
+        }
+
+        var failed = Math.Max(alert.Errors?.Failed ?? 0, read.Sum(error => error.Count));
+        return alert with { Errors = new(failed, policy, records.Encrypt(all), (alert.Errors?.Version ?? 0) + 1) };
+    }
+
     /// <returns>Null if the errors cannot or must not be read now.</returns>
-    private async Task<JobErrors?> ReadAsync(AlertView alert, CancellationToken cancel)
+    private async Task<(List<AlertError> Errors, string? Policy)?> ReadAsync(AlertView alert, CancellationToken cancel)
     {
         var target = alert.Problem.Target;
         var watch = regions.First(region => region.Id == alert.Problem.Region).Systems.Find(target.System);
@@ -88,10 +118,7 @@ internal sealed class JobErrorRecorder(
                     FirstAt = group.FirstAt,
                     LastAt = group.LastAt,
                 }).ToList();
-
-            // A repair may have begun since the last poll, so the jobs that remain must not replace an earlier reading.
-            var failed = alert.Problem.Value > ManyJobs ? alert.Problem.Value.Value : groups.Sum(group => group.Count);
-            return groups.Count == 0 ? null : new JobErrors(failed, watch.View.Payloads, records.Encrypt(errors));
+            return (errors, watch.View.Payloads);
         }
         catch (RefusedRequestException)
         {

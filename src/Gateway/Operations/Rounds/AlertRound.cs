@@ -23,7 +23,7 @@ internal sealed class AlertRound(
         // If this stage fails, the notifications are still sent. They keep the incident ids of earlier rounds.
         var assigned = store.Index;
         faults.Guard("incidents", () => assigned = Assign(updated, groups));
-        errors.Queue(updated, assigned);
+        errors.Queue(updated);
         queue.Replace(updated, groups, assigned);
     }
 

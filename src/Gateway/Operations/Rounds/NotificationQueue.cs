@@ -229,11 +229,14 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             if (first.Next == AlertStates.Firing)
             {
                 // PagerDuty stays silent about a trigger for a key that was acknowledged there, which Quorate cannot see.
-                var sent = UnresolvedIn(incidents.Of(first.View)).Where(_ => due.Exists(each => each.Told == AlertRecord.Raised));
-                List<int> known =
-                    [.. open.Select(each => OrderOf(each.View)), .. sent.Select(each => ProblemGrouping.Order(each.Severity))];
-                var isWorse = known.Count > 0 && known.Min() > order;
-                return isWorse ? notification with { Key = $"{first.View.IncidentId}-{first.View.Id}" } : notification;
+                var key = $"{first.View.IncidentId}-{first.View.Id}";
+                if (due.Find(each => each.Told == AlertRecord.Raised) is { View.Problem: var raised })
+                {
+                    return notification with { Key = $"{key}-{raised.Severity}{(raised.Cause is null ? "" : $"-{raised.Cause}")}" };
+                }
+
+                var isWorse = open.Count > 0 && open.TrueForAll(each => OrderOf(each.View) > order);
+                return isWorse ? notification with { Key = key } : notification;
             }
 
             // A problem can return into another incident before the channel has received its end. The earlier key ends with it.

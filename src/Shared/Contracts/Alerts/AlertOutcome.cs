@@ -29,6 +29,11 @@ internal static partial class AlertOutcome
         ? alert.Problem with { Value = peak.Value, Detail = peak.Detail, Message = peak.Message }
         : alert.Problem;
 
+    /// <summary>Whether a problem has become more severe, or has begun to lose records.</summary>
+    public static bool HasWorsened(HealthProblem before, HealthProblem now) =>
+        ProblemGrouping.Order(now.Severity) < ProblemGrouping.Order(before.Severity)
+        || (now.Cause == SystemCauses.RecordsLost && before.Cause != SystemCauses.RecordsLost);
+
     /// <returns>Null if the problem has no value.</returns>
     public static AlertPeak? Measure(HealthProblem problem, DateTimeOffset now) =>
         problem.Value is { } value ? new(now, value, problem.Detail, problem.Message) : null;
@@ -41,7 +46,9 @@ internal static partial class AlertOutcome
             return one ?? other;
         }
 
-        var order = HarmOf(problem, one.Value).CompareTo(HarmOf(problem, other.Value));
+        // Deleting unread records can reduce a group's lag, but the loss is worse than any lag.
+        var order = (one.Detail == SystemCauses.RecordsLost, HarmOf(problem, one.Value))
+            .CompareTo((other.Detail == SystemCauses.RecordsLost, HarmOf(problem, other.Value)));
         return order > 0 || (order == 0 && one.At <= other.At) ? one : other;
     }
 

@@ -102,7 +102,7 @@ public sealed record AlertPeak(DateTimeOffset At, double Value, string? Detail, 
 
 /// <summary>An error that was recorded while an alert fired.</summary>
 /// <param name="Error">The first line of the error, with <c>&lt;*&gt;</c> for the parts that vary.</param>
-/// <param name="Count">The jobs that had this error when the most jobs had failed, among those that were read.</param>
+/// <param name="Count">The most jobs that had this error at one time, among those that were read.</param>
 public sealed record AlertError(string Error, long Count)
 {
     /// <summary>The first line of one job's error, without masks. Absent if a release before 0.5.0 recorded the error.</summary>

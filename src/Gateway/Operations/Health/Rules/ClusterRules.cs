@@ -65,8 +65,10 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     public AreaFacts Read(DateTimeOffset now)
     {
         var topology = source.Current;
+
+        // A winner that never heard from a leader has just started, as all nodes do in a restart of the cluster.
         var elections = cluster.Peek(state => state.Terms.All()
-            .Where(term => term.Cause is ElectionCause.Timeout or ElectionCause.ConnectionLost)
+            .Where(term => term is { Cause: ElectionCause.Timeout or ElectionCause.ConnectionLost, LeaderlessMs: >= 0 })
             .Select(term => Times.Of(term.From)).ToList());
 
         // In Byzantine mode, another member may take the backups, so the alert begins with this member's first one.
@@ -100,6 +102,10 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     public static IEnumerable<Finding> NoSpareVoter(ClusterFacts facts) => facts.Topology switch
     {
         { Consortium: { } view } => ConsortiumRules.NoToleranceLeft(view),
+
+        // The alert continues through the outage, and must not keep counting the voters from before it.
+        { HasQuorum: false } when facts.Open.Any(alert => alert.State == AlertStates.Firing) =>
+            [new(WholeCluster, "Too few voters are healthy for a quorum.")],
         { HasQuorum: true, FaultTolerance: 0, Voters: > 2 and var voters, HealthyVoters: var healthy }
             when !facts.FailedVoters.Any(facts.IsOnlyUnreachableHere) =>
         [

@@ -9,14 +9,31 @@ namespace Quorate.Gateway.Health;
 /// <summary>Regions, read replicas and the chunks of blobs.</summary>
 internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, BlobMonitor blobs, RegionBlobs own) : IRuleArea
 {
-    public AreaFacts Read(DateTimeOffset now) => new Facts(regions.Current, sync.Status().Followers, blobs.NodesOf(own));
+    /// <summary>A gateway that has restarted waits for the lease of its earlier process on the outbox.</summary>
+    private static readonly TimeSpan FirstConnection = TimeSpan.FromSeconds(30);
+
+    private string[] _seen = [];
+
+    public AreaFacts Read(DateTimeOffset now)
+    {
+        var view = regions.Current;
+        var connected = view.Regions.Where(region => region.Phase == RegionPhases.Streaming);
+        _seen = [.. _seen.Union(connected.Select(region => region.Id))];
+        return new Facts(view, sync.Status().Followers, blobs.NodesOf(own))
+        {
+            NeverConnected = [.. view.Regions.Select(region => region.Id).Except(_seen)],
+        };
+    }
 
     [Finds(ProblemKinds.RegionAway)]
     public static IEnumerable<Finding> RegionsAway(Facts facts) =>
         from region in facts.View.Regions
         where region.Phase == RegionPhases.Disconnected
         let message = $"Region {region.Id} is disconnected and has {Many(region.QueueSize, "unsent change")}."
-        select new Finding(Named(region.Id), message, region.QueueSize, region.Error);
+        select new Finding(Named(region.Id), message, region.QueueSize, region.Error)
+        {
+            Grace = facts.NeverConnected.Contains(region.Id) ? FirstConnection : default,
+        };
 
     [Finds(ProblemKinds.RegionBehind)]
     public static IEnumerable<Finding> RegionsBehind(Facts facts) =>
@@ -72,5 +89,9 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
             Named(node.Node), $"{node.Node} has {Many(damaged, "corrupt blob chunk")} that could not be repaired.", damaged);
 
     public sealed record Facts(RegionsView View, IReadOnlyList<FollowerView> Replicas, IReadOnlyList<NodeBlobsView> Chunks)
-        : AreaFacts;
+        : AreaFacts
+    {
+        /// <summary>The regions that this process has not yet seen streaming.</summary>
+        public IReadOnlyList<string> NeverConnected { get; init; } = [];
+    }
 }

@@ -155,7 +155,8 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
                 + (reader.Lost is { } lost ? $" It lost up to {Many(lost, unit)}, deleted unread." : "")
                 + (reader.Caveats?.Contains(SystemCaveats.NoCommit) == true
                     ? " Partitions without a commit count from their start." : ""),
-            reader.Behind + (reader.Lost ?? 0))
+            reader.Behind + (reader.Lost ?? 0),
+            Detail: reader.Lost > 0 ? SystemCauses.RecordsLost : null)
         {
             Cause = reader.Lost > 0 ? SystemCauses.RecordsLost : null,
             IsUnknown = isUnknown,
