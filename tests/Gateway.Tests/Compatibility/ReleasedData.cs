@@ -75,8 +75,9 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
             response["items"]?.AsArray().RemoveAll(item => item!["topic"]?.GetValue<string>() == "system.alert.fired"
                 && !recorded!["items"]!.AsArray().Any(known => JsonNode.DeepEquals(known, item)));
 
-            // The list of kinds covers the whole archive, including this process's notice that the host's disk is low.
-            response["kinds"]?.AsArray().RemoveAll(kind => kind!.GetValue<string>() == "disk");
+            // The list of kinds covers the whole archive, including this process's alerts and its notice of a low disk.
+            response["kinds"]?.AsArray().RemoveAll(kind => kind!.GetValue<string>() is "disk" or "alert"
+                && !recorded!["kinds"]!.AsArray().Any(known => JsonNode.DeepEquals(known, kind)));
 
             // 0.4.0 listed the silence of an incident, but left the end of that silence out of its alerts.
             foreach (var alert in response["incident"] is null ? [] : response["alerts"]!.AsArray())

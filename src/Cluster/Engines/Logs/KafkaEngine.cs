@@ -61,7 +61,18 @@ public sealed class KafkaEngine : ILogEngine
     public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancel)
     {
         var cluster = await _kafka.MetadataAsync(null, Patience);
-        return [.. (await Task.WhenAll(_topics.Select(topic => PrepareAsync(topic, cluster)))).SelectMany(problems => problems)];
+        var checks = _topics.Select(topic => PrepareAsync(topic, cluster)).ToList();
+        Task all = Task.WhenAll(checks);
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A refusal is final, so it takes precedence over another topic's timeout.
+        var problems = checks.Where(check => check.IsCompletedSuccessfully).SelectMany(check => check.Result).ToList();
+        if (problems.Count == 0)
+        {
+            await all;
+        }
+
+        return problems;
     }
 
     public async Task<LogHealth> CheckAsync(CancellationToken cancel)
