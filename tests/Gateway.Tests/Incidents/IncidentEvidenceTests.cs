@@ -115,6 +115,27 @@ public sealed class IncidentEvidenceTests : IDisposable
         Assert.Equal("resolveConflict", Assert.Single(resolved.Repairs).OperationId);
     }
 
+    [Fact]
+    public async Task Lock_WhoseWaiterRetries_IsAwaitedSinceItsFirstAttempt()
+    {
+        await using var cluster = await StartAsync("--Cluster:Embedded:Nodes=1");
+        var acquire = $"{Routes.Lock("import")}/acquire";
+        (await cluster.Api.PostAsync(acquire, """{"owner":"stuck","ttlMs":600000}""")).Ok();
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            await cluster.Api.PostAsync(acquire, """{"owner":"next","ttlMs":1000,"waitMs":20}""");
+        }
+
+        var retriedAt = cluster.Service<TimeProvider>().GetUtcNow();
+        var waiter = cluster.Api.PostAsync(acquire, """{"owner":"next","ttlMs":1000,"waitMs":60000}""");
+        var facts = (LockRules.Facts)cluster.Service<LockRules>().Read(retriedAt)!;
+        await Eventually.HoldsAsync(() => facts.Find("import")!.Waiters == 1);
+
+        Assert.InRange(facts.Find("import")!.Since, DateTimeOffset.MinValue, retriedAt.AddMilliseconds(-20));
+        await _admin.ForceReleaseLockAsync("import", "stuck");
+        (await waiter).Ok();
+    }
+
     private async Task<ClusterFixture> StartAsync(params string[] settings)
     {
         var cluster = await ClusterFixture.StartAsync(

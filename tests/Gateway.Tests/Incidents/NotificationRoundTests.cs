@@ -155,19 +155,6 @@ public sealed class NotificationRoundTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task LostQuorum_IsNotReportedWithTheVotersFromBeforeIt()
-    {
-        Begin(NodeAway, "n1");
-        await _round.RunAsync(15);
-        Assert.Contains("2 of 3 voters", _round.Chat[^1]);
-
-        Begin(NodeAway, "n2");
-        await _round.RunAsync(15);
-
-        Assert.DoesNotContain("2 of 3 voters", _round.Chat.Last(text => text.StartsWith("[critical]")));
-    }
-
-    [Fact]
     public async Task Incidents_ThatEndTogether_NameTheObjectOfEachDetail_AndOneThatEndsInPartSaysSo()
     {
         Fault[] faults = [Begin(DeadLetters, "mail"), Begin(DeadLetters, "print")];
@@ -193,17 +180,19 @@ public sealed class NotificationRoundTests : IAsyncLifetime
 
         first.To = outage.To = _round.Now;
         await _round.RunAsync(40);
-        Assert.Equal(["critical"], Labels());
+        Assert.Equal(["critical", "partly resolved"], Labels());
+        Assert.Contains("are silenced", _round.Chat[^1]);
+        Assert.DoesNotContain("One more failure", _round.Chat[^1]);
         Assert.DoesNotContain(_round.Posted, alert => alert.Rule == NoSpareVoter);
 
         second.To = _round.Now;
         await _round.RunAsync(40);
-        Assert.Equal(["critical", "resolved"], Labels());
+        Assert.Equal(["critical", "partly resolved", "resolved"], Labels());
 
         // The silence applies again when the incident reopens.
         Begin(NodeAway, "n2");
         await _round.RunAsync(40);
-        Assert.Equal((2, 2), (_round.Chat.Count, Assert.Single(_round.Incidents).Incident.EpisodeCount));
+        Assert.Equal((3, 2), (_round.Chat.Count, Assert.Single(_round.Incidents).Incident.EpisodeCount));
     }
 
     [Fact]

@@ -150,6 +150,10 @@ internal sealed class AlertKeeper(
     private static IEnumerable<AlertView> OpenOf(Dictionary<string, Shared<AlertRecord>> alerts) =>
         alerts.Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved);
 
+    /// <summary>A critical problem with another cause needs another repair.</summary>
+    private static bool IsNews(HealthProblem before, HealthProblem current) => AlertOutcome.HasWorsened(before, current)
+        || (current is { Severity: ProblemSeverities.Critical, Cause: { } cause } && cause != before.Cause);
+
     private static (string Rule, string? Subject) KeyOf(Verdict verdict) => (verdict.Rule, verdict.Problem.Subject);
 
     private static (string Rule, string? Subject) KeyOf(AlertView alert) => (alert.Rule, alert.Problem.Subject);
@@ -209,6 +213,12 @@ internal sealed class AlertKeeper(
 
         var view = WithPeak(alert);
         var problem = verdict is { Fires: true, IsUnknown: false } ? ProblemOf(verdict) : AlertOutcome.AtPeak(view);
+        if (verdict is null && problem.Kind == ProblemKinds.NoSpareVoter && !Cluster.HasLeader)
+        {
+            // No alert ends without a quorum, and this one must not keep counting the voters from before the outage.
+            problem = problem with { Message = "Too few voters are healthy for a quorum." };
+        }
+
         return view with { Problem = problem with { Since = alert.Problem.Since, Severity = alert.Problem.Severity } };
     }
 
@@ -262,7 +272,7 @@ internal sealed class AlertKeeper(
             view = view with { Id = last!.Value.View.Id };
         }
 
-        if (last is not null && AlertOutcome.HasWorsened(last.Value.View.Problem, view.Problem))
+        if (last is not null && IsNews(last.Value.View.Problem, view.Problem))
         {
             told = Raised(told);
         }
@@ -275,7 +285,7 @@ internal sealed class AlertKeeper(
     {
         var view = alert.View;
         if (view.State == AlertStates.Firing && verdict is { Fires: true, IsUnknown: false, Problem: var current }
-            && (current.Severity != view.Problem.Severity || AlertOutcome.HasWorsened(view.Problem, current)))
+            && (current.Severity != view.Problem.Severity || IsNews(view.Problem, current)))
         {
             return Regraded(alert, current);
         }
@@ -290,7 +300,8 @@ internal sealed class AlertKeeper(
             (AlertStates.Firing, >= ResolveRounds) => WithPeak(view) with
             {
                 State = AlertStates.Resolved,
-                ResolvedAt = absence.Since,
+                // A gateway that takes over an alert may never have seen its problem, so it does not know the end.
+                ResolvedAt = absence.Ending.Code == AlertEndings.Unobserved ? now : absence.Since,
                 Ending = absence.Ending,
             },
             (AlertStates.Firing, _) when _rounds % PeakRounds == 0 => WithPeak(view),
@@ -305,7 +316,7 @@ internal sealed class AlertKeeper(
     {
         var before = alert.View.Problem;
         var view = alert.View with { Problem = before with { Severity = current.Severity, Cause = current.Cause ?? before.Cause } };
-        return AlertOutcome.HasWorsened(before, current)
+        return IsNews(before, current)
             ? alert with { View = WithPeak(view) with { AcknowledgedBy = null }, Told = Raised(alert.Told) }
             : alert with { View = view };
     }

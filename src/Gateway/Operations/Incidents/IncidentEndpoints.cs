@@ -51,7 +51,7 @@ internal static class IncidentEndpoints
         incidents.MapOperation(HttpMethods.Get, One + "/timeline", GetIncidentTimeline, Finding);
         incidents.MapOperation(HttpMethods.Get, One + "/report", ExportIncident, Finding).Produces<Stream>(StatusCodes.Status200OK, Markdown);
         incidents.MapOperation(HttpMethods.Post, One + "/acknowledge", AcknowledgeIncident, [.. Finding, ApiProblems.LimitReached])
-            .WithMetadata(ReasonHeader.Doc, new ChangesBesideTheLog()).AcceptsBack(typeof(IncidentDetails));
+            .WithMetadata(ReasonHeader.Doc, new ChangesBesideTheLog());
         incidents.MapOperation(HttpMethods.Post, One + "/notes", AddIncidentNote, [.. Finding, ApiProblems.LimitReached, ApiProblems.IdempotencyKeyReused])
             .WithMetadata(WriteHeaders.IdempotencyKeyDoc, new ChangesBesideTheLog());
     }

@@ -132,8 +132,7 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             }
 
             var isAboutToEnd = remaining.TrueForAll(each => each.Alert is { Fires: true, IsEnding: true, IsOwn: true });
-            var isSilenced = remaining.TrueForAll(each => each.View.SilencedUntil is not null);
-            return isAboutToEnd || isSilenced || ToldOf(alert) == AlertRecord.PartlyResolved ? null : AlertRecord.PartlyResolved;
+            return isAboutToEnd || ToldOf(alert) == AlertRecord.PartlyResolved ? null : AlertRecord.PartlyResolved;
         }
 
         private IEnumerable<Candidate> RemainingWith(Candidate alert) => byIncident[alert.View.IncidentId]
@@ -202,14 +201,18 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
             _visible ??= ProblemGrouping.Combine(clusters.Where(cluster => !cluster.Alerts.Any(each => each.IsEnding))
                 .Select(cluster => cluster.Group.Only(IsVisible)).OfType<ProblemGroup>());
             var rest = _visible.FirstOrDefault(group => group.Key == ProblemGrouping.KeyOf(view.Problem))?.Message
-                ?? sameIncident.FirstOrDefault(each => each.Alert.Fires)?.View.Problem.Message;
+                ?? sameIncident.FirstOrDefault(each => each is { Alert.Fires: true, View.SilencedUntil: null })?.View.Problem.Message;
             if (rest is not null)
             {
                 yield return $"Still firing: {rest}";
             }
+            else if (sameIncident.Any(each => each.Alert.Fires))
+            {
+                yield return "The other alerts of the incident are silenced.";
+            }
             else if (sameIncident.FirstOrDefault() is { } held)
             {
-                yield return $"It comes and goes: {held.View.Problem.Message}";
+                yield return $"This may return: {AlertOutcome.Of(held.View).Problem.Message}";
             }
         }
 

@@ -102,10 +102,6 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     public static IEnumerable<Finding> NoSpareVoter(ClusterFacts facts) => facts.Topology switch
     {
         { Consortium: { } view } => ConsortiumRules.NoToleranceLeft(view),
-
-        // The alert continues through the outage, and must not keep counting the voters from before it.
-        { HasQuorum: false } when facts.Open.Any(alert => alert.State == AlertStates.Firing) =>
-            [new(WholeCluster, "Too few voters are healthy for a quorum.")],
         { HasQuorum: true, FaultTolerance: 0, Voters: > 2 and var voters, HealthyVoters: var healthy }
             when !facts.FailedVoters.Any(facts.IsOnlyUnreachableHere) =>
         [

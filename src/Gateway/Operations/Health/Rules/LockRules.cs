@@ -89,13 +89,18 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
         var waits = item?.Waits ?? [];
         var hold = item?.Holds is [var first, ..] ? first : null;
         var steps = state.Locks.History(name) is { } history ? history.Transitions.ToArray() : [];
-        return new(name, waits.Count, waits.Count == 0 ? default : Times.Of(waits.Min(wait => wait.Since)), hold?.Owner)
+        var duringHold = Array.FindAll(steps, step => step.Time > hold?.AcquiredAt);
+        var gaveUp = duringHold.Count(step => step.Kind is LockTransitionKind.GaveUp or LockTransitionKind.Withdrawn);
+
+        // Clients that time out and retry have been waiting since their first attempt.
+        var attempts = duringHold.Where(step => gaveUp > 1 && step.Kind == LockTransitionKind.Waiting).Select(step => step.Time);
+        var since = waits.Count == 0 ? default : Times.Of(waits.Select(wait => wait.Since).Concat(attempts).Min());
+        return new(name, waits.Count, since, hold?.Owner)
         {
             HeldSince = Times.Of(hold?.AcquiredAt),
             UsualWait = LockFacts.Usual(LockTransitionKind.Waiting, LockTransitionKind.Granted, steps),
             UsualHold = LockFacts.Usual(LockTransitionKind.Granted, LockTransitionKind.Released, steps),
-            GaveUp = steps.Count(step =>
-                step.Kind is LockTransitionKind.GaveUp or LockTransitionKind.Withdrawn && step.Time > hold?.AcquiredAt),
+            GaveUp = gaveUp,
             Freed = steps.LastOrDefault(step => step.Token != 0 && step.Kind
                 is LockTransitionKind.Released or LockTransitionKind.Forced or LockTransitionKind.Expired
                     or LockTransitionKind.SessionEnded),

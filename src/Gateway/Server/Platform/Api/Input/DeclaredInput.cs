@@ -54,11 +54,11 @@ internal sealed record ReturnedShape(HashSet<string> Names, int AlwaysPresent)
     }
 
     /// <summary>
-    /// Callers drop nulls and members that they do not need, so most members suffice. A single unread member was probably written
+    /// Callers drop nulls and members that they do not need, so half the members suffice. A single unread member was probably written
     /// by hand.
     /// </summary>
     /// <param name="given">All members of an object in a request.</param>
     /// <param name="unread">Those that the operation does not read.</param>
     public bool Matches(List<string> given, List<string> unread) =>
-        unread.Count > 1 && unread.Count(Names.Contains) > 1 && given.Count(Names.Contains) > AlwaysPresent / 2;
+        unread.Count > 1 && unread.Count(Names.Contains) > 1 && 2 * given.Count(Names.Contains) >= AlwaysPresent;
 }
