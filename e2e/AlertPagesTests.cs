@@ -31,7 +31,8 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
         var group = tab.Row("alert-group", ProblemKinds.QueueUnattended);
         await Expect(group).ToContainTextAsync("264 queues");
         await Expect(group.GetByTestId("alert-group-toggle")).ToHaveTextAsync("40 alerts");
-        await Expect(tab.TestId("nav-alerts-badge")).ToHaveTextAsync(new Regex(@"^\d$"));
+        await Expect(tab.TestId("nav-alerts-badge")).ToHaveTextAsync(new Regex(@"^4\d$"));
+        await Expect(tab.TestId("headline")).ToHaveTextAsync(new Regex(@"^\s*4\d open incidents"));
         await Axe.InspectAsync(tab, "alerts-grouped");
 
         await group.GetByTestId("alert-group-silence").ClickAsync();

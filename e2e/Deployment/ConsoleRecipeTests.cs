@@ -55,6 +55,10 @@ public sealed class ConsoleRecipeTests
             export PAGERDUTY_URL='{pagerDuty.Address()}'
             quorate config apply '{Recipe}/quorate.yaml'
             """);
+
+        // The recipe pages only for critical alerts.
+        await CurlAsync(
+            "first", Routes.AlertRule(ProblemKinds.JobsFailed), "-X", "PUT", "--json", """{"severity":"critical"}""");
         await Deadlines.EventuallyAsync(() => Trigger() is not null, "the failed job is paged");
         var incidentKey = $"{Trigger()!["dedup_key"]}";
         var incident = incidentKey["quorate-".Length..];
