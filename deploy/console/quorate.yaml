@@ -1,4 +1,4 @@
-# For `quorate config apply`, which reads each variable from the environment. See docs/operations/sizing.md.
+# For `quorate config apply`, which reads each variable from the environment. See docs/operations/console-recipe.md.
 systems:
   jobs:
     # rediss://quorate:PASSWORD@redis.example.org:6379?ca=/trust/ca.crt&allow=retry-jobs

@@ -1,4 +1,4 @@
-# Helm values for a highly available console for your Redis and Kafka. See docs/operations/sizing.md.
+# Helm values for a highly available console for your Redis and Kafka. See docs/operations/console-recipe.md.
 image:
   registry: registry.example.org
 

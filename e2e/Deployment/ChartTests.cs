@@ -29,7 +29,7 @@ public sealed class ChartTests
     [HelmFact]
     public async Task CommandsOfTheManual_render() => Assert.Matches("registry.example.org/quorate/node.*kind: CronJob", await Terminal.RunAsync(gateway: null, script: $"""
         cd '{Paths.Repository}'
-        sed -nE 's/ --reuse-values//; s/^helm (install|upgrade)/helm template/p' docs/operations/deploy.md docs/operations/backup.md docs/operations/sizing.md | sh -e
+        sed -nE 's/ --reuse-values//; s/^helm (install|upgrade)/helm template/p' docs/operations/deploy.md docs/operations/backup.md docs/operations/console-recipe.md | sh -e
         """));
 
     [HelmFact]

@@ -13,8 +13,7 @@ public sealed partial class LinkTests
         var links = (from document in Documents() from link in LinksOf(document) select (document, link.File, link.Anchor)).ToList();
         var broken =
             from link in links
-            let path = Path.Combine(Repository.Root, link.File)
-            where !Path.Exists(path) || (link.Anchor is not null && !(File.Exists(path) && AnchorsOf(link.File).Contains(link.Anchor)))
+            where !Exists(link.File, link.Anchor)
             select $"{link.document}: {link.File}#{link.Anchor}";
 
         Assert.Contains(links, link => link.Anchor is not null);
@@ -22,11 +21,39 @@ public sealed partial class LinkTests
     }
 
     [Fact]
+    public void Links_OfEarlierReleases_StillWork() => AssertExist(Repository.Read("tests/Architecture.Tests/released-links.txt"));
+
+    /// <summary>Users read these files, and Helm and Prometheus print them.</summary>
+    [Fact]
+    public void Links_InDeploymentFiles_LeadToFilesAndHeadings() =>
+        AssertExist(string.Join('\n', Repository.Files("deploy").Append("docker-compose.yml").Select(Repository.Read)));
+
+    [Fact]
     public void Pages_OfTheManual_AreInAnIndex()
     {
         var indexed = LinksOf(Index).Concat(LinksOf("docs/internals/decisions.md")).Select(link => link.File);
 
         Assert.Empty(Repository.Files("docs", "*.md").Except(indexed).Except([Index]));
+    }
+
+    private static void AssertExist(string text)
+    {
+        var links = PathFromRoot().Matches(text).Select(link => link.Value.Split('#')).ToList();
+        var broken = links.Where(link => !Exists(link[0], link.ElementAtOrDefault(1))).Select(link => string.Join('#', link));
+
+        Assert.NotEmpty(links);
+        Assert.False(broken.Any(), string.Join('\n', broken));
+    }
+
+    private static bool Exists(string file, string? anchor)
+    {
+        var path = Path.Combine(Repository.Root, file);
+        if (anchor is null)
+        {
+            return Path.Exists(path);
+        }
+
+        return File.Exists(path) && AnchorsOf(file).Contains(anchor);
     }
 
     /// <summary>Hidden folders hold tools and caches; <c>.github</c> is ours.</summary>
@@ -51,6 +78,9 @@ public sealed partial class LinkTests
 
     [GeneratedRegex(@"\]\(([^)]+)\)")]
     private static partial Regex Link();
+
+    [GeneratedRegex(@"(?<![\w/])docs/[\w/.-]+\.md(#[\w-]+)?")]
+    private static partial Regex PathFromRoot();
 
     [GeneratedRegex("^#+ (.+)$", RegexOptions.Multiline)]
     private static partial Regex Heading();

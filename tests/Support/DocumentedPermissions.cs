@@ -3,7 +3,7 @@ namespace Quorate.Testing;
 /// <summary>Reads permissions from the tables of the manual, so that tests connect with exactly what users are told to grant.</summary>
 internal static class DocumentedPermissions
 {
-    public const string Systems = "operations/external-systems.md";
+    public const string Systems = "operations/system-permissions.md";
     public const string LogBackends = "operations/log-backends.md";
 
     /// <summary>The code spans in one column of the row for a purpose.</summary>

@@ -261,7 +261,7 @@ internal static class GatewaySettings
     public static readonly FlagSetting ArchiveAuditWrites = new("Archive:AuditWrites", false, "Also archive one audit record per ordinary write.");
 
     public static readonly ListSetting Channels = new(
-        Secrets.AlertChannels, '\n', "[Notification channels](../operations/monitoring.md#notification-channels).")
+        Secrets.AlertChannels, '\n', "[Notification channels](../operations/notifications.md).")
     { IsSecret = true };
 
     public static readonly TextSetting AlertsConsoleUrl = new(
