@@ -8,94 +8,94 @@ internal enum Mutation : byte
 {
     None = 0,
 
-    /// <summary>An entry of an earlier term counts as committed once a majority has it (Raft figure 8).</summary>
+    /// <summary>An entry from an earlier term is committed once a majority has it (Raft figure 8).</summary>
     CommitPriorTermByCounting,
 
-    /// <summary>A node forgets with a crash whom it voted for.</summary>
+    /// <summary>A vote is lost in a crash.</summary>
     VoteNotPersisted,
 
-    /// <summary>A node that lost its disk takes part as if nothing had happened.</summary>
+    /// <summary>A node that lost its disk votes under its old identity.</summary>
     EmptyNodeVotes,
 
-    /// <summary>A new leader answers reads before it knows how far its predecessors committed.</summary>
+    /// <summary>A new leader serves reads before its first commit.</summary>
     ReadBeforeFirstCommit,
 
-    /// <summary>An append that arrives late takes back what a newer one brought.</summary>
+    /// <summary>A delayed append truncates newer entries.</summary>
     TruncateAfterStaleAppend,
 
-    /// <summary>Several members change at once without a joint configuration between.</summary>
+    /// <summary>Several members change without joint consensus.</summary>
     SingleStepDoubleChange,
 
-    /// <summary>A lease is counted from the answers instead of from when the question left.</summary>
+    /// <summary>The leader's lease starts when responses arrive, not when heartbeats were sent.</summary>
     LeaseFromReply,
 
-    /// <summary>Votes and acknowledgements leave before the disk has what they promise.</summary>
+    /// <summary>Votes and acknowledgements are sent before fsync.</summary>
     AckBeforeFsync,
 
-    /// <summary>A snapshot is written from a state that goes on changing.</summary>
+    /// <summary>A snapshot is written from a state that is still changing.</summary>
     SnapshotRacesLog,
 
-    /// <summary>A write that comes again is applied again.</summary>
+    /// <summary>A retried write is applied again.</summary>
     RetryAppliedTwice,
 
-    /// <summary>A lock counts as expired, and is given to the next, before its time is over.</summary>
+    /// <summary>A lock is granted to the next waiter before it expires.</summary>
     LockRegrantedEarly,
 
-    /// <summary>A message that was acked goes back into its queue.</summary>
+    /// <summary>An acknowledged message returns to its queue.</summary>
     AckedMessageRedelivered,
 
-    /// <summary>What a leader misses of the time while its process is stopped does not count for its lease.</summary>
+    /// <summary>A lease does not expire while the process is paused.</summary>
     LeaseStandsStill,
 
-    /// <summary>Whatever lasts for a while is measured with the leader's wall clock.</summary>
+    /// <summary>Leases use the leader's wall clock.</summary>
     LeaseByWallClock,
 
-    /// <summary>A gateway takes a late refusal of an earlier attempt for one of the last, and hands over again what the leader has already.</summary>
+    /// <summary>A delayed rejection of an earlier attempt causes a write to be proposed again.</summary>
     LateRefusalBelieved,
 
-    /// <summary>A voter whose leaving is in its log and not committed does not stand, though nobody else can win.</summary>
+    /// <summary>A departing voter does not campaign, although no other node can win.</summary>
     LeavingVoterAbstains,
 
-    /// <summary>A transaction of which a part is refused does the rest.</summary>
+    /// <summary>A transaction with a rejected operation applies the other operations.</summary>
     TransactionInParts,
 
-    /// <summary>Whoever stands in an election leads it, though somebody leads already, in the same term.</summary>
+    /// <summary>Every candidate is told that it leads.</summary>
     CandidateJoinsLeader,
 
-    /// <summary>An event that a rule keeps from everybody takes a number all the same.</summary>
+    /// <summary>A dropped event consumes an id.</summary>
     DroppedEventNumbered,
 
-    /// <summary>A watch that was cut goes on one revision after the one that it was told last.</summary>
+    /// <summary>A resumed watch skips one revision.</summary>
     WatchSkipsRevision,
 
-    /// <summary>Permits of a rate limit that were used are free at once.</summary>
+    /// <summary>Used rate-limit permits become available immediately.</summary>
     UsedPermitsFree,
 
-    /// <summary>Whoever goes away while its request is granted keeps what it never knew of.</summary>
+    /// <summary>A caller that disconnects during a grant keeps the grant.</summary>
     GrantOutlivesWithdrawal,
 
-    /// <summary>A counter is added to beyond its bounds.</summary>
+    /// <summary>A counter exceeds its bounds.</summary>
     BoundIgnored,
 
-    /// <summary>A key is written for a session that is over.</summary>
+    /// <summary>A key is written to a session that has ended.</summary>
     KeyOutlivesSession,
 
-    /// <summary>A barrier opens when one party is still missing.</summary>
+    /// <summary>A barrier opens with one party missing.</summary>
     BarrierOpensEarly,
 
-    /// <summary>A node says that it understands commands that it does not.</summary>
+    /// <summary>A node claims to support commands that it does not.</summary>
     FormatNotUnderstood,
 
-    /// <summary>A report with an earlier token completes the step.</summary>
+    /// <summary>A report with an old token completes a step.</summary>
     LateReportAccepted,
 
-    /// <summary>A step that was reported as done goes back into its queue.</summary>
+    /// <summary>A completed step returns to its queue.</summary>
     FinishedStepRunsAgain,
 
-    /// <summary>A proposal commits when one vote is still missing.</summary>
+    /// <summary>A change proposal commits with one vote missing.</summary>
     ProposalCommitsEarly,
 
-    /// <summary>A proposal commits without its change.</summary>
+    /// <summary>A change proposal commits without its change.</summary>
     ProposedChangeDropped,
 
     /// <summary>A partial post credits the whole reserved amount, but debits only the posted part.</summary>

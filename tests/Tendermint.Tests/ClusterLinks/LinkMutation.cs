@@ -4,21 +4,38 @@ using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 
-/// <summary>What must hold for two linked clusters. docs/internals/simulation.md describes each.</summary>
+/// <summary>What must hold for two linked clusters.</summary>
 public enum LinkInvariant
 {
+    /// <summary>The target queue gets each message at most once, in the order of sending.</summary>
     DeliveredOnceInOrder,
+
+    /// <summary>No delivered message is also a dead letter at its sender.</summary>
     NeverBoth,
+
+    /// <summary>Each message is waiting, delivered or returned.</summary>
     NeverLost,
+
+    /// <summary>Each delivered message was sent on that link, and no forgery freezes a link.</summary>
     OnlyAuthentic,
+
+    /// <summary>After every step, the users' balances in both clusters and the credit in transit have a constant sum.</summary>
     CreditIsConserved,
+
+    /// <summary>No link creates more credit than its limit.</summary>
     CreditIsLimited,
+
+    /// <summary>Two headers of one height, submitted together or separately, stop all deliveries.</summary>
     ConflictFreezes,
+
+    /// <summary>A replica that restarts from snapshots has the hash and size of one that never restarts.</summary>
     SameState,
+
+    /// <summary>An honest relay settles every packet within 60 rounds.</summary>
     Progress,
 }
 
-/// <summary>A bug that is injected into the links to verify the checks. docs/internals/simulation.md describes each.</summary>
+/// <summary>A bug that is injected into the links to verify the checks.</summary>
 public enum LinkMutation
 {
     None,

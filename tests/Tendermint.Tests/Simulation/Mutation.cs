@@ -1,34 +1,78 @@
 namespace Quorate.Tendermint.Tests.Simulation;
 
-/// <summary>A bug that is injected into the protocol to verify the checks. docs/internals/simulation.md describes each.</summary>
+/// <summary>A bug that is injected into the protocol to verify the checks.</summary>
 public enum Mutation
 {
     None,
+
+    /// <summary>Over half of the weight is a quorum.</summary>
     MajorityIsQuorum,
+
+    /// <summary>A quorum counts members instead of weight.</summary>
     WeightsIgnored,
+
+    /// <summary>A certificate may repeat a signer.</summary>
     SignerCountedTwice,
+
+    /// <summary>A locked member prevotes for any valid block.</summary>
     LockIgnored,
+
+    /// <summary>Prevotes from before a lock release it.</summary>
     OlderPrevotesUnlock,
+
+    /// <summary>A repeated proposal needs no prevotes.</summary>
     JustificationNotChecked,
+
+    /// <summary>A certificate of prevotes decides a block.</summary>
     PrevotesDecide,
+
+    /// <summary>One vote moves a member to a later round.</summary>
     OneVoteSkipsRounds,
+
+    /// <summary>Votes are not verified.</summary>
     VoteSignatureNotChecked,
+
+    /// <summary>Records are not verified.</summary>
     RecordSignatureNotChecked,
+
+    /// <summary>Votes are sent before they are durable.</summary>
     SendBeforeSave,
+
+    /// <summary>The member's own votes are not restored.</summary>
     VotesLostInCrash,
+
+    /// <summary>The lock is not restored.</summary>
     LockLostInCrash,
+
+    /// <summary>Lost votes, proposals and records are not relayed.</summary>
     NothingRelayed,
 
     // Bugs in proof of stake.
+
+    /// <summary>Weight is the whole bond.</summary>
     WeightNotCapped,
+
+    /// <summary>Carried fees vanish.</summary>
     FeeRemainderDropped,
+
+    /// <summary>Repeated evidence burns again.</summary>
     EvidenceCountsAgain,
+
+    /// <summary>Signatures are not checked.</summary>
     EvidenceNotVerified,
 
     // Bugs in motions and shares.
+
+    /// <summary>Idempotency keys are ignored.</summary>
     RetryVotesAgain,
+
+    /// <summary>Motions do not lapse.</summary>
     MotionOutlivesTarget,
+
+    /// <summary>Only the journal keeps ids.</summary>
     TransferIdsShared,
+
+    /// <summary>A run's starter pays for signals.</summary>
     ReceiverCharged,
 }
 
