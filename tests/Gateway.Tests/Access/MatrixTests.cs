@@ -1,6 +1,5 @@
 using System.Net;
 using System.Reflection;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Routing;
@@ -8,6 +7,7 @@ using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.AspNetCore.StaticAssets;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Tests.Reference;
 
 namespace Quorate.Gateway.Tests.Access;
 
@@ -18,6 +18,8 @@ public sealed class MatrixTests(PermissionCluster cluster)
 {
     /// <summary>Every name in a request is "1": the first of these developers owns it, the second does not.</summary>
     private static readonly string[] Roles = ["metrics", "viewer", "developer:1", "developer:2", "developer", "operator", "admin"];
+
+    private static readonly string[] RoleLabels = ["metrics", "viewer", "*own*", "*other*", "developer", "operator", "admin"];
 
     private static readonly Dictionary<string, string> Conditions = new()
     {
@@ -31,11 +33,11 @@ public sealed class MatrixTests(PermissionCluster cluster)
     };
 
     [Fact]
-    public async Task Roles_AtEachRouteTopicAndPartOfATransaction_MayWhatTheManualSays()
+    public async Task GeneratedMatrix_OfEachRouteTopicAndPartOfATransaction_IsCurrent()
     {
         using var http = new HttpClient { BaseAddress = cluster.Gateway.Address };
         var tokens = await Task.WhenAll(Roles.Select(role => cluster.TokenAsync(role)));
-        var table = new StringBuilder();
+        var outcomes = new List<Outcome>();
         var routes = cluster.Gateway.Endpoints.OfType<RouteEndpoint>().Where(route => PathOf(route).Split('/')[1] is "api" or "_api" or "metrics");
         foreach (var route in routes.OrderBy(route => $"{route.RoutePattern.RawText!.TrimEnd('/')} {MethodOf(route)}", StringComparer.Ordinal))
         {
@@ -51,13 +53,13 @@ public sealed class MatrixTests(PermissionCluster cluster)
         var families = cluster.Gateway.Service<IEnumerable<ITopicFamily>>();
         foreach (var topic in Topics.All.Concat(families.Select(family => family.Prefix + parameters.First(family.Accepts))))
         {
-            await RowAsync($"topic `{topic}`", "", async token => await cluster.SnapshotAsync(token, topic) is not null);
+            await RowAsync($"`{topic}`", "Live topic", async token => await cluster.SnapshotAsync(token, topic) is not null);
         }
 
         foreach (var type in typeof(Operation).GetCustomAttributes<JsonDerivedTypeAttribute>().Select(derived => derived.DerivedType).OrderBy(type => type.Name, StringComparer.Ordinal))
         {
             var part = JsonSerializer.Serialize(Sample(type), type, ContractJson.Options);
-            await RowAsync($"operation `{type.Name}`", "", async token =>
+            await RowAsync($"`{type.Name}`", "Operation of a transaction or batch", async token =>
             {
                 var may = await MayAsync(token, "POST", Routes.Batch, $$"""{"operations":[{{part}}]}""");
                 foreach (var branch in (string[])["then", "else"])
@@ -73,20 +75,21 @@ public sealed class MatrixTests(PermissionCluster cluster)
 
         foreach (var name in typeof(TransactionCompare).GetProperties().Where(member => member.IsDefined(typeof(NameAttribute))).Select(member => member.Name))
         {
-            await RowAsync($"condition on `{name}`", "", token => MayAsync(token, "POST", Routes.Transactions, $$"""{"compare":[{{Conditions[name]}}],"then":[]}"""));
+            var transaction = $$"""{"compare":[{{Conditions[name]}}],"then":[]}""";
+            await RowAsync($"`{name}`", "Condition of a transaction", token => MayAsync(token, "POST", Routes.Transactions, transaction));
         }
 
-        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs/reference/permissions.md"));
-        var (found, file) = (manual[..(manual.LastIndexOf("---|\n", StringComparison.Ordinal) + "---|\n".Length)] + table,
-            Path.Combine(AppContext.BaseDirectory, "permissions.found.md"));
-        await File.WriteAllTextAsync(file, found);
-        Assert.True(manual == found, $"Who may do what has changed. If it is meant so, copy {file} to docs/reference/permissions.md.");
+        var rows = outcomes.GroupBy(outcome => (outcome.Needs, outcome.Allowed), outcome => outcome.Request)
+            .OrderBy(group => !group.Key.Needs.StartsWith('`')).ThenBy(group => group.Key.Needs, StringComparer.Ordinal)
+            .Select(group => new[] { group.Key.Needs, group.Key.Allowed, string.Join(", ", group) });
+        GeneratedFile.AssertTables("docs/reference/permissions.md", "\n" + GeneratedFile.Table(["Needs", "Roles", "Requests"], rows));
 
         async Task RowAsync(string what, string needs, Func<string, Task<bool>> may)
         {
             var answers = await Task.WhenAll(tokens.Select(may));
             Assert.True(answers[^1], $"Nobody may use {what}.");
-            table.Append($"| {what} | {needs} | {string.Join(" | ", answers.Select(allowed => allowed ? "yes" : "–"))} |\n");
+            var allowed = answers.Contains(false) ? string.Join(", ", RoleLabels.Where((_, role) => answers[role])) : "All";
+            outcomes.Add(new Outcome(what, needs, allowed));
         }
 
         async Task<bool> MayAsync(string token, string method, string path, string? body = null) => await AskAsync(token, method, path, body) is not (HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized);
@@ -139,4 +142,6 @@ public sealed class MatrixTests(PermissionCluster cluster)
         : type == typeof(IReadOnlyList<string>) ? new[] { "1-1" }
         : type == typeof(IReadOnlyList<NewQueueMessage>) ? new[] { new NewQueueMessage(JsonElement.Parse("1")) }
         : Activator.CreateInstance(type, [.. type.GetConstructors()[0].GetParameters().Select(member => member.HasDefaultValue ? member.DefaultValue : Sample(member.ParameterType))])!;
+
+    private sealed record Outcome(string Request, string Needs, string Allowed);
 }

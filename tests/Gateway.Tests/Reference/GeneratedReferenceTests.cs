@@ -4,12 +4,13 @@ using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Microsoft.Extensions.Logging;
 using Quorate.Gateway.Api.Problems;
+using Quorate.Gateway.Tests.Compatibility.Names;
 using Quorate.Node.Commands;
 using static Quorate.Gateway.Tests.Reference.GeneratedFile;
 
 namespace Quorate.Gateway.Tests.Reference;
 
-/// <summary>Generates the reference pages for errors, node options and log events. <see cref="MetricsReference"/> needs a running gateway.</summary>
+/// <summary>Generates the lists of the manual that need no running gateway. <see cref="MetricsReference"/> needs one.</summary>
 public sealed class GeneratedReferenceTests
 {
     private const BindingFlags AnyStatic = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
@@ -59,6 +60,27 @@ public sealed class GeneratedReferenceTests
 
         Assert.Empty(events.GroupBy(each => each.Log.EventId, each => each.Name).Where(same => same.Count() > 1).Select(same => string.Join(" = ", same)));
         AssertTables("docs/reference/log-events.md", Section("Events", ["Id", "Name", "Level", "Message"], rows));
+    }
+
+    [Fact]
+    public void DecisionIndex_IsCurrent()
+    {
+        var entries =
+            from file in Directory.GetFiles(Path.Combine(NameList.Repository, "docs", "adr"), "*.md").Order(StringComparer.Ordinal)
+            let heading = File.ReadLines(file).First().TrimStart('#', ' ').Split(' ', 2)
+            select $"{heading[0]} [{heading[1]}](../adr/{Path.GetFileName(file)})\n";
+
+        AssertTables("docs/internals/decisions.md", $"\n{string.Concat(entries)}");
+    }
+
+    /// <summary><see cref="PublicNamesTests"/> checks that the console has each of these ids.</summary>
+    [Fact]
+    public void TestIds_AreCurrent()
+    {
+        var rows = NameList.All.Select(line => line.Split(' ')).Where(words => words[0] == "testid").Select(words => words[1])
+            .Order(StringComparer.Ordinal).GroupBy(id => id.Split('-')[0]).Select(ids => new[] { CodeList(ids) });
+
+        AssertTables("docs/internals/ui-test-ids.md", Section("All ids", ["Ids with the same first word"], rows));
     }
 
     private static string Parameters(Command command) => Table(
