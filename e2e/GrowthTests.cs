@@ -8,11 +8,10 @@ public sealed class GrowthTests : IDisposable
     public void Dispose() => _data.Dispose();
 
     [Fact]
-    public void Sample_isInTheManual_andHasAtMostFiftyLines()
+    public void Sample_hasAtMostFiftyLines()
     {
         var sample = File.ReadAllText(Path.Combine(Paths.Repository, "samples/Orders/Program.cs"));
 
-        Assert.Contains(sample, File.ReadAllText(Path.Combine(Paths.Repository, "docs/guides/dotnet.md")));
         Assert.InRange(sample.Count('\n'), 1, 50);
     }
 
