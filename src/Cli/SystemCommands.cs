@@ -29,9 +29,10 @@ internal static class SystemCommands
     private static readonly Option<string> Field = Flag<string>("--field", "Only records with this JSON field: customer.id or customer.id=7.");
     private static readonly Option<string> Text = Flag<string>("--text", "Only records that contain this string, ignoring case.");
 
-    public static Command Create() => new("system", "Lists attached systems, and uses their records, values, channels and locks.")
+    public static Command Create() => new("system", "Lists and repairs attached systems, and uses their records, values, channels and locks.")
     {
         new Command("list", "Lists the systems, their state, and what each allows.").Runs(ListAsync),
+        ActionCommand.Create(),
         new Command("produce", "Writes records, and prints their positions.")
         {
             Name, Topic, Value, Key, NewHeaders, Partition, Base64, Lines, Tombstone,
