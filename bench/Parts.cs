@@ -115,7 +115,7 @@ internal sealed class Parts(Lineup lineup, BenchOptions options)
                 Progress.Say($"  {peer.Name}, {stage.Name}: {Numbers.Show(stage.Accepted)} accepted/s, {Numbers.Show(stage.Refused)} refused/s, at most {Numbers.Show(stage.PeakMb)} MB");
                 rows.Add(
                 [
-                    peer.Name, stage.Name, Numbers.Show(stage.Clients), Numbers.Show(stage.Accepted), Numbers.Show(stage.Refused), Numbers.Show(stage.Other),
+                    peer.Name, stage.Name, Numbers.Show(stage.Clients), Numbers.Show(stage.Accepted), Numbers.Show(stage.Refused), stage.Other,
                     Numbers.Show(stage.FirstHalfMb), Numbers.Show(stage.PeakMb),
                 ]);
             }
@@ -125,7 +125,7 @@ internal sealed class Parts(Lineup lineup, BenchOptions options)
             "Memory under a flood",
             [],
             [$"Values of 1 MB that overwrite four keys, {2 * options.Seconds} s per stage, from clients on this machine that never wait. Memory is resident, of all processes of the system together."],
-            new Table(["System", "Stage", "Clients", "Accepted/s", "429/s", "Other answers", "Most in the first half, MB", "Most, MB"], rows));
+            new Table(["System", "Stage", "Clients", "Accepted/s", "429/s", "Other outcomes", "Most in the first half, MB", "Most, MB"], rows));
     }
 
     public async Task<Section> FailoverAsync(CancellationToken cancel)

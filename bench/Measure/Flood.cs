@@ -1,7 +1,8 @@
+using System.Collections.Concurrent;
 using System.Globalization;
-using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using System.Text.Json;
 using Quorate.Bench.Peers;
 using Quorate.Contracts;
 
@@ -20,12 +21,14 @@ internal sealed class Flood(IReadOnlyList<PeerProcess> processes, Uri gateway)
     /// <summary>Overwritten again and again, so that the state stays small.</summary>
     private const int Keys = 4;
     private const int BodyBytes = 1_000_000;
+    private const string Accepted = "200";
+    private const string Refused = "429";
     private static readonly TimeSpan Sample = TimeSpan.FromMilliseconds(250);
     private static readonly byte[] Body = Encoding.UTF8.GetBytes($$"""{"value":"{{new string('x', BodyBytes)}}"}""");
 
     public async Task<IReadOnlyList<FloodStage>> MeasureAsync(TimeSpan duration, CancellationToken cancel)
     {
-        var stages = new List<FloodStage> { new("at rest", 0, 0, 0, 0, Resident(), Resident()) };
+        var stages = new List<FloodStage> { new("at rest", 0, 0, 0, "none", Resident(), Resident()) };
         stages.Add(await StageAsync("1x", FewClients, chunked: false, duration, cancel));
         stages.Add(await StageAsync("10x", ManyClients, chunked: false, duration, cancel));
         stages.Add(await StageAsync("10x, chunked", ManyClients, chunked: true, duration, cancel));
@@ -37,7 +40,7 @@ internal sealed class Flood(IReadOnlyList<PeerProcess> processes, Uri gateway)
         using var http = new HttpClient(new SocketsHttpHandler { MaxConnectionsPerServer = clients }) { BaseAddress = gateway };
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         end.CancelAfter(duration);
-        var counts = new Dictionary<HttpStatusCode, int>();
+        var counts = new ConcurrentDictionary<string, int>();
         var work = Enumerable.Range(0, clients).Select(number => Task.Run(() => SendAsync(http, number, chunked, counts, end.Token), cancel)).ToArray();
         var (first, peak) = (0.0, 0.0);
         for (var i = 0; !end.IsCancellationRequested; i++)
@@ -49,12 +52,15 @@ internal sealed class Flood(IReadOnlyList<PeerProcess> processes, Uri gateway)
         }
 
         await Task.WhenAll(work);
-        var ok = counts.GetValueOrDefault(HttpStatusCode.OK);
-        var refused = counts.GetValueOrDefault(HttpStatusCode.TooManyRequests);
-        return new FloodStage(name, clients, ok / duration.TotalSeconds, refused / duration.TotalSeconds, counts.Values.Sum() - ok - refused, first, peak);
+        var accepted = counts.GetValueOrDefault(Accepted) / duration.TotalSeconds;
+        var refused = counts.GetValueOrDefault(Refused) / duration.TotalSeconds;
+        var others = counts.Where(each => each.Key is not (Accepted or Refused)).OrderByDescending(each => each.Value)
+            .Select(each => $"{each.Value} × {each.Key}").DefaultIfEmpty("none");
+        return new FloodStage(name, clients, accepted, refused, string.Join("; ", others), first, peak);
     }
 
-    private static async Task SendAsync(HttpClient http, int number, bool chunked, Dictionary<HttpStatusCode, int> counts, CancellationToken end)
+    private static async Task SendAsync(
+        HttpClient http, int number, bool chunked, ConcurrentDictionary<string, int> counts, CancellationToken end)
     {
         while (!end.IsCancellationRequested)
         {
@@ -63,11 +69,29 @@ internal sealed class Flood(IReadOnlyList<PeerProcess> processes, Uri gateway)
                 Content = new ByteArrayContent(Body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } },
             };
             request.Headers.TransferEncodingChunked = chunked;
+            counts.AddOrUpdate(await OutcomeOfAsync(http, request), 1, (_, count) => count + 1);
+        }
+    }
+
+    /// <summary>The status, with the error code if it is unexpected, or the exception if there is no response.</summary>
+    private static async Task<string> OutcomeOfAsync(HttpClient http, HttpRequestMessage request)
+    {
+        try
+        {
             using var response = await http.SendAsync(request, CancellationToken.None);
-            lock (counts)
+            var status = response.StatusCode.ToString("D");
+            if (status is Accepted or Refused || response.Content.Headers.ContentType?.MediaType != "application/problem+json")
             {
-                counts[response.StatusCode] = counts.GetValueOrDefault(response.StatusCode) + 1;
+                return status;
             }
+
+            var problem = JsonElement.Parse(await response.Content.ReadAsStringAsync());
+            return $"{status} {problem.GetProperty("code")} ({problem.GetProperty("detail")})";
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        {
+            var cause = error.GetBaseException();
+            return $"{cause.GetType().Name} ({cause.Message})";
         }
     }
 
@@ -76,7 +100,7 @@ internal sealed class Flood(IReadOnlyList<PeerProcess> processes, Uri gateway)
         CultureInfo.InvariantCulture) * 1024 / 1e6);
 }
 
-/// <param name="Other">Answers that were neither success nor 429.</param>
+/// <param name="Other">The number of each outcome that was neither success nor 429.</param>
 /// <param name="FirstHalfMb">Most resident memory of all processes in the first half of the stage, megabytes of 10^6 bytes.</param>
 /// <param name="PeakMb">The same over the whole stage: memory that goes on growing shows as the difference.</param>
-internal sealed record FloodStage(string Name, int Clients, double Accepted, double Refused, int Other, double FirstHalfMb, double PeakMb);
+internal sealed record FloodStage(string Name, int Clients, double Accepted, double Refused, string Other, double FirstHalfMb, double PeakMb);
