@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Quorate.Core.Clocks;
-using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Quotas;
@@ -105,8 +103,7 @@ public sealed partial class ClusterClient
                 throw new OverloadedException();
             }
 
-            Add(write);
-            Send(write);
+            SendOrHold(write);
             return write;
         }
     }
@@ -141,12 +138,13 @@ public sealed partial class ClusterClient
         if (CanSend)
         {
             // A copy: a node in this process may refuse at once.
-            foreach (var write in _pending.Values.Where(write => write.SentTerm is null).ToArray())
+            foreach (var write in _pending.Values.Where(write => write is { SentTerm: null, IsHeld: false }).ToArray())
             {
                 Send(write);
             }
         }
 
+        SendHeld();
         SendReads();
     }
 
@@ -193,6 +191,7 @@ public sealed partial class ClusterClient
     {
         var found = _pending.Remove(number, out write);
         _pendingBytes -= write?.Bytes.Length ?? 0;
+        EndHold(write);
         return found;
     }
 
@@ -210,6 +209,7 @@ public sealed partial class ClusterClient
             return;
         }
 
+        NoteAnswer();
         WriteLatency.Add(Stopwatch.GetElapsedTime(write.StartedAt));
 
         if (result is IQueuedResult queued && write.Command is IWaitingCommand { WaitMs: var waitMs })
@@ -238,6 +238,7 @@ public sealed partial class ClusterClient
     {
         foreach (var write in _pending.Values.Where(write => write.Deadline <= now).ToArray())
         {
+            var isShed = write.IsHeld && HasCommittedSince(write);
             TryTake(write.Number, out _);
             if (write.Command is RequestWithdraw withdraw)
             {
@@ -246,7 +247,7 @@ public sealed partial class ClusterClient
                 continue;
             }
 
-            write.Fail(new NoQuorumException(write.MayHaveHappened));
+            write.Fail(isShed ? new OverloadedException() : new NoQuorumException(write.MayHaveHappened));
             GiveUp(write);
         }
 
@@ -303,92 +304,16 @@ public sealed partial class ClusterClient
     {
         foreach (var write in _pending.Values.Concat(_waiting.Values.SelectMany(wait => wait)))
         {
+            EndHold(write);
             write.Fail(new NoQuorumException(write.MayHaveHappened));
         }
 
         _pending.Clear();
+        _held.Clear();
         _pendingBytes = 0;
         _waiting.Clear();
         _withdrawal = null;
         _toWithdraw.Clear();
         FailReads();
-    }
-
-    /// <summary>A write on its way. Everything but the task is guarded by the client's lock.</summary>
-    private sealed class PendingWrite(ClusterClient client, long number, Command command, WriteOptions options, long deadline)
-    {
-        private readonly TaskCompletionSource<CommandResult> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        /// <summary>Of the last attempt: each has a number of its own.</summary>
-        public long Number { get; private set; } = number;
-
-        public byte[] Bytes { get; private set; } = Encode(client, number, command, options);
-
-        public long StartedAt { get; } = Stopwatch.GetTimestamp();
-
-        public Command Command { get; } = command;
-
-        /// <summary>As <see cref="Environment.TickCount64"/>.</summary>
-        public long Deadline { get; private set; } = deadline;
-
-        /// <summary>The term of the leader it was handed to; null while it is parked.</summary>
-        public Term? SentTerm { get; set; }
-
-        /// <summary>It was handed to a leader, perhaps to one before the present one.</summary>
-        public bool WasSent { get; set; }
-
-        public bool MayHaveHappened { get; set; }
-
-        public long? Ticket { get; private set; }
-
-        /// <summary>Where it waits: the end of its wait limit as the replicated state counts time, and as <see cref="Environment.TickCount64"/>.</summary>
-        public (LeaseTime Time, long Tick) Limit { get; private set; }
-
-        public Task<CommandResult> Task => _done.Task;
-
-        /// <summary>The version of the log's format that the bytes are for.</summary>
-        public int Format { get; private set; } = client._mirror.Formats.Version;
-
-        public void TakeNumber(long number)
-        {
-            Format = client._mirror.Formats.Version;
-            Number = number;
-            Bytes = Encode(client, number, Command, options);
-        }
-
-        public void Park()
-        {
-            SentTerm = null;
-            MayHaveHappened = false;
-        }
-
-        public void WaitFor(long ticket, (LeaseTime Time, long Tick) limit, long deadline)
-        {
-            Ticket = ticket;
-            Limit = limit;
-            Deadline = deadline;
-        }
-
-        public void Complete(CommandResult result) => _done.TrySetResult(result);
-
-        public void Fail(Exception error) => _done.TrySetException(error);
-
-        public void Abandon(CancellationToken token)
-        {
-            // Whoever was answered has to say so when the answer goes no further.
-            if (_done.TrySetCanceled(token))
-            {
-                client.Abandon(this);
-            }
-        }
-
-        public CommandEnvelope Envelope => EnvelopeOf(client, Number, Command, options);
-
-        private static byte[] Encode(ClusterClient client, long number, Command command, WriteOptions options) =>
-            client._encoder.Encode(EnvelopeOf(client, number, command, options));
-
-        private static CommandEnvelope EnvelopeOf(ClusterClient client, long number, Command command, WriteOptions options) =>
-            new(new RequestId(client._clientId, number), command, options.Session, options.IdempotencyKey, options.Reason, options.Fence, RequestWithdraw.IsFor(command),
-                command is { IsRenewal: true } and not ElectionCampaign || client._mirror.Formats.Version < FormatTable.SaysWhoActs ? null : options.Audit);
     }
 }
