@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
 
@@ -19,7 +18,6 @@ public sealed class ReadmeTests
         chat.Start();
         var blocks = Blocks("## Attach a Redis", "## Use the primitives");
         var script = $"""
-            cd '{gateway.Directory}'
             WEBHOOK_URL={webhook}
             {string.Concat(blocks[..^1])}
             await test -e notified
@@ -27,8 +25,7 @@ public sealed class ReadmeTests
             wait
             """;
 
-        var local = Regex.Replace(script, @"\b6390\b", $"{FreePort.Next()}").Replace(DefaultAddress, gateway.Address.Authority);
-        var tour = Terminal.RunAsync(local, gateway);
+        var tour = RunAsync(gateway, Regex.Replace(script, @"\b6390\b", $"{FreePort.Next()}"));
         var notification = ReceiveAsync(chat, "Start a mail worker.");
         try
         {
@@ -39,8 +36,21 @@ public sealed class ReadmeTests
             await File.WriteAllTextAsync(Path.Combine(gateway.Directory, "notified"), "");
         }
 
-        Assert.Matches("""smtp is down.*"changed":1.*"jid":"a1".*mail-waiting""", await tour);
+        Assert.Matches("""1 job +failed +ready.*Nothing was changed.*Jobs changed: 1\..*"jid":"a1".*mail-waiting""", await tour);
         Assert.Contains("sidekiq:mail", await notification);
+    }
+
+    [Fact]
+    public async Task Tour_withoutItsRedis_showsEachError_andEnds()
+    {
+        await using var gateway = await Gateway.StartAsDeliveredAsync(Gateway.StableLeader);
+        var blocks = Blocks("## Attach a Redis", "### Set up an alert")[1..];
+        var script = $"set +e; exec 2>&1\n{string.Concat(blocks)}true";
+
+        var output = await RunAsync(gateway, Regex.Replace(script, @"\b6390\b", $"{FreePort.Next()}"));
+
+        Assert.Contains(ErrorCodes.SystemUnavailable, output);
+        Assert.Equal(2, Regex.Count(output, "quorate: [^:]*'jobs'"));
     }
 
     [Fact]
@@ -100,21 +110,12 @@ public sealed class ReadmeTests
         }
     }
 
-    private static async Task<string> RunAsync(Gateway gateway, string commands)
+    /// <summary>The terminal already has <c>quorate</c>, so only the page's variables are set.</summary>
+    private static Task<string> RunAsync(Gateway gateway, string commands)
     {
-        var start = new ProcessStartInfo("bash", ["-e", "-o", "pipefail", "-c", commands.Replace(DefaultAddress, gateway.Address.Authority)])
-        {
-            WorkingDirectory = gateway.Directory,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var limit = new CancellationTokenSource(Deadlines.ProcessStart);
-        using var shell = Process.Start(start)!;
-        var errors = shell.StandardError.ReadToEndAsync(limit.Token);
-        var output = await shell.StandardOutput.ReadToEndAsync(limit.Token);
-        await shell.WaitForExitAsync(limit.Token);
-        Assert.True(shell.ExitCode == 0, $"exit code {shell.ExitCode} of: {commands}\n{await errors}");
-        return output;
+        var variables = Regex.Match(Blocks("## Start a cluster", "## Attach a Redis")[^1], "export .*").Value;
+        var script = $"cd '{gateway.Directory}'\n{variables}\n{commands}";
+        return Terminal.RunAsync(script.Replace(DefaultAddress, gateway.Address.Authority), gateway: null);
     }
 
     private static string[] Blocks(string first, string next) => Terminal.BlocksBetween("docs/getting-started.md", first, next, "");
