@@ -134,7 +134,7 @@ services:
     entrypoint: [sh, -ec]
     command:
       - |
-        until [ -s /gateway/admin-token ]; do sleep 1; done
+        for _ in $$(seq 120); do [ -s /gateway/admin-token ] && break; sleep 1; done
         QUORATE_TOKEN=$$(cat /gateway/admin-token) dotnet /app/quorate.dll config apply /quorate.yaml
     volumes: ["gateway1:/gateway:ro", "./deploy/compose/quorate.yaml:/quorate.yaml:ro,z"]
   workload:

@@ -21,7 +21,7 @@ trap 'stop; rm -rf "$work"' EXIT
 
 ready() {
   local address
-  address=$(grep -oEm1 'http://127\.0\.0\.1:[0-9]+' "$work/output") && curl -fs --noproxy '*' -o /dev/null "${address%%$'\n'*}/healthz/ready"
+  address=$(grep -oEm1 'http://127\.0\.0\.1:[0-9]+' "$work/output") && curl -fsS --noproxy '*' -o /dev/null "${address%%$'\n'*}/healthz/ready"
 }
 
 start() {
@@ -30,8 +30,9 @@ start() {
   dotnet run --project src/Gateway -- --urls http://127.0.0.1:0 </dev/null >"$work/output" 2>&1 &
   gateway=$!
   set +m
+  local end=$((SECONDS + 1800))
   until ready; do
-    kill -0 "$gateway" 2>/dev/null || { cat "$work/output"; exit 1; }
+    { kill -0 "$gateway" 2>/dev/null && ((SECONDS < end)); } || { cat "$work/output"; exit 1; }
     sleep 0.2
   done
 }

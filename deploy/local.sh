@@ -17,9 +17,9 @@ start() { # service, command
 }
 
 await() { # service, command that succeeds once it is up
-  local end=$((SECONDS + 120))
-  until "${@:2}" >/dev/null 2>&1; do
-    runs "$(<"$1.pid")" && ((SECONDS < end)) || fail "$1 did not come up. $PWD/$1.log ends with:"$'\n'"$(tail -n 5 "$1.log")"
+  local end=$((SECONDS + 120)) output
+  until output=$("${@:2}" 2>&1); do
+    runs "$(<"$1.pid")" && ((SECONDS < end)) || fail "$1 did not come up${output:+ ($output)}. $PWD/$1.log ends with:"$'\n'"$(tail -n 5 "$1.log")"
     sleep 0.3
   done
 }
@@ -40,7 +40,7 @@ stop() { # the last first, so that none misses what it needs
 
 runs() { grep -qx "$1" <<<"$(jobs -pr)"; }
 listens() { (: <>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
-ready() { curl -fs --noproxy '*' --max-time 5 --cacert secrets/ca.crt "$1/healthz/ready"; }
+ready() { curl -sS --fail-with-body --noproxy '*' --max-time 5 --cacert secrets/ca.crt "$1/healthz/ready"; }
 
 start_postgres() {
   local as=()

@@ -28,6 +28,7 @@ use_redis() {
 
 use_redis &
 until produce 200; do
+  ((SECONDS < 300)) || { echo "workload.sh: Kafka at $kafka did not accept records within 5 minutes." >&2 && exit 1; }
   sleep 2
 done
 

@@ -8,13 +8,21 @@ chain=http://127.0.0.1:$chain_port
 export QUORATE_HOME=$PWD
 trap 'jobs -p | xargs -r kill; wait' EXIT
 
+# Repeats a command until it succeeds, for as long as the gateway runs, and at most 5 minutes.
+await() {
+  local end=$((SECONDS + 300)) output
+  until output=$("$@" 2>&1); do
+    { kill -0 "$gateway" && ((SECONDS < end)); } || { echo "Gave up on '$*': $output" >&2 && exit 1; }
+    sleep 0.5
+  done
+}
 start() {
   quorate dev --context anchor --data data --urls "$api" --Deployment:Mode P2P --Consensus:Algorithm Byzantine "$@" >>gateway.log 2>&1 &
   gateway=$!
-  until quorate status --context anchor >/dev/null 2>&1; do kill -0 "$gateway" && sleep 0.5 || exit; done
+  await quorate status --context anchor
 }
 stop() { kill "$gateway" && { wait "$gateway" || true; }; }
-get() { curl -fsS -K data/curlrc "$api/api/v1/$1"; }
+get() { curl -sS --fail-with-body -K data/curlrc "$api/api/v1/$1"; }
 verify() { quorate verify "$@" --genesis data/genesis.json --context anchor --anchor-url "$chain" --anchor-account "$account"; }
 
 anvil --host 127.0.0.1 --port "$chain_port" --cache-path anvil-cache --quiet &
@@ -33,7 +41,8 @@ curl -fsS --retry 10 --retry-connrefused "$chain" -o /dev/null -H 'Content-Type:
 quorate kv put orders/17 '{"tons": 40}' --context anchor --receipt order.json
 
 # Exit code 75: no mined anchor covers the receipt yet.
-until verify order.json --save anchored.json; do [ $? -eq 75 ] && sleep 1 || exit; done
+end=$((SECONDS + 300))
+until verify order.json --save anchored.json; do [ $? -eq 75 ] && ((SECONDS < end)) && sleep 1 || exit; done
 
 stop
 rm -r data
@@ -44,7 +53,8 @@ quorate verify forged.json --genesis data/genesis.json >/dev/null
 echo "The forged receipt has valid signatures."
 if verify forged.json; then exit 1; fi
 echo "The anchor does not confirm it."
-until [[ $(get problems) = *anchor_conflict* ]]; do sleep 0.5; done
+has_conflict() { [[ $(get problems) = *anchor_conflict* ]]; }
+await has_conflict
 echo "The gateway reports anchor_conflict."
 
 stop

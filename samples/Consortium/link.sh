@@ -11,7 +11,11 @@ trap 'jobs -p | xargs -r kill; wait' EXIT
 start() {
   quorate dev --context "$1" --data "$1" --urls "http://127.0.0.1:$2" --Deployment:Mode P2P --Consensus:Algorithm Byzantine >>"$1.log" 2>&1 &
   gateway=$!
-  until quorate status --context "$1" >/dev/null 2>&1; do kill -0 "$gateway" && sleep 0.5 || exit; done
+  local end=$((SECONDS + 300))
+  until quorate status --context "$1" >/dev/null 2>&1; do
+    { kill -0 "$gateway" && ((SECONDS < end)); } || { tail "$1.log" >&2 && exit 1; }
+    sleep 0.5
+  done
 }
 trade() { quorate --context trade "$@"; }
 port() { quorate --context port "$@"; }

@@ -9,10 +9,11 @@ gateway=$!
 trap 'kill "$gateway"; wait' EXIT
 q() { quorate --context stake "$@"; }
 
-# Repeats a command until it succeeds, for as long as the gateway runs.
+# Repeats a command until it succeeds, for as long as the gateway runs, and at most 5 minutes.
 await() {
-  until "$@" >/dev/null 2>&1; do
-    kill -0 "$gateway"
+  local end=$((SECONDS + 300)) output
+  until output=$("$@" 2>&1); do
+    { kill -0 "$gateway" && ((SECONDS < end)); } || { echo "Gave up on '$*': $output" >&2 && exit 1; }
     sleep 0.2
   done
 }
@@ -32,7 +33,7 @@ q kv put paid/order "$(printf '%088d' 0 | tr 0 x)" >/dev/null
 q stake
 
 echo '# m4 signs conflicting votes. The members submit them, which burns its bonded and unbonding credit.'
-curl -fsS -K stake-data/curlrc "$url/api/v1/lab/nodes/m4/misbehave" --json '{"behavior": "equivocate"}' >/dev/null
+curl -fsS -K stake-data/curlrc "$url/api/v1/lab/nodes/m4/misbehave" --json '{"behavior": "equivocate"}' -o /dev/null
 slashed() { q stake | grep 'm4 was slashed'; }
 await slashed
 q stake
