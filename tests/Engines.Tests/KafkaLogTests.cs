@@ -2,7 +2,7 @@ namespace Quorate.Engines.Tests;
 
 public sealed class KafkaLogTests : EngineContract, IDisposable
 {
-    private readonly MockKafka _kafka = new();
+    private readonly MockKafka _kafka = MockKafka.Stoppable();
 
     public void Dispose() => _kafka.Dispose();
 

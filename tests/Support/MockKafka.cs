@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Confluent.Kafka;
@@ -15,6 +16,7 @@ internal sealed class MockKafka : IDisposable
     private const int AllBrokers = -1;
 
     private readonly nint _cluster;
+    private StoppablePort[]? _ports;
 
     // The package has several builds of the library: the one that the client has chosen.
     static MockKafka() => NativeLibrary.SetDllImportResolver(typeof(MockKafka).Assembly, (name, _, _) =>
@@ -28,10 +30,29 @@ internal sealed class MockKafka : IDisposable
 
     public IProducer<string, byte[]> Producer { get; } = new ProducerBuilder<string, byte[]>([new("test.mock.num.brokers", "3"), new("log_level", "0")]).Build();
 
-    public string Hosts => Marshal.PtrToStringUTF8(rd_kafka_mock_cluster_bootstraps(_cluster))!;
+    public string Hosts => _ports is null
+        ? Marshal.PtrToStringUTF8(rd_kafka_mock_cluster_bootstraps(_cluster))!
+        : string.Join(',', _ports.Select(port => $"127.0.0.1:{port.Port}"));
 
     /// <summary>As <c>Cluster:Log</c>.</summary>
     public string Log => $"kafka://{Hosts}?unsafe=true";
+
+    /// <summary>
+    /// A cluster whose brokers <see cref="SetUp"/> can stop. The mock's own function for that binds the broker's port again, and
+    /// aborts the process if the port is still in use, as it is while a child process that another test starts has a copy of it.
+    /// </summary>
+    public static MockKafka Stoppable(params string[] topics)
+    {
+        var mock = new MockKafka(topics);
+        mock._ports = [.. mock.Hosts.Split(',').Select(host => new StoppablePort(IPEndPoint.Parse(host)))];
+        mock.SetUp(true);
+        foreach (var (index, port) in mock._ports.Index())
+        {
+            rd_kafka_mock_broker_set_host_port(mock._cluster, index + 1, "127.0.0.1", port.Port);
+        }
+
+        return mock;
+    }
 
     public void Create(string topic, int partitions = 1, int copies = 3)
     {
@@ -45,8 +66,21 @@ internal sealed class MockKafka : IDisposable
     /// <param name="broker">From 1; -1: nobody.</param>
     public void Elect(string topic, int partition, int broker) => Check(rd_kafka_mock_partition_set_leader(_cluster, topic, partition, broker));
 
-    public void SetUp(bool isUp, int broker = AllBrokers) =>
-        Check(isUp ? rd_kafka_mock_broker_set_up(_cluster, broker) : rd_kafka_mock_broker_set_down(_cluster, broker));
+    public void SetUp(bool isUp, int broker = AllBrokers)
+    {
+        var ports = _ports ?? throw new InvalidOperationException($"Create the mock with {nameof(Stoppable)}.");
+        foreach (var port in broker == AllBrokers ? ports : [ports[broker - 1]])
+        {
+            if (isUp)
+            {
+                port.Start();
+            }
+            else
+            {
+                port.Stop();
+            }
+        }
+    }
 
     public void SetCoordinator(string group, int broker) => Check(rd_kafka_mock_coordinator_set(_cluster, "group", group, broker));
 
@@ -55,7 +89,14 @@ internal sealed class MockKafka : IDisposable
     /// <summary>Fails the next requests of one type, each with one of the errors.</summary>
     public void Fail(short apiKey, params ErrorCode[] errors) => rd_kafka_mock_push_request_errors_array(_cluster, apiKey, (nuint)errors.Length, errors);
 
-    public void Dispose() => Producer.Dispose();
+    public void Dispose()
+    {
+        Producer.Dispose();
+        foreach (var port in _ports ?? [])
+        {
+            port.Dispose();
+        }
+    }
 
     private static void Check(ErrorCode code)
     {
@@ -81,10 +122,7 @@ internal sealed class MockKafka : IDisposable
     private static extern ErrorCode rd_kafka_mock_partition_set_leader(nint cluster, string topic, int partition, int broker);
 
     [DllImport(Library)]
-    private static extern ErrorCode rd_kafka_mock_broker_set_up(nint cluster, int broker);
-
-    [DllImport(Library)]
-    private static extern ErrorCode rd_kafka_mock_broker_set_down(nint cluster, int broker);
+    private static extern void rd_kafka_mock_broker_set_host_port(nint cluster, int broker, string host, int port);
 
     [DllImport(Library)]
     private static extern ErrorCode rd_kafka_mock_broker_set_rtt(nint cluster, int broker, int ms);

@@ -19,7 +19,7 @@ public sealed class EngineTests
     [Fact]
     public async Task Gateways_OnKafka_ServeEverything()
     {
-        using var kafka = new MockKafka();
+        using var kafka = MockKafka.Stoppable();
         await ServeEverythingAsync(kafka.Log, ["broker-1", "broker-2", "broker-3"], () => kafka.SetUp(false));
     }
 
@@ -38,7 +38,7 @@ public sealed class EngineTests
     [Fact]
     public async Task Regions_WithATopicAndNoLink_ExchangeDocumentsAndBlobs_OverAnOutage()
     {
-        using var kafka = new MockKafka("regions");
+        using var kafka = MockKafka.Stoppable("regions");
         string[] settings = ["--Cluster:Embedded:Nodes=1", "--Regions:Peers=eu,us", "--Regions:Coordinator=eu", "--Regions:Secret=a shared secret", $"--Regions:Topic=kafka://{kafka.Hosts}/regions"];
         await using var eu = await ClusterFixture.StartAsync([.. settings, "--Regions:Self=eu"]);
         await using var us = await ClusterFixture.StartAsync([.. settings, "--Regions:Self=us"]);

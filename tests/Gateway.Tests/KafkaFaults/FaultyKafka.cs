@@ -75,7 +75,7 @@ internal abstract class FaultyKafka : IAsyncDisposable
         /// <summary>Longer than the silence after which the log backend reconnects.</summary>
         private const int FreezeMs = 4000;
 
-        private readonly MockKafka _mock = new();
+        private readonly MockKafka _mock = MockKafka.Stoppable();
         private readonly List<(string Name, int Partitions)> _others = [];
 
         public override string Hosts => _mock.Hosts;

@@ -52,7 +52,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     [Trait("Category", "Slow")]
     public async Task Write_ToBrokersThatAreDown_IsAbandonedAtShutdown()
     {
-        using var mock = new MockKafka("orders");
+        using var mock = MockKafka.Stoppable("orders");
         using var stop = new CancellationTokenSource();
         var budget = new Budget(gateways.Time.Systems, stop.Token);
         var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
@@ -219,7 +219,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     [Fact]
     public async Task NewClients_WhileTheNamedBrokerIsDown_UseTheDiscoveredOnes()
     {
-        using var mock = new MockKafka("orders");
+        using var mock = MockKafka.Stoppable("orders");
         mock.Elect("orders", 0, 2);
         mock.SetCoordinator("g", 2);
         using var system = Open($"kafka://{mock.Hosts.Split(',')[0]}");

@@ -22,7 +22,7 @@ public sealed class KafkaFaultTests(GuardedFixture gateways) : IDisposable
     [Trait("Category", "Slow")]
     public async Task Coordinator_ThatReturnsAfterARequestTimedOut_DoesNotAbortTheClient()
     {
-        using var mock = new MockKafka("orders");
+        using var mock = MockKafka.Stoppable("orders");
         Array.ForEach(["orders", "quorate", "quorate-snapshots"], topic => mock.Elect(topic, 0, 1));
         mock.SetCoordinator("g", 3);
         using (var reader = new ConsumerBuilder<string, string>(new ConsumerConfig { BootstrapServers = mock.Hosts, GroupId = "g" }).Build())
