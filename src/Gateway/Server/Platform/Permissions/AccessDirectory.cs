@@ -71,6 +71,9 @@ internal sealed class AccessDirectory : IDisposable
     public static AccessPut? CommandFor(string token, string account, string purpose) =>
         token.Split('_') is [Token, var id, var secret] ? new AccessPut(AccessKind.Token, id, [account, HashOf(secret), purpose], null) : null;
 
+    /// <summary>The name of a token's entry; null if the text is not a token.</summary>
+    public static string? IdOf(string? token) => token?.Split('_') is [Token, var id, _] ? id : null;
+
     /// <summary>Reads the table by which callers are let in.</summary>
     public T Peek<T>(Func<AccessTable, T> query) => _cluster.Peek(state => query(IsEmpty ? _recalled?.Table ?? Nobody : state.Access));
 

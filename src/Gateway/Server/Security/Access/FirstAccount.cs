@@ -28,6 +28,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
 
     private readonly string _file = Path.Combine(GatewayConfiguration.DataDirectory(configuration), "admin-token");
     private readonly Pulse _changed = new();
+    private readonly TokenLease _lease = new(cluster, GatewaySettings.AdminTokenTtl.Find(configuration));
 
     private string PendingFile => _file + ".pending";
 
@@ -40,10 +41,11 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         return base.StartAsync(cancellationToken);
     }
 
-    public override Task StopAsync(CancellationToken cancellationToken)
+    public override async Task StopAsync(CancellationToken cancellationToken)
     {
         directory.Changed -= _changed.Beat;
-        return base.StopAsync(cancellationToken);
+        await base.StopAsync(cancellationToken);
+        await _lease.RevokeAsync(own.Written, Recorded("revokeToken"));
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -57,7 +59,8 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
                 var pending = await AwaitFormatAsync(stoppingToken);
                 if (await FindAsync(own.Written, pending, stoppingToken) is { } token)
                 {
-                    (own.Value, wait) = (token, Timeout.InfiniteTimeSpan);
+                    own.Value = token;
+                    wait = await _lease.RenewAsync(token, stoppingToken);
                 }
             }
             catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException or OperationCanceledException)
@@ -159,7 +162,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         // Those of earlier starts, whose data directory was not kept. Only a start ends them: another gateway may have the same name, and makes one anew.
         var former = own.Value is null ? cluster.Peek(state => state.Access.OwnedBy(Name, AccessKind.Token).Where(each => each.Values[2] == Purpose).Select(each => each.Name).ToList()) : [];
         var (token, command) = pending is null ? directory.Issue(Name, Purpose, null) : (written!, pending);
-        if (await cluster.ExecuteAsync(command, Recorded("issueToken"), cancel) is not AccessResult.Written)
+        if (await cluster.ExecuteAsync(_lease.Limit(command), Recorded("issueToken"), cancel) is not AccessResult.Written)
         {
             return null;
         }

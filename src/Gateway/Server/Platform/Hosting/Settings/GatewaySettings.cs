@@ -144,6 +144,10 @@ internal static class GatewaySettings
     public static readonly FlagSetting SignInLink = new(
         "Auth:SignInLink", true, "Print a single-use sign-in link at startup. The link works only at this gateway.");
 
+    public static readonly NumberSetting AdminTokenTtl = new(
+        "Auth:AdminTokenTtl", Milliseconds, null, 3000, 86_400_000,
+        "The gateway revokes a new `admin-token` when it stops. After a crash, the token expires within this time. Unset: it is permanent.");
+
     public static readonly TextSetting OidcAuthority = new("Auth:Oidc:Authority", null, "Issuer URL of the OpenID Connect provider.");
     public static readonly TextSetting OidcClientId = new("Auth:Oidc:ClientId", null, "Client id at the provider.");
     public static readonly TextSetting OidcClientSecret = new("Auth:Oidc:ClientSecret", null, "Client secret at the provider.") { IsSecret = true };
