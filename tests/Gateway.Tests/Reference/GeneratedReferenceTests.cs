@@ -87,12 +87,16 @@ public sealed class GeneratedReferenceTests
         ["Parameter", "Meaning"],
         [
             .. command.Arguments.Select(argument => new[] { $"`{argument.Name.ToUpperInvariant()}`", $"Required. {Quote(argument.Description)}" }),
-            .. command.Options.Where(option => option.Name is not ("--help" or "--version")).Select(option => new[]
+            .. command.Options.Where(option => IsListed(command, option)).Select(option => new[]
             {
                 $"`{option.Name}{(option.HelpName is null ? "" : $" {option.HelpName}")}`",
                 $"{(option.Required ? "Required. " : "")}{Quote(option.Description)}{DefaultOf(option)}",
             }),
         ]);
+
+    /// <summary><c>preflight</c> accepts all options of the node, which the page already lists.</summary>
+    private static bool IsListed(Command command, Option option) => option.Name is not ("--help" or "--version")
+        && (command.Name != "preflight" || NodeCommandLine.Root().Options.All(own => own.Name != option.Name));
 
     private static string DefaultOf(Option option) => option.HasDefaultValue && option.GetDefaultValue() is (string or int) and var value
         ? $" Default: `{value}`."

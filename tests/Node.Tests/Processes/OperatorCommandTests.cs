@@ -37,6 +37,23 @@ public sealed class OperatorCommandTests
     }
 
     [Fact]
+    public async Task Preflight_passes_for_healthy_voters_and_names_a_changed_file()
+    {
+        using var files = new TempDirectory();
+        using var cluster = new ProcessCluster(_ => []);
+        await using var client = cluster.Client();
+        await client.PutAsync("a", "written");
+        var peers = string.Join(',', cluster.Ids.Select(id => $"{id}={cluster.AddressOf(id)}"));
+        string[] preflight = ["preflight", "--id", "n1", "--peers", peers, "--listen", "127.0.0.1:0", "--data", "unused"];
+        var file = Path.Combine(files.Path, "ca.crt");
+        await File.WriteAllTextAsync(file, "rotated");
+
+        Assert.Equal("the rollout keeps the quorum", Succeed(preflight));
+        Assert.Equal(1, NodeProcess.Run(out _, out var errors, [.. preflight, $"--unchanged={file}={new string('0', 64)}"]));
+        Assert.Contains("undo the change of ca.crt", errors);
+    }
+
+    [Fact]
     public void Certificate_of_one_node_is_signed_by_the_new_authority()
     {
         using var files = new TempDirectory();

@@ -13,6 +13,11 @@ internal static class LeadCommand
     public static async Task<int> RunAsync(NodeId target, string peers, TcpNodeLinkOptions link)
     {
         await using var cluster = ClusterClient.Connect(peers, link: link);
+        return await RunAsync(target, cluster);
+    }
+
+    public static async Task<int> RunAsync(NodeId target, ClusterClient cluster)
+    {
         using var deadline = new CancellationTokenSource(Limit);
         while (cluster.Leader?.Link is var leader && leader?.Id != target)
         {

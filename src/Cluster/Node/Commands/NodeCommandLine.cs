@@ -139,6 +139,7 @@ internal static class NodeCommandLine
         probe.SetAction(parsed => Probes.AskAsync(parsed.GetRequiredValue(url)).GetAwaiter().GetResult());
         root.Add(probe);
         root.Add(RunOptions.Lead());
+        root.Add(PreflightCommand.Create());
         root.Add(certs);
         root.Add(verify);
         root.Add(restore);

@@ -1,0 +1,177 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using Quorate.Node.Access;
+using Quorate.Node.Transport;
+using Command = System.CommandLine.Command;
+
+namespace Quorate.Node.Commands;
+
+/// <summary>
+/// The hook that the Helm chart runs before an upgrade or a rollback. It runs in the image that is about to be deployed, so it
+/// also proves that this version accepts the options and can read the cluster's state.
+/// </summary>
+internal sealed class PreflightCommand
+{
+    /// <summary>Long enough for an election, or for a node that is restarting.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    /// <summary>The command loads the whole state, as a gateway does.</summary>
+    private static readonly TimeSpan LoadLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+
+    private readonly RunOptions _node = new();
+    private readonly Option<bool> _lead = new("--lead") { Description = "Afterwards, transfers leadership to the node in --id." };
+    private readonly Option<bool> _noRestart = new("--no-restart") { Description = "The change restarts no node." };
+    private readonly Option<bool> _offline = new("--offline") { Description = "Checks only the options and --unchanged." };
+    private readonly Option<string> _advice = new("--advice") { Description = "Text to print if a check fails.", HelpName = "TEXT" };
+    private readonly Option<string[]> _unchanged = new("--unchanged")
+    {
+        Description = "Fails if the file exists and has another SHA-256. Can be repeated.", HelpName = "FILE=SHA256",
+    };
+
+    public static Command Create()
+    {
+        var options = new PreflightCommand();
+        var command = new Command(
+            "preflight",
+            "Checks that the rollout of a StatefulSet keeps the quorum. It also takes the options of the StatefulSet's first node.")
+        {
+            options._lead, options._noRestart, options._offline, options._unchanged, options._advice,
+        };
+        options._node.AddTo(command);
+        command.SetAction(parsed => options.RunAsync(parsed).GetAwaiter().GetResult());
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed)
+    {
+        var code = await CheckAsync(parsed);
+        if (code != ExitCode.Fine && parsed.GetValue(_advice) is { } advice)
+        {
+            NodeCommandLine.Complain(code, advice);
+        }
+
+        return code;
+    }
+
+    private async Task<int> CheckAsync(ParseResult parsed)
+    {
+        var errors = new List<string>();
+        var settings = _node.Read(parsed, errors);
+        var changed = ChangedFiles(parsed.GetValue(_unchanged) ?? [], errors);
+        if (errors.Count > 0)
+        {
+            return NodeCommandLine.Complain(ExitCode.Configuration, errors);
+        }
+
+        if (changed.Count > 0)
+        {
+            return NodeCommandLine.Complain(
+                ExitCode.Fault,
+                $"a rollback to this revision would undo the change of {string.Join(", ", changed)}. Nothing was changed. "
+                + "Use 'helm upgrade' to set the earlier image or values. 'helm get values --revision' lists them.");
+        }
+
+        if (parsed.GetValue(_offline))
+        {
+            return ExitCode.Fine;
+        }
+
+        var peers = string.Join(',', settings.Peers.Select(peer => $"{peer.Key}={Addresses.Show(peer.Value)}"));
+        await using var cluster = ClusterClient.Connect(peers, link: new() { Secret = settings.Node.Secret, Tls = settings.Node.Tls });
+
+        // Ordinals have no leading zeros, so a longer name comes later.
+        var pods = settings.Peers.Keys.Select(peer => peer.Value).OrderBy(pod => pod.Length).ThenBy(pod => pod, StringComparer.Ordinal);
+        var objection = await ObjectionAsync(cluster, [.. pods], restartsNodes: !parsed.GetValue(_noRestart));
+        if (objection is not null)
+        {
+            return NodeCommandLine.Complain(ExitCode.Fault, $"{objection} Nothing was changed.");
+        }
+
+        Console.WriteLine("the rollout keeps the quorum");
+        if (!parsed.GetValue(_lead))
+        {
+            return ExitCode.Fine;
+        }
+
+        return await LeadCommand.RunAsync(new NodeId(settings.Node.Id), cluster);
+    }
+
+    private static List<string> ChangedFiles(string[] expectations, List<string> errors)
+    {
+        var changed = new List<string>();
+        foreach (var expectation in expectations)
+        {
+            if (expectation.Split('=') is not [var file, { Length: 2 * SHA256.HashSizeInBytes } hash])
+            {
+                errors.Add($"--unchanged: '{expectation}' is not of the form FILE=SHA256");
+            }
+            else if (File.Exists(file) && !hash.Equals(HashOf(file), StringComparison.OrdinalIgnoreCase))
+            {
+                changed.Add(Path.GetFileName(file));
+            }
+        }
+
+        return changed;
+    }
+
+    private static string HashOf(string file) => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)));
+
+    private static async Task<string?> ObjectionAsync(ClusterClient cluster, string[] pods, bool restartsNodes)
+    {
+        if (!await UntilAsync(() => cluster.HasLeader, Patience))
+        {
+            return "no leader was found. Either the cluster has no quorum, or it does not accept this secret and CA. "
+                + "Without a quorum, use 'helm upgrade', which skips this check while no node is ready.";
+        }
+
+        if (!await UntilAsync(() => cluster.HasCaughtUp, LoadLimit))
+        {
+            return "this version cannot load the cluster's state. After an upgrade is finalized, "
+                + "only a backup leads back to an earlier version.";
+        }
+
+        if (await UntilAsync(() => Evaluate() is null, Patience))
+        {
+            return null;
+        }
+
+        return Evaluate();
+
+        string? Evaluate()
+        {
+            if (cluster.Leader?.Link.Status is not { Role: RaftRole.Leader } leader)
+            {
+                return "the cluster has lost its leader.";
+            }
+
+            var healthy = leader.Members.Where(member => member.RecentlyActive).Select(member => member.Id).Append(leader.Id).ToList();
+            var voters = leader.Membership.All().Where(leader.Membership.IsVoter).ToList();
+            var wanted = cluster.Peek(state => state.Nodes.All().Where(node => node is { Voter: true, Retired: false }).ToList());
+
+            // A node that replaces a voter has its name, but not yet its vote.
+            var working = healthy.Where(voters.Contains).Select(node => node.Name.Value).ToHashSet();
+            var check = new RolloutCheck(pods, voters.Select(node => node.Name.Value).ToHashSet(), working)
+            {
+                Joining = wanted.Select(node => node.Id).ToHashSet(),
+            };
+            return check.Objection(restartsNodes);
+        }
+    }
+
+    private static async Task<bool> UntilAsync(Func<bool> condition, TimeSpan limit)
+    {
+        using var deadline = new CancellationTokenSource(limit);
+        while (!condition())
+        {
+            if (deadline.IsCancellationRequested)
+            {
+                return false;
+            }
+
+            await Task.Delay(Pause);
+        }
+
+        return true;
+    }
+}
