@@ -17,7 +17,8 @@ gateways:
   extraVolumeMounts:
     - { name: trust, mountPath: /trust, readOnly: true }
 
-ingress:
+httpRoute:
   enabled: true
-  className: nginx
-  tlsSecret: console-tls
+  # Your Gateway API Gateway. It needs an HTTPS listener for the public host that admits routes from this namespace.
+  parentRefs:
+    - { name: public, namespace: ingress }

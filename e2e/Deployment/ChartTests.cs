@@ -29,7 +29,8 @@ public sealed class ChartTests
     [HelmFact]
     public async Task CommandsOfTheManual_render() => Assert.Matches("registry.example.org/quorate/node.*kind: CronJob", await Terminal.RunAsync(gateway: null, script: $"""
         cd '{Paths.Repository}'
-        sed -nE 's/ --reuse-values//; s/^helm (install|upgrade)/helm template/p' docs/operations/deploy.md docs/operations/backup.md docs/operations/console-recipe.md | sh -e
+        grep -hE '^helm (install|upgrade .*backup.enabled)' docs/operations/kubernetes.md docs/operations/console-recipe.md |
+          sed -E 's/ --reuse-values//; s/^helm (install|upgrade)/helm template/' | sh -e
         """));
 
     [HelmFact]
@@ -55,6 +56,13 @@ public sealed class ChartTests
             ("gateways.extraVolumes[0].name=tls", "already in use"),
             ("nodes.extraVolumeMounts[0].name=missing,nodes.extraVolumeMounts[0].mountPath=/m", "nodes.extraVolumeMounts"),
             ("serviceAccount.annotations.role=reader", "serviceAccount.create"),
+            (@"nodes.podLabels.app\.kubernetes\.io/name=other", "podLabels"),
+            ("image.node.digest=latest", "digest"),
+            ("httpRoute.enabled=true,gateways.publicUrl=https://example.org", "httpRoute.parentRefs"),
+            ("recovery.backup=latest", "recovery.id"),
+            ("recovery.id=1,recovery.backup=latest,recovery.survivor=quorate-0", "only one"),
+            ("recovery.id=1,recovery.backup=latest", "nodes are stopped"),
+            ("existingSecret=own,rotateCa=trust", "existingSecret"),
         ];
         foreach (var (values, named) in cases)
         {
@@ -82,7 +90,7 @@ public sealed class ChartTests
         Assert.Equal("service", chart.OfType<V1Service>().Single(service => service.Name() == "quorate").GetAnnotation("of"));
 
         // The hook runs before an upgrade creates the account.
-        Assert.Null(chart.One<V1Job>().Spec.Template.Spec.ServiceAccountName);
+        Assert.All(chart.OfType<V1Job>(), hook => Assert.Null(hook.Spec.Template.Spec.ServiceAccountName));
 
         void Check(string part, V1ObjectMeta workload, V1PodTemplateSpec pod)
         {
@@ -94,6 +102,40 @@ public sealed class ChartTests
     }
 
     [HelmFact]
+    public async Task EveryPod_hasTheLabelsTheSecurityContextsAndThePinnedImages()
+    {
+        var digest = "sha256:" + new string('a', 64);
+        var chart = await Chart.RenderAsync(
+            "backup.enabled=true,backup.claim=c,backup.secret=s,podLabels.team=all,nodes.podLabels.team=nodes",
+            "podSecurityContext.runAsUser=null,podSecurityContext.fsGroup=7,securityContext.readOnlyRootFilesystem=false",
+            $"image.registry=registry.example.org,image.repository=tools,image.tag=t,image.node.digest={digest},image.cli.repository=own/cli");
+        V1PodTemplateSpec[] pods =
+        [
+            chart.One<V1StatefulSet>().Spec.Template, chart.One<V1Deployment>().Spec.Template,
+            chart.One<V1CronJob>().Spec.JobTemplate.Spec.Template, .. chart.OfType<V1Job>().Select(hook => hook.Spec.Template),
+        ];
+        var containers = pods.SelectMany(pod => pod.Spec.Containers.Concat(pod.Spec.InitContainers ?? [])).ToList();
+
+        Assert.Equal(["nodes", "all", "all", "all", "all"], pods.Select(pod => pod.Metadata.Labels["team"]));
+        Assert.DoesNotContain("team", chart.One<V1StatefulSet>().Spec.Selector.MatchLabels.Keys);
+        Assert.All(pods, pod => Assert.True(pod.Spec.SecurityContext is { RunAsUser: null, FsGroup: 7, RunAsNonRoot: true }));
+        Assert.All(containers, each => Assert.True(each.SecurityContext is { ReadOnlyRootFilesystem: false, AllowPrivilegeEscalation: false }));
+        Assert.Equal(
+            ["own/cli:t", "tools/gateway:t", $"tools/node:t@{digest}"],
+            containers.Select(each => each.Image.Replace("registry.example.org/", "")).Distinct().Order());
+    }
+
+    [HelmFact]
+    public async Task Settings_overrideTheChartsDefaults_andEarlierImagesGetOnlyWhatTheyKnow()
+    {
+        var chart = await Chart.RenderAsync("image.tag=0.4.0,gateways.settings.auth:signInLink=true");
+        var gateway = chart.One<V1Deployment>().Spec.Template.Spec.Containers.Single();
+
+        Assert.Equal(["HOME=/tmp", "auth__signInLink=true"], gateway.Env.Select(variable => $"{variable.Name}={variable.Value}"));
+        Assert.Equal(["lead", "lead"], chart.OfType<V1Job>().Select(hook => hook.Spec.Template.Spec.Containers.Single().Args[0]));
+    }
+
+    [HelmFact]
     public async Task Jobs_useAnExistingAccount_andTheBackupMountsItsOwnVolumes()
     {
         var chart = await Chart.RenderAsync(
@@ -102,7 +144,7 @@ public sealed class ChartTests
             "backup.extraVolumeMounts[0].name=ca,backup.extraVolumeMounts[0].mountPath=/storage");
         var backup = chart.One<V1CronJob>().Spec.JobTemplate.Spec.Template;
 
-        Assert.All([backup, chart.One<V1Job>().Spec.Template], pod => Assert.Equal("existing", pod.Spec.ServiceAccountName));
+        Assert.All([backup, .. chart.OfType<V1Job>().Select(hook => hook.Spec.Template)], pod => Assert.Equal("existing", pod.Spec.ServiceAccountName));
         Assert.Equal("backup", backup.Metadata.Annotations["pod"]);
         Assert.Equal("storage", backup.Spec.Volumes.Single(volume => volume.Name == "ca").Secret.SecretName);
         Assert.Equal("/storage", backup.Spec.Containers.Single().VolumeMounts.Single(mount => mount.Name == "ca").MountPath);
@@ -150,7 +192,7 @@ public sealed class ChartTests
 
         Assert.Equal("role", chart.One<V1CronJob>().Spec.JobTemplate.Spec.Template.Spec.ServiceAccountName);
         Assert.Contains("--Auth:Groups:/platform/on call=admin", gateway.Args);
-        Assert.Equal(["HOME", "Environment__Name"], gateway.Env.Select(variable => variable.Name));
+        Assert.Equal(["HOME", "Auth__AdminTokenTtl", "Auth__SignInLink", "Environment__Name"], gateway.Env.Select(variable => variable.Name));
     }
 
     [HelmFact]
@@ -171,7 +213,7 @@ public sealed class ChartTests
         var (chart, ports) = (await Chart.RenderAsync(), new ConcurrentDictionary<(string, int), int>());
         var node = chart.One<V1StatefulSet>().Spec.Template;
         await using LocalPod first = Pod("quorate-0", node), second = Pod("quorate-1", node), third = Pod("quorate-2", node),
-            gateway = Pod("gateway", chart.One<V1Deployment>().Spec.Template), hook = Pod("hook", chart.One<V1Job>().Spec.Template);
+            gateway = Pod("gateway", chart.One<V1Deployment>().Spec.Template), hook = Pod("hook", chart.OfType<V1Job>().Single(job => job.Name() == "quorate-leader-last").Spec.Template);
 
         await Task.WhenAll(first.StartAsync(), gateway.StartAsync());
         await LivesUnreadyAsync("waiting for peers");

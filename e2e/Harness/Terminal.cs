@@ -21,12 +21,12 @@ public sealed class Terminal : IAsyncLifetime
     /// <summary>The blocks of a document that are in one language.</summary>
     public static string[] Blocks(string document, string language = "sh") => BlocksOf(Read(document), language);
 
-    /// <summary>The same, for the text between two headings.</summary>
-    public static string[] BlocksBetween(string document, string first, string next, string language)
+    /// <summary>The same, for the text between two headings, or from one heading to the end.</summary>
+    public static string[] BlocksBetween(string document, string first, string? next, string language)
     {
         var text = Read(document);
         var start = text.IndexOf($"\n{first}\n", StringComparison.Ordinal);
-        var end = text.IndexOf($"\n{next}\n", StringComparison.Ordinal);
+        var end = next is null ? text.Length : text.IndexOf($"\n{next}\n", StringComparison.Ordinal);
         return BlocksOf(text[start..end], language);
     }
 

@@ -1,13 +1,27 @@
 image:
   # Where you have pushed quorate/node, quorate/gateway and quorate/cli. Empty: they are on the machines already, and are never pulled.
   registry: ""
+  # The path of the three images in the registry.
+  repository: quorate
   # Empty: the chart's appVersion.
   tag: ""
+  # Replaces <repository>/node, <repository>/gateway or <repository>/cli, and pins its digest (sha256:...). A digest overrides the tag.
+  node: { repository: "", digest: "" }
+  gateway: { repository: "", digest: "" }
+  cli: { repository: "", digest: "" }
   pullSecrets: []
 
 # A secret with `secret`, an ECDSA authority (`ca.crt`, `ca.key`), and the certificate that callers see (`tls.crt`, `tls.key`). Empty: the chart makes one, once.
 existingSecret: ""
+# The current step of a CA rotation: trust, then sign, then retire. See docs/operations/kubernetes.md.
+rotateCa: ""
 clusterDomain: cluster.local
+
+# For all pods. `nodes`, `gateways` and `backup` accept the same three values. Hooks use those of the gateways, and recovery jobs those of the nodes.
+podLabels: {}
+# The defaults satisfy the `restricted` Pod Security level, with user and group 1654. A field here replaces its default, and null removes it.
+podSecurityContext: {}
+securityContext: {}
 
 nodes:
   replicas: 3
@@ -16,6 +30,9 @@ nodes:
   topologyKey: kubernetes.io/hostname
   # Before an upgrade or a rollback, leadership moves to the pod that is restarted last.
   leaderLast: true
+  # OnDelete: an upgrade restarts no node. You delete one pod at a time.
+  updateStrategy: RollingUpdate
+  # To change the size or the class of existing volumes, see docs/operations/kubernetes.md.
   storage: 10Gi
   storageClass: ""
   # More options of quorate-node.
@@ -35,6 +52,7 @@ nodes:
   extraVolumeMounts: []
 
 gateways:
+  # null leaves the number to an autoscaler or to `kubectl scale`.
   replicas: 2
   serviceType: ClusterIP
   serviceAnnotations: {}
@@ -73,8 +91,17 @@ ingress:
   className: ""
   # A secret with the certificate for the public host. Empty: the controller's default certificate.
   tlsSecret: ""
-  # The controller must use HTTPS to the service, and keep a browser with one gateway. The chart sets this up for ingress-nginx.
+  # The controller must use HTTPS to the service. The chart sets this up for ingress-nginx.
   annotations: {}
+
+# Routes gateways.publicUrl to the gateways with the Gateway API, version 1.4 or later: an HTTPRoute and a BackendTLSPolicy.
+httpRoute:
+  enabled: false
+  # The Gateways that serve the route, such as [{ name: public, namespace: ingress }].
+  parentRefs: []
+  annotations: {}
+  # A ConfigMap whose key `ca.crt` verifies the gateways' certificate. Required with existingSecret. Empty: the chart creates one.
+  caConfigMap: ""
 
 backup:
   enabled: false
@@ -93,6 +120,17 @@ backup:
   # More volumes and their mounts, such as the CA of the storage. Name its folder in SSL_CERT_DIR, in the secret above.
   extraVolumes: []
   extraVolumeMounts: []
+
+# Creates a new cluster while the nodes are stopped. Set `id` and one of `backup` and `survivor`. See docs/operations/kubernetes.md.
+recovery:
+  # A new name for each recovery, such as the date. Later upgrades with the same id do not repeat the recovery.
+  id: ""
+  # Restores this file from backup.s3 or backup.claim. `latest` is the newest backup there.
+  backup: ""
+  # Continues from the data of this pod after a majority of the volumes was lost.
+  survivor: ""
+  # Recorded in acts.jsonl on the volume.
+  reason: ""
 
 # Scrapes each gateway pod. It needs the Prometheus Operator.
 podMonitor:

@@ -53,11 +53,36 @@
 {{- end }}
 {{- end }}
 
-{{/* What all pods have. Takes the root and the values that say where it may run. */}}
+{{/* Takes the root, a component, and the values of its pods. */}}
+{{- define "quorate.podLabels" -}}
+{{- $own := include "quorate.labels" (list (first .) (index . 1)) | fromYaml }}
+{{- $labels := dict }}
+{{- range $more := list (first .).Values.podLabels (last .).podLabels }}
+{{- range $key, $value := $more }}
+{{- if hasKey $own $key }}{{ fail (printf "podLabels: remove %s, because the chart selects its pods by that label" $key) }}{{ end }}
+{{- $_ := set $labels $key $value }}
+{{- end }}
+{{- end }}
+{{- merge $labels $own | toJson }}
+{{- end }}
+
+{{/* Takes the defaults as YAML, and any number of maps. A later map replaces fields of an earlier one, and null removes a field. */}}
+{{- define "quorate.override" -}}
+{{- $result := first . | fromYaml }}
+{{- range $layer := rest . }}
+{{- range $key, $value := $layer }}
+{{- if kindIs "invalid" $value }}{{ $_ := unset $result $key }}{{ else }}{{ $_ := set $result $key $value }}{{ end }}
+{{- end }}
+{{- end }}
+{{- toJson $result }}
+{{- end }}
+
+{{/* What all pods have. Takes the root and the values of the pod's component. */}}
 {{- define "quorate.pod" -}}
+{{- $restricted := "{ runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
-securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+securityContext: {{ include "quorate.override" (list $restricted (first .).Values.podSecurityContext (last .).podSecurityContext) }}
 imagePullSecrets: [{{ range (first .).Values.image.pullSecrets }}{ name: {{ quote . }} }, {{ end }}]
 nodeSelector: {{ toJson (last .).nodeSelector }}
 tolerations: {{ toJson (last .).tolerations }}
@@ -66,20 +91,52 @@ priorityClassName: {{ quote . }}
 {{- end }}
 {{- end }}
 
-{{/* What all containers have. Takes the root and the image. */}}
+{{/* What all containers have. Takes the root, the image ("node", "gateway" or "cli"), and the values of the pod's component. */}}
 {{- define "quorate.container" -}}
-{{- $image := (first .).Values.image -}}
-image: "{{ with $image.registry }}{{ trimSuffix "/" . }}/{{ end }}quorate/{{ last . }}:{{ $image.tag | default (first .).Chart.AppVersion }}"
-imagePullPolicy: {{ empty $image.registry | ternary "Never" "IfNotPresent" }}
-securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+{{- $root := first . }}
+{{- $image := $root.Values.image }}
+{{- $own := get $image (index . 1) | default dict }}
+{{- $name := $own.repository | default (print ($image.repository | default "quorate" | trimSuffix "/") "/" (index . 1)) }}
+{{- $isPulled := or $image.registry $own.repository $own.digest (ne ($image.repository | default "quorate") "quorate") }}
+{{- $restricted := "{ allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }" -}}
+image: "{{ with $image.registry }}{{ trimSuffix "/" . }}/{{ end }}{{ $name }}:{{ $image.tag | default $root.Chart.AppVersion }}{{ with $own.digest }}@{{ . }}{{ end }}"
+imagePullPolicy: {{ empty $isPulled | ternary "Never" "IfNotPresent" }}
+securityContext: {{ include "quorate.override" (list $restricted $root.Values.securityContext (last .).securityContext) }}
 {{- end }}
 
-{{/* Each pod gets a certificate of its own as it starts. Only this container sees the authority's key. Takes the root and whom it is for. */}}
+{{/* Not empty if the images are of a release that has no `preflight` command and no `Auth:AdminTokenTtl`. */}}
+{{- define "quorate.hasEarlierImages" -}}
+{{ regexFind "^v?0\\.[1-4]\\.0$" (.Values.image.tag | default "") }}
+{{- end }}
+
+{{/* The account of a hook. An account that the chart creates may not exist yet. */}}
+{{- define "quorate.hookAccount" -}}
+{{- $account := .Values.serviceAccount | default dict }}
+{{- if not $account.create }}{{ $account.name | default "" }}{{ end }}
+{{- end }}
+
+{{/* The options of a node that do not depend on its pod. The hooks validate them. */}}
+{{- define "quorate.nodeOptions" -}}
+- --peers={{ include "quorate.peers" . }}
+- --listen=0.0.0.0:7000
+- --probes=0.0.0.0:7080
+{{- with .Values.format }}
+- --format={{ . }}
+{{- end }}
+{{- /* The volume itself belongs to root, and a node must own its directory. */}}
+- --data=/data/node
+- --secret-file=/secret/secret
+{{- range .Values.nodes.args }}
+- {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{/* Each pod issues its own certificate at startup. Only this container sees the CA's key. Takes the root, the option that names the subject, and the values of the pod's component. */}}
 {{- define "quorate.certificate" -}}
 initContainers:
   - name: certificate
-    {{- include "quorate.container" (list (first .) "node") | nindent 4 }}
-    args: [certs, --out, /tls, --days, "3650", {{ last . }}]
+    {{- include "quorate.container" (list (first .) "node" (last .)) | nindent 4 }}
+    args: [certs, --out, /tls, --days, "3650", {{ index . 1 }}]
     env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
     resources: { requests: { cpu: 100m, memory: 128Mi }, limits: { memory: 128Mi } }
     volumeMounts:

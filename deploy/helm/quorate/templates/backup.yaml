@@ -2,7 +2,8 @@
 {{- if $backup.enabled }}
 {{- if eq (empty $backup.s3) (empty $backup.claim) }}{{ fail "set one of backup.s3 and backup.claim" }}{{ end }}
 {{- include "quorate.checkVolumes" (list . "backup") }}
-{{- $labels := include "quorate.labels" (list . "backup") -}}
+{{- $labels := include "quorate.labels" (list . "backup") }}
+{{- $pod := merge (pick .Values.gateways "nodeSelector" "tolerations" "priorityClassName") $backup -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -18,19 +19,19 @@ spec:
       activeDeadlineSeconds: 21600
       template:
         metadata:
-          labels: {{ $labels }}
+          labels: {{ include "quorate.podLabels" (list . "backup" $backup) }}
           {{- with $backup.podAnnotations }}
           annotations: {{ toJson . }}
           {{- end }}
         spec:
-          {{- include "quorate.pod" (list . .Values.gateways) | nindent 10 }}
+          {{- include "quorate.pod" (list . $pod) | nindent 10 }}
           {{- with $backup.serviceAccount | default (include "quorate.serviceAccount" .) }}
           serviceAccountName: {{ quote . }}
           {{- end }}
           restartPolicy: Never
           containers:
             - name: backup
-              {{- include "quorate.container" (list . "cli") | nindent 14 }}
+              {{- include "quorate.container" (list . "cli" $backup) | nindent 14 }}
               args: [backup, {{ $backup.s3 | default "/backups/quorate" | quote }}, --keep, {{ int $backup.keep | quote }}]
               env:
                 - { name: QUORATE_URL, value: "https://{{ include "quorate.name" . }}.{{ .Release.Namespace }}.svc" }

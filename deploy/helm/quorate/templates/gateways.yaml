@@ -10,16 +10,16 @@ metadata:
   annotations: {{ toJson . }}
   {{- end }}
 spec:
-  replicas: {{ .Values.gateways.replicas }}
+  {{- with .Values.gateways.replicas }}
+  replicas: {{ . }}
+  {{- end }}
   strategy: { rollingUpdate: { maxUnavailable: 0 } }
   selector:
     matchLabels: {{ $labels }}
   template:
     metadata:
-      labels: {{ $labels }}
-      {{- with .Values.gateways.podAnnotations }}
-      annotations: {{ toJson . }}
-      {{- end }}
+      labels: {{ include "quorate.podLabels" (list . "gateway" .Values.gateways) }}
+      {{- include "quorate.podAnnotations" (list . .Values.gateways) | nindent 6 }}
     spec:
       {{- with include "quorate.serviceAccount" . }}
       serviceAccountName: {{ quote . }}
@@ -27,10 +27,10 @@ spec:
       {{- include "quorate.pod" (list . .Values.gateways) | nindent 6 }}
       topologySpreadConstraints:
         - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: {{ $labels }} } }
-      {{- include "quorate.certificate" (list . "--gateways=gateway") | nindent 6 }}
+      {{- include "quorate.certificate" (list . "--gateways=gateway" .Values.gateways) | nindent 6 }}
       containers:
         - name: gateway
-          {{- include "quorate.container" (list . "gateway") | nindent 10 }}
+          {{- include "quorate.container" (list . "gateway" .Values.gateways) | nindent 10 }}
           args:
             - --urls=https://0.0.0.0:8443
             - --members={{ include "quorate.peers" . }}
@@ -60,6 +60,15 @@ spec:
             {{- end }}
           env:
             - { name: HOME, value: /tmp }
+            {{- /* Many people can read a pod's log, and a pod's token must end with the pod. gateways.settings can override both. */}}
+            {{- $defaults := dict "Auth__SignInLink" "false" }}
+            {{- if not (include "quorate.hasEarlierImages" .) }}{{ $_ := set $defaults "Auth__AdminTokenTtl" "15m" }}{{ end }}
+            {{- $given := keys (.Values.gateways.settings | default dict) | join "," | replace ":" "__" | lower | splitList "," }}
+            {{- range $key, $value := $defaults }}
+            {{- if not (has (lower $key) $given) }}
+            - { name: {{ $key }}, value: {{ quote $value }} }
+            {{- end }}
+            {{- end }}
             {{- range $key, $value := .Values.gateways.settings }}
             {{- if regexMatch $variable $key }}
             - { name: {{ replace ":" "__" $key | quote }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }} }
@@ -103,7 +112,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.gateways.serviceType }}
-  # A page of the console lives in one gateway.
+  # Only a browser that cannot open a WebSocket needs to stay with one gateway.
   sessionAffinity: ClientIP
   selector: {{ $labels }}
   ports: [{ name: https, port: 443, targetPort: https, appProtocol: https }]

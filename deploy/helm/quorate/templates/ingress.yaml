@@ -2,7 +2,7 @@
 {{- if $ingress.enabled }}
 {{- $host := (urlParse (required "ingress.enabled needs gateways.publicUrl" .Values.gateways.publicUrl)).hostname }}
 {{- if regexMatch "^[0-9.]+$|:" $host }}{{ fail "ingress.enabled needs a host name in gateways.publicUrl" }}{{ end }}
-{{- /* The gateways serve only HTTPS, a page of the console lives in one gateway, and blobs can be large. */}}
+{{- /* The gateways serve only HTTPS, a browser without WebSockets must stay with one gateway, and blobs can be large. */}}
 {{- $nginx := dict
   "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS"
   "nginx.ingress.kubernetes.io/affinity" "cookie"

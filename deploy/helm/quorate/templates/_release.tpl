@@ -1,0 +1,46 @@
+{{/*
+What the chart reads from the installed release. `lookup` finds nothing under `helm template`, and a rollback renders no template.
+*/}}
+
+{{/* JSON: `isConnected` is false under `helm template`. `pods` maps each node pod to its readiness. `state` is the data of state.yaml. */}}
+{{- define "quorate.installed" -}}
+{{- if not (hasKey . "installed") }}
+{{- $found := lookup "v1" "Pod" .Release.Namespace "" }}
+{{- $own := include "quorate.labels" (list . "node") | fromYaml }}
+{{- $pods := dict }}
+{{- range $pod := $found.items }}
+{{- $labels := $pod.metadata.labels | default dict }}
+{{- if deepEqual $own (pick $labels "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component") }}
+{{- $isReady := false }}
+{{- range $pod.status.conditions }}{{ if and (eq .type "Ready") (eq .status "True") }}{{ $isReady = true }}{{ end }}{{ end }}
+{{- $_ := set $pods $pod.metadata.name $isReady }}
+{{- end }}
+{{- end }}
+{{- $state := (lookup "v1" "ConfigMap" .Release.Namespace (print (include "quorate.name" .) "-state")).data | default dict }}
+{{- $_ := set . "installed" (dict "isConnected" (not (empty $found)) "pods" $pods "state" $state) }}
+{{- end }}
+{{- toJson .installed }}
+{{- end }}
+
+{{/* JSON: the values that a rollback must not change. */}}
+{{- define "quorate.fixedValues" -}}
+{{- $values := dict "nodes.storage" .Values.nodes.storage "nodes.storageClass" (.Values.nodes.storageClass | default "") }}
+{{- set $values "existingSecret" (include "quorate.secret" .) | toJson }}
+{{- end }}
+
+{{/* Fails unless all pods of nodes and gateways run the current template. Takes the root and the value that needs this. */}}
+{{- define "quorate.requireRollout" -}}
+{{- $root := first . }}
+{{- $name := include "quorate.name" $root }}
+{{- range $kind, $workload := dict "StatefulSet" $name "Deployment" (print $name "-gateway") }}
+{{- $live := lookup "apps/v1" $kind $root.Release.Namespace $workload }}
+{{- $wanted := dig "spec" "replicas" -1 $live | int }}
+{{- $isDone := eq (dig "status" "observedGeneration" 0 $live | int) (dig "metadata" "generation" -1 $live | int) }}
+{{- range list "replicas" "updatedReplicas" "readyReplicas" }}
+{{- $isDone = and $isDone (eq (dig "status" . 0 $live | int) $wanted) }}
+{{- end }}
+{{- if not $isDone }}
+{{- fail (printf "%s: the previous rollout has not finished. Wait for it: kubectl -n %s rollout status %s/%s" (last $) $root.Release.Namespace (lower $kind) $workload) }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,150 @@
+{{- /*
+Creates a new cluster on the volumes of stopped nodes. The first job prepares one node. Only if it succeeds, a job for each volume moves the
+old data aside. No job deletes a node's data, and a rollback runs none of them.
+*/}}
+{{- define "quorate.recovery" -}}
+{{- $recovery := .Values.recovery | default dict }}
+{{- $id := $recovery.id | default "" | toJson | trimAll "\"" }}
+{{- if and $recovery.backup $recovery.survivor }}{{ fail "set only one of recovery.backup and recovery.survivor" }}{{ end }}
+{{- if ne (empty $id) (empty (or $recovery.backup $recovery.survivor)) }}
+{{- fail "set recovery.id together with recovery.backup or recovery.survivor, or clear all three" }}
+{{- end }}
+{{- with $id }}{{ . }} {{ or $recovery.backup $recovery.survivor }}{{ end }}
+{{- end }}
+
+{{- define "quorate.recoveryJob" -}}
+{{- $root := .root }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "quorate.name" $root }}-{{ .name }}
+  labels: {{ include "quorate.labels" (list $root "recovery") }}
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-weight: {{ quote .weight }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      labels: {{ include "quorate.podLabels" (list $root "recovery" $root.Values.nodes) }}
+      {{- with .backup.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
+    spec:
+      {{- include "quorate.pod" (list $root $root.Values.nodes) | nindent 6 }}
+      {{- with .account | default (include "quorate.hookAccount" $root) }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      restartPolicy: Never
+      containers:
+        - name: recover
+          {{- include "quorate.container" (list $root .image $root.Values.nodes) | nindent 10 }}
+          {{- toYaml .run | nindent 10 }}
+          workingDir: /data
+          env: [{ name: HOME, value: /tmp }]
+          {{- with .backup.secret }}
+          envFrom: [{ secretRef: { name: {{ quote . }} } }]
+          {{- end }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources: {{ toJson $root.Values.nodes.resources }}
+          volumeMounts:
+            - { name: tmp, mountPath: /tmp }
+            - { name: data, mountPath: /data }
+            {{- if .backup.claim }}
+            - { name: backups, mountPath: /backups, readOnly: true }
+            {{- end }}
+            {{- range .backup.extraVolumeMounts }}
+            {{- if ne .name "trust" }}
+            - {{ toJson . }}
+            {{- end }}
+            {{- end }}
+      volumes:
+        - { name: tmp, emptyDir: {} }
+        - { name: data, persistentVolumeClaim: { claimName: data-{{ .pod }} } }
+        {{- with .backup.claim }}
+        - { name: backups, persistentVolumeClaim: { claimName: {{ quote . }} } }
+        {{- end }}
+        {{- range .backup.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
+{{- end }}
+
+{{- $wanted := include "quorate.recovery" . }}
+{{- $installed := include "quorate.installed" . | fromJson }}
+{{- $done := $installed.state.recovery | default "" }}
+{{- if and $wanted (ne $wanted $done) }}
+{{- $name := include "quorate.name" . }}
+{{- $namespace := .Release.Namespace }}
+{{- $recovery := .Values.recovery }}
+{{- $id := splitList " " $wanted | first }}
+{{- if not $installed.isConnected }}{{ fail "recovery needs `helm install` or `helm upgrade`, because the chart must check that the nodes are stopped" }}{{ end }}
+{{- if hasPrefix (print $id " ") $done }}{{ fail (printf "recovery.id: %s has already run. Choose a new id." $id) }}{{ end }}
+{{- if or $installed.pods (lookup "apps/v1" "StatefulSet" $namespace $name) }}
+{{- $stop := printf "kubectl -n %s delete statefulset %s --cascade=foreground" $namespace $name }}
+{{- fail (printf "recovery: the nodes are running. To replace this cluster, stop them first: %s. To keep it, clear the values under recovery." $stop) }}
+{{- end }}
+
+{{- /* Includes the volumes that remain from a larger cluster. An unbound claim has no data. */}}
+{{- $claims := dict }}
+{{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
+{{- if regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name }}
+{{- if .metadata.deletionTimestamp }}{{ fail (printf "recovery: the claim %s is being deleted. Delete the pods and jobs that use it." .metadata.name) }}{{ end }}
+{{- $_ := set $claims (trimPrefix "data-" .metadata.name) .status.phase }}
+{{- end }}
+{{- end }}
+{{- if and .Release.IsInstall $claims }}
+{{- fail "recovery: volumes of an earlier installation exist. Delete their claims, or install without the values under recovery and recover afterwards." }}
+{{- end }}
+
+{{- $first := $recovery.survivor | default (print $name "-0") }}
+{{- $reason := print "--reason=" ($recovery.reason | default (print "Helm recovery " $id) | replace "$" "$$") }}
+{{- /* Each attempt has its own directories, so that a repeated one overwrites nothing. */}}
+{{- $attempt := printf "%s-%s" $id (dateInZone "20060102T150405Z" now "UTC") }}
+{{- $job := dict "root" . "name" "recover" "weight" 1 "pod" $first "backup" dict }}
+{{- if $recovery.survivor }}
+{{- if or (ne (get $claims $first) "Bound") (ge (trimPrefix (print $name "-") $first | int) (int .Values.nodes.replicas)) }}
+{{- fail (printf "recovery.survivor must be one of the %d node pods and have a volume, but is %q. Volumes exist for: %s" (int .Values.nodes.replicas) $first (keys $claims | sortAlpha | join ", ")) }}
+{{- end }}
+{{- include "quorate.recoveryJob" (merge (dict "name" "verify" "weight" -1 "image" "node" "run" (dict "args" (list "verify" "--data=/data/node"))) $job) }}
+{{- include "quorate.recoveryJob" (merge (dict "image" "node" "run" (dict "args" (list "refound" "--data=/data/node" $reason))) $job) }}
+{{- else }}
+{{- $backup := .Values.backup }}
+{{- if eq (empty $backup.s3) (empty $backup.claim) }}{{ fail "recovery.backup needs one of backup.s3 and backup.claim" }}{{ end }}
+{{- $place := $backup.s3 | default "/backups/quorate" | trimSuffix "/" }}
+{{- if ne $recovery.backup "latest" }}{{ $place = print $place "/" $recovery.backup }}{{ end }}
+{{- $run := dict "args" (list "restore" $place (print "--data=/data/restored-" $attempt) "--offline" $reason) }}
+{{- $account := $backup.serviceAccount }}
+{{- if and (not $account) (lookup "v1" "ServiceAccount" $namespace (include "quorate.serviceAccount" . | default "default")) }}
+{{- $account = include "quorate.serviceAccount" . }}
+{{- end }}
+{{- include "quorate.recoveryJob" (merge (dict "image" "cli" "run" $run "backup" $backup "account" $account) $job) }}
+{{- if not (hasKey $claims $first) }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data-{{ $first }}
+  labels: {{ include "quorate.labels" (list . "node") }}
+  annotations: { helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "-1" }
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: {{ .Values.nodes.storage }} } }
+  {{- with .Values.nodes.storageClass }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- $_ := set $claims $first "Bound" }}
+{{- end }}
+
+{{- range $pod, $phase := $claims }}
+{{- if and (eq $phase "Bound") (ne $pod ($recovery.survivor | default "")) }}
+{{- $script := printf "if [ -e node ]; then mv -v node before-%s; fi" $attempt }}
+{{- if eq $pod $first }}{{ $script = printf "%s; mv -v restored-%s node" $script $attempt }}{{ end }}
+{{- $run := dict "command" (list "sh" "-ec" $script) }}
+{{- include "quorate.recoveryJob" (merge (dict "name" (print "set-aside" (trimPrefix $name $pod)) "weight" 2 "pod" $pod "image" "node" "run" $run) $job) }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,39 @@
+{{- /* Rejects an upgrade that Kubernetes would apply only in part, or that deletes the pod of a member. */}}
+{{- $name := include "quorate.name" . }}
+{{- $namespace := .Release.Namespace }}
+{{- $installed := include "quorate.installed" . | fromJson }}
+{{- $hasQuorum := has true (values $installed.pods) }}
+{{- $recovery := include "quorate.recovery" . | default $installed.state.recovery | default "" }}
+{{- $isRecovering := ne $recovery ($installed.state.recovery | default "") }}
+{{- $before := get $installed.state "nodes.replicas" | default (len $installed.pods) | int }}
+{{- if and (gt $before (int .Values.nodes.replicas)) (not $hasQuorum) (not $isRecovering) }}
+{{- fail "nodes.replicas: no node is ready, so the chart cannot check the membership. Restore the quorum before you shrink the cluster." }}
+{{- end }}
+{{- range $pod, $isReady := $installed.pods }}
+{{- if and $isReady (ge (trimPrefix (print $name "-") $pod | int) (int $.Values.nodes.replicas)) }}
+{{- fail (printf "nodes.replicas: the pod %s is still a member. Run `quorate members remove %s`, wait until the pod is not ready, and repeat this command." $pod $pod) }}
+{{- end }}
+{{- end }}
+{{- range dig "spec" "volumeClaimTemplates" list (lookup "apps/v1" "StatefulSet" $namespace $name) }}
+{{- $size := .spec.resources.requests.storage }}
+{{- $class := .spec.storageClassName | default "" }}
+{{- /* The API server writes 1024Mi as 1Gi. The recorded value has the user's spelling. */}}
+{{- $isSameSize := has $.Values.nodes.storage (list $size (get $installed.state "nodes.storage")) }}
+{{- if or (not $isSameSize) (ne $class ($.Values.nodes.storageClass | default "")) }}
+{{- $how := printf "Enlarge the volumes, then run `kubectl -n %s delete statefulset %s --cascade=orphan`, and repeat this command. See docs/operations/kubernetes.md." $namespace $name }}
+{{- fail (printf "nodes.storage and nodes.storageClass are %s and %q, and a StatefulSet cannot change them. %s" $size $class $how) }}
+{{- end }}
+{{- end }}
+# What later upgrades and the pre-rollback hook need to know about this revision.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-state
+  labels: {{ include "quorate.labels" (list . "state") }}
+data:
+  {{- include "quorate.fixedValues" . | fromJson | toYaml | nindent 2 }}
+  nodes.replicas: {{ int .Values.nodes.replicas | quote }}
+  recovery: {{ quote $recovery }}
+  {{- if not (include "quorate.hasEarlierImages" .) }}
+  guardedSince: {{ $installed.state.guardedSince | default .Release.Revision | quote }}
+  {{- end }}

@@ -1,0 +1,42 @@
+namespace Quorate.EndToEnd.Deployment;
+
+/// <summary>A single node, installed with the latest release's chart. All pods run today's programs.</summary>
+[Trait("Category", "Extended")]
+public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<LocalKubernetes>
+{
+    [ReleasedChartFact]
+    public Task Release_isUpgradedAndRolledBack_withItsCaAndItsTokens() => cluster.RunAsync($$"""
+        mkdir released
+        git -C '{{Paths.Repository}}' archive {{EarlierVersion.Release.Commit}}:deploy/helm/quorate | tar -x -C released
+        helm install quorate ./released --wait --set nodes.replicas=1,gateways.replicas=1
+        settled 1
+        earlier=$(kubectl exec deploy/quorate-gateway -- cat /data/gateway/admin-token)
+        secret_key ca.key >ca.key
+        quorate kv put upgraded yes
+
+        upgrade --wait
+        helm rollback quorate 1 --wait
+        upgrade --wait
+        settled 1
+        secret_key ca.key | cmp - ca.key
+        token=$earlier has_value upgraded yes
+        refuses "kubectl -n default delete secret -l 'owner=helm,name=quorate,version<4'" upgrade --set rotateCa=trust
+        kubectl delete secret -l 'owner=helm,name=quorate,version<4'
+        upgrade --set rotateCa=trust --dry-run=server >/dev/null
+
+        # A rollback must also work when the only node is down.
+        upgrade --set gateways.annotations.changed=true-value
+        touch "$cluster/down/quorate-0"
+        kubectl wait --for=condition=Ready=false pod/quorate-0 --timeout=2m
+        helm rollback quorate 4
+        rm "$cluster/down/quorate-0"
+
+        kubectl patch secret quorate -p "{\"stringData\": {\"secret\": \"$(secret_key secret)\nanother secret\"} }"
+        refuses 'undo the change of secret' helm rollback quorate 4
+        """);
+
+    private sealed class ReleasedChartFactAttribute : FactAttribute
+    {
+        public ReleasedChartFactAttribute() => Skip = LocalKubernetes.WhyMissing ?? new EarlierVersionFactAttribute().Skip;
+    }
+}
