@@ -9,13 +9,15 @@ gateway=$!
 trap 'kill "$gateway"; wait' EXIT
 q() { quorate --context stake "$@"; }
 
-# Repeats a command until it succeeds, for as long as the gateway runs, and at most 5 minutes.
+# Repeats a command until it succeeds, for as long as the gateway runs, and at most 300 times.
 await() {
-  local end=$((SECONDS + 300)) output
-  until output=$("$@" 2>&1); do
-    { kill -0 "$gateway" && ((SECONDS < end)); } || { echo "Gave up on '$*': $output" >&2 && exit 1; }
-    sleep 0.2
+  for _ in $(seq 300); do
+    output=$("$@" 2>&1) && return
+    kill -0 "$gateway" || break
+    sleep 0.5
   done
+  echo "Gave up on '$*': $output" >&2
+  exit 1
 }
 await q status
 
