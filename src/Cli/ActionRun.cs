@@ -118,7 +118,7 @@ internal sealed class ActionRun(Call call, string system, ActionInfo action, str
         {
             while (operation.State == JobOperation.Running)
             {
-                ReportProgress($"Jobs changed so far: {operation.Changed}. Examined: {operation.Scanned} of {operation.Total}.");
+                ReportProgress($"Jobs changed so far: {operation.Changed}.");
                 await Task.Delay(PollInterval, call.Stop);
                 try
                 {
