@@ -45,7 +45,7 @@ public sealed partial class ManualTests : IAsyncLifetime
         await AgreeAsync();
 
         // Add a node.
-        Assert.Contains("\"id\":\"n4\"", await RunAsync(Command("curl -sK data/curlrc localhost:5080/api/v1/cluster/members")));
+        Assert.Contains("\"id\":\"n4\"", await RunAsync(Command("curl -sSK data/curlrc localhost:5080/api/v1/cluster/members")));
         var fourth = Command("quorate-node --id n4");
         Start("n4", fourth);
         await VotersAsync("n1", "n2", "n3", "n4");
@@ -75,7 +75,7 @@ public sealed partial class ManualTests : IAsyncLifetime
 
         // Back up, and restore into a new cluster.
         await Client.PutBlobAsync("kept", new MemoryStream([1, 2, 3]));
-        await RunAsync(Command("curl -sK data/curlrc --fail 'localhost:5080/api/v1/cluster/backup"));
+        await RunAsync(Command("curl -sSK data/curlrc --fail 'localhost:5080/api/v1/cluster/backup"));
         foreach (var id in (string[])["n1", "n2", "n3"])
         {
             await _nodes[id].StopAsync();
