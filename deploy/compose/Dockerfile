@@ -2,10 +2,15 @@
 FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 ARG TARGETARCH
 WORKDIR /source
-COPY . .
+# Only build inputs: a change to any copied file compiles everything again.
+COPY .editorconfig global.json *.props ./
+COPY deploy/*.targets deploy/
+COPY docs/operations/runbook.md docs/operations/runbook.zh.md docs/operations/
+COPY src src
+# With IsRidAgnostic, the three programs share one build of the projects that they refer to.
 RUN platform=linux-$(echo "$TARGETARCH" | sed s/amd64/x64/) \
- && dotnet publish src/Cluster/Node -r "$platform" -o /out/node -p:UseAppHost=false \
- && dotnet publish src/Gateway -r "$platform" -o /out/gateway -p:UseAppHost=false \
+ && dotnet publish src/Cluster/Node -r "$platform" -o /out/node -p:UseAppHost=false -p:IsRidAgnostic=true \
+ && dotnet publish src/Gateway -r "$platform" -o /out/gateway -p:UseAppHost=false -p:IsRidAgnostic=true \
  && dotnet publish src/Cli -o /out/cli -p:Precompile=false
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS base
