@@ -24,6 +24,14 @@ public sealed class ReverseProxyTests
         Assert.Equal(expected, (await PassAsync(peer, "/", ("Host", host), (ReverseProxy.HostHeader, forwarded))).Request.Host.Value);
 
     [Theory]
+    [InlineData("10.0.0.1", "https", true)]
+    [InlineData("10.0.0.1", "wss", true)]
+    [InlineData("10.0.0.1", "ws", false)]
+    [InlineData("10.0.0.9", "wss", false)]
+    public async Task ForwardedScheme_OfATrustedProxy_TellsWhetherTheCallerUsedTls(string peer, string scheme, bool isHttps) =>
+        Assert.Equal(isHttps, (await PassAsync(peer, "/", (ReverseProxy.SchemeHeader, scheme))).Request.IsHttps);
+
+    [Theory]
     [InlineData("10.0.0.1", "/tools/q/", "/locks", "/tools/q", "/locks")]
     [InlineData("10.0.0.1", "/tools/q", "/tools/q/locks", "/tools/q", "/locks")]
     [InlineData("10.0.0.1", "/", "/locks", "", "/locks")]

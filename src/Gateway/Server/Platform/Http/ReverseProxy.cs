@@ -83,7 +83,8 @@ internal sealed partial class ReverseProxy(RequestDelegate next, IConfiguration 
 
     private void ApplyHost(HttpRequest request)
     {
-        if (First(request, SchemeHeader) == Uri.UriSchemeHttps)
+        // Traefik reports a WebSocket upgrade over TLS as "wss".
+        if (First(request, SchemeHeader) is "https" or "wss")
         {
             request.Scheme = Uri.UriSchemeHttps;
         }
