@@ -11,6 +11,10 @@ public sealed record Page<T>(IReadOnlyList<T> Items, string? NextCursor, long? T
     /// <summary>In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<MissingRegion>? Missing { get; init; }
+
+    /// <summary>In the audit log: where the available records end. Absent before that page, and if no record after <c>from</c> can be missing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AuditEnd? End { get; init; }
 }
 
 /// <summary>What can be shown beside that of other regions.</summary>

@@ -25,6 +25,21 @@ public class AuditPageTests : ConsoleContext
         Assert.Equal($"{Routes.AuditExport}?level=manage", Find(page, "audit-export").GetAttribute("href"));
     }
 
+    [Theory]
+    [InlineData(0, false, "has no records before")]
+    [InlineData(1, false, "Archive:AuditWrites")]
+    [InlineData(0, true, "The archive is unavailable")]
+    public void Page_WithoutEntries_SaysWhereTheLogEnds(int incompleteDays, bool isUnavailable, string words)
+    {
+        var end = new AuditEnd(Forced.At.AddDays(-incompleteDays), Forced.At, isUnavailable, "");
+        Gateway.Answer("GET", $"{Routes.Audit}?limit=100", new Page<AuditEntry>([], isUnavailable ? "next" : null) { End = end });
+
+        var page = Open<AuditPage>("/audit");
+
+        Eventually(page, () => Assert.Contains(words, Find(page, "audit-end").TextContent, StringComparison.Ordinal));
+        Assert.Equal(!isUnavailable, page.Markup.Contains("No audit entries", StringComparison.Ordinal));
+    }
+
     /// <summary>Each refusal would stand in the audit against whoever opened a panel.</summary>
     [Theory]
     [InlineData(AccessAreas.Audit, 1)]

@@ -145,7 +145,8 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
 
     private bool IsWaiting => _failure is null && (Pages is not null ? !_loaded : Read is not null && _total is null);
 
-    private bool HasNone => Known == 0 && (Read is not null ? _total is not null : Pages is null || _loaded);
+    /// <summary>An empty page with a cursor means that the search has not ended.</summary>
+    private bool HasNone => Known == 0 && _next is null && (Read is not null ? _total is not null : Pages is null || _loaded);
 
     private bool IsStale => Topic is not null && Scope.Live.Freshness(Topic).Kind == FreshnessKind.Stale;
 

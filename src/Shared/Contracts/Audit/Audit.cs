@@ -59,6 +59,13 @@ public sealed record AuditEntry(
     public string? Member { get; init; }
 }
 
+/// <summary>How far back the audit log reaches, regardless of the filters.</summary>
+/// <param name="At">No record before this time is available.</param>
+/// <param name="CompleteFrom">Records before this time can be missing, such as those of ordinary writes that were not archived.</param>
+/// <param name="IsArchiveUnavailable">The archive did not respond, so the times describe only the gateway's files. <c>nextCursor</c> tries it again.</param>
+/// <param name="Detail">The same facts in English.</param>
+public sealed record AuditEnd(DateTimeOffset At, DateTimeOffset CompleteFrom, bool IsArchiveUnavailable, string Detail);
+
 /// <summary>The result of an integrity check of the audit log files.</summary>
 /// <param name="Entries">The number of entries checked.</param>
 /// <param name="From">The time of the oldest entry; null if there are no entries.</param>

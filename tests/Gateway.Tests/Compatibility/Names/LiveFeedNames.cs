@@ -78,6 +78,9 @@ internal sealed class LiveFeedNames(IServiceProvider services)
         return info.Kind switch
         {
             _ when parents.Contains(type) => [$"{path} object"],
+
+            // All lists share one record, but no topic sets this member of the audit log.
+            _ when type == typeof(AuditEnd) => [],
             JsonTypeInfoKind.Object => info.Properties.Where(member => member.Get is not null)
                 .SelectMany(member => Members($"{path}.{member.Name}", member.PropertyType, [.. parents, type])),
             JsonTypeInfoKind.Enumerable => Members($"{path}[]", info.ElementType!, parents),

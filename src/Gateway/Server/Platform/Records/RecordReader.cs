@@ -9,18 +9,12 @@ internal abstract class RecordReader
     public static readonly ProblemKind Unavailable = new(ErrorCodes.ArchiveUnavailable, StatusCodes.Status503ServiceUnavailable, "The archive cannot be read");
 
     /// <summary>Records that one page looks at. With a filter that finds little it is short then, and has a cursor.</summary>
-    private const int MaxScanned = 20_000;
+    public const int MaxScanned = 20_000;
 
     public abstract bool IsEnabled { get; }
 
     /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
     public abstract IAsyncEnumerable<RecordRow> ScanAsync(RecordRange range, (long At, string Key)? after, CancellationToken cancel);
-
-    /// <summary>Whether a cursor is one of <see cref="PageAsync"/>.</summary>
-    public static bool IsCursor(string? cursor) => cursor is not null && Cursor.Read(cursor).Contains(' ', StringComparison.Ordinal);
-
-    /// <summary>Where a list goes on, newest first, with what is older than a time.</summary>
-    public static string CursorBefore(DateTimeOffset time) => Cursor.Of($"{time.ToUnixTimeMilliseconds()} ");
 
     /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
     public async Task<Page<T>> PageAsync<T>(RecordRange range, PageQuery page, Func<T, bool> matches, CancellationToken cancel)

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.Net.Http.Headers;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
@@ -51,49 +52,28 @@ internal static class AuditFeature
     }
 
     /// <summary>
-    /// Lists this gateway's audit log, newest first: every change with its log index, denied requests, sign-ins and full exports. Values are never recorded.
-    /// With <c>from</c>, entries older than the gateway's audit files are read from the archive and have negative ids. Works without a quorum.
+    /// Lists the audit log, newest first: every change with its log index, denied requests, sign-ins and full exports. Values are never recorded.
+    /// After this gateway's audit files, the list continues in the archive, whose entries have negative ids. A page can be short or empty and still have
+    /// a <c>nextCursor</c>. Works without a quorum.
     /// </summary>
     private static async Task<Ok<Page<AuditEntry>>> ListAudit(
-        PageQuery page, AuditQuery query, RecordReader archive, RegionSet regions, IServiceProvider services, CancellationToken cancel)
-    {
-        var own = RecordReader.IsCursor(page.Cursor)
-            ? null
-            : page.Cut([.. Find(services, query, page.AfterNumber ?? long.MaxValue).Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
-        if (own is not null && (own.NextCursor is not null || query is { From: null, To: null } || !archive.IsEnabled))
-        {
-            return TypedResults.Ok(own);
-        }
-
-        // On a page of its own, so that the files can be read while the database is away.
-        return TypedResults.Ok(own is { Items.Count: > 0 }
-            ? own with { NextCursor = RecordReader.CursorBefore(own.Items.Min(entry => entry.At)) }
-            : await archive.PageAsync<AuditEntry>(new(RecordKinds.Audit, regions.First.Id, query.From, query.To), page, query.Matches, cancel));
-    }
+        PageQuery page, AuditQuery query, IServiceProvider services, CancellationToken cancel) =>
+        TypedResults.Ok(await ListingOf(services, query).ReadPageAsync(page, cancel));
 
     /// <summary>
-    /// Exports the matching audit log entries, newest first, as JSON Lines or, with <c>format=csv</c>, as CSV. With <c>from</c>, also includes older entries
-    /// from the archive.
+    /// Exports the matching audit log entries, newest first, as JSON Lines or, with <c>format=csv</c>, as CSV. Includes older entries from the archive.
+    /// If the archive is unavailable, an export without <c>from</c> has only this gateway's entries, and a <c>Warning</c> header.
     /// </summary>
-    private static IResult ExportAudit(AuditQuery query, RecordReader archive, RegionSet regions, HttpContext context)
+    private static async Task<IResult> ExportAudit(AuditQuery query, HttpContext context)
     {
-        return Export.Of(context, RecordKinds.Audit, AllAsync());
-
-        async IAsyncEnumerable<AuditEntry> AllAsync()
+        var listing = ListingOf(context.RequestServices, query);
+        if (query.From is null && await listing.IsArchiveUnavailableAsync(context.RequestAborted))
         {
-            var oldest = query.To;
-            foreach (var entry in Find(context.RequestServices, query, long.MaxValue))
-            {
-                oldest = oldest < entry.At ? oldest : entry.At;
-                yield return entry;
-            }
-
-            var older = archive.IsEnabled && query.From is not null ? archive.ScanAsync(new(RecordKinds.Audit, regions.First.Id, query.From, oldest), null, context.RequestAborted) : AsyncEnumerable.Empty<RecordRow>();
-            await foreach (var entry in older.Select(row => row.Read<AuditEntry>()).Where(query.Matches))
-            {
-                yield return entry;
-            }
+            context.Response.Headers.Append(HeaderNames.Warning, "299 - \"The archive is unavailable, so its records are missing.\"");
+            return Export.Of(context, RecordKinds.Audit, listing.ReadFiles().ToAsyncEnumerable());
         }
+
+        return Export.Of(context, RecordKinds.Audit, listing.ReadAllAsync(context.RequestAborted));
     }
 
     /// <summary>Verifies the integrity of this gateway's audit log files, and reports whether any entry was modified or removed.</summary>
@@ -103,17 +83,10 @@ internal static class AuditFeature
         return TypedResults.Ok(new AuditVerification(logs.Sum(log => log.Entries), logs.Min(log => log.From), logs.Find(log => log.Problem is not null)?.Problem));
     }
 
-    /// <summary>Entries before an id, newest first.</summary>
-    private static IEnumerable<AuditEntry> Find(IServiceProvider services, AuditQuery query, long before)
-    {
-        var sources = (services.GetService<AuditRecorder>()?.Logs ?? []).Select(log => log.Before(before, query.From, query.Texts).Where(query.Matches).GetEnumerator()).Where(source => source.MoveNext()).ToList();
-        while (sources.MaxBy(source => source.Current.Id) is { } newest)
-        {
-            yield return newest.Current;
-            if (!newest.MoveNext())
-            {
-                sources.Remove(newest);
-            }
-        }
-    }
+    private static AuditListing ListingOf(IServiceProvider services, AuditQuery query) => new(
+        query,
+        services.GetService<AuditRecorder>(),
+        services.GetRequiredService<RecordReader>(),
+        services.GetRequiredService<IRecordWriter>().ArchivesAuditWrites,
+        services.GetRequiredService<RegionSet>().First.Id);
 }

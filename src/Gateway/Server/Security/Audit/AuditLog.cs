@@ -106,6 +106,26 @@ internal sealed class AuditLog : IDisposable
         .SelectMany(path => AuditLines.Read(Read(path), texts))
         .Where(entry => entry.Id < id);
 
+    /// <summary>The time of the oldest entry, and whether older files were removed. Null if there is no entry.</summary>
+    public (DateTimeOffset At, bool IsTruncated)? Start()
+    {
+        // Only the very first file begins with an empty checkpoint.
+        Seal? first = null;
+        foreach (var line in Files().SelectMany(ReadLines))
+        {
+            if (line.AsSpan().StartsWith(SealBegins))
+            {
+                first ??= AuditLines.Parse<Seal>(line);
+            }
+            else if (AuditLines.Parse<AuditEntry>(line) is { } entry)
+            {
+                return (entry.At, first?.Hash is not "");
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Reads everything, and follows the chain.</summary>
     public AuditVerification Verify()
     {
@@ -209,18 +229,32 @@ internal sealed class AuditLog : IDisposable
 
     private static long FirstOf(string path) => long.TryParse(Path.GetFileNameWithoutExtension(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0;
 
-    /// <returns>Nothing when the file has just gone.</returns>
-    private static byte[] Read(string path)
+    /// <returns>An empty stream if the file has just been evicted.</returns>
+    private static Stream Open(string path)
     {
         try
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            var bytes = new byte[file.Length];
-            return bytes[..file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)];
+            return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         }
         catch (FileNotFoundException)
         {
-            return [];
+            return Stream.Null;
+        }
+    }
+
+    private static byte[] Read(string path)
+    {
+        using var file = Open(path);
+        var bytes = new byte[file.Length];
+        return bytes[..file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)];
+    }
+
+    private static IEnumerable<byte[]> ReadLines(string path)
+    {
+        using var reader = new StreamReader(Open(path));
+        while (reader.ReadLine() is { } line)
+        {
+            yield return Encoding.UTF8.GetBytes(line);
         }
     }
 

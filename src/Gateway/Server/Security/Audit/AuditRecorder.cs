@@ -41,6 +41,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     private readonly string _region;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly DateTimeOffset _startedAt;
     private DateTimeOffset _noted;
     private long _last;
 
@@ -55,6 +56,7 @@ internal sealed partial class AuditRecorder : BackgroundService
         TimeProvider time, ILogger<AuditRecorder> logger)
     {
         (_results, _archive, _region, _time, _logger) = (results, archive, regions.First.Id, time, logger);
+        _startedAt = time.GetUtcNow();
         var directory = Path.Combine(options.DataDirectory, "audit");
         var maxBytes = GatewaySettings.AuditMaxBytes.Read(configuration);
         Logs = [new(Path.Combine(directory, "acts"), maxBytes / 2), new(Path.Combine(directory, "writes"), maxBytes / 8 * 3), new(Path.Combine(directory, "refusals"), maxBytes / 8)];
@@ -70,6 +72,13 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     /// <summary>What overrides others or cannot be undone, other changes, and refusals.</summary>
     public AuditLog[] Logs { get; }
+
+    /// <summary>The time before which the files have no entry.</summary>
+    public DateTimeOffset Start() => Logs.Select(log => log.Start()?.At ?? _startedAt).Append(_startedAt).Min();
+
+    /// <summary>The time since which no entry was evicted. Each of the logs has its own size limit.</summary>
+    public DateTimeOffset CompleteFrom() =>
+        Logs.Select(log => log.Start()).Where(start => start is { IsTruncated: true }).Max(start => start?.At) ?? Start();
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {

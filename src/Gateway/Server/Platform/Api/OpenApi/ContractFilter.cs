@@ -19,6 +19,12 @@ internal sealed class ContractFilter(ContractComments comments) : ISchemaFilter,
         if (schema is OpenApiSchema { Properties: not null } record && context.MemberInfo is null && context.ParameterInfo is null)
         {
             record.Metadata = new Dictionary<string, object> { [TypeKey] = context.Type };
+
+            // All lists share one record, but only the audit log sets this member.
+            if (context.Type.Name == typeof(Page<>).Name && context.Type != typeof(Page<AuditEntry>))
+            {
+                record.Properties.Remove("end");
+            }
         }
     }
 

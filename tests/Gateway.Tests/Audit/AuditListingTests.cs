@@ -1,0 +1,165 @@
+using System.Net;
+using System.Text.Json;
+using Quorate.Client;
+using Quorate.Core.StateMachine.Audit;
+using Quorate.Gateway.Api.Binding;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Audit;
+using Quorate.Gateway.Records;
+using Quorate.Gateway.Tests.Archive;
+using Quorate.Node.Access;
+
+namespace Quorate.Gateway.Tests.Audit;
+
+/// <summary>The audit log across a gateway's files, the archive and other gateways.</summary>
+[Collection(nameof(Databases))]
+[Trait("Category", "Slow")]
+public sealed class AuditListingTests(Databases databases)
+{
+    private const string Roles = "access/roles";
+
+    private static readonly string[] Settings = ["--Archive:IntervalMs=100", "--Auth:Mode=Tokens"];
+
+    private static readonly DateTimeOffset Earlier = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.AddDays(-3).ToUnixTimeSeconds());
+
+    [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
+    public async Task List_WithAnyPageSize_ContinuesIntoTheArchive_AndHasEachEntryOnce(string kind)
+    {
+        await using var cluster = await ClusterFixture.StartAsync([.. Settings, $"--ConnectionStrings:Archive={await databases.CreateAsync(kind)}"]);
+        using var http = HttpOf(cluster);
+        var client = new QuorateClient(http);
+        await PutRolesAsync(cluster, "c", "d");
+
+        // This denial precedes the first entry of the files in time, but follows it in the log.
+        var first = (await client.ListAuditAsync(resource: $"{Roles}/c")).Items[0];
+        var denial = new AuditContext("ada", "", "", "", AccessLevels.Manage, "putRole", $"{Roles}/denied");
+        var note = new AuditNote(first.At.ToUnixTimeMilliseconds() - 5, denial, ErrorCodes.Forbidden, null, 1);
+        await cluster.Cluster.ExecuteAsync(new AuditReport([note]), WriteOptions.None, default);
+        Store(cluster, first with { At = Earlier, Resource = $"{Roles}/a" });
+        Store(cluster, first with { At = Earlier.AddSeconds(1), Resource = "locks/other" });
+        Store(cluster, first with { Revision = first.Revision - 1, Resource = $"{Roles}/b" });
+        await HistoryTests.AwaitAsync(cluster, $"{Routes.ArchiveExport}?list=audit", $"{Roles}/b");
+        await HistoryTests.AwaitAsync(cluster, $"{Routes.ArchiveExport}?list=audit", $"{Roles}/denied");
+
+        string[] expected = ["denied", "d", "c", "b", "a"];
+        for (var limit = 1; limit <= expected.Length; limit++)
+        {
+            var pages = await ReadPagesAsync([client], limit);
+            Assert.Equal(expected, pages.SelectMany(page => page.Items).Select(NameOf));
+            Assert.Equal(Earlier, pages[^1].End!.At);
+            Assert.InRange(pages[^1].End!.CompleteFrom, Earlier.AddDays(1), first.At);
+            Assert.All(pages[..^1], page => Assert.Null(page.End));
+            Assert.Equal(expected, (await ReadPagesAsync([client], limit, Earlier)).SelectMany(page => page.Items).Select(NameOf));
+        }
+
+        var lines = (await http.GetStringAsync($"{Routes.AuditExport}?resource={Roles}")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(expected, lines.Select(line => NameOf(JsonSerializer.Deserialize<AuditEntry>(line, ContractJson.Options)!)));
+        Assert.Equal(["a"], (await client.ListAuditAsync(resource: $"{Roles}/a")).Items.Select(NameOf));
+        Assert.Equal(["a"], (await client.ListAuditAsync(resource: Roles, to: Earlier.AddDays(1))).Items.Select(NameOf));
+        Assert.Null((await ReadPagesAsync([client], limit: 100, from: first.At))[^1].End);
+
+        // The two forms of cursor that release 0.4.0 returns.
+        foreach (var cursor in (string[])[Cursor.Of(first.Id), Cursor.Of($"{Earlier.AddDays(1).ToUnixTimeMilliseconds()} ")])
+        {
+            Assert.Equal("a", NameOf((await client.ListAuditAsync(resource: $"{Roles}/a", cursor: cursor)).Items.Single()));
+        }
+
+        (await cluster.Api.GetAsync($"{Routes.Audit}?cursor={Cursor.Of("{")}")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "cursor");
+    }
+
+    [PostgresFact]
+    public async Task List_AtAReplacedGateway_HasTheEarlierEntries_AlsoWhenPagesAlternateBetweenGateways()
+    {
+        string[] settings = [.. Settings, $"--ConnectionStrings:Archive={await databases.CreateAsync()}"];
+        await using var old = await ClusterFixture.StartAsync(settings);
+        await PutRolesAsync(old, "a", "b");
+        await HistoryTests.AwaitAsync(old, $"{Routes.ArchiveExport}?list=audit", $"{Roles}/b");
+
+        // After a long log, the nodes take a snapshot when they stop. A new gateway cannot read the entries before it.
+        var large = $$"""{"value":"{{new string('x', 600_000)}}"}""";
+        (await old.Api.PutAsync(Routes.Key("a"), large)).Ok();
+        var revision = (await old.Api.PutAsync(Routes.Key("b"), large)).Ok()["revision"].GetInt64();
+        await Eventually.HoldsAsync(() => old.Nodes.All(node => node.Host!.Status.AppliedIndex.Value >= revision));
+        await old.RestartAsync();
+        using var oldHttp = HttpOf(old);
+        var oldClient = new QuorateClient(oldHttp);
+
+        await using var replaced = await ClusterFixture.JoinAsync(old, settings);
+        await PutRolesAsync(replaced, "c", "d", "e");
+        await HistoryTests.AwaitAsync(old, Routes.Audit, $"{Roles}/e");
+        using var newHttp = HttpOf(replaced);
+        var newClient = new QuorateClient(newHttp);
+
+        var page = await newClient.ListAuditAsync(resource: $"{Roles}/a");
+        Assert.True(Assert.Single(page.Items).Id < 0);
+        foreach (var gateways in (QuorateClient[][])[[newClient], [oldClient, newClient], [newClient, oldClient]])
+        {
+            var pages = await ReadPagesAsync(gateways, limit: 1);
+            Assert.Equal(["e", "d", "c", "b", "a"], pages.SelectMany(each => each.Items).Select(NameOf));
+        }
+    }
+
+    [Fact]
+    public async Task List_WithoutAnArchive_SaysWhereItEnds()
+    {
+        var before = DateTimeOffset.UtcNow.AddSeconds(-1);
+        await using var cluster = await ClusterFixture.StartAsync([.. Settings, "--Archive:Enabled=false"]);
+        using var http = HttpOf(cluster);
+
+        var page = await new QuorateClient(http).ListAuditAsync(resource: "systems/jobs");
+
+        Assert.Null(page.NextCursor);
+        Assert.InRange(page.End!.At, before, DateTimeOffset.UtcNow);
+        Assert.StartsWith("The audit log has no records before", page.End.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task List_WhileTheArchiveIsUnavailable_HasTheFiles_AndSaysSo()
+    {
+        await using var cluster = await ClusterFixture.StartAsync([.. Settings, $"--ConnectionStrings:Archive=Host=127.0.0.1;Port={FreePort.Next()}"]);
+        using var http = HttpOf(cluster);
+        var client = new QuorateClient(http);
+        await PutRolesAsync(cluster, "a");
+
+        var page = await client.ListAuditAsync(resource: Roles);
+        using var export = await http.GetAsync(Routes.AuditExport);
+
+        Assert.Equal("a", NameOf(Assert.Single(page.Items)));
+        Assert.True((await client.ListAuditAsync(resource: "systems/jobs")).End!.IsArchiveUnavailable);
+        (await cluster.Api.GetAsync($"{Routes.Audit}?cursor={page.NextCursor}")).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ArchiveUnavailable);
+        Assert.Contains($"{Roles}/a", await export.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("archive is unavailable", Assert.Single(export.Headers.Warning).Text, StringComparison.Ordinal);
+    }
+
+    private static HttpClient HttpOf(ClusterFixture cluster) =>
+        new() { BaseAddress = cluster.Address, DefaultRequestHeaders = { Authorization = new("Bearer", cluster.Token) } };
+
+    private static string NameOf(AuditEntry entry) => entry.Resource.Split('/')[^1];
+
+    private static void Store(ClusterFixture cluster, AuditEntry entry) => cluster.Service<ArchiveIntake>().Add(
+        RecordRow.Of(RecordKinds.Audit, "local", entry.At, $"{RecordRow.KeyOf(entry.Revision)}-9-", entry with { Id = -1 }));
+
+    private static async Task PutRolesAsync(ClusterFixture cluster, params string[] names)
+    {
+        foreach (var name in names)
+        {
+            (await cluster.Api.PutAsync(Routes.Role(name), """{"grants":[]}""")).Ok();
+            await Eventually.HoldsAsync(() => cluster.Service<AuditRecorder>().Logs
+                .Any(log => log.Before(long.MaxValue, null, []).Any(entry => entry.Resource == $"{Roles}/{name}")));
+        }
+    }
+
+    /// <summary>Requests each page from the next gateway, as a round-robin proxy does.</summary>
+    private static async Task<List<Page<AuditEntry>>> ReadPagesAsync(QuorateClient[] gateways, int limit, DateTimeOffset? from = null)
+    {
+        List<Page<AuditEntry>> pages = [];
+        do
+        {
+            Assert.InRange(pages.Count, 0, 20);
+            var gateway = gateways[pages.Count % gateways.Length];
+            pages.Add(await gateway.ListAuditAsync(resource: Roles, from: from, cursor: pages.LastOrDefault()?.NextCursor, limit: limit));
+        }
+        while (pages[^1].NextCursor is not null);
+        return pages;
+    }
+}
