@@ -2,6 +2,7 @@
 // and language work before the circuit stands, and imported as a module by the circuit.
 
 import { redraw, watchCharts } from './charts.js';
+import { connectThroughProxies, retryDelayMs } from './connection.js';
 import './editors.js';
 import './links.js';
 import './passkeys.js';
@@ -107,8 +108,10 @@ function startCircuit() {
   });
   Blazor.start({
     circuit: {
-      reconnectionOptions: { maxRetries: Infinity, retryIntervalMilliseconds: attempt => attempt < 20 ? 1000 : 5000 },
-      configureSignalR: builder => builder.withServerTimeout(silenceMs).withKeepAliveInterval(silenceMs / 2),
+      // The console has no initializers. Otherwise the framework requests their list, and never connects if that one request fails.
+      initializers: { beforeStart: [], afterStarted: [] },
+      reconnectionOptions: { maxRetries: Infinity, retryIntervalMilliseconds: retryDelayMs },
+      configureSignalR: builder => connectThroughProxies(builder.withServerTimeout(silenceMs).withKeepAliveInterval(silenceMs / 2)),
       reconnectionHandler: {
         onConnectionDown: (...reasons) => {
           document.documentElement.dataset.disconnected = '';

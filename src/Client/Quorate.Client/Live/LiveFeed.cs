@@ -59,28 +59,53 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
     private async IAsyncEnumerable<LiveMessage> Stream(
         string[] topics, Dictionary<string, long> versions, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var gateway = options.GatewayUrl();
-        await using var connection = Build(gateway);
-        using (var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
-        {
-            limited.CancelAfter(options.ConnectTimeout);
-            try
-            {
-                await connection.StartAsync(limited.Token);
-            }
-            catch (Exception error) when (error is WebSocketException { WebSocketErrorCode: WebSocketError.NotAWebSocket }
-                or HttpRequestException { StatusCode: not null })
-            {
-                await Redirects.ThrowIfMovedAsync(gateway, limited.Token);
-                throw;
-            }
-        }
-
+        await using var connection = await ConnectAsync(cancellation);
         SetStatus(new FeedStatus(FeedState.Connected, time.GetUtcNow()));
         object?[] arguments = [topics, versions.Count == 0 ? null : versions];
         await foreach (var message in connection.StreamAsyncCore<LiveMessage>("Subscribe", arguments, cancellation))
         {
             yield return message;
+        }
+    }
+
+    /// <summary>A WebSocket without negotiation is a single request, so it needs no session affinity at a proxy.</summary>
+    private async Task<HubConnection> ConnectAsync(CancellationToken cancellation)
+    {
+        var gateway = options.GatewayUrl();
+        var region = options.Region();
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limited.CancelAfter(options.ConnectTimeout);
+        try
+        {
+            try
+            {
+                return await StartAsync(Build(gateway, region, negotiates: false), limited.Token);
+            }
+            catch (WebSocketException) when (region is not null)
+            {
+                // Another region may be behind a link that carries requests and no sockets.
+                return await StartAsync(Build(gateway, region, negotiates: true), limited.Token);
+            }
+        }
+        catch (Exception error) when (error is WebSocketException { WebSocketErrorCode: WebSocketError.NotAWebSocket }
+            or HttpRequestException { StatusCode: not null })
+        {
+            await Redirects.ThrowIfMovedAsync(gateway, limited.Token);
+            throw;
+        }
+    }
+
+    private static async Task<HubConnection> StartAsync(HubConnection connection, CancellationToken cancellation)
+    {
+        try
+        {
+            await connection.StartAsync(cancellation);
+            return connection;
+        }
+        catch
+        {
+            await connection.DisposeAsync();
+            throw;
         }
     }
 
@@ -149,11 +174,9 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
         Errors.Raise(StatusChanged, status);
     }
 
-    private HubConnection Build(Uri gateway)
+    private HubConnection Build(Uri gateway, string? region, bool negotiates)
     {
-        // Another region may be behind a link that carries requests and no sockets.
-        var region = options.Region();
-        var ways = region is null ? HttpTransportType.WebSockets : HttpTransportType.WebSockets | HttpTransportType.LongPolling;
+        var ways = negotiates ? HttpTransportType.WebSockets | HttpTransportType.LongPolling : HttpTransportType.WebSockets;
         var hub = QuorateClient.WithQuery(
             Routes.Hub,
             ("region", region),
@@ -162,7 +185,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
         return new HubConnectionBuilder()
             .WithUrl(Routes.At(gateway, hub), ways, http =>
             {
-                http.SkipNegotiation = region is null;
+                http.SkipNegotiation = !negotiates;
                 http.AccessTokenProvider = () => Task.FromResult(options.AccessToken());
             })
             .AddJsonProtocol(json => json.PayloadSerializerOptions = ClientJson.Contract)

@@ -74,6 +74,9 @@ public static class SignInProblems
     /// <summary>Byzantine mode stores no passwords, because every member could read their hashes.</summary>
     public const string NoPasswords = "no_passwords";
 
+    /// <summary>The browser's session is encrypted with a key that this gateway does not have.</summary>
+    internal const string Keys = "keys";
+
     public static string Of(string problem) => $"{Routes.SignIn}?wrong={problem}";
 }
 

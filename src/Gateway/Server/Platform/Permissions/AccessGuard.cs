@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
+using Microsoft.Extensions.Options;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Permissions;
@@ -58,11 +59,26 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         var hasCredential = request.Headers.Authorization.Count > 0 || request.Headers.Cookie.Count > 0;
         await (
             await IdentifyAsync(context) is { } caller ? AdmitAsync(context, route, caller, isApi, isHub)
-            : route.IsPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(request.Path + request.QueryString)}").ExecuteAsync(context)
+            : route.IsPage ? Results.LocalRedirect(SignInAddress(context)).ExecuteAsync(context)
             : MemberProblem(context) is { } problem ? problem.ExecuteAsync(context)
             : hasCredential && (wasEmpty || directory.IsEmpty) ? AccessProblems.NotKnownYet.ExecuteAsync(context)
             : lags ? AccessProblems.Lagging.ExecuteAsync(context)
             : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
+    }
+
+    /// <summary>If the gateways behind a proxy do not share their keys, signing in again does not help, so the page must name that cause.</summary>
+    private static string SignInAddress(HttpContext context)
+    {
+        var address = $"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}";
+        var options = context.RequestServices.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>()
+            .Get(CookieAuthenticationDefaults.AuthenticationScheme);
+        var cookie = options.CookieManager.GetRequestCookie(context, options.Cookie.Name!);
+        if (!string.IsNullOrEmpty(cookie) && options.TicketDataFormat.Unprotect(cookie) is null)
+        {
+            return $"{address}&wrong={SignInProblems.Keys}";
+        }
+
+        return address;
     }
 
     /// <summary>Why no token can be valid at this member of a Byzantine cluster; null if one can.</summary>
