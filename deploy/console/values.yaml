@@ -17,8 +17,8 @@ gateways:
   extraVolumeMounts:
     - { name: trust, mountPath: /trust, readOnly: true }
 
-httpRoute:
+# For an existing ingress-nginx. With any other controller, add gateway-api.yaml.
+ingress:
   enabled: true
-  # Your Gateway API Gateway. It needs an HTTPS listener for the public host that admits routes from this namespace.
-  parentRefs:
-    - { name: public, namespace: ingress }
+  className: nginx
+  tlsSecret: console-tls

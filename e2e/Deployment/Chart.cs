@@ -8,9 +8,7 @@ internal static class Chart
 
     public static Task<List<object>> RenderAsync(params string[] values) => TemplateAsync(values.Select(value => $"--set={value}"));
 
-    /// <summary>Without the route, whose types the Kubernetes client does not know.</summary>
-    public static Task<List<object>> RenderFileAsync(string file) =>
-        TemplateAsync([$"--values={file}", "--set=httpRoute.enabled=false"]);
+    public static Task<List<object>> RenderFileAsync(string file) => TemplateAsync([$"--values={file}"]);
 
     public static T One<T>(this List<object> chart) => Assert.Single(chart.OfType<T>());
 

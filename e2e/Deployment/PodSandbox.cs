@@ -15,6 +15,9 @@ internal interface IPodEnvironment
 
     string FolderOf(string claim) => throw new NotSupportedException(claim);
 
+    /// <summary>The assembly of an image that is not today's; otherwise null.</summary>
+    string? ProgramOf(string image) => null;
+
     string ServiceUrl() => throw new NotSupportedException();
 }
 
@@ -49,7 +52,7 @@ internal sealed class PodSandbox(string name, V1PodSpec spec, string root, IPodE
         [
             .. directory,
             .. variables.Select(variable => $"{variable.Key}={variable.Value}"),
-            .. container.Command ?? ["dotnet", ProgramOf(container.Image)],
+            .. container.Command ?? ["dotnet", environment.ProgramOf(container.Image) ?? ProgramOf(container.Image)],
             .. (container.Args ?? []).Select(argument => Local(Expand(argument))),
         ];
 

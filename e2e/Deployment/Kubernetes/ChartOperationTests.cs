@@ -4,11 +4,10 @@ namespace Quorate.EndToEnd.Deployment;
 [Trait("Category", "Extended")]
 public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture<LocalKubernetes>
 {
-    /// <summary>The release begins with the previous format, so that a test can finalize it.</summary>
     private static readonly string Install = $"""
         rm -f "$cluster"/down/*
         helm status quorate >/dev/null 2>&1 ||
-          {Step("## Install", "## Route traffic to the gateways").Trim()} --set gateways.replicas=1,format={EarlierVersion.Release.Format}
+          {Step("## Install", "## Route traffic to the gateways").Trim()} --set gateways.replicas=1
         settled 3
         """;
 
@@ -94,7 +93,7 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         """);
 
     [KubernetesFact]
-    public Task Upgrade_isFinalized_butNotWhileANodeIsDown() => RunAsync($$"""
+    public Task Upgrade_withInvalidOptions_orWhileANodeIsDown_isRefused() => RunAsync("""
         refuses 'format must be' upgrade --set format=99
         touch "$cluster/down/quorate-1"
         kubectl wait --for=condition=Ready=false pod/quorate-1 --timeout=2m
@@ -104,11 +103,6 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         upgrade --set gateways.annotations.changed=true-value
         rm "$cluster/down/quorate-1"
         settled 3
-
-        api settings | grep '"key":"format","value":"8"' >/dev/null
-        {{Step("### Finalize an upgrade", "## Grow the cluster")}}
-        settled 3
-        api settings | grep '"key":"format","value":"9"' >/dev/null
         """);
 
     [KubernetesFact]

@@ -37,6 +37,9 @@ internal sealed class FakeKubelet(Kubernetes client, string folder) : IAsyncDisp
 
     public string Folder => folder;
 
+    /// <summary>The assemblies of the images of earlier versions.</summary>
+    public ConcurrentDictionary<string, string> Images { get; } = new();
+
     public async Task StartAsync()
     {
         foreach (var part in (string[])["pods", "ports", "volumes", "logs", "down", "roots"])
@@ -176,6 +179,8 @@ internal sealed class FakeKubelet(Kubernetes client, string folder) : IAsyncDisp
         }
 
         public int PortOf(string pod, int inside) => kubelet.PortOf(pod, inside);
+
+        public string? ProgramOf(string image) => kubelet.Images.GetValueOrDefault(image);
 
         public string FolderOf(string claim)
         {

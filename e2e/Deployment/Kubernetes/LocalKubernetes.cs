@@ -50,6 +50,8 @@ public sealed class LocalKubernetes : IAsyncLifetime
         _folder.Dispose();
     }
 
+    internal void AddImage(string image, string assembly) => _kubelet!.Images[image] = assembly;
+
     /// <summary>Runs a script that must succeed, with the functions of <c>shell.sh</c>.</summary>
     internal Task<string> RunAsync(string script) => Terminal.RunAsync(gateway: null, script: $"""
         cluster='{Folder}'

@@ -1,11 +1,18 @@
 namespace Quorate.EndToEnd.Deployment;
 
-/// <summary>A single node, installed with the latest release's chart. All pods run today's programs.</summary>
+/// <summary>A single node, installed with the chart and the programs of the latest release.</summary>
 [Trait("Category", "Extended")]
 public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<LocalKubernetes>
 {
     [ReleasedChartFact]
-    public Task Release_isUpgradedAndRolledBack_withItsCaAndItsTokens() => cluster.RunAsync($$"""
+    public async Task Release_isUpgradedRolledBackAndFinalized_withItsCaAndItsTokens()
+    {
+        cluster.AddImage("quorate/node:0.4.0", await EarlierVersion.Release.BuildNodeAsync());
+        cluster.AddImage("quorate/gateway:0.4.0", await EarlierVersion.Release.BuildGatewayAsync());
+        await cluster.RunAsync(Script);
+    }
+
+    private static string Script => $$"""
         mkdir released
         git -C '{{Paths.Repository}}' archive {{EarlierVersion.Release.Commit}}:deploy/helm/quorate | tar -x -C released
         helm install quorate ./released --wait --set nodes.replicas=1,gateways.replicas=1
@@ -14,7 +21,7 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
         secret_key ca.key >ca.key
         quorate kv put upgraded yes
 
-        upgrade --wait
+        upgrade --wait --set image.tag=0.4.0
         helm rollback quorate 1 --wait
         upgrade --wait
         settled 1
@@ -30,10 +37,16 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
         kubectl wait --for=condition=Ready=false pod/quorate-0 --timeout=2m
         helm rollback quorate 4
         rm "$cluster/down/quorate-0"
+        settled 1
+
+        api settings | grep '"key":"format","value":"8"' >/dev/null
+        {{LocalKubernetes.Steps("### Finalize an upgrade", "## Grow the cluster")[0]}}
+        settled 1
+        api settings | grep '"key":"format","value":"9"' >/dev/null
 
         kubectl patch secret quorate -p "{\"stringData\": {\"secret\": \"$(secret_key secret)\nanother secret\"} }"
         refuses 'undo the change of secret' helm rollback quorate 4
-        """);
+        """;
 
     private sealed class ReleasedChartFactAttribute : FactAttribute
     {
