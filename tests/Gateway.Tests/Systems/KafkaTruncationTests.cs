@@ -113,6 +113,28 @@ public sealed class KafkaTruncationTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task ResetPreview_ThatCannotReadTheEpochs_SaysSo()
+    {
+        using var stub = new StubKafka();
+        stub.Grant(DocumentedPermissions.Systems, "Monitor depth and lag", "consume");
+        var topic = stub.Create(Topic);
+        await stub.ProduceAsync(Topic, Records("old", 4));
+        stub.Commits[("g", Topic, 0)] = 1;
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{stub.Address}?allow=reset-offsets");
+        Assert.DoesNotContain("leader epochs", await ConsequencesAsync());
+
+        topic.DeniesRead = true;
+
+        Assert.Contains("leader epochs of partition 0 could not be read", await ConsequencesAsync());
+
+        async Task<string> ConsequencesAsync()
+        {
+            var preview = await gateways.Admin.PreviewSystemActionAsync(system.Name, SystemActions.ResetOffsets, "g", new(Topic, "latest"));
+            return string.Join(' ', preview.Consequences ?? []);
+        }
+    }
+
+    [Fact]
     public async Task Commit_AtABrokerThatRejectsAnEarlierEpoch_Succeeds()
     {
         using var mock = new MockKafka(Topic);

@@ -78,11 +78,12 @@ internal static class Truncations
     }
 
     /// <summary>Checks a position by the records before it, so that it needs no later record.</summary>
-    public static async Task<List<OffsetJump>> FindBeforeAsync(IRecordLog log, string topic, LogPosition position)
+    /// <param name="current">The present epochs of those records.</param>
+    public static async Task<List<OffsetJump>> FindBeforeAsync(
+        IRecordLog log, string topic, LogPosition position, Dictionary<int, long> current)
     {
         List<OffsetJump> found = [];
         var request = new FetchRequest(topic, position.Offsets, MaxRecords: 1, MaxBytes: 1, WaitMs: 0);
-        var current = await log.EpochsAsync(topic, position.Offsets.Only(position.Epochs.Keys));
         foreach (var partition in current.Keys.Where(each => current[each] > position.Epochs[each]))
         {
             var next = position.Offsets[partition];

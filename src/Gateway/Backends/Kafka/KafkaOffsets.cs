@@ -40,7 +40,14 @@ internal sealed class KafkaOffsets(
         var isFromEarlierRelease = request.Preview?.Contains('.') == false;
 
         // Epochs never decrease, so their sum changes if a new leader has replaced the records that the preview counted.
-        var epochs = await records.EpochsAsync(topic, after.ToDictionary(each => each.Key.Partition.Value, each => each.Value));
+        var targets = after.ToDictionary(each => each.Key.Partition.Value, each => each.Value);
+        var (epochs, unread) = await records.ReadEpochsAsync(topic, targets);
+        if (unread.Count > 0)
+        {
+            var partitions = Partitions([.. unread.Select(partition => new TopicPartition(topic, partition))]);
+            notice = [$"The leader epochs of {partitions} could not be read, so a truncation after this preview would go unnoticed.", .. notice];
+        }
+
         Task ApplyAsync() => groups.ResetAsync(group, commits, epochs);
         return new Plan(changes, () => history.ApplyAsync(group, new() { [topic] = change }, ApplyAsync))
         {

@@ -44,10 +44,16 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
         return ByNumber((partitions is [] ? null : await TryCallAsync(call)) ?? []);
     }
 
-    public async Task<Dictionary<int, long>> EpochsAsync(string topic, Dictionary<int, long> offsets)
+    public async Task<Dictionary<int, long>> EpochsAsync(string topic, Dictionary<int, long> offsets) =>
+        (await ReadEpochsAsync(topic, offsets)).Epochs;
+
+    /// <returns>Also the partitions that could not be read. A record that retention has deleted is no failure.</returns>
+    public async Task<(Dictionary<int, long> Epochs, List<int> Unread)> ReadEpochsAsync(string topic, Dictionary<int, long> offsets)
     {
         Dictionary<int, long> epochs = [];
-        var wanted = offsets.Where(each => each.Value > 0 && !kafka.IsOld).Take(MaxEpochs).ToList();
+        var all = offsets.Where(each => each.Value > 0 && !kafka.IsOld).ToList();
+        var wanted = all.Take(MaxEpochs).ToList();
+        var failed = all.Skip(MaxEpochs).Select(each => each.Key).ToList();
 
         // The offset before a position can be the marker of a transaction.
         for (var back = 1; back <= 2 && wanted.Count > 0; back++)
@@ -60,10 +66,14 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
             }
 
             var unread = found?.Rest ?? slices;
+            failed.AddRange(unread.Where(slice => !IsDeleted(found, slice)).Select(slice => slice.Partition.Partition.Value));
             wanted.RemoveAll(each => epochs.ContainsKey(each.Key) || unread.Exists(slice => slice.Partition.Partition == each.Key));
         }
 
-        return epochs;
+        return (epochs, failed);
+
+        static bool IsDeleted(Fetched? found, Slice slice) =>
+            found?.Errors.GetValueOrDefault(slice.Partition)?.Code is ErrorCode.OffsetOutOfRange or ErrorCode.Local_AutoOffsetReset;
     }
 
     /// <remarks>The last stable offset is read after the end, so that it is lower only while a transaction is open.</remarks>

@@ -97,7 +97,10 @@ internal sealed class KafkaReplay(
 
         var topic = commits.Keys.First().Topic;
         var position = await log.CommittedAsync(Group, topic, [.. commits.Keys.Select(each => each.Partition.Value)]);
-        foreach (var jump in await Truncations.FindBeforeAsync(log, topic, position))
+        var (epochs, unread) = await log.ReadEpochsAsync(topic, position.Offsets.Only(position.Epochs.Keys));
+        skipped.AddRange(unread.Select(partition => TopicRanges.Skip(
+            new(topic, partition), "The last replayed record could not be read, so a truncation of the log would go unnoticed.")));
+        foreach (var jump in await Truncations.FindBeforeAsync(log, topic, position, epochs))
         {
             var partition = new TopicPartition(topic, jump.Partition);
             commits[partition] = jump.To;
