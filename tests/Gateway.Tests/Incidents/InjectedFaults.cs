@@ -14,6 +14,8 @@ internal sealed record Fault(string Rule, string? Subject, DateTimeOffset From)
 
     public long? Lost { get; set; }
 
+    public string? Cause { get; set; }
+
     /// <summary>The faults that form one incident, including this one. They share the list.</summary>
     public List<Fault> Incident { get; set; } = [];
 
@@ -90,11 +92,18 @@ internal sealed class InjectedFaults
             {
                 System = system,
             });
+        var members = In(system, ProblemKinds.SystemDegraded).Select(SystemRow (fault) =>
+            new SystemMember("primary", "primary", SystemStates.Ok, $"{system}:6379")
+            {
+                System = system,
+                Cause = fault.Cause,
+                RejectsWrites = fault.Cause,
+            });
         return new(
             Find(ProblemKinds.SystemAway, system) is null
                 ? view
                 : view with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] },
-            groups.ToLookup(_ => SystemFacets.Lag));
+            groups.Concat(members).ToLookup(row => row is SystemLag ? SystemFacets.Lag : SystemFacets.Members));
     }
 
     private JobRules.Facts JobsAt(DateTimeOffset now) => new(

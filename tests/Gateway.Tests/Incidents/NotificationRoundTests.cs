@@ -155,6 +155,21 @@ public sealed class NotificationRoundTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task RejectedWrites_WithANewCause_PageAgainAfterAnAcknowledgement()
+    {
+        var fault = Begin(SystemDegraded, "cache/writes");
+        fault.Cause = SystemCauses.OutOfMemory;
+        await _round.RunAsync(130);
+        await AcknowledgeAndReplicateAsync();
+
+        fault.Cause = SystemCauses.SaveFailed;
+        await _round.RunAsync(40);
+
+        Assert.Equal(["trigger", "acknowledge", "trigger"], _round.Paged.Select(each => each.Action));
+        Assert.NotEqual(_round.Paged[0].Key, _round.Paged[2].Key);
+    }
+
+    [Fact]
     public async Task Incidents_ThatEndTogether_NameTheObjectOfEachDetail_AndOneThatEndsInPartSaysSo()
     {
         Fault[] faults = [Begin(DeadLetters, "mail"), Begin(DeadLetters, "print")];

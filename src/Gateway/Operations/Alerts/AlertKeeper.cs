@@ -150,10 +150,6 @@ internal sealed class AlertKeeper(
     private static IEnumerable<AlertView> OpenOf(Dictionary<string, Shared<AlertRecord>> alerts) =>
         alerts.Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved);
 
-    /// <summary>A critical problem with another cause needs another repair.</summary>
-    private static bool IsNews(HealthProblem before, HealthProblem current) => AlertOutcome.HasWorsened(before, current)
-        || (current is { Severity: ProblemSeverities.Critical, Cause: { } cause } && cause != before.Cause);
-
     private static (string Rule, string? Subject) KeyOf(Verdict verdict) => (verdict.Rule, verdict.Problem.Subject);
 
     private static (string Rule, string? Subject) KeyOf(AlertView alert) => (alert.Rule, alert.Problem.Subject);
@@ -272,7 +268,7 @@ internal sealed class AlertKeeper(
             view = view with { Id = last!.Value.View.Id };
         }
 
-        if (last is not null && IsNews(last.Value.View.Problem, view.Problem))
+        if (last is not null && AlertOutcome.HasWorsened(last.Value.View.Problem, view.Problem))
         {
             told = Raised(told);
         }
@@ -285,7 +281,7 @@ internal sealed class AlertKeeper(
     {
         var view = alert.View;
         if (view.State == AlertStates.Firing && verdict is { Fires: true, IsUnknown: false, Problem: var current }
-            && (current.Severity != view.Problem.Severity || IsNews(view.Problem, current)))
+            && (current.Severity != view.Problem.Severity || AlertOutcome.HasWorsened(view.Problem, current)))
         {
             return Regraded(alert, current);
         }
@@ -316,7 +312,7 @@ internal sealed class AlertKeeper(
     {
         var before = alert.View.Problem;
         var view = alert.View with { Problem = before with { Severity = current.Severity, Cause = current.Cause ?? before.Cause } };
-        return IsNews(before, current)
+        return AlertOutcome.HasWorsened(before, current)
             ? alert with { View = WithPeak(view) with { AcknowledgedBy = null }, Told = Raised(alert.Told) }
             : alert with { View = view };
     }
