@@ -90,6 +90,8 @@ public static partial class CommandLine
           Auth:Mode                       None disables authentication, on loopback only. Default: Tokens
           Auth:SignInLink                 Print a single-use sign-in link at startup. The link works only at this gateway.
                                           Default: true
+          Auth:AdminTokenTtl              The gateway revokes a new admin-token when it stops. After a crash, the token expires
+                                          within this time. Unset: it is permanent. 3s to 24h.
           Auth:Oidc:Authority             Issuer URL of the OpenID Connect provider.
           Auth:Oidc:ClientId              Client id at the provider.
           Auth:Oidc:ClientSecret          Client secret at the provider. Auth:Oidc:ClientSecretFile names a file with the value.
