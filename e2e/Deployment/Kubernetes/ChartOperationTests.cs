@@ -20,6 +20,7 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         kubectl create job backup-now --from=cronjob/quorate-backup
         kubectl wait --for=condition=Complete job/backup-now --timeout=2m
         quorate kv put restored after
+        earlier=$(revision)
 
         refuses 'the nodes are running' upgrade --set recovery.id=1,recovery.backup=latest,recovery.survivor=
         kubectl delete statefulset quorate --cascade=foreground
@@ -33,9 +34,14 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         has_value restored before
         [ "$(ls -d "$cluster"/pods/quorate-[0-2]/data/before-*/log | wc -l)" -ge 3 ]
 
+        # Neither a rollback nor a failed recovery makes the chart forget this one. A rollback starts the stopped nodes.
         quorate kv put restored later
+        helm get values quorate -o yaml >restored.yaml
         kubectl delete statefulset quorate --cascade=foreground
-        upgrade --wait >notes
+        helm rollback quorate "$earlier"
+        kubectl delete statefulset quorate --cascade=foreground
+        refuses 'already used' upgrade -f restored.yaml --set recovery.backup=other.tar
+        upgrade -f restored.yaml --wait >notes
         grep -q 'NOT repeated' notes
         settled 3
         has_value restored later
@@ -100,7 +106,9 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         refuses 'these voters are down: quorate-1' upgrade --set format=9
 
         # A change that restarts no node is still possible.
+        unchanged=$(revision)
         upgrade --set gateways.annotations.changed=true-value
+        helm rollback quorate "$unchanged"
         rm "$cluster/down/quorate-1"
         settled 3
         """);

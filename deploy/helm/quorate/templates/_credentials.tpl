@@ -19,7 +19,8 @@ The result is random, so it is computed once for all templates. Each pod signs w
 {{- $fresh := genCAWithKey (print "Quorate " (randAlphaNum 8)) 3650 (genPrivateKey "ecdsa") }}
 {{- $wanted := .Values.rotateCa | default $step }}
 {{- if not $data }}
-{{- if .Values.rotateCa }}{{ fail "rotateCa needs an installed release and `helm upgrade`. Remove the value." }}{{ end }}
+{{- /* The values of a finished rotation can be installed elsewhere. */}}
+{{- if has $wanted (list "trust" "sign") }}{{ fail "rotateCa needs an installed release and `helm upgrade`. Remove the value." }}{{ end }}
 {{- $data = dict "secret" (randAlphaNum 48 | b64enc) "ca.crt" (b64enc $fresh.Cert) "ca.key" (b64enc $fresh.Key) }}
 {{- else if ne $wanted $step }}
 {{- include "quorate.checkRotation" (list . $step $wanted) }}

@@ -22,6 +22,17 @@ What the chart reads from the installed release. `lookup` finds nothing under `h
 {{- toJson .installed }}
 {{- end }}
 
+{{/* JSON: the phase of each node's claim by pod, including the claims that remain from a larger cluster. */}}
+{{- define "quorate.claims" -}}
+{{- $claims := dict }}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+{{- if regexMatch (printf "^data-%s-[0-9]+$" (include "quorate.name" $)) .metadata.name }}
+{{- $_ := set $claims (trimPrefix "data-" .metadata.name) (empty .metadata.deletionTimestamp | ternary .status.phase "Terminating") }}
+{{- end }}
+{{- end }}
+{{- toJson $claims }}
+{{- end }}
+
 {{/* JSON: the values that a rollback must not change. */}}
 {{- define "quorate.fixedValues" -}}
 {{- $values := dict "nodes.storage" .Values.nodes.storage "nodes.storageClass" (.Values.nodes.storageClass | default "") }}

@@ -64,6 +64,7 @@ spec:
             {{- end }}
             {{- if $isRollback }}
             - "--advice=Helm now blocks upgrades of this release. Unblock them: kubectl -n {{ $.Release.Namespace }} delete secret -l owner=helm,name={{ $.Release.Name }},status=pending-rollback"
+            - --same-pods=/current/podChecksum={{ include "quorate.nodeChecksum" $ | sha256sum }}
             {{- $fixed := include "quorate.fixedValues" $ | fromJson }}
             {{- if $isSingle }}
             {{- /* A single node may be down because of the upgrade that is being rolled back. */}}

@@ -12,6 +12,21 @@ old data aside. No job deletes a node's data, and a rollback runs none of them.
 {{- with $id }}{{ . }} {{ or $recovery.backup $recovery.survivor }}{{ end }}
 {{- end }}
 
+{{/* A hook creates this ConfigMap for each recovery. It is not part of a revision, so no rollback or failed upgrade resets it. */}}
+{{- define "quorate.recoveryRecord" -}}
+{{ include "quorate.name" . }}-recovery-{{ include "quorate.recovery" . | splitList " " | first | sha256sum | trunc 8 }}
+{{- end }}
+
+{{/* Not empty if this command runs the recovery. An installation without volumes has nothing to lose, and always runs it. */}}
+{{- define "quorate.isRecovering" -}}
+{{- with $wanted := include "quorate.recovery" . }}
+{{- $done := dig "data" "recovery" "" (lookup "v1" "ConfigMap" $.Release.Namespace (include "quorate.recoveryRecord" $)) }}
+{{- if or (not $done) (and $.Release.IsInstall (not (include "quorate.claims" $ | fromJson))) }}true
+{{- else if ne $done $wanted }}{{ fail (printf "recovery.id was already used for the recovery %q. Choose a new id." $done) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "quorate.recoveryJob" -}}
 {{- $root := .root }}
 ---
@@ -74,26 +89,20 @@ spec:
 
 {{- $wanted := include "quorate.recovery" . }}
 {{- $installed := include "quorate.installed" . | fromJson }}
-{{- $done := $installed.state.recovery | default "" }}
-{{- if and $wanted (ne $wanted $done) }}
+{{- if include "quorate.isRecovering" . }}
 {{- $name := include "quorate.name" . }}
 {{- $namespace := .Release.Namespace }}
 {{- $recovery := .Values.recovery }}
 {{- $id := splitList " " $wanted | first }}
 {{- if not $installed.isConnected }}{{ fail "recovery needs `helm install` or `helm upgrade`, because the chart must check that the nodes are stopped" }}{{ end }}
-{{- if hasPrefix (print $id " ") $done }}{{ fail (printf "recovery.id: %s has already run. Choose a new id." $id) }}{{ end }}
 {{- if or $installed.pods (lookup "apps/v1" "StatefulSet" $namespace $name) }}
 {{- $stop := printf "kubectl -n %s delete statefulset %s --cascade=foreground" $namespace $name }}
 {{- fail (printf "recovery: the nodes are running. To replace this cluster, stop them first: %s. To keep it, clear the values under recovery." $stop) }}
 {{- end }}
 
-{{- /* Includes the volumes that remain from a larger cluster. An unbound claim has no data. */}}
-{{- $claims := dict }}
-{{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
-{{- if regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name }}
-{{- if .metadata.deletionTimestamp }}{{ fail (printf "recovery: the claim %s is being deleted. Delete the pods and jobs that use it." .metadata.name) }}{{ end }}
-{{- $_ := set $claims (trimPrefix "data-" .metadata.name) .status.phase }}
-{{- end }}
+{{- $claims := include "quorate.claims" . | fromJson }}
+{{- range $pod, $phase := $claims }}
+{{- if eq $phase "Terminating" }}{{ fail (printf "recovery: the claim data-%s is being deleted. Delete the pods and jobs that use it." $pod) }}{{ end }}
 {{- end }}
 {{- if and .Release.IsInstall $claims }}
 {{- fail "recovery: volumes of an earlier installation exist. Delete their claims, or install without the values under recovery and recover afterwards." }}
@@ -139,6 +148,7 @@ spec:
 {{- $_ := set $claims $first "Bound" }}
 {{- end }}
 
+{{- /* An unbound claim has no data. */}}
 {{- range $pod, $phase := $claims }}
 {{- if and (eq $phase "Bound") (ne $pod ($recovery.survivor | default "")) }}
 {{- $script := printf "if [ -e node ]; then mv -v node before-%s; fi" $attempt }}
@@ -147,4 +157,13 @@ spec:
 {{- include "quorate.recoveryJob" (merge (dict "name" (print "set-aside" (trimPrefix $name $pod)) "weight" 2 "pod" $pod "image" "node" "run" $run) $job) }}
 {{- end }}
 {{- end }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "quorate.recoveryRecord" . }}
+  labels: {{ include "quorate.labels" (list . "recovery") }}
+  annotations: { helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "3" }
+data:
+  recovery: {{ quote $wanted }}
 {{- end }}

@@ -3,8 +3,7 @@
 {{- $namespace := .Release.Namespace }}
 {{- $installed := include "quorate.installed" . | fromJson }}
 {{- $hasQuorum := has true (values $installed.pods) }}
-{{- $recovery := include "quorate.recovery" . | default $installed.state.recovery | default "" }}
-{{- $isRecovering := ne $recovery ($installed.state.recovery | default "") }}
+{{- $isRecovering := include "quorate.isRecovering" . }}
 {{- $before := get $installed.state "nodes.replicas" | default (len $installed.pods) | int }}
 {{- if and (gt $before (int .Values.nodes.replicas)) (not $hasQuorum) (not $isRecovering) }}
 {{- fail "nodes.replicas: no node is ready, so the chart cannot check the membership. Restore the quorum before you shrink the cluster." }}
@@ -33,7 +32,7 @@ metadata:
 data:
   {{- include "quorate.fixedValues" . | fromJson | toYaml | nindent 2 }}
   nodes.replicas: {{ int .Values.nodes.replicas | quote }}
-  recovery: {{ quote $recovery }}
+  podChecksum: {{ include "quorate.nodeChecksum" . | quote }}
   {{- if not (include "quorate.hasEarlierImages" .) }}
   guardedSince: {{ $installed.state.guardedSince | default .Release.Revision | quote }}
   {{- end }}

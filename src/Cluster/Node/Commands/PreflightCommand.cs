@@ -12,6 +12,10 @@ namespace Quorate.Node.Commands;
 /// </summary>
 internal sealed class PreflightCommand
 {
+    private const string NoLeader = "no leader was found. Nothing was changed. If nodes are ready, they do not accept the secret "
+        + "or the CA of this revision: rotate those in the secret that the nodes use. If no node is ready, use "
+        + "'helm upgrade --install' with the wanted values, which then skips this check.";
+
     /// <summary>Long enough for an election, or for a node that is restarting.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -29,6 +33,11 @@ internal sealed class PreflightCommand
         Description = "Fails if the file exists and has another SHA-256. Can be repeated.", HelpName = "FILE=SHA256",
     };
 
+    private readonly Option<string> _samePods = new("--same-pods")
+    {
+        Description = "If the file has this SHA-256, the change restarts no node, and passes without a leader.", HelpName = "FILE=SHA256",
+    };
+
     public static Command Create()
     {
         var options = new PreflightCommand();
@@ -36,7 +45,7 @@ internal sealed class PreflightCommand
             "preflight",
             "Checks that the rollout of a StatefulSet keeps the quorum. It also takes the options of the StatefulSet's first node.")
         {
-            options._lead, options._noRestart, options._offline, options._unchanged, options._advice,
+            options._lead, options._noRestart, options._offline, options._unchanged, options._samePods, options._advice,
         };
         options._node.AddTo(command);
         command.SetAction(parsed => options.RunAsync(parsed).GetAwaiter().GetResult());
@@ -58,7 +67,9 @@ internal sealed class PreflightCommand
     {
         var errors = new List<string>();
         var settings = _node.Read(parsed, errors);
-        var changed = ChangedFiles(parsed.GetValue(_unchanged) ?? [], errors);
+        var expected = (parsed.GetValue(_unchanged) ?? []).Select(text => Compare(_unchanged, text, errors));
+        var changed = expected.Where(file => file.IsSame == false).Select(file => file.Name).ToList();
+        var hasSamePods = parsed.GetValue(_samePods) is { } checksum && Compare(_samePods, checksum, errors).IsSame == true;
         if (errors.Count > 0)
         {
             return NodeCommandLine.Complain(ExitCode.Configuration, errors);
@@ -79,17 +90,22 @@ internal sealed class PreflightCommand
 
         var peers = string.Join(',', settings.Peers.Select(peer => $"{peer.Key}={Addresses.Show(peer.Value)}"));
         await using var cluster = ClusterClient.Connect(peers, link: new() { Secret = settings.Node.Secret, Tls = settings.Node.Tls });
+        if (!await UntilAsync(() => cluster.HasLeader, Patience))
+        {
+            // Then the change cannot make the outage worse, and it may start nodes that were stopped.
+            return hasSamePods ? ExitCode.Fine : NodeCommandLine.Complain(ExitCode.Fault, NoLeader);
+        }
 
         // Ordinals have no leading zeros, so a longer name comes later.
         var pods = settings.Peers.Keys.Select(peer => peer.Value).OrderBy(pod => pod.Length).ThenBy(pod => pod, StringComparer.Ordinal);
-        var objection = await ObjectionAsync(cluster, [.. pods], restartsNodes: !parsed.GetValue(_noRestart));
+        var objection = await ObjectionAsync(cluster, [.. pods], restartsNodes: !hasSamePods && !parsed.GetValue(_noRestart));
         if (objection is not null)
         {
             return NodeCommandLine.Complain(ExitCode.Fault, $"{objection} Nothing was changed.");
         }
 
         Console.WriteLine("the rollout keeps the quorum");
-        if (!parsed.GetValue(_lead))
+        if (hasSamePods || !parsed.GetValue(_lead))
         {
             return ExitCode.Fine;
         }
@@ -97,34 +113,26 @@ internal sealed class PreflightCommand
         return await LeadCommand.RunAsync(new NodeId(settings.Node.Id), cluster);
     }
 
-    private static List<string> ChangedFiles(string[] expectations, List<string> errors)
+    /// <returns><c>IsSame</c> is null if the file does not exist.</returns>
+    private static (string Name, bool? IsSame) Compare(Option option, string text, List<string> errors)
     {
-        var changed = new List<string>();
-        foreach (var expectation in expectations)
+        if (text.Split('=') is not [var file, { Length: 2 * SHA256.HashSizeInBytes } hash])
         {
-            if (expectation.Split('=') is not [var file, { Length: 2 * SHA256.HashSizeInBytes } hash])
-            {
-                errors.Add($"--unchanged: '{expectation}' is not of the form FILE=SHA256");
-            }
-            else if (File.Exists(file) && !hash.Equals(HashOf(file), StringComparison.OrdinalIgnoreCase))
-            {
-                changed.Add(Path.GetFileName(file));
-            }
+            errors.Add($"{option.Name}: '{text}' is not of the form FILE=SHA256");
+            return (text, null);
         }
 
-        return changed;
-    }
+        if (!File.Exists(file))
+        {
+            return (text, null);
+        }
 
-    private static string HashOf(string file) => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)));
+        var actual = Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)));
+        return (Path.GetFileName(file), actual.Equals(hash, StringComparison.OrdinalIgnoreCase));
+    }
 
     private static async Task<string?> ObjectionAsync(ClusterClient cluster, string[] pods, bool restartsNodes)
     {
-        if (!await UntilAsync(() => cluster.HasLeader, Patience))
-        {
-            return "no leader was found. Either the cluster has no quorum, or it does not accept this secret and CA. "
-                + "Without a quorum, use 'helm upgrade', which skips this check while no node is ready.";
-        }
-
         if (!await UntilAsync(() => cluster.HasCaughtUp, LoadLimit))
         {
             return "this version cannot load the cluster's state. After an upgrade is finalized, "
