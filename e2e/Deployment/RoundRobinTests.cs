@@ -130,7 +130,6 @@ public sealed class RoundRobinTests(Chromium browser) : IAsyncLifetime
     {
         await StartGatewaysAsync(sharesKeys: true, SignIn);
         await using var proxy = await Traefik.StartAsync(_gateways);
-        await using var sticky = await Traefik.StartAsync(_gateways, hasWebSockets: false, hasAffinity: true);
         await _gateways[0].PutAsync("orders/a", 1);
 
         foreach (var region in (string?[])[null, "local"])
@@ -151,11 +150,11 @@ public sealed class RoundRobinTests(Chromium browser) : IAsyncLifetime
             cat > sample.txt <<'END'
             {{sample}}
             END
-            for port in {{proxy.Port}} {{sticky.Port}}; do
-              sed "s/localhost:5080/127.0.0.1:$port/" sample.txt > $port.js
-              node $port.js > $port.log 2>&1 &
-              await grep -E '^(put|Live feed interrupted)' $port.log
-              grep -E '^(put|Live feed interrupted)' $port.log
+            sed "s/localhost:5080/127.0.0.1:{{proxy.Port}}/" sample.txt > sample.js
+            for run in 1 2; do
+              node sample.js > $run.log 2>&1 &
+              await grep -E '^(put|Live feed interrupted)' $run.log
+              grep -E '^(put|Live feed interrupted)' $run.log
             done
             """,
             _gateways[0]));

@@ -102,7 +102,7 @@ internal sealed class ActionRun(Call call, string system, ActionInfo action, str
                 call.Print(shown, "Nothing was changed yet.");
             }
 
-            throw new ExitException(Exit.Denied, $"{pending.Message} Repeat the command with --confirm {id}");
+            throw new ExitException(Exit.Denied, $"{pending.Message} To send it again, repeat the command with --confirm {id}");
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException or QuorateException { Problem.Status: >= 500 })
         {

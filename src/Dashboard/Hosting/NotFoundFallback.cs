@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Quorate.Dashboard.Hosting;
 
@@ -16,13 +17,26 @@ internal static class NotFoundFallback
 
     public static void UseNotFoundPage(this IApplicationBuilder app) => app.Use((context, next) =>
     {
-        if (context.GetEndpoint() is null && IsPage(context.Request))
+        if (context.GetEndpoint() is not null || !IsPage(context.Request))
         {
-            Show(context);
+            return next(context);
         }
 
+        if (NeedsSignIn(context))
+        {
+            var address = Uri.EscapeDataString(context.Request.Path + context.Request.QueryString);
+            return Results.LocalRedirect($"{Routes.SignIn}?to={address}").ExecuteAsync(context);
+        }
+
+        Show(context);
         return next(context);
     });
+
+    /// <summary>The access guard has seen no page. Without a session, the browser could not connect the page's circuit.</summary>
+    private static bool NeedsSignIn(HttpContext context) =>
+        context.RequestServices.GetRequiredService<IOptions<DashboardOptions>>().Value.TokenDirectory is not null
+        && context.User.Identity?.IsAuthenticated != true
+        && context.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal);
 
     private static bool IsPage(HttpRequest request) =>
         (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))

@@ -280,6 +280,21 @@ public sealed class AccessTests : IAsyncLifetime
         return await _admin.IssueTokenAsync(account);
     }
 
+    [Fact]
+    public async Task WrongMethod_IsReportedAsSuch_AndAnUnknownPageLeadsToSignIn()
+    {
+        using var admin = Http(_cluster.Token);
+        using var stranger = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = _cluster.Address };
+        using var options = new HttpRequestMessage(HttpMethod.Options, "/api/v1/kv/x");
+
+        Assert.Equal(HttpStatusCode.MethodNotAllowed, (await admin.PatchAsync("/api/v1/kv/x", null)).StatusCode);
+        Assert.Contains("PUT", (await admin.SendAsync(options)).Content.Headers.Allow);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await stranger.PatchAsync("/api/v1/kv/x", null)).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await stranger.GetAsync("/unknown")).StatusCode);
+        stranger.DefaultRequestHeaders.Accept.ParseAdd("text/html");
+        Assert.Equal("/sign-in?to=%2Funknown", (await stranger.GetAsync("/unknown")).Headers.Location?.OriginalString);
+    }
+
     private HttpClient Http(string? token)
     {
         var http = new HttpClient { BaseAddress = _cluster.Address };
