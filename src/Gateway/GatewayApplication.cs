@@ -47,6 +47,7 @@ internal static class GatewayApplication
         app.UseQuorateProblems();
         app.UseBrowserGuard();
         app.UseAccess();
+        app.UseAudit();
         app.UseBodyBudget();
         app.MapQuorateApi();
         app.MapLive();

@@ -46,22 +46,51 @@ internal static class ClusterServices
             throw new StartupException("Deployment:Mode is P2P, but Quorate.Server does not include Byzantine mode. Reference the package Quorate.Gateway.");
         }
 
-        services.AddSingleton(provider => cluster switch
+        services.AddSingleton(provider => Connect(provider, cluster, regions.Served[0]));
+        services.AddSingleton(provider => CreateRegions(provider, regions, configured));
+        services.AddSingleton(provider => provider.GetRequiredService<RegionSet>().First);
+        return builder;
+    }
+
+    private static ClusterClient Connect(IServiceProvider provider, ClusterOptions cluster, string region)
+    {
+        var observer = provider.GetService<IMirrorObserver>();
+        var client = cluster switch
         {
             { Consortium: not null } => provider.GetRequiredService<IConsortium>().Cluster,
             { Log: not null } => RemoteLinks.OnLog(cluster, provider.GetRequiredService<GatewayId>(), provider.GetRequiredService<IHostApplicationLifetime>()),
             _ => new ClusterClient(
-                provider.GetRequiredService<IReadOnlyList<INodeLink>>(),
+                [],
                 new ClusterClientOptions(),
                 RemoteLinks.Connector(cluster, provider.GetService<EmbeddedCluster>(), provider.GetRequiredService<ILoggerFactory>())),
-        });
-        services.AddSingleton(provider => new RegionSet(
-            regions,
+        };
+        observer?.Observe(region, client);
+
+        // The links come last, so that the observer receives the whole replay.
+        if (cluster is { Consortium: null, Log: null })
+        {
+            foreach (var link in provider.GetRequiredService<IReadOnlyList<INodeLink>>())
+            {
+                client.AddLink(link);
+            }
+        }
+
+        return client;
+    }
+
+    private static RegionSet CreateRegions(IServiceProvider provider, RegionsOptions options, ClusterOptions configured)
+    {
+        var regions = new RegionSet(
+            options,
             configured,
             provider.GetRequiredService<ClusterClient>(),
             provider.GetService<EmbeddedCluster>(),
-            provider.GetRequiredService<ILoggerFactory>()));
-        services.AddSingleton(provider => provider.GetRequiredService<RegionSet>().First);
-        return builder;
+            provider.GetRequiredService<ILoggerFactory>());
+        foreach (var region in regions.Served.Skip(1))
+        {
+            provider.GetService<IMirrorObserver>()?.Observe(region.Id, region.Cluster);
+        }
+
+        return regions;
     }
 }

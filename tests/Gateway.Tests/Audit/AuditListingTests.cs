@@ -75,12 +75,7 @@ public sealed class AuditListingTests(Databases databases)
         await PutRolesAsync(old, "a", "b");
         await HistoryTests.AwaitAsync(old, $"{Routes.ArchiveExport}?list=audit", $"{Roles}/b");
 
-        // After a long log, the nodes take a snapshot when they stop. A new gateway cannot read the entries before it.
-        var large = $$"""{"value":"{{new string('x', 600_000)}}"}""";
-        (await old.Api.PutAsync(Routes.Key("a"), large)).Ok();
-        var revision = (await old.Api.PutAsync(Routes.Key("b"), large)).Ok()["revision"].GetInt64();
-        await Eventually.HoldsAsync(() => old.Nodes.All(node => node.Host!.Status.AppliedIndex.Value >= revision));
-        await old.RestartAsync();
+        await CompactAsync(old);
         using var oldHttp = HttpOf(old);
         var oldClient = new QuorateClient(oldHttp);
 
@@ -97,6 +92,82 @@ public sealed class AuditListingTests(Databases databases)
             var pages = await ReadPagesAsync(gateways, limit: 1);
             Assert.Equal(["e", "d", "c", "b", "a"], pages.SelectMany(each => each.Items).Select(NameOf));
         }
+    }
+
+    [Fact]
+    public async Task List_AtARestartedGateway_HasTheEntriesOfItsDowntime()
+    {
+        await using var first = await ClusterFixture.StartAsync(Settings);
+        await using var second = await ClusterFixture.JoinAsync(first, Settings);
+        await PutRolesAsync(second, "a");
+
+        await second.RestartAfterAsync(() => PutRolesAsync(first, "b"));
+        await PutRolesAsync(second, "c");
+
+        using var http = HttpOf(second);
+        var client = new QuorateClient(http);
+        Assert.Equal(["c", "b", "a"], (await client.ListAuditAsync(resource: Roles)).Items.Select(NameOf));
+        Assert.Empty((await client.ListAuditAsync(result: "missing")).Items);
+    }
+
+    [Fact]
+    public async Task List_AcrossAGapAtOneGateway_StatesTheGap_AndEndsWithoutRepeats()
+    {
+        string[] settings = [.. Settings, "--Archive:Enabled=false"];
+        await using var first = await ClusterFixture.StartAsync(settings);
+        await using var second = await ClusterFixture.JoinAsync(first, settings);
+        await PutRolesAsync(second, "a");
+        var stopped = DateTimeOffset.UtcNow;
+        await second.RestartAfterAsync(async () =>
+        {
+            await PutRolesAsync(first, "b", "c");
+            await CompactAsync(first);
+        });
+
+        // The denials precede the gap in time, but follow it in the log.
+        foreach (var name in (string[])["d", "e"])
+        {
+            var denial = new AuditContext("ada", "", "", "", AccessLevels.Manage, "putRole", $"{Roles}/{name}");
+            var note = new AuditNote(stopped.ToUnixTimeMilliseconds(), denial, ErrorCodes.Forbidden, null, 1);
+            await first.Cluster.ExecuteAsync(new AuditReport([note]), WriteOptions.None, default);
+        }
+
+        await HistoryTests.AwaitAsync(first, Routes.Audit, $"{Roles}/e");
+        await HistoryTests.AwaitAsync(second, Routes.Audit, $"{Roles}/e");
+        using var firstHttp = HttpOf(first);
+        using var secondHttp = HttpOf(second);
+        var whole = new QuorateClient(firstHttp);
+        var gapped = new QuorateClient(secondHttp);
+        var missed = Assert.Single((await whole.ListAuditAsync(resource: $"{Roles}/c")).Items);
+
+        Assert.NotEmpty((await gapped.ListAuditAsync(result: "missing")).Items);
+        foreach (var gateways in (QuorateClient[][])[[gapped], [gapped, whole], [whole, gapped], [whole, whole, gapped]])
+        {
+            for (var limit = 1; limit <= 3; limit++)
+            {
+                var pages = await ReadPagesAsync(gateways, limit);
+                var names = pages.SelectMany(page => page.Items).Select(NameOf).ToList();
+                Assert.Equal(names.Distinct().OrderDescending(), names);
+                Assert.Equal(["e", "d", "a"], names.Except(["b", "c"]));
+                Assert.True(names.Count == 5 || pages[^1].End!.CompleteFrom > missed.At);
+            }
+        }
+
+        Assert.True((await ReadPagesAsync([gapped, whole], limit: 100, from: stopped))[^1].End!.CompleteFrom > missed.At);
+        using var export = await secondHttp.GetAsync($"{Routes.AuditExport}?resource={Roles}");
+        Assert.Contains("can be missing", Assert.Single(export.Headers.Warning).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Cursor_AfterRevisionsOfAnEarlierCluster_DoesNotResumeInTheRestoredOne()
+    {
+        var restored = new AuditEntry(2, Earlier, "ada", "", null, "putRole", Roles, null, "done", 500, null, null, "", null);
+        var original = restored with { Id = 1, At = Earlier.AddHours(-1), Revision = 900 };
+
+        var cursor = new AuditCursor().After(restored).After(original);
+
+        Assert.False(cursor.CanResumeAt(restored));
+        Assert.True(cursor.CanResumeAt(original with { At = Earlier.AddHours(-2), Revision = 899 }));
     }
 
     [Fact]
@@ -138,6 +209,16 @@ public sealed class AuditListingTests(Databases databases)
 
     private static void Store(ClusterFixture cluster, AuditEntry entry) => cluster.Service<ArchiveIntake>().Add(
         RecordRow.Of(RecordKinds.Audit, "local", entry.At, $"{RecordRow.KeyOf(entry.Revision)}-9-", entry with { Id = -1 }));
+
+    /// <summary>After a long log, the nodes take a snapshot when they stop. A starting gateway cannot read the entries before it.</summary>
+    private static async Task CompactAsync(ClusterFixture cluster)
+    {
+        var large = $$"""{"value":"{{new string('x', 600_000)}}"}""";
+        (await cluster.Api.PutAsync(Routes.Key("a"), large)).Ok();
+        var revision = (await cluster.Api.PutAsync(Routes.Key("b"), large)).Ok()["revision"].GetInt64();
+        await Eventually.HoldsAsync(() => cluster.Nodes.All(node => node.Host!.Status.AppliedIndex.Value >= revision));
+        await cluster.RestartAsync();
+    }
 
     private static async Task PutRolesAsync(ClusterFixture cluster, params string[] names)
     {

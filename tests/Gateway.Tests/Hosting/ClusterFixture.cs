@@ -145,11 +145,15 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     internal static void UseLongTimeout(IServiceProvider gateway) => SetTimeout(gateway, LongTimeout);
 
     /// <summary>Ends the process, as far as one can from within, and starts it again with the same data.</summary>
-    public async Task RestartAsync()
+    public Task RestartAsync() => RestartAfterAsync(() => Task.CompletedTask);
+
+    /// <param name="downtime">Runs while the gateway is stopped.</param>
+    public async Task RestartAfterAsync(Func<Task> downtime)
     {
         Api.Dispose();
         await _app.StopAsync();
         await _app.DisposeAsync();
+        await downtime();
         await InitializeAsync();
     }
 

@@ -19,7 +19,9 @@ internal static class AuditFeature
             builder.Services.AddSingleton<AuditReporter>().AddHostedService(provider => provider.GetRequiredService<AuditReporter>());
             builder.Services.AddSingleton<IAuditReporter>(provider => provider.GetRequiredService<AuditReporter>());
             builder.Services.AddSingleton<AuditRecorder>().AddHostedService(provider => provider.GetRequiredService<AuditRecorder>());
-            builder.Services.AddSingleton<IRequestEnd, AuditWatch>();
+            builder.Services.AddSingleton<AuditFollowers>();
+            builder.Services.AddSingleton<IMirrorObserver>(provider => provider.GetRequiredService<AuditFollowers>());
+            builder.Services.AddSingleton<AuditWatch>().AddSingleton<IRequestEnd>(provider => provider.GetRequiredService<AuditWatch>());
             builder.Services.PostConfigure<CookieAuthenticationOptions>(CookieAuthenticationDefaults.AuthenticationScheme, cookie =>
             {
                 cookie.Events.OnSignedIn = context => Note(context.HttpContext, SignedIn.Of(context.Principal), "signIn");
@@ -28,6 +30,23 @@ internal static class AuditFeature
         }
 
         return builder;
+    }
+
+    /// <summary>Call it after the middleware that identifies the caller.</summary>
+    public static void UseAudit(this WebApplication app)
+    {
+        if (GatewayConfiguration.AsksWhoItIs(app.Configuration))
+        {
+            app.Use(next =>
+            {
+                var watch = app.Services.GetRequiredService<AuditWatch>();
+                return context =>
+                {
+                    watch.Began(context);
+                    return next(context);
+                };
+            });
+        }
     }
 
     /// <summary>Notes that somebody came or went. Anybody can sign out who never came.</summary>
@@ -67,6 +86,11 @@ internal static class AuditFeature
     private static async Task<IResult> ExportAudit(AuditQuery query, HttpContext context)
     {
         var listing = ListingOf(context.RequestServices, query);
+        if (listing.GapEnd() is { } gap)
+        {
+            context.Response.Headers.Append(HeaderNames.Warning, $"299 - \"{AuditListing.DescribeGap(gap)}\"");
+        }
+
         if (query.From is null && await listing.IsArchiveUnavailableAsync(context.RequestAborted))
         {
             context.Response.Headers.Append(HeaderNames.Warning, "299 - \"The archive is unavailable, so its records are missing.\"");

@@ -26,15 +26,18 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
     public async Task<Page<AuditEntry>> ReadPageAsync(PageQuery page, CancellationToken cancel)
     {
         var cursor = AuditCursor.Of(page);
+        cursor = cursor with { GapEnd = new[] { cursor.GapEnd, GapEnd() }.Max() };
         if (cursor.RowAt is not null)
         {
             return await FillAsync([], Complete(cursor), page.Limit, RecordReader.MaxScanned, cancel);
         }
 
-        var files = page.Cut([.. ReadFilesAfter(cursor).Take(page.Limit + 1)], entry => entry, CursorAfter);
-        if (files.NextCursor is not null)
+        var entries = ReadFilesAfter(cursor).Take(page.Limit + 1).ToList();
+        var files = new Page<AuditEntry>([.. entries.Take(page.Limit)], null);
+        cursor = files.Items.Aggregate(cursor, (position, entry) => position.After(entry));
+        if (entries.Count > page.Limit)
         {
-            return files;
+            return files with { NextCursor = cursor.Encode() };
         }
 
         // For compatibility, the first page of a time range has only the files' entries.
@@ -42,10 +45,12 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
         var hasRange = query is not { From: null, To: null };
         if (hasItems && hasRange && page.Cursor is null && archive.IsEnabled)
         {
-            return files with { NextCursor = AuditCursor.EncodeBefore(files.Items.Min(entry => entry.At)) };
+            // The released form of the cursor cannot name a gap.
+            var earliest = files.Items.Min(entry => entry.At);
+            return files with { NextCursor = cursor.GapEnd is null ? AuditCursor.EncodeBefore(earliest) : EnterArchive(cursor).Encode() };
         }
 
-        cursor = EnterArchive(hasItems ? AuditMark.Of(files.Items[^1]) : cursor.Last);
+        cursor = EnterArchive(cursor);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(hasItems ? FillLimit : Timeout.InfiniteTimeSpan);
         try
@@ -54,16 +59,24 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
         }
         catch (RefusedRequestException) when (hasItems || !hasRange)
         {
-            return files with { NextCursor = cursor.Encode(), End = EndWithoutArchive(cursor.FilesFrom) };
+            return files with { NextCursor = cursor.Encode(), End = EndWithoutArchive(cursor) };
         }
         catch (Exception) when (limit.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
             // Each database driver reports a cancellation with its own exception.
             return files with { NextCursor = cursor.Encode() };
         }
-
-        static string CursorAfter(AuditEntry entry) => new AuditCursor { Last = AuditMark.Of(entry) }.Encode();
     }
+
+    /// <summary>The end of the latest gap in this gateway's files; null if there is none since the start of the time range.</summary>
+    public DateTimeOffset? GapEnd()
+    {
+        var end = recorder?.GapEnd();
+        return query.From >= end ? null : end;
+    }
+
+    public static string DescribeGap(DateTimeOffset end) =>
+        $"Records before {Iso(end)} can be missing, because a gateway did not receive all log entries. See its records with the result 'missing'.";
 
     public async IAsyncEnumerable<AuditEntry> ReadAllAsync([EnumeratorCancellation] CancellationToken cancel)
     {
@@ -74,7 +87,8 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
             yield return entry;
         }
 
-        await foreach (var (_, entry) in ScanArchiveAsync(EnterArchive(last is null ? null : AuditMark.Of(last)), cancel))
+        var cursor = EnterArchive(new() { Last = last is null ? null : AuditMark.Of(last) });
+        await foreach (var (_, entry) in ScanArchiveAsync(cursor, cancel))
         {
             if (entry is not null)
             {
@@ -127,11 +141,11 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
             return ReadFiles(same.Id);
         }
 
-        return ReadFiles().Where(entry => entry.At.ToUnixTimeMilliseconds() < last.At);
+        return ReadFiles().SkipWhile(entry => !cursor.CanResumeAt(entry));
     }
 
-    private AuditCursor EnterArchive(AuditMark? last) =>
-        new() { Last = last, RowAt = last?.At + OverlapMs ?? long.MaxValue, FilesFrom = recorder?.CompleteFrom() };
+    private AuditCursor EnterArchive(AuditCursor cursor) =>
+        cursor with { BeforeId = null, RowAt = cursor.Last?.At + OverlapMs ?? long.MaxValue, FilesFrom = recorder?.CompleteFrom() };
 
     /// <summary>A cursor of <see cref="AuditCursor.EncodeBefore"/> has only a time. If the files end at that time, they have the rest.</summary>
     private AuditCursor Complete(AuditCursor cursor)
@@ -143,7 +157,7 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
 
         if (cursor.RowKey == "" && ReadFiles().Min(entry => (long?)entry.At.ToUnixTimeMilliseconds()) == cursor.RowAt)
         {
-            return EnterArchive(ReadFiles().Select(AuditMark.Of).LastOrDefault());
+            return EnterArchive(cursor with { Last = ReadFiles().Select(AuditMark.Of).LastOrDefault() });
         }
 
         return cursor with { FilesFrom = recorder?.CompleteFrom() };
@@ -168,7 +182,7 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
             }
         }
 
-        return new(items, null) { End = await FindEndAsync(cursor.FilesFrom, cancel) };
+        return new(items, null) { End = await FindEndAsync(cursor, cancel) };
     }
 
     /// <returns>Each row, with its entry if that belongs in the list.</returns>
@@ -180,7 +194,7 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
             yield break;
         }
 
-        var listed = new Lazy<HashSet<long>>(() => HashListed(cursor.Last));
+        var listed = new Lazy<HashSet<long>>(() => HashListed(cursor));
         var range = new RecordRange(RecordKinds.Audit, region, query.From, query.To);
         await foreach (var row in archive.ScanAsync(range, (cursor.RowAt!.Value, cursor.RowKey), cancel))
         {
@@ -192,20 +206,22 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
     }
 
     /// <summary>The entries that the files have supplied, as far as the scan of the archive can meet them again.</summary>
-    private HashSet<long> HashListed(AuditMark? last)
+    private HashSet<long> HashListed(AuditCursor cursor)
     {
-        if (last is null)
+        if (cursor.Last is not { } last)
         {
             return [];
         }
 
-        var listed = ReadFiles().TakeWhile(entry => !last.Is(entry));
+        var unlisted = ReadFilesAfter(cursor).FirstOrDefault()?.Id ?? 0;
+        var listed = ReadFiles().TakeWhile(entry => entry.Id > unlisted);
         return [.. listed.Where(entry => entry.At.ToUnixTimeMilliseconds() < last.At + OverlapMs).Select(AuditMark.HashOf)];
     }
 
-    private async Task<AuditEnd?> FindEndAsync(DateTimeOffset? filesFrom, CancellationToken cancel)
+    private async Task<AuditEnd?> FindEndAsync(AuditCursor cursor, CancellationToken cancel)
     {
-        if (query.From >= filesFrom)
+        var filesFrom = cursor.FilesFrom;
+        if (cursor.GapEnd is null && query.From >= filesFrom)
         {
             return null;
         }
@@ -217,7 +233,7 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
         }
 
         var completeFrom = new[] { filesFrom, archivesWrites ? archiveStart : null }.Min() ?? start;
-        if (query.From >= completeFrom)
+        if (cursor.GapEnd is null && query.From >= completeFrom)
         {
             return null;
         }
@@ -228,12 +244,18 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
             detail += $" Before {Iso(completeFrom)}, it is incomplete: ordinary writes are archived only with Archive:AuditWrites.";
         }
 
+        if (cursor.GapEnd is { } gap && gap > completeFrom)
+        {
+            completeFrom = gap;
+            detail += $" {DescribeGap(gap)}";
+        }
+
         return new(start, completeFrom, IsArchiveUnavailable: false, detail);
     }
 
-    private AuditEnd? EndWithoutArchive(DateTimeOffset? filesFrom)
+    private AuditEnd? EndWithoutArchive(AuditCursor cursor)
     {
-        if (recorder is null || filesFrom is not { } from)
+        if (recorder is null || new[] { cursor.FilesFrom, cursor.GapEnd }.Max() is not { } from)
         {
             return null;
         }

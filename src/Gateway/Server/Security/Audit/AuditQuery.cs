@@ -54,6 +54,11 @@ internal sealed record AuditQuery(
         && (Resource is null || (entry.Parts ?? []).Append(entry.Resource).Any(path => path == Resource || path.StartsWith(Resource + "/", StringComparison.Ordinal)))
         && (Result is null || entry.Result == Result)
         && (Level is null || entry.Level == Level)
-        && (Search is null || Array.Exists([entry.Account, entry.OperationId, entry.Resource, entry.Reason, entry.Address, .. entry.Parts ?? []], text => text?.Contains(Search, StringComparison.OrdinalIgnoreCase) == true))
+        && (Search is null || Array.Exists([entry.Account, entry.OperationId, entry.Resource, entry.Reason, entry.Address, .. entry.Parts ?? []], HasSearch))
         && !(entry.At < From) && !(entry.At >= To);
+
+    /// <summary>Names in paths are percent-encoded, and users search for either form.</summary>
+    private bool HasSearch(string? text) => text is not null
+        && (text.Contains(Search!, StringComparison.OrdinalIgnoreCase)
+            || Uri.UnescapeDataString(text).Contains(Search!, StringComparison.OrdinalIgnoreCase));
 }

@@ -17,6 +17,11 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     private const long MaxForeignAgeMs = 86_400_000;
 
+    private const string Missing = "missing";
+
+    /// <summary>The part of a gap's note in the archive, which must not take the key of a record with the same revision.</summary>
+    private const int GapPart = 255;
+
     /// <summary>Places in <see cref="Logs"/>.</summary>
     private const int Acts = 0;
     private const int Writes = 1;
@@ -34,6 +39,10 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <summary>For each of the logs, how far it had heard each cluster at the start: that much is heard again.</summary>
     private readonly IReadOnlyDictionary<string, long>[] _before;
 
+    /// <summary>For each cluster, the index up to which the files were complete at the start.</summary>
+    private readonly IReadOnlyDictionary<string, long> _resumed;
+
+    private readonly Lazy<DateTimeOffset?> _storedGap;
     private readonly List<AuditFollower> _followers;
     private readonly AuditPosition _position;
     private readonly ResultViews _results;
@@ -41,7 +50,8 @@ internal sealed partial class AuditRecorder : BackgroundService
     private readonly string _region;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly DateTimeOffset _startedAt;
+    private DateTimeOffset _startedAt;
+    private DateTimeOffset? _newGap;
     private DateTimeOffset _noted;
     private long _last;
 
@@ -53,7 +63,7 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     public AuditRecorder(
         RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, IRecordWriter archive,
-        TimeProvider time, ILogger<AuditRecorder> logger)
+        AuditFollowers followers, TimeProvider time, ILogger<AuditRecorder> logger)
     {
         (_results, _archive, _region, _time, _logger) = (results, archive, regions.First.Id, time, logger);
         _startedAt = time.GetUtcNow();
@@ -66,15 +76,36 @@ internal sealed partial class AuditRecorder : BackgroundService
         // Earlier versions had refusals among the writes.
         _before[Refusals] = _before[Refusals].Count > 0 ? _before[Refusals] : _before[Writes];
         _position = new(directory, Logs);
-        var heard = _before.Aggregate(_position.Load(), Merge);
-        _followers = [.. regions.Served.Select(region => new AuditFollower(region.Cluster, regions.Options.AreOff ? null : region.Id, heard, Take))];
+        _resumed = _before.Aggregate(_position.Load(), Merge);
+        _storedGap = new(FindStoredGap, LazyThreadSafetyMode.PublicationOnly);
+        _followers = followers.All;
+        _followers.ForEach(follower => follower.Start(Take));
     }
 
     /// <summary>What overrides others or cannot be undone, other changes, and refusals.</summary>
     public AuditLog[] Logs { get; }
 
     /// <summary>The time before which the files have no entry.</summary>
-    public DateTimeOffset Start() => Logs.Select(log => log.Start()?.At ?? _startedAt).Append(_startedAt).Min();
+    public DateTimeOffset Start()
+    {
+        DateTimeOffset startedAt;
+        lock (_gate)
+        {
+            startedAt = _startedAt;
+        }
+
+        return Logs.Select(log => log.Start()?.At ?? startedAt).Append(startedAt).Min();
+    }
+
+    /// <summary>The first whole second after the latest gap in the files; null if they have none.</summary>
+    public DateTimeOffset? GapEnd()
+    {
+        var stored = _storedGap.Value;
+        lock (_gate)
+        {
+            return (_newGap ?? stored) is { } at ? DateTimeOffset.FromUnixTimeSeconds(at.ToUnixTimeSeconds() + 1) : null;
+        }
+    }
 
     /// <summary>The time since which no entry was evicted. Each of the logs has its own size limit.</summary>
     public DateTimeOffset CompleteFrom() =>
@@ -131,14 +162,35 @@ internal sealed partial class AuditRecorder : BackgroundService
 
                     break;
                 default:
-                    Add(seen, new Made(EntryOf(seen, Nobody, Times.Of(seen.At),
-                        "missing", $"This gateway did not receive log entries {seen.MissingFrom} to {seen.Index - 1}. Other gateways may have them.", 1)));
+                    AddGap(seen);
                     break;
             }
 
             return true;
         }
     }
+
+    private void AddGap(in Seen seen)
+    {
+        var at = Times.Of(seen.At);
+        var resumed = _resumed.GetValueOrDefault(seen.Cluster);
+        var from = Math.Max(seen.MissingFrom, resumed + 1);
+        if (from == 1 && _last == 0)
+        {
+            // The files of a new gateway begin after its first snapshot.
+            _startedAt = at > _startedAt ? at : _startedAt;
+        }
+        else if (from <= seen.Index)
+        {
+            _newGap = at;
+            var reason = $"This gateway did not receive log entries {from} to {seen.Index}. Other gateways may have them.";
+            Add(seen, new Made(EntryOf(seen, Nobody, at, Missing, reason, 1), GapPart));
+        }
+    }
+
+    private DateTimeOffset? FindStoredGap() => Logs[Writes]
+        .Before(long.MaxValue, null, [JsonSerializer.SerializeToUtf8Bytes(Missing, ContractJson.Options)])
+        .FirstOrDefault(entry => entry.Result == Missing)?.At;
 
     private void Add(in Seen seen, CommandAudited command)
     {

@@ -34,14 +34,20 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
     /// <summary>Who reads everything again and again, as followers do, is told of so often.</summary>
     private static readonly TimeSpan ReadInterval = TimeSpan.FromHours(1);
 
+    /// <summary>How long a response waits for its note to enter the log. The note is on disk by then.</summary>
+    private static readonly TimeSpan ReplicationLimit = TimeSpan.FromSeconds(1);
+
     private static readonly AuditContext Others = new("", "", "", "", "", "others", "");
 
     private readonly string _file = Path.Combine(options.DataDirectory, "audit", "unreported.json");
     private readonly Lock _gate = new();
+    private readonly Lock _fileGate = new();
     private readonly Dictionary<(AuditContext, string, string?), AuditNote> _waiting = [];
     private readonly Dictionary<AuditContext, long> _readers = [];
     private double _allowance = MaxReport;
     private Report? _report;
+    private Task _sending = Task.CompletedTask;
+    private CancellationToken _stopping;
     private bool _isKept;
 
     /// <param name="result">What came of it: <see cref="Done"/>, or the code of a problem.</param>
@@ -53,6 +59,18 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
         lock (_gate)
         {
             return [.. _report?.Notes ?? [], .. _waiting.Values];
+        }
+    }
+
+    /// <summary>Writes the waiting notes to disk, so that they survive a crash.</summary>
+    /// <param name="replicate">Also appends them to the log if there is a quorum, so that they survive the loss of the disk.</param>
+    public async Task StoreAsync(bool replicate)
+    {
+        Keep();
+        if (replicate && cluster.IsCurrent())
+        {
+            // The action is done, so a failure to replicate its note must not fail the request.
+            await QueueReport().WaitAsync(ReplicationLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -82,25 +100,52 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        _stopping = stoppingToken;
         using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            _allowance = Math.Min(MaxReport, _allowance + (PerSecond * Interval.TotalSeconds));
+            lock (_gate)
+            {
+                _allowance = Math.Min(MaxReport, _allowance + (PerSecond * Interval.TotalSeconds));
+            }
+
+            await QueueReport();
+        }
+    }
+
+    /// <summary>Reports are sent one at a time.</summary>
+    private Task QueueReport()
+    {
+        lock (_gate)
+        {
+            _sending = ReportAfterAsync(_sending);
+            return _sending;
+        }
+    }
+
+    private async Task ReportAfterAsync(Task previous)
+    {
+        // Yields, because the caller holds the gate.
+        await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        _stopping.ThrowIfCancellationRequested();
+        lock (_gate)
+        {
             _report ??= Draw();
-            Keep();
-            try
+        }
+
+        Keep();
+        try
+        {
+            // With a key: one whose answer was lost is not told twice.
+            if (_report is { } report && cluster.Peek(state => state.Formats.Version) >= FormatTable.SaysWhoActs && await cluster.ExecuteAsync(new AuditReport(report.Notes), new WriteOptions(IdempotencyKey: report.Key), _stopping) is CommandResult.Done)
             {
-                // With a key: one whose answer was lost is not told twice.
-                if (_report is { } report && cluster.Peek(state => state.Formats.Version) >= FormatTable.SaysWhoActs && await cluster.ExecuteAsync(new AuditReport(report.Notes), new WriteOptions(IdempotencyKey: report.Key), stoppingToken) is CommandResult.Done)
-                {
-                    _report = null;
-                    Keep();
-                }
+                _report = null;
+                Keep();
             }
-            catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException)
-            {
-                // It waits.
-            }
+        }
+        catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException)
+        {
+            // It waits.
         }
     }
 
@@ -157,18 +202,19 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
     /// <summary>Writes what waits to the disk.</summary>
     private void Keep()
     {
-        List<AuditNote> waiting;
+        using var writing = _fileGate.EnterScope();
+        Unreported unreported;
         lock (_gate)
         {
-            waiting = [.. _waiting.Values];
+            unreported = new(_report, [.. _waiting.Values]);
         }
 
         try
         {
-            if (_report is not null || waiting.Count > 0)
+            if (unreported.Report is not null || unreported.Waiting.Count > 0)
             {
                 DurableFile.CreateDirectory(Path.GetDirectoryName(_file)!);
-                DurableFile.Replace(_file, JsonSerializer.SerializeToUtf8Bytes(new Unreported(_report, waiting)));
+                DurableFile.Replace(_file, JsonSerializer.SerializeToUtf8Bytes(unreported));
                 _isKept = true;
             }
             else if (_isKept)

@@ -13,6 +13,17 @@ internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
     /// <summary>It was ended before its answer began: whether anything was done is not known.</summary>
     private const string Aborted = "aborted";
 
+    /// <summary>An administrative action that writes no log entry must have a durable note before its response reports success.</summary>
+    public void Began(HttpContext context)
+    {
+        if (Admission.Of(context) is Admitted { Audit.Level: AccessLevels.Manage, Route.IsCommand: false }
+            && !HttpMethods.IsGet(context.Request.Method))
+        {
+            context.Features.Set(new PendingAction());
+            context.Response.OnStarting(state => StoreAsync((HttpContext)state), context);
+        }
+    }
+
     /// <summary>Also for whoever hung up: he may have got what he wanted.</summary>
     public void Ended(HttpContext context)
     {
@@ -24,11 +35,35 @@ internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
         }
     }
 
+    private Task StoreAsync(HttpContext context)
+    {
+        if (context.Response.StatusCode >= StatusCodes.Status300MultipleChoices)
+        {
+            return Task.CompletedTask;
+        }
+
+        Ended(context);
+
+        // An action on a node can remove the quorum, so its response does not wait for the log.
+        return reporter.StoreAsync(replicate: context.GetEndpoint()?.Metadata.GetMetadata<Need>()?.Area == AccessAreas.Systems);
+    }
+
     /// <summary>Without making the items where there are none. The status does not tell: a heartbeat has said 200 before it was known.</summary>
     private static ProblemKind? ProblemOf(HttpContext context) => context.Features.Get<IItemsFeature>()?.Items[typeof(ProblemKind)] as ProblemKind;
 
     private void Note(HttpContext context, Endpoint endpoint, Need need, ProblemKind? problem)
     {
+        // The start of the response and the end of the request can both lead here, in either order.
+        if (context.Features[typeof(PendingAction)] is PendingAction action)
+        {
+            if (action.IsNoted)
+            {
+                return;
+            }
+
+            action.IsNoted = true;
+        }
+
         if (context.Request.Path.StartsWithSegments(Routes.SignIn) && ReturnsToSignIn(context))
         {
             reporter.Note(WriteHeaders.AuditOf(context) ?? AuditContexts.OfSignIn(context, null, "signIn"), ErrorCodes.Unauthorized, null);
@@ -73,5 +108,10 @@ internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
         {
             return null;
         }
+    }
+
+    private sealed class PendingAction
+    {
+        public bool IsNoted { get; set; }
     }
 }
