@@ -79,6 +79,10 @@ public sealed class IncidentRecordTests : IDisposable
                 each => each.Kind == ProblemKinds.JobsFailed)?.IncidentId) is not null);
         await _time.UntilAsync(() => Chat("has 2 failed jobs") is not null && Paged() is ["trigger"]);
 
+        // A channel that the silence keeps from receiving the alert does not receive its end either.
+        await _time.UntilAsync(() => ((string[])["/file", "/quiet"]).All(
+            path => _receiver.Bodies(path).Exists(body => body.Contains("has 2 failed jobs", StringComparison.Ordinal))));
+
         var silence = new SilenceRequest(ProblemKinds.JobsFailed, 3_600_000, $"shop/{Queue}") { IncidentId = id };
         await admin.SilenceAsync(silence);
         await admin.SilenceAsync(new(ProblemKinds.JobsFailed, 3_600_000), "names another team");
