@@ -78,9 +78,23 @@ public sealed partial class ClusterClient
             ? cancel.UnsafeRegister(static (state, token) => ((PendingWrite)state!).Abandon(token), write)
             : default;
         var result = await write.Task;
+        if (HasCacheWrite(result))
+        {
+            // The result is set before Changed invalidates the gateway's cached value. The gate is held until then.
+            Peek(static _ => true);
+        }
+
         options.Answered?.Invoke(write.Number);
         return (result, write.Number);
     }
+
+    private static bool HasCacheWrite(CommandResult result) => result switch
+    {
+        CommandResult.CacheWritten or CommandResult.CacheDeleted => true,
+        CommandResult.TransactionDone done => done.Results.Any(HasCacheWrite),
+        CommandResult.Batched batch => batch.Results.Any(HasCacheWrite),
+        _ => false,
+    };
 
     // A retry may have an answer already, and goes the long way; but not one of what the format has never allowed.
     private static Func<ClusterState, CommandResult?> RefusalOf(Command command, WriteOptions options) =>
