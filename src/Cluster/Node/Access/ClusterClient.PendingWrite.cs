@@ -72,7 +72,7 @@ public sealed partial class ClusterClient
 
         public void Abandon(CancellationToken token)
         {
-            // Whoever was answered has to say so when the answer goes no further.
+            // If the result is already set, the caller must withdraw a grant that it cannot deliver.
             if (_done.TrySetCanceled(token))
             {
                 client.Abandon(this);

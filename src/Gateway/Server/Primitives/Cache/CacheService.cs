@@ -83,8 +83,6 @@ internal sealed partial class CacheService : IDisposable
         var result = await _cluster.ExecuteAsync(delete, options, cancel);
         if (result is CommandResult.CacheDeleted deleted)
         {
-            // Waits until the deletion has reached the memory here: whoever deleted does not read the value again.
-            _cluster.Peek(_ => true);
             if (!await Redis.DeleteAsync(delete.Key, deleted.Stamp.Value))
             {
                 Postpone(delete.Key, deleted.Stamp.Value);
