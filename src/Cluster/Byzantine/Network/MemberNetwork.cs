@@ -18,6 +18,9 @@ internal sealed class PeerLink(PeerStream stream, PayloadLink payloads)
     public PublicKey Key { get; } = stream.Peer.ToKey();
 
     public PhaseReport? Report { get; set; }
+
+    /// <summary>The last report of this process that the stream accepted.</summary>
+    public PhaseReport? SentReport { get; set; }
 }
 
 /// <summary>Keeps one consensus stream and one payload stream to each connected peer, and decodes what arrives on them.</summary>
@@ -35,6 +38,7 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<PublicKey, PeerLink> _links = new();
     private readonly ConcurrentDictionary<PeerId, long> _acceptedAtMs = new();
     private readonly ConcurrentDictionary<PeerConnection, bool> _opened = new();
@@ -88,17 +92,36 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
         if (report != _report)
         {
             _report = report;
-            foreach (var key in _links.Keys)
+            SendReports();
+        }
+    }
+
+    /// <summary>Sends the report to each peer that lacks it. The lock keeps an older report from following a newer one.</summary>
+    private void SendReports()
+    {
+        lock (_gate)
+        {
+            var report = _report;
+            foreach (var link in Links.Where(each => each.SentReport != report && !IsMuted))
             {
-                SendReport(key);
+                var frame = new ByteWriter(32).Byte(ReportTag).Byte((byte)report.Phase).VarInt(report.Height).VarInt(report.Entry);
+                if (link.Stream.TrySend(frame.WrittenMemory))
+                {
+                    link.SentReport = report;
+                }
             }
         }
     }
 
-    private void SendReport(PublicKey to)
+    /// <summary>Two streams of one peer can open at once. The one that is replaced must close, so that its opener tries again.</summary>
+    private void Register(PeerLink link)
     {
-        var report = _report;
-        Send(to, new ByteWriter(32).Byte(ReportTag).Byte((byte)report.Phase).VarInt(report.Height).VarInt(report.Entry).WrittenMemory);
+        lock (_gate)
+        {
+            Find(link.Key)?.Stream.Reset();
+            _exchange.Add(link.Payloads);
+            _links[link.Key] = link;
+        }
     }
 
     private async Task RetryAsync()
@@ -106,6 +129,7 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
         while (!stop.IsCancellationRequested)
         {
             OpenMissing();
+            SendReports();
             _exchange.Maintain();
             await Task.Delay(RetryInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -158,15 +182,13 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
         var key = stream.Peer.ToKey();
         var inbox = _inboxes.GetOrAdd(key, _ => new PeerInbox(post));
         var link = new PeerLink(stream, new PayloadLink(frame => !IsMuted && stream.TrySend(frame), Deliver));
-        Find(key)?.Stream.Reset();
-        _exchange.Add(link.Payloads);
-        _links[key] = link;
+        Register(link);
         try
         {
             if (_misbehavior != Misbehavior.Isolate)
             {
                 inbox.Add(() => received(key, null));
-                SendReport(key);
+                SendReports();
                 await stream.ReceiveAsync(MessageCodec.MaxBytes, OnFrame, stop);
             }
         }
