@@ -295,6 +295,20 @@ public sealed class AccessTests : IAsyncLifetime
         Assert.Equal("/sign-in?to=%2Funknown", (await stranger.GetAsync("/unknown")).Headers.Location?.OriginalString);
     }
 
+    [Fact]
+    public async Task UnknownPage_WithTheSessionOfARevokedToken_LeadsToSignIn()
+    {
+        var issued = await IssueAsync("leaver", "viewer");
+        using var browser = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = _cluster.Address };
+        browser.DefaultRequestHeaders.Accept.ParseAdd("text/html");
+        await browser.PostAsync(Routes.SignIn, new FormUrlEncodedContent([new("token", issued.Token)]));
+        Assert.Equal(HttpStatusCode.NotFound, (await browser.GetAsync("/unknown")).StatusCode);
+
+        await _admin.RevokeTokenAsync(issued.Id);
+
+        await Eventually.HoldsAsync(async () => (await browser.GetAsync("/unknown")).StatusCode == HttpStatusCode.Redirect);
+    }
+
     private HttpClient Http(string? token)
     {
         var http = new HttpClient { BaseAddress = _cluster.Address };

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
@@ -24,6 +25,12 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         var route = endpoint is RouteEndpoint ? _endpoints.GetOrAdd(endpoint, static each => new Guarded(each)) : endpoint is null ? null : new Guarded(endpoint);
         if (route is null)
         {
+            // The console shows its page for unknown addresses only to a valid session.
+            if (SignedIn.Of(context.User) is { } session && directory.Find(session) is null)
+            {
+                context.User = new ClaimsPrincipal();
+            }
+
             return VisitAsync(context);
         }
 
