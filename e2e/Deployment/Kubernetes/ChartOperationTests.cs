@@ -29,7 +29,17 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         settled 3
         has_value restored after
 
-        {{Step("## Restore a backup", "## Recover from a lost quorum")}}
+        # The restore ends between the first and the second volume.
+        kubectl delete statefulset quorate --cascade=foreground
+        kubectl apply -f "$fixtures/interruption.yaml"
+        eventually is_interrupted
+        [ "$(code upgrade --set recovery.id=half,recovery.backup=latest,recovery.survivor=)" = 1 ]
+        kubectl delete -f "$fixtures/interruption.yaml"
+        refuses 'Repeat the recovery' upgrade
+        refuses 'unfinished-recovery' helm rollback quorate "$earlier"
+        eventually eval '! is_interrupted'
+
+        {{Step("## Restore a backup", "## Recover from a lost quorum").Replace("statefulset quorate", "statefulset quorate --ignore-not-found")}}
         settled 3
         has_value restored before
         [ "$(ls -d "$cluster"/pods/quorate-[0-2]/data/before-*/log | wc -l)" -ge 3 ]
@@ -104,6 +114,8 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         touch "$cluster/down/quorate-1"
         kubectl wait --for=condition=Ready=false pod/quorate-1 --timeout=2m
         refuses 'these voters are down: quorate-1' upgrade --set format=9
+        refuses 'these pods are not ready: quorate-1' upgrade --set image.tag=0.4.0
+        refuses 'cannot read format 9' upgrade --set image.tag=0.4.0,format=9
 
         # A change that restarts no node is still possible.
         unchanged=$(revision)

@@ -28,6 +28,10 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
         secret_key ca.key | cmp - ca.key
         token=$earlier has_value upgraded yes
         refuses "kubectl -n default delete secret -l 'owner=helm,name=quorate,version<4'" upgrade --set rotateCa=trust
+        secret=$(secret_key secret)
+        set_secret "$secret\nanother secret"
+        refuses 'reinstall the retired cluster secret' upgrade
+        set_secret "$secret"
         kubectl delete secret -l 'owner=helm,name=quorate,version<4'
         upgrade --set rotateCa=trust --dry-run=server >/dev/null
 
@@ -44,7 +48,7 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
         settled 1
         api settings | grep '"key":"format","value":"9"' >/dev/null
 
-        kubectl patch secret quorate -p "{\"stringData\": {\"secret\": \"$(secret_key secret)\nanother secret\"} }"
+        set_secret "$secret\nanother secret"
         refuses 'undo the change of secret' helm rollback quorate 4
         """;
 

@@ -79,9 +79,13 @@ refuses() { # text, command
   eval "$(sed -n 's/.*Unblock them: \(.*pending-rollback\).*/\1/p' <<<"$output")"
 }
 
+is_interrupted() { [[ "$(kubectl create job quorate-set-aside-1 --image none --dry-run=server 2>&1)" = *denied* ]]; }
+
 node_pods() { kubectl get pods -l app.kubernetes.io/component=node -o 'jsonpath={.items[*].metadata.uid}'; }
 
 secret_key() { kubectl get secret quorate -o "go-template={{index .data \"$1\" | base64decode}}"; }
+
+set_secret() { kubectl patch secret quorate -p "{\"stringData\": {\"secret\": \"$1\"}}"; }
 
 is_value() { [ "$(quorate kv get "$1")" = "$2" ]; }
 

@@ -16,6 +16,10 @@ The result is random, so it is computed once for all templates. Each pod signs w
 {{- $live := lookup "v1" "Secret" .Release.Namespace $name }}
 {{- $data := pick ($live.data | default dict) "secret" "ca.crt" "ca.key" "next.key" }}
 {{- $step := dig "metadata" "annotations" "quorate/ca-rotation" "" $live }}
+{{- $secretBefore := dig "metadata" "annotations" "quorate/secret-checksum" "" $live }}
+{{- if and $secretBefore (ne $secretBefore (get $data "secret" | sha256sum)) (include "quorate.installed" . | fromJson).state.guardedSince }}
+{{- include "quorate.requireGuardedHistory" (list . "secret" "cluster secret") }}
+{{- end }}
 {{- $fresh := genCAWithKey (print "Quorate " (randAlphaNum 8)) 3650 (genPrivateKey "ecdsa") }}
 {{- $wanted := .Values.rotateCa | default $step }}
 {{- if not $data }}
@@ -50,21 +54,11 @@ The result is random, so it is computed once for all templates. Each pod signs w
 {{/* Takes the root, the step that was reached, and the wanted step. A skipped or unfinished step would split the cluster. */}}
 {{- define "quorate.checkRotation" -}}
 {{- $root := first . }}
-{{- $namespace := $root.Release.Namespace }}
 {{- $next := get (dict "" "trust" "trust" "sign" "sign" "retire" "retire" "trust") (index . 1) }}
 {{- if ne $next (last .) }}{{ fail (printf "rotateCa: the next step is %s, not %s" $next (last .)) }}{{ end }}
 {{- if include "quorate.hasEarlierImages" $root }}{{ fail "rotateCa needs images of 0.5.0 or later" }}{{ end }}
 {{- include "quorate.requireRollout" (list $root "rotateCa") }}
-{{- /* A rollback runs the hooks of its target. Those of earlier charts would reinstall the retired CA. */}}
-{{- $since := (include "quorate.installed" $root | fromJson).state.guardedSince | default $root.Release.Revision | int }}
-{{- range (lookup "v1" "Secret" $namespace "").items }}
-{{- $labels := .metadata.labels | default dict }}
-{{- if and (eq ($labels.owner | default "") "helm") (eq ($labels.name | default "") $root.Release.Name) (lt (int $labels.version) $since) }}
-{{- if eq $since (int $root.Release.Revision) }}{{ fail "rotateCa: first upgrade to this chart without rotateCa" }}{{ end }}
-{{- $command := printf "kubectl -n %s delete secret -l 'owner=helm,name=%s,version<%d'" $namespace $root.Release.Name $since }}
-{{- fail (printf "rotateCa: a rollback to a revision before %d would reinstall the retired CA. Delete those revisions first: %s" $since $command) }}
-{{- end }}
-{{- end }}
+{{- include "quorate.requireGuardedHistory" (list $root "rotateCa" "CA") }}
 {{- end }}
 
 {{/* Takes the root and the values of a component. Pods read the CA at startup, so each step of a rotation restarts them. */}}

@@ -16,11 +16,7 @@ Pod 0 is restarted last. With the leader there, leadership does not pass from on
 {{- end }}
 {{- range $hook, $suffix := $hooks }}
 {{- $isRollback := eq $hook "pre-rollback" }}
-{{- $restarts := ne ($nodes.updateStrategy | default "") "OnDelete" }}
-{{- if not $isRollback }}
-{{- $current := dig "metadata" "annotations" "quorate/pod-checksum" "" (lookup "apps/v1" "StatefulSet" $.Release.Namespace $name) }}
-{{- $restarts = and $restarts (ne $current (include "quorate.nodeChecksum" $)) }}
-{{- end }}
+{{- $restarts := $isRollback | ternary (ne ($nodes.updateStrategy | default "") "OnDelete") (include "quorate.restartsNodes" $) }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -65,7 +61,7 @@ spec:
             {{- if $isRollback }}
             - "--advice=Helm now blocks upgrades of this release. Unblock them: kubectl -n {{ $.Release.Namespace }} delete secret -l owner=helm,name={{ $.Release.Name }},status=pending-rollback"
             - --same-pods=/current/podChecksum={{ include "quorate.nodeChecksum" $ | sha256sum }}
-            {{- $fixed := include "quorate.fixedValues" $ | fromJson }}
+            {{- $fixed := set (include "quorate.fixedValues" $ | fromJson) "unfinished-recovery" "" }}
             {{- if $isSingle }}
             {{- /* A single node may be down because of the upgrade that is being rolled back. */}}
             {{- $_ := set $fixed "nodes.replicas" "1" }}
@@ -92,5 +88,6 @@ spec:
           projected:
             sources:
               - configMap: { name: {{ $name }}-state, optional: true }
+              - configMap: { name: {{ $name }}-recovering, optional: true }
               - secret: { name: {{ include "quorate.secret" $ }}, items: [{ key: ca.crt, path: ca.crt }, { key: secret, path: secret }] }
 {{- end }}

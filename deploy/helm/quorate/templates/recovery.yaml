@@ -27,6 +27,19 @@ old data aside. No job deletes a node's data, and a rollback runs none of them.
 {{- end }}
 {{- end }}
 
+{{/* Takes the root, the hook's weight, and the recovery that is about to change the volumes. An empty recovery ends that state. */}}
+{{- define "quorate.recoveryMarker" }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "quorate.name" (first .) }}-recovering
+  labels: {{ include "quorate.labels" (list (first .) "recovery") }}
+  annotations: { helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: {{ index . 1 | quote }} }
+data:
+  unfinished-recovery: {{ last . | quote }}
+{{- end }}
+
 {{- define "quorate.recoveryJob" -}}
 {{- $root := .root }}
 ---
@@ -118,6 +131,7 @@ spec:
 {{- fail (printf "recovery.survivor must be one of the %d node pods and have a volume, but is %q. Volumes exist for: %s" (int .Values.nodes.replicas) $first (keys $claims | sortAlpha | join ", ")) }}
 {{- end }}
 {{- include "quorate.recoveryJob" (merge (dict "name" "verify" "weight" -1 "image" "node" "run" (dict "args" (list "verify" "--data=/data/node"))) $job) }}
+{{- include "quorate.recoveryMarker" (list . 0 $wanted) }}
 {{- include "quorate.recoveryJob" (merge (dict "image" "node" "run" (dict "args" (list "refound" "--data=/data/node" $reason))) $job) }}
 {{- else }}
 {{- $backup := .Values.backup }}
@@ -130,6 +144,7 @@ spec:
 {{- $account = include "quorate.serviceAccount" . }}
 {{- end }}
 {{- include "quorate.recoveryJob" (merge (dict "image" "cli" "run" $run "backup" $backup "account" $account) $job) }}
+{{- include "quorate.recoveryMarker" (list . 2 $wanted) }}
 {{- if not (hasKey $claims $first) }}
 ---
 apiVersion: v1
@@ -154,16 +169,26 @@ spec:
 {{- $script := printf "if [ -e node ]; then mv -v node before-%s; fi" $attempt }}
 {{- if eq $pod $first }}{{ $script = printf "%s; mv -v restored-%s node" $script $attempt }}{{ end }}
 {{- $run := dict "command" (list "sh" "-ec" $script) }}
-{{- include "quorate.recoveryJob" (merge (dict "name" (print "set-aside" (trimPrefix $name $pod)) "weight" 2 "pod" $pod "image" "node" "run" $run) $job) }}
+{{- include "quorate.recoveryJob" (merge (dict "name" (print "set-aside" (trimPrefix $name $pod)) "weight" 3 "pod" $pod "image" "node" "run" $run) $job) }}
 {{- end }}
 {{- end }}
+{{- include "quorate.recoveryMarker" (list . 4 "") }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ include "quorate.recoveryRecord" . }}
   labels: {{ include "quorate.labels" (list . "recovery") }}
-  annotations: { helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "3" }
+  annotations: { helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "5" }
 data:
   recovery: {{ quote $wanted }}
+{{- else }}
+{{- $marker := print (include "quorate.name" .) "-recovering" }}
+{{- with dig "data" "unfinished-recovery" "" (lookup "v1" "ConfigMap" .Release.Namespace $marker) }}
+{{- if include "quorate.claims" $ | fromJson }}
+{{- $override := printf "If you have repaired the volumes yourself: kubectl -n %s delete configmap %s" $.Release.Namespace $marker }}
+{{- fail (printf "recovery: %q was interrupted, so the volumes can belong to two clusters. Repeat the recovery with its values. %s" . $override) }}
+{{- end }}
+{{- include "quorate.recoveryMarker" (list $ 0 "") }}
+{{- end }}
 {{- end }}
