@@ -95,6 +95,43 @@ public sealed class AuditListingTests(Databases databases)
     }
 
     [Fact]
+    public async Task ListAndExport_WithArchivedWrites_DoNotCallTheTimeBeforeTheFilesComplete()
+    {
+        await using var cluster = await ClusterFixture.StartAsync([.. Settings, "--Archive:AuditWrites=true"]);
+        using var http = HttpOf(cluster);
+        var client = new QuorateClient(http);
+        await PutRolesAsync(cluster, "b");
+        var first = (await client.ListAuditAsync(resource: Roles)).Items[0];
+        Store(cluster, first with { At = Earlier, Resource = $"{Roles}/a" });
+        await HistoryTests.AwaitAsync(cluster, $"{Routes.ArchiveExport}?list=audit", $"{Roles}/a");
+
+        var end = (await ReadPagesAsync([client], limit: 100))[^1].End!;
+        using var export = await http.GetAsync(Routes.AuditExport);
+
+        Assert.InRange(end.CompleteFrom, Earlier.AddDays(1), first.At);
+        Assert.Contains("Archive:AuditWrites", Assert.Single(export.Headers.Warning).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task List_ThatEndsAtAGatewayWithLaterFiles_DoesNotDenyTheListedEntries()
+    {
+        string[] settings = [.. Settings, "--Archive:Enabled=false"];
+        await using var old = await ClusterFixture.StartAsync(settings);
+        await PutRolesAsync(old, "a", "b");
+        await CompactAsync(old);
+        await using var replaced = await ClusterFixture.JoinAsync(old, settings);
+        await PutRolesAsync(replaced, "c");
+        await HistoryTests.AwaitAsync(old, Routes.Audit, $"{Roles}/c");
+        using var oldHttp = HttpOf(old);
+        using var newHttp = HttpOf(replaced);
+
+        var pages = await ReadPagesAsync([new(oldHttp), new(newHttp)], limit: 2);
+
+        Assert.Equal(pages[0].Items[^1].At, pages[^1].End!.At);
+        Assert.Contains("Another gateway may have them", pages[^1].End!.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task List_AtARestartedGateway_HasTheEntriesOfItsDowntime()
     {
         await using var first = await ClusterFixture.StartAsync(Settings);

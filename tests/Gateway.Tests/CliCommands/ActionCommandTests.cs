@@ -2,8 +2,12 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Quorate.Cli;
+using Quorate.Core.StateMachine.Audit;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Systems;
 using Quorate.Gateway.Tests.RedisData;
 using Quorate.Gateway.Tests.Systems;
+using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.CliCommands;
 
@@ -134,6 +138,39 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
 
         outcome.Failed(1, "The operation failed");
         Assert.Equal("3", await redis.SayAsync("LLEN queue:mail"));
+        await AuditedAsync("done");
+        await AuditedAsync("operation_failed");
+    }
+
+    [RedisFact]
+    public async Task Operation_OfACrashedGateway_IsAuditedAsFailed_Once()
+    {
+        await AttachRedisAsync();
+        var at = DateTimeOffset.UtcNow.AddMinutes(-2);
+        var report = new
+        {
+            System = Name,
+            Operation = new JobOperation(Name, "delete-jobs", "sidekiq:mail", JobOperation.Running, 9, 4, 4, 0, at, null),
+            At = at,
+            Request = new AuditContext("ada", "", "", "", AccessLevels.Manage, "actOnSystem", $"systems/{Name}/actions/delete-jobs/q"),
+        };
+        await Gateways.Plain.Cluster.ExecuteAsync(new SharedRecords<object>("job-operation/").Put(Name, report), WriteOptions.None, default);
+
+        Assert.Equal(JobOperation.Failed, (await Gateways.Admin.GetJobOperationAsync(Name, Name)).State);
+        Assert.Equal(JobOperation.Failed, (await Gateways.Admin.GetJobOperationAsync(Name, Name)).State);
+
+        var record = await AuditedAsync("operation_failed");
+        Assert.Equal(("ada", 1), (record.Account, record.Count));
+    }
+
+    [Fact]
+    public async Task Action_AtAGatewayThatCannotReadTheConnectionString_NamesThatCause()
+    {
+        await using var gateway = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
+        await gateway.Cluster.ExecuteAsync(SystemSet.Kept.Put("foreign", "AAAA"), WriteOptions.None, default);
+        await Eventually.HoldsAsync(() => gateway.Service<SystemSet>().Find("foreign") is not null);
+
+        (await gateway.QuorateAsync($"system act foreign {DeleteReady}")).Failed(1, "different Cluster:Secret");
     }
 
     [RedisFact]
@@ -155,6 +192,18 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
     }
 
     private static string ConfirmationOf(string text) => Assert.Single(Regex.Matches(text, @"--confirm \S+")).Value;
+
+    /// <summary>Waits for the one record of the job queue with this result.</summary>
+    private async Task<AuditEntry> AuditedAsync(string result)
+    {
+        IReadOnlyList<AuditEntry> records = [];
+        await Eventually.HoldsAsync(async () =>
+        {
+            records = (await Gateways.Admin.ListAuditAsync(resource: $"systems/{Name}/jobs/sidekiq%3Amail", result: result)).Items;
+            return records.Count > 0;
+        });
+        return Assert.Single(records);
+    }
 
     private Task<Shell.Outcome> ActAsync(string line, ClusterFixture? gateway = null) =>
         (gateway ?? Gateways.Plain).QuorateAsync($"system act {Name} {line}", Gateways.Plain.Token);

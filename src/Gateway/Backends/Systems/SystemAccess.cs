@@ -43,7 +43,6 @@ internal static class SystemAccess
 
     private static IEnumerable<AccessGrant> GrantsOf(Rights rights) => rights.View.Grants.Where(grant => grant.Area == AccessAreas.Systems);
 
-    private static SystemWatch RequireCapability(SystemWatch watch, string capability) => watch.View.Capabilities?.Contains(capability) == true ? watch
-        : throw new RefusedRequestException(
-            new ProblemResult(SystemProblems.NotAllowed, $"The connection string of '{watch.View.Name}' does not include allow={capability}."));
+    private static SystemWatch RequireCapability(SystemWatch watch, string capability) =>
+        watch.View.Capabilities?.Contains(capability) == true ? watch : throw SystemProblems.OfMissingAllow(watch.View, capability);
 }

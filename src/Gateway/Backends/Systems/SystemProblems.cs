@@ -14,6 +14,17 @@ internal static class SystemProblems
     public static RefusedRequestException Of(SystemGap gap) =>
         new(new ProblemResult(Unavailable, $"{gap.Request}{(gap.IsDenied ? SystemGap.DeniedMark : " failed: ")}{gap.Why}"));
 
+    /// <summary>A system allows nothing at a gateway that cannot read its connection string.</summary>
+    public static RefusedRequestException OfMissingAllow(SystemView system, string value)
+    {
+        if (system.Kind == SystemSet.Unknown)
+        {
+            return new(new ProblemResult(Unavailable, SystemSet.WhyUnknown));
+        }
+
+        return new(new ProblemResult(NotAllowed, $"The connection string of '{system.Name}' does not include allow={value}."));
+    }
+
     /// <exception cref="InvalidArgumentException">The request has a header that only Quorate's own writes can honor.</exception>
     public static void RejectClusterHeaders(IHeaderDictionary headers)
     {

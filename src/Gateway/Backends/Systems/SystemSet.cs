@@ -16,7 +16,11 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 {
     public const string NameRule = "1 to 64 letters, digits, '.', '_' or '-', other than 'quorate' and 'all'";
 
-    private const string Unknown = "unknown";
+    /// <summary>The kind of a system whose connection string this gateway cannot read.</summary>
+    public const string Unknown = "unknown";
+
+    public const string WhyUnknown = "This gateway has a different Cluster:Secret or an earlier version than the gateway that added the system, "
+        + "or lacks a file that the connection string names.";
 
     /// <summary>Connection strings, encrypted as cookies are.</summary>
     public static readonly SharedRecords<string> Kept = new("system/");
@@ -231,9 +235,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     /// <summary>One that this gateway cannot open is shown as down, with the reason.</summary>
     private SystemWatch Open(string name, string encrypted) => CanOpen(encrypted)
         ? Create(name, Protector.Unprotect(encrypted), isKept: true)
-        : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting",
-            "This gateway has a different Cluster:Secret or an earlier version than the gateway that added the system, "
-            + "or lacks a file that the connection string names.")), _time);
+        : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting", WhyUnknown)), _time);
 
     private bool CanOpen(string encrypted)
     {

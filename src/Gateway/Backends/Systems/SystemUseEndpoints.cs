@@ -203,7 +203,7 @@ internal static class SystemUseEndpoints
                 if (operation is not null)
                 {
                     var operations = context.RequestServices.GetRequiredService<SharedOperations>();
-                    await operations.ShareAsync(watch.View, system.Get<IJobCatalog>(), operation);
+                    await operations.ShareAsync(watch.View, system.Get<IJobCatalog>(), operation, WriteHeaders.AuditOf(context));
                 }
 
                 return TypedResults.Ok(new SystemPreview(id, plan.Changes)
@@ -268,8 +268,7 @@ internal static class SystemUseEndpoints
         Require(SystemActions.All.Contains(action), "action", $"must be one of {string.Join(", ", SystemActions.All)}");
         if (!watch.View.Actions.Contains(action))
         {
-            throw new RefusedRequestException(
-                new ProblemResult(SystemProblems.NotAllowed, $"The connection string of '{watch.View.Name}' does not include allow={action}."));
+            throw SystemProblems.OfMissingAllow(watch.View, action);
         }
     }
 

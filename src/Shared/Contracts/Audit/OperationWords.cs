@@ -3,8 +3,11 @@ namespace Quorate.Contracts;
 /// <summary>Turns the id of an operation into English words.</summary>
 internal static class OperationWords
 {
+    /// <summary>The result of an action on jobs that failed after its request had succeeded.</summary>
+    public const string Failed = "operation_failed";
+
     private static readonly HashSet<string?> Errors =
-        [.. typeof(ErrorCodes).GetFields().Select(code => code.GetRawConstantValue() as string)];
+        [Failed, .. typeof(ErrorCodes).GetFields().Select(code => code.GetRawConstantValue() as string)];
 
     public static bool IsError(string result) => Errors.Contains(result);
 

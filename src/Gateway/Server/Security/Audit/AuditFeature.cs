@@ -97,6 +97,11 @@ internal static class AuditFeature
             return Export.Of(context, RecordKinds.Audit, listing.ReadFiles().ToAsyncEnumerable());
         }
 
+        if (await listing.FindEarlierPeriodAsync(context.RequestAborted) is { } warning)
+        {
+            context.Response.Headers.Append(HeaderNames.Warning, $"299 - \"{warning}\"");
+        }
+
         return Export.Of(context, RecordKinds.Audit, listing.ReadAllAsync(context.RequestAborted));
     }
 
@@ -111,6 +116,5 @@ internal static class AuditFeature
         query,
         services.GetService<AuditRecorder>(),
         services.GetRequiredService<RecordReader>(),
-        services.GetRequiredService<IRecordWriter>().ArchivesAuditWrites,
         services.GetRequiredService<RegionSet>().First.Id);
 }

@@ -12,7 +12,7 @@ namespace Quorate.Gateway.Audit;
 /// log after it happened. Therefore the archive is read with an overlap, and the entries that the files have already supplied are left out.
 /// </remarks>
 /// <param name="recorder">Null without authentication.</param>
-internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, RecordReader archive, bool archivesWrites, string region)
+internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, RecordReader archive, string region)
 {
     private const long OverlapMs = 10_000;
 
@@ -77,6 +77,19 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
 
     public static string DescribeGap(DateTimeOffset end) =>
         $"Records before {Iso(end)} can be missing, because a gateway did not receive all log entries. See its records with the result 'missing'.";
+
+    /// <summary>The warning for an export that reaches back before this gateway's files; null for any other export.</summary>
+    /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
+    public async Task<string?> FindEarlierPeriodAsync(CancellationToken cancel)
+    {
+        if (recorder?.CompleteFrom() is not { } filesFrom || query.From >= filesFrom)
+        {
+            return null;
+        }
+
+        var start = new[] { recorder.Start(), await ReadArchiveStartAsync(cancel) }.Min();
+        return start < filesFrom ? DescribeFilesStart(filesFrom) : null;
+    }
 
     public async IAsyncEnumerable<AuditEntry> ReadAllAsync([EnumeratorCancellation] CancellationToken cancel)
     {
@@ -227,12 +240,16 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
         }
 
         var archiveStart = await ReadArchiveStartAsync(cancel);
-        if (new[] { filesFrom, recorder?.Start(), archiveStart }.Min() is not { } start)
+
+        // Another gateway's files can have supplied earlier entries than this gateway has.
+        DateTimeOffset? listedFrom = cursor.Last is { } last ? DateTimeOffset.FromUnixTimeMilliseconds(last.At) : null;
+        if (new[] { filesFrom, recorder?.Start(), archiveStart, listedFrom }.Min() is not { } start)
         {
             return null;
         }
 
-        var completeFrom = new[] { filesFrom, archivesWrites ? archiveStart : null }.Min() ?? start;
+        // The archive does not record when Archive:AuditWrites was set, so only the files are known to be complete.
+        var completeFrom = filesFrom ?? start;
         if (cursor.GapEnd is null && query.From >= completeFrom)
         {
             return null;
@@ -241,7 +258,7 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
         var detail = $"The audit log has no records before {Iso(start)}. Older ones have expired, or were not stored in a shared archive.";
         if (completeFrom > start)
         {
-            detail += $" Before {Iso(completeFrom)}, it is incomplete: ordinary writes are archived only with Archive:AuditWrites.";
+            detail += $" {DescribeFilesStart(completeFrom)}";
         }
 
         if (cursor.GapEnd is { } gap && gap > completeFrom)
@@ -274,6 +291,10 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
         var oldest = await archive.ScanAsync(range, null, cancel).FirstOrDefaultAsync(cancel);
         return oldest is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(oldest.At);
     }
+
+    private static string DescribeFilesStart(DateTimeOffset start) =>
+        $"Records before {Iso(start)} can be missing, because this gateway's files begin there. Another gateway may have them. "
+        + "The archive has ordinary writes only from periods in which Archive:AuditWrites was set.";
 
     private static string Iso(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

@@ -51,11 +51,15 @@ internal sealed record AuditQuery(
     public bool Matches(AuditEntry entry) =>
         (Account is null || entry.Account == Account)
         && (Operation is null || entry.OperationId == Operation)
-        && (Resource is null || (entry.Parts ?? []).Append(entry.Resource).Any(path => path == Resource || path.StartsWith(Resource + "/", StringComparison.Ordinal)))
+        && (Resource is null || (entry.Parts ?? []).Append(entry.Resource).Any(IsAtResource))
         && (Result is null || entry.Result == Result)
         && (Level is null || entry.Level == Level)
         && (Search is null || Array.Exists([entry.Account, entry.OperationId, entry.Resource, entry.Reason, entry.Address, .. entry.Parts ?? []], HasSearch))
         && !(entry.At < From) && !(entry.At >= To);
+
+    /// <summary>A part can end with a query, which names the jobs or entries that an action selected.</summary>
+    private bool IsAtResource(string path) =>
+        path.StartsWith(Resource!, StringComparison.Ordinal) && path.AsSpan(Resource!.Length) is [] or ['/' or '?', ..];
 
     /// <summary>Names in paths are percent-encoded, and users search for either form.</summary>
     private bool HasSearch(string? text) => text is not null
