@@ -10,6 +10,9 @@ internal static class Eventually
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>A long wait polls less often, because its requests take CPU time from the other tests.</summary>
+    private static readonly TimeSpan LaterPause = TimeSpan.FromMilliseconds(50);
+
     public static void True(Func<bool> condition, string what)
     {
         if (!SpinWait.SpinUntil(condition, Deadline))
@@ -26,7 +29,7 @@ internal static class Eventually
         while (!await condition())
         {
             Assert.True(watch.Elapsed < Deadline, $"The condition did not hold within {Deadline.TotalSeconds} seconds.");
-            await Task.Delay(Pause);
+            await Task.Delay(watch.Elapsed.TotalSeconds < 1 ? Pause : LaterPause);
         }
     }
 

@@ -11,6 +11,9 @@ internal sealed class ProcessPod
 
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(3);
 
+    /// <summary>Backdates readiness, so that a rollout waits 2 seconds after each node instead of the chart's minReadySeconds.</summary>
+    private static readonly TimeSpan Backdating = TimeSpan.FromSeconds(8);
+
     // A kubelet checks no certificate.
     private static readonly HttpClient Http = new(new HttpClientHandler { ServerCertificateCustomValidationCallback = (_, _, _, _) => true })
     {
@@ -165,7 +168,8 @@ internal sealed class ProcessPod
     private async Task ReportAsync(string phase, bool isReady)
     {
         _isReady = isReady;
-        var ready = new { type = "Ready", status = isReady ? "True" : "False", lastTransitionTime = $"{DateTime.UtcNow:s}Z" };
+        var since = $"{DateTime.UtcNow - Backdating:s}Z";
+        var ready = new { type = "Ready", status = isReady ? "True" : "False", lastTransitionTime = since };
         var container = new { name = Main.Name, image = Main.Image, ready = isReady, state = new { running = new { } } };
         var status = new { phase, conditions = new[] { ready }, containerStatuses = phase == "Running" ? new[] { container } : null };
 

@@ -33,10 +33,11 @@ public sealed class AdmissionTests(ITestOutputHelper output)
         output.WriteLine("|---|---|---|---|");
         foreach (var (name, decides, trace) in Traces)
         {
+            var keys = trace().Select(number => $"key{number}").ToList();
             foreach (var share in Shares)
             {
                 var room = (long)(Keys * share) * Size;
-                var (lru, ours) = (Lru(trace(), room), Ours(trace(), room));
+                var (lru, ours) = (Lru(keys, room), Ours(keys, room));
                 output.WriteLine(FormattableString.Invariant($"| {name} | {share:P0} | {lru:P1} | {ours:P1} |"));
                 Assert.True(!decides || ours > lru, FormattableString.Invariant($"{name} with room for {share:P0}: {ours:P1} is no more than {lru:P1} of LRU"));
             }
@@ -69,24 +70,23 @@ public sealed class AdmissionTests(ITestOutputHelper output)
         Assert.True(cache.TryGet("small", out _));
     }
 
-    private static double Lru(IEnumerable<int> trace, long room)
+    private static double Lru(List<string> trace, long room)
     {
         var cache = new LruCache(room);
         return Rate(trace, cache.Contains, key => cache.Add(key, Size));
     }
 
-    private static double Ours(IEnumerable<int> trace, long room)
+    private static double Ours(List<string> trace, long room)
     {
         var cache = new LocalCache<int>(room, (_, _) => Size);
         return Rate(trace, key => cache.TryGet(key, out _), key => cache.Set(key, 0));
     }
 
-    private static double Rate(IEnumerable<int> trace, Func<string, bool> find, Action<string> add)
+    private static double Rate(List<string> trace, Func<string, bool> find, Action<string> add)
     {
         var (hits, requests) = (0, 0);
-        foreach (var number in trace)
+        foreach (var key in trace)
         {
-            var key = $"key{number}";
             requests++;
             if (find(key))
             {

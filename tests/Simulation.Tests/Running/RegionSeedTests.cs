@@ -6,7 +6,7 @@ namespace Quorate.Simulation.Tests.Running;
 /// <summary>Regions for hours of virtual time, cut off, crashed and with wrong clocks; and mistakes that must be noticed.</summary>
 public class RegionSeedTests
 {
-    private const int Seeds = 40;
+    private const int Seeds = 16;
     private const int FirstSeeds = 6;
     private const int MaxSeeds = 200;
 

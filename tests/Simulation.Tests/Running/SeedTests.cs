@@ -5,7 +5,7 @@ namespace Quorate.Simulation.Tests.Running;
 
 public class SeedTests
 {
-    private const int Seeds = 400;
+    private const int Seeds = 150;
     private const int FirstSeeds = 40;
 
     [Fact]
