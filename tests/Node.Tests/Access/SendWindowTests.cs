@@ -57,10 +57,12 @@ public sealed class SendWindowTests
     public async Task HeldWrite_ThatTimesOut_IsOverload_OnlyIfTheClusterCommits(bool commits, Type error)
     {
         await using var client = Connect(TimeSpan.FromSeconds(3));
-        var last = Flood(client, (2 * Window) + 2)[^1];
-        if (commits)
+        var last = Flood(client, (2 * Window) + 1)[^1];
+
+        // The writes that these commits release get new deadlines, so they fill the window until the last write expires.
+        for (var proposal = 0; commits && proposal < Window; proposal++)
         {
-            Commit(0);
+            Commit(proposal);
         }
 
         await Assert.ThrowsAsync(error, () => last);
