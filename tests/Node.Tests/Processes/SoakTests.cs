@@ -11,8 +11,8 @@ public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int Rounds = 10;
 
-    /// <summary>A kill, a pause, a partition of one member and of two, and a kill of all. Four final rounds follow.</summary>
-    private const int ByzantineRounds = 5;
+    /// <summary>A kill, a pause, and a partition of one member and of two. Four final rounds follow, and the last kills all.</summary>
+    private const int ByzantineRounds = 4;
 
     /// <summary>Far more than it takes; a machine under load is slow to start processes.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
