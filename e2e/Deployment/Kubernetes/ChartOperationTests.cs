@@ -39,7 +39,7 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         refuses 'unfinished-recovery' helm rollback quorate "$earlier"
         eventually eval '! is_interrupted'
 
-        {{Step("## Restore a backup", "## Recover from a lost quorum").Replace("statefulset quorate", "statefulset quorate --ignore-not-found")}}
+        {{StepWithStoppedNodes("## Restore a backup", "## Recover from a lost quorum")}}
         settled 3
         has_value restored before
         [ "$(ls -d "$cluster"/pods/quorate-[0-2]/data/before-*/log | wc -l)" -ge 3 ]
@@ -67,7 +67,7 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         rm "$cluster"/down/*
         refuses 'must be one of' upgrade --set recovery.id=2,recovery.survivor=quorate-9,recovery.backup=
 
-        {{Step("## Recover from a lost quorum", "## Rotate the CA").Replace("statefulset quorate", "statefulset quorate --ignore-not-found")}}
+        {{StepWithStoppedNodes("## Recover from a lost quorum", "## Rotate the CA")}}
         settled 3
         has_value survived yes
         grep -q refound "$cluster/pods/quorate-2/data/node/acts.jsonl"
@@ -172,6 +172,9 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         """);
 
     private static string Step(string heading, string next) => LocalKubernetes.Steps(heading, next)[0];
+
+    private static string StepWithStoppedNodes(string heading, string next) =>
+        Step(heading, next).Replace("statefulset quorate", "statefulset quorate --ignore-not-found");
 
     private Task<string> RunAsync(string script) => cluster.RunAsync($"{Install}\n{script}");
 }

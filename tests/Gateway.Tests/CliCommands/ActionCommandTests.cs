@@ -154,7 +154,8 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
             At = at,
             Request = new AuditContext("ada", "", "", "", AccessLevels.Manage, "actOnSystem", $"systems/{Name}/actions/delete-jobs/q"),
         };
-        await Gateways.Plain.Cluster.ExecuteAsync(new SharedRecords<object>("job-operation/").Put(Name, report), WriteOptions.None, default);
+        var put = new SharedRecords<object>("job-operation/").Put(Name, report);
+        await Gateways.Plain.Cluster.ExecuteAsync(put, WriteOptions.None, default);
 
         Assert.Equal(JobOperation.Failed, (await Gateways.Admin.GetJobOperationAsync(Name, Name)).State);
         Assert.Equal(JobOperation.Failed, (await Gateways.Admin.GetJobOperationAsync(Name, Name)).State);

@@ -15,7 +15,11 @@ public class MutationTests
     private const int MaxSeedsOfRare = 3_000;
 
     /// <summary>Where the search begins for those that few seeds notice: one that did when this was written. <c>--seeds 3000 --mutation NAME</c> finds another.</summary>
-    private static readonly Dictionary<Mutation, int> FirstSeeds = new() { [Mutation.LeavingVoterAbstains] = 878, [Mutation.LateRefusalBelieved] = 65 };
+    private static readonly Dictionary<Mutation, int> FirstSeeds = new()
+    {
+        [Mutation.LeavingVoterAbstains] = 878,
+        [Mutation.LateRefusalBelieved] = 65,
+    };
 
     // Each with the invariants that may be the first to give way.
     private static readonly Dictionary<Mutation, Invariant[]> Catches = new()

@@ -19,7 +19,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     /// <summary>The kind of a system whose connection string this gateway cannot read.</summary>
     public const string Unknown = "unknown";
 
-    public const string WhyUnknown = "This gateway has a different Cluster:Secret or an earlier version than the gateway that added the system, "
+    public const string WhyUnknown =
+        "This gateway has a different Cluster:Secret or an earlier version than the gateway that added the system, "
         + "or lacks a file that the connection string names.";
 
     /// <summary>Connection strings, encrypted as cookies are.</summary>
