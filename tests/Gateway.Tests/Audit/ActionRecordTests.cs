@@ -18,22 +18,24 @@ public sealed class ActionRecordTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=delete-key");
         var file = Path.Combine(gateways.Plain.Service<ClusterOptions>().DataDirectory, "audit", "unreported.json");
         var replicated = new TaskCompletionSource();
-        gateways.Plain.Cluster.Changed += OnChanged;
+
+        // Unlike Changed, Applied is raised before the write is answered, and so before the note leaves the file.
+        gateways.Plain.Cluster.Applied += OnApplied;
 
         await system.ActAsync(SystemActions.DeleteKey, "audited:key");
 
         // In this order, because the note leaves the file after it has entered the log.
         Assert.True(IsInFile() || replicated.Task.IsCompleted);
-        gateways.Plain.Cluster.Changed -= OnChanged;
+        gateways.Plain.Cluster.Applied -= OnApplied;
         await system.UntilAsync(async () => (await SearchAsync("audited:key")).Count > 0);
         Assert.Equal(1, Assert.Single(await SearchAsync("audited%3Akey")).Count);
 
         async Task<IReadOnlyList<AuditEntry>> SearchAsync(string text) =>
             (await gateways.Admin.ListAuditAsync(operation: "actOnSystem", search: text)).Items;
 
-        void OnChanged(MirrorChange change)
+        void OnApplied(AppliedEntry entry)
         {
-            var notes = change.Events.OfType<AuditReported>().SelectMany(report => report.Notes);
+            var notes = entry.Events.OfType<AuditReported>().SelectMany(report => report.Notes);
             if (notes.Any(note => note.Context.Resource.Contains("audited%3Akey", StringComparison.Ordinal)))
             {
                 replicated.TrySetResult();
