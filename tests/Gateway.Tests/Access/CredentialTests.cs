@@ -3,6 +3,7 @@ using System.Net.WebSockets;
 using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Quorate.Core.Regions;
@@ -120,6 +121,8 @@ public sealed class CredentialTests(GuardedFixture gateways)
         await using var other = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens", "--Cluster:Secret=another secret", $"--Cluster:DataDirectory={data.Parent}");
 
         await Eventually.HoldsAsync(() => other.Cluster.Peek(state => state.Access.All(AccessKind.GatewayKey).Any(key => key.Values.Count == 2)));
+        var protector = other.Service<IDataProtectionProvider>().CreateProtector("test");
+        Assert.Equal("cookie", protector.Unprotect(protector.Protect("cookie")));
     }
 
     [Fact]

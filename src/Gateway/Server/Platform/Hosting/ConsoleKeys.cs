@@ -29,7 +29,11 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
 
             IReadOnlyCollection<XElement> written = [];
             Tried(() => written = [.. Directory.EnumerateFiles("*.xml").Select(Read).OfType<XElement>()]);
-            return [.. written, .. _unwritten.Values];
+
+            // The framework rejects the whole key ring if a key appears twice, as after a file was copied.
+            // A revocation has no id.
+            var all = written.Concat(_unwritten.Values);
+            return [.. all.DistinctBy(element => element.Attribute("id")?.Value ?? element.ToString())];
         }
     }
 
