@@ -25,6 +25,7 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         refuses 'the nodes are running' upgrade --set recovery.id=1,recovery.backup=latest,recovery.survivor=
         kubectl delete statefulset quorate --cascade=foreground
         refuses 'missing.tar' upgrade --set recovery.id=1,recovery.backup=missing.tar,recovery.survivor=
+        eventually has_no_recovery_pod
         upgrade --wait
         settled 3
         has_value restored after
@@ -63,11 +64,17 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         touch "$cluster"/down/quorate-{0,1}
         kubectl wait --for=condition=Ready=false pod/quorate-{0,1,2} --timeout=2m
         refuses 'no node is ready' upgrade --set nodes.replicas=1
+
+        # One node starts again on an empty volume.
+        rm -r "$cluster/pods/quorate-0/data/node" "$cluster/down/quorate-0"
+        eventually test -s "$cluster/pods/quorate-0/data/node/identity"
         kubectl delete statefulset quorate --cascade=foreground
         rm "$cluster"/down/*
         refuses 'must be one of' upgrade --set recovery.id=2,recovery.survivor=quorate-9,recovery.backup=
+        refuses 'is empty' upgrade --set recovery.id=2,recovery.survivor=quorate-0,recovery.backup=
 
         {{StepWithStoppedNodes("## Recover from a lost quorum", "## Rotate the CA")}}
+        helm get notes quorate | grep 'quorate-2 was changed in place' >/dev/null
         settled 3
         has_value survived yes
         grep -q refound "$cluster/pods/quorate-2/data/node/acts.jsonl"

@@ -83,6 +83,8 @@ is_interrupted() { [[ "$(kubectl create job quorate-set-aside-1 --image none --d
 
 node_pods() { kubectl get pods -l app.kubernetes.io/component=node -o 'jsonpath={.items[*].metadata.uid}'; }
 
+has_no_recovery_pod() { [ -z "$(kubectl get pods -l app.kubernetes.io/component=recovery -o name)" ]; }
+
 secret_key() { kubectl get secret quorate -o "go-template={{index .data \"$1\" | base64decode}}"; }
 
 set_secret() { kubectl patch secret quorate -p "{\"stringData\": {\"secret\": \"$1\"}}"; }

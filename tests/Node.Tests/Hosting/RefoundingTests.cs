@@ -1,5 +1,6 @@
 using Quorate.Core.Raft;
 using Quorate.Node.Commands;
+using Quorate.Node.Storage;
 using Quorate.Node.Tests.Access;
 
 namespace Quorate.Node.Tests.Hosting;
@@ -38,6 +39,27 @@ public sealed class RefoundingTests : IDisposable
         survivor.Start();
         Assert.Equal("1", await after.GetAsync("new"));
         Assert.Equal([survivor.Id], survivor.Host!.Status.Membership.Voters.Select(voter => voter.Name));
+    }
+
+    [Fact]
+    public void NodeThatStartedOnAnEmptyDisk_IsNoSurvivor()
+    {
+        var kept = _cluster.AwaitLeader();
+        Eventually.True(() => kept.Host!.Status.AppliedIndex.Value > 0, "the leader has applied an entry");
+        _cluster.Nodes.ToList().ForEach(node => node.Stop());
+        var empty = _cluster.Nodes.First(node => node != kept);
+        _cluster.ReplaceDisk(empty);
+        empty.Stop();
+        var directory = _cluster.DataOf(empty);
+        var identity = DirectoryIdentity.Read(directory);
+
+        var refusal = Assert.Throws<DataDirectoryException>(() => RefoundCommand.Run(directory, TextWriter.Null));
+
+        Assert.Contains("is empty", refusal.Message);
+        Assert.Equal(identity!.Cluster, DirectoryIdentity.Read(directory)!.Cluster);
+        Assert.Equal(ExitCode.Fine, VerifyCommand.Run(directory, TextWriter.Null));
+        Assert.Throws<DataDirectoryException>(() => VerifyCommand.Run(directory, TextWriter.Null, isSurvivor: true));
+        Assert.Equal(ExitCode.Fine, VerifyCommand.Run(_cluster.DataOf(kept), TextWriter.Null, isSurvivor: true));
     }
 
     public void Dispose() => _cluster.Dispose();

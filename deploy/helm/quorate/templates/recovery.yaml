@@ -51,10 +51,13 @@ metadata:
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: {{ quote .weight }}
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- /* A finished pod still blocks the deletion of its claim. Helm before 3.18 prints no log, so its failed job must remain for a while. */}}
+    {{- $printsLogs := semverCompare ">=3.18.0-0" $root.Capabilities.HelmVersion.Version }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded{{ if $printsLogs }},hook-failed{{ end }}
     helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
 spec:
   backoffLimit: 0
+  ttlSecondsAfterFinished: 300
   template:
     metadata:
       labels: {{ include "quorate.podLabels" (list $root "recovery" $root.Values.nodes) }}
@@ -130,7 +133,12 @@ spec:
 {{- if or (ne (get $claims $first) "Bound") (ge (trimPrefix (print $name "-") $first | int) (int .Values.nodes.replicas)) }}
 {{- fail (printf "recovery.survivor must be one of the %d node pods and have a volume, but is %q. Volumes exist for: %s" (int .Values.nodes.replicas) $first (keys $claims | sortAlpha | join ", ")) }}
 {{- end }}
-{{- include "quorate.recoveryJob" (merge (dict "name" "verify" "weight" -1 "image" "node" "run" (dict "args" (list "verify" "--data=/data/node"))) $job) }}
+{{- /* A StatefulSet recreates a lost claim, so the volume can be empty. Images before 0.5.0 cannot detect that. */}}
+{{- if include "quorate.hasEarlierImages" . }}
+{{- fail "recovery.survivor needs images of 0.5.0 or later. Set image.tag in the same command." }}
+{{- end }}
+{{- $verify := list "verify" "--data=/data/node" "--survivor" }}
+{{- include "quorate.recoveryJob" (merge (dict "name" "verify" "weight" -1 "image" "node" "run" (dict "args" $verify)) $job) }}
 {{- include "quorate.recoveryMarker" (list . 0 $wanted) }}
 {{- include "quorate.recoveryJob" (merge (dict "image" "node" "run" (dict "args" (list "refound" "--data=/data/node" $reason))) $job) }}
 {{- else }}

@@ -19,6 +19,11 @@ internal static class NodeCommandLine
         Required = true,
     };
 
+    private static readonly Option<bool> Survivor = new("--survivor")
+    {
+        Description = "Also exit with 2 if the log is empty, so that 'quorate-node refound' cannot use it.",
+    };
+
     private static readonly Option<string> RefoundData = new("--data")
     {
         Description = "The data directory of the surviving node with the most recent log.",
@@ -108,8 +113,9 @@ internal static class NodeCommandLine
             "verify", "Checks the log and snapshots in a data directory without changing them. Exit codes: 0 intact, 1 corrupt, 2 not a data directory.")
         {
             VerifyData,
+            Survivor,
         };
-        verify.SetAction(parsed => VerifyCommand.Run(parsed.GetRequiredValue(VerifyData), Console.Out));
+        verify.SetAction(parsed => VerifyCommand.Run(parsed.GetRequiredValue(VerifyData), Console.Out, parsed.GetValue(Survivor)));
 
         var restore = new Command(
             "restore",

@@ -20,10 +20,7 @@ internal static class RefoundCommand
 
         // Holds the directory, so that no node runs with it meanwhile.
         using var log = WriteAheadLog.Open(layout.Log, new WalOptions(), NullLogger.Instance);
-        if (log.Recovered.IsBlank)
-        {
-            throw new DataDirectoryException($"the log in {Path.GetFullPath(directory)} is empty, so a cluster cannot be created from it");
-        }
+        RequireData(log.Recovered, directory);
 
         var identity = (DirectoryIdentity.Read(directory) ?? new DirectoryIdentity("", "")).Refounded();
         LocalActs.Record(directory, "refound", reason);
@@ -31,5 +28,17 @@ internal static class RefoundCommand
         output.WriteLine($"created cluster {identity.Cluster} from {Path.GetFullPath(directory)}, which has entries up to {log.Recovered.LastIndex}");
         output.WriteLine("Start this node. Then empty the data directories of the other nodes and start them. They join automatically.");
         return ExitCode.Fine;
+    }
+
+    /// <summary>A node that has started on an empty disk has written to its log, but has no data of the cluster.</summary>
+    /// <exception cref="DataDirectoryException">The log has never had an entry.</exception>
+    public static void RequireData(RecoveredLog log, string directory)
+    {
+        if (log.HasNoEntry)
+        {
+            throw new DataDirectoryException(
+                $"the log in {Path.GetFullPath(directory)} is empty, so a cluster cannot be created from it. "
+                + "Choose a node that kept its data.");
+        }
     }
 }

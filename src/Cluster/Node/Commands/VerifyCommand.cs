@@ -6,9 +6,10 @@ namespace Quorate.Node.Commands;
 /// <summary>Checks a data directory without changing anything.</summary>
 internal static class VerifyCommand
 {
+    /// <param name="isSurvivor">Whether <see cref="RefoundCommand"/> must be able to use the directory.</param>
     /// <exception cref="DataDirectoryException">It is no node's data directory.</exception>
     /// <exception cref="StorageException">A file cannot be read.</exception>
-    public static int Run(string directory, TextWriter output)
+    public static int Run(string directory, TextWriter output, bool isSurvivor = false)
     {
         var layout = new DataLayout(directory);
         if (!Directory.Exists(layout.Log))
@@ -32,6 +33,11 @@ internal static class VerifyCommand
         if (faults.Count > 0)
         {
             return NodeCommandLine.Complain(ExitCode.Fault, faults);
+        }
+
+        if (isSurvivor && log is not null)
+        {
+            RefoundCommand.RequireData(log, directory);
         }
 
         output.WriteLine("no corruption found");

@@ -12,7 +12,10 @@ public sealed record RecoveredLog(
     string Directory, HardState HardState, SnapshotMeta? InstalledSnapshot, IReadOnlyList<Entry> Entries, LogIndex LastIndex, int Segments, TornTail? Torn)
 {
     /// <summary>Whether it has no entry and has voted for nobody: nobody relies on it yet.</summary>
-    public bool HasPromisedNothing => HardState.VotedFor.IsNone && InstalledSnapshot is null or { Index.Value: 0 } && LastIndex == LogIndex.Zero;
+    public bool HasPromisedNothing => HardState.VotedFor.IsNone && HasNoEntry;
+
+    /// <summary>Whether the log has never had an entry, not even in a snapshot.</summary>
+    internal bool HasNoEntry => InstalledSnapshot is null or { Index.Value: 0 } && LastIndex == LogIndex.Zero;
 
     /// <summary>Nothing was ever written to it.</summary>
     public bool IsBlank => HardState == default && InstalledSnapshot is null && LastIndex == LogIndex.Zero;
