@@ -72,6 +72,29 @@ public sealed class SharedSetTests
         Assert.Equal([("video", 1)], polled.Counts);
     }
 
+    [RedisFact]
+    public async Task AQueue_ThatARequestCountsDuringTheFirstPoll_IsNotReadOnly()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var connection = await ConnectionMultiplexer.ConnectAsync(redis.Address);
+        using var polled = new PolledSet(redis, connection.GetDatabase());
+        await Task.WhenAll(Enumerable.Range(0, 10_000).Select(number => polled.AddAsync(number, "mail")));
+        await SidekiqData.PushAsync(redis, 1, 1, "false");
+        var library = new SidekiqLibrary(polled.Store, "");
+        Assert.Equal(["mail"], await library.RecognizeAsync(library.Registries.ToHashSet()));
+        var counter = new JobCounter(polled.Store, library);
+
+        var poll = counter.CountSharedAsync(new(DateTimeOffset.UtcNow));
+        do
+        {
+            var queues = await counter.CountAsync([library.LayoutOf("mail")], DateTimeOffset.UtcNow);
+            Assert.Null(Assert.Single(queues).ReadOnlyReason);
+        }
+        while (!poll.IsCompleted);
+
+        await poll;
+    }
+
     private static async Task<long> SentBytesAsync(RedisServer redis) => long.Parse(
         (await redis.SayAsync("INFO stats")).Split("total_net_output_bytes:")[1].Split('\n')[0], CultureInfo.InvariantCulture);
 
@@ -87,9 +110,11 @@ public sealed class SharedSetTests
             var address = ConnectionString.Parse($"redis://{redis.Address}");
             _database = database;
             _servers = new(address, new(GatewayTime.WithoutBudgetWaits(), default));
-            var store = new JobStore(_servers, new(address, _servers), "0", new(redis.Address));
-            _tally = SharedTally.Of(store, new SidekiqLibrary(store, ""), Schedule);
+            Store = new JobStore(_servers, new(address, _servers), "0", new(redis.Address));
+            _tally = SharedTally.Of(Store, new SidekiqLibrary(Store, ""), Schedule);
         }
+
+        public JobStore Store { get; }
 
         public IEnumerable<(string, long)> Counts => _tally.Counts!.Select(each => (each.Key, each.Value)).Order();
 

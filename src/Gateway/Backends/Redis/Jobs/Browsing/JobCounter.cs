@@ -15,16 +15,20 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
     // Replaced as a whole, because a request can count a queue during a poll.
     private volatile Dictionary<JobSet, SharedTally> _tallies = [];
 
+    // A tally learns its size only in its turn. Until then, its null would mean a key of another type.
+    private volatile Dictionary<JobSet, long?> _sharedSizes = [];
+
     /// <summary>The queues that have jobs in shared sets.</summary>
     public IEnumerable<string> SharedQueues => _tallies.Values.SelectMany(tally => tally.Counts?.Keys.AsEnumerable() ?? []);
 
     public async Task CountSharedAsync(Reading reading)
     {
         var shared = await store.ReadEachAsync(library.SharedSets, set => [set.CountCommand]);
+        _sharedSizes = shared.ToDictionary(each => each.Item, each => (long?)each.Replies[0]);
         _tallies = shared.ToDictionary(each => each.Item, each => _tallies.GetValueOrDefault(each.Item) ?? SharedTally.Of(store, library, each.Item));
-        foreach (var (set, replies) in shared)
+        foreach (var (set, _) in shared)
         {
-            await _tallies[set].AdvanceAsync((long?)replies[0]);
+            await _tallies[set].AdvanceAsync(_sharedSizes[set]);
         }
 
         reading.GapIf(
@@ -44,9 +48,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         var next = (await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times))
             .ToLookup(job => job.Entry.Set);
         var lengths = await store.ReadEachAsync(layouts, layout => layout.LengthCommands, omitsDenied: true);
-        foreach (var (set, tally) in _tallies)
+        foreach (var (set, size) in _sharedSizes)
         {
-            sizes[set] = tally.Size;
+            sizes[set] = size;
         }
 
         return lengths.ConvertAll(each =>

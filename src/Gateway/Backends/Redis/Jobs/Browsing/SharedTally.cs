@@ -30,7 +30,7 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
     public bool IsCounting { get; protected set; }
 
     /// <summary>The number of entries; null for a key of another type.</summary>
-    public long? Size { get; private set; }
+    protected long? Size { get; private set; }
 
     /// <summary>The bytes that this poll has read.</summary>
     protected long Spent { get; private set; }
