@@ -35,6 +35,7 @@ public sealed class AuditListingTests(Databases databases)
         var denial = new AuditContext("ada", "", "", "", AccessLevels.Manage, "putRole", $"{Roles}/denied");
         var note = new AuditNote(first.At.ToUnixTimeMilliseconds() - 5, denial, ErrorCodes.Forbidden, null, 1);
         await cluster.Cluster.ExecuteAsync(new AuditReport([note]), WriteOptions.None, default);
+        await InFilesAsync(cluster, "denied");
         Store(cluster, first with { At = Earlier, Resource = $"{Roles}/a" });
         Store(cluster, first with { At = Earlier.AddSeconds(1), Resource = "locks/other" });
         Store(cluster, first with { Revision = first.Revision - 1, Resource = $"{Roles}/b" });
@@ -262,10 +263,13 @@ public sealed class AuditListingTests(Databases databases)
         foreach (var name in names)
         {
             (await cluster.Api.PutAsync(Routes.Role(name), """{"grants":[]}""")).Ok();
-            await Eventually.HoldsAsync(() => cluster.Service<AuditRecorder>().Logs
-                .Any(log => log.Before(long.MaxValue, null, []).Any(entry => entry.Resource == $"{Roles}/{name}")));
+            await InFilesAsync(cluster, name);
         }
     }
+
+    private static Task InFilesAsync(ClusterFixture cluster, string role) => Eventually.HoldsAsync(() =>
+        cluster.Service<AuditRecorder>().Logs
+            .Any(log => log.Before(long.MaxValue, null, []).Any(entry => entry.Resource == $"{Roles}/{role}")));
 
     /// <summary>Requests each page from the next gateway, as a round-robin proxy does.</summary>
     private static async Task<List<Page<AuditEntry>>> ReadPagesAsync(QuorateClient[] gateways, int limit, DateTimeOffset? from = null)

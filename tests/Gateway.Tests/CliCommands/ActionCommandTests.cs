@@ -83,6 +83,7 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
         Assert.Equal("newer", await redis.SayAsync("GET k"));
 
         var current = ConfirmationOf((await ActAsync("delete-key k")).Succeeded());
+        await Fronted.ReadByAsync(Gateways, Gateways.Strict, Name);
         Assert.EndsWith("Applied.\n", (await ActAsync($"delete-key k {current} --reason r", Gateways.Strict)).Succeeded());
         Assert.Equal("0", await redis.SayAsync("EXISTS k"));
     }
@@ -181,6 +182,7 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
         await using var strict = await ClusterFixture.JoinAsync(
             Gateways.Plain, Gateways.Time.Register, "--Auth:Mode=Tokens", "--Approvals:Operations=actOnSystem");
         var approver = Gateways.At(strict, await Gateways.TokenAsync($"{Name}-approver", AccessRoles.Admin));
+        await Fronted.ReadByAsync(Gateways, strict, Name);
 
         var pending = await ActAsync($"{DeleteReady} --yes --reason r", strict);
         pending.Failed(77, "Another user must grant approval");

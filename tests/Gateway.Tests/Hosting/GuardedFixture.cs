@@ -34,7 +34,8 @@ public sealed class GuardedFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Plain = await ClusterFixture.StartAsync(Time.Register, $"--Auth:Mode={Mode}");
+        // On a busy machine, a stall would start an election. Gateways skip optional writes until it ends.
+        Plain = await ClusterFixture.StartAsync(Time.Register, $"--Auth:Mode={Mode}", "--Cluster:ElectionTimeoutMs=1500-2500");
         Strict = await ClusterFixture.JoinAsync(
             Plain, Time.Register, $"--Auth:Mode={Mode}",
             $"--Approvals:Operations={(Mode == "None" ? "" : "forceReleaseLock,purgeQueue,removeMember,resolveConflicts")}");

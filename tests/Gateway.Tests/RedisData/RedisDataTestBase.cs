@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Client;
-using Quorate.Gateway.Systems;
 using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.RedisData;
@@ -72,7 +71,7 @@ public abstract class RedisDataTestBase(GuardedFixture gateways) : IAsyncLifetim
 
     protected async Task<QuorateClient> SecondGatewayAsync()
     {
-        await gateways.Time.UntilAsync(() => gateways.Strict.Service<SystemSet>().Find(Name)?.View.ReadAt is not null);
+        await Fronted.ReadByAsync(gateways, gateways.Strict, Name);
         return gateways.At(gateways.Strict, gateways.Plain.Token!);
     }
 

@@ -148,7 +148,12 @@ public sealed class RedisStreamTests(GuardedFixture gateways) : RedisDataTestBas
         await redis.SayAsync("XADD s 2-0 value lost", "XADD s 3-1 value a", "XADD s 4-0 value b", "XTRIM s MAXLEN 2");
 
         Assert.Single((await Client.ConsumeRecordsAsync(Name, "s", new("g", VisibilityMs: 1))).Missed);
+
+        // A request waits only briefly for its bookmark to be committed.
+        var leases = new PartitionLeases(Gateways.Plain.Cluster, TimeProvider.System, Name, "s", "g");
+        await Eventually.HoldsAsync(() => leases.ReadStream() is { MissedBefore: not null });
         Assert.Equal(("a b", "1-1 3-1", null), await TakeAsync("g"));
+        await Eventually.HoldsAsync(() => leases.ReadStream() is { Acknowledged: not null });
         Assert.Equal(("a b", "0-1 3-1", null), await TakeAsync("start"));
         Assert.Equal(("a b", "", null), await TakeAsync("new"));
 

@@ -19,8 +19,17 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
         var system = new Fronted(gateways);
         await gateways.Admin.PutSystemAsync(system.Name, connectionString);
         await system.UntilAsync(view => view.ReadAt is not null);
+        if (gateways.Alternates)
+        {
+            await ReadByAsync(gateways, gateways.Strict, system.Name);
+        }
+
         return system;
     }
+
+    /// <summary>Waits until another gateway has received the system and its key, and has polled it successfully.</summary>
+    public static Task ReadByAsync(GuardedFixture gateways, ClusterFixture gateway, string name) =>
+        gateways.Time.UntilAsync(() => gateway.Service<SystemSet>().Find(name)?.View.ReadAt is not null);
 
     /// <summary>Has it read again and again, without waiting for its turn.</summary>
     public Task UntilAsync(Predicate<SystemView> holds) => UntilAsync(() => Task.FromResult(holds(Watch.View)));

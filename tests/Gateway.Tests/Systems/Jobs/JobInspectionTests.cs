@@ -10,6 +10,10 @@ namespace Quorate.Gateway.Tests.Systems;
 [Collection(GuardedFixture.Jobs)]
 public sealed class JobInspectionTests(GuardedFixture gateways)
 {
+    /// <summary>The month of a yearly schedule, which must not fire during a test.</summary>
+    private static readonly DateTime Distant = DateTime.UtcNow.AddMonths(6);
+    private static readonly string Yearly = $"0 0 1 {Distant.Month} *";
+
     private QuorateClient Client => gateways.Admin;
 
     [JobLibraryFact(BullMq5)]
@@ -69,7 +73,7 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
         var failed = producer.Enqueue(() => InspectedHangfireJobs.FailTwice());
         var blocked = producer.ContinueJobWith(failed, () => InspectedHangfireJobs.Double(1));
         var recurring = new RecurringJobManager(library.Storage);
-        recurring.AddOrUpdate("yearly", () => InspectedHangfireJobs.Double(21), "0 0 1 1 *");
+        recurring.AddOrUpdate("yearly", () => InspectedHangfireJobs.Double(21), Yearly);
         var completed = recurring.TriggerJob("yearly");
         await library.StartWorkerAsync();
         await using var queue = await AttachedQueue.AddAsync(gateways, "hangfire:default", [redis]);
@@ -82,9 +86,10 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
         Assert.Equal([("hangfire:default", failed, JobStates.Failed)], Links((await queue.GetAsync(blocked)).Parents));
         Assert.Equal(42, (await queue.GetAsync(completed)).Result!.Value.GetInt32());
         var schedule = Assert.Single((await Client.ListJobSchedulesAsync(queue.System.Name)).Items);
-        Assert.Equal(("hangfire:default", "yearly", "0 0 1 1 *", completed),
+        Assert.Equal(("hangfire:default", "yearly", Yearly, completed),
             (schedule.Queue, schedule.Id, schedule.Cron, schedule.LastJob!.Id));
-        Assert.Equal(new DateTimeOffset(schedule.LastRunAt!.Value.Year + 1, 1, 1, 0, 0, 0, default), schedule.NextRunAt);
+        Assert.Equal(new DateTimeOffset(Distant.Year, Distant.Month, 1, 0, 0, 0, default), schedule.NextRunAt);
+        Assert.NotNull(schedule.LastRunAt);
         Assert.EndsWith("InspectedHangfireJobs.Double", schedule.Name);
         Assert.Equal(2, (await BusyWorkerAsync(queue, await library.AddAsync("hold"))).Concurrency);
     }
@@ -229,7 +234,7 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
         var failed = $"{await library.CallAsync(new { command = "traced", label = "a", error = "boom" })}";
         var completed = $"{await library.CallAsync(new { command = "traced", label = "b", error = "" })}";
         var child = name == Bull ? null : $"{await library.CallAsync(new { command = "flow", label = "c", error = "boom" })}";
-        await library.CallAsync(new { command = "repeat", id = "yearly", cron = "0 0 1 1 *" });
+        await library.CallAsync(new { command = "repeat", id = "yearly", cron = Yearly });
         await library.CallAsync(new { command = "repeat", id = "often", every = 500 });
         await library.StartWorkerAsync();
         await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
@@ -255,7 +260,7 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
         var nextRuns = (await library.CallAsync(new { command = "nextRuns" })).EnumerateArray().Select(each => each.GetInt64())
             .Order();
         Assert.Equal(nextRuns, new[] { often, yearly }.Select(each => each.NextRunAt!.Value.ToUnixTimeMilliseconds()));
-        Assert.Equal(("0 0 1 1 *", "Europe/Berlin", null), (yearly.Cron, yearly.TimeZone, yearly.LastRunAt));
+        Assert.Equal((Yearly, "Europe/Berlin", null), (yearly.Cron, yearly.TimeZone, yearly.LastRunAt));
         var last = await queue.GetAsync(often.LastJob!.Id);
         Assert.Equal((500, JobStates.Completed), (often.EveryMs, last.State));
         Assert.InRange(often.LastRunAt!.Value, last.CreatedAt!.Value, last.FinishedAt!.Value);
