@@ -115,7 +115,8 @@ internal static class NodeCommandLine
             VerifyData,
             Survivor,
         };
-        verify.SetAction(parsed => VerifyCommand.Run(parsed.GetRequiredValue(VerifyData), Console.Out, parsed.GetValue(Survivor)));
+        verify.SetAction(parsed =>
+            VerifyCommand.Run(parsed.GetRequiredValue(VerifyData), Console.Out, parsed.GetValue(Survivor)));
 
         var restore = new Command(
             "restore",
