@@ -29,6 +29,9 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
         await OpenAsync(tab, "/locks", "lock-row");
         await Expect(tab.TestId("row-count")).ToContainTextAsync("5,000 rows");
         await tab.TestId("table-filter").FillAsync("lock/4711");
+
+        // The unfiltered table can also have one row, until the browser has reported the table's height.
+        await Expect(tab.Row("lock-row", "lock/4711")).ToBeVisibleAsync();
         await Expect(tab.TestId("lock-row")).ToHaveCountAsync(1);
         await tab.TestId("lock-row").ClickAsync();
         await Expect(tab.TestId("lock-holder")).ToContainTextAsync("worker-11");
@@ -46,6 +49,7 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
         await OpenAsync(tab, "/kv", "kv-row");
         await tab.TestId("kv-prefix").FillAsync("key/19999");
         await tab.TestId("kv-prefix").PressAsync("Enter");
+        await Expect(tab.Row("kv-row", "key/19999")).ToBeVisibleAsync();
         await Expect(tab.TestId("kv-row")).ToHaveCountAsync(1);
 
         await OpenAsync(tab, "/", "overview-region");
