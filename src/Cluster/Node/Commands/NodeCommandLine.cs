@@ -21,7 +21,7 @@ internal static class NodeCommandLine
 
     private static readonly Option<bool> Survivor = new("--survivor")
     {
-        Description = "Also exit with 2 if the log is empty, so that 'quorate-node refound' cannot use it.",
+        Description = "Also exit with 2 if the log is empty. 'quorate-node refound' refuses such a log.",
     };
 
     private static readonly Option<string> RefoundData = new("--data")

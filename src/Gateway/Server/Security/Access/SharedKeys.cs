@@ -56,7 +56,8 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
     private async Task<bool> ExchangeAsync(CancellationToken cancel)
     {
         var secrets = secret.DeriveKeys(Purpose);
-        var own = files.GetAllElements().Where(key => key.Attribute("id") is not null).ToDictionary(key => key.Attribute("id")!.Value, StringComparer.Ordinal);
+        var stored = files.GetAllElements().Where(key => key.Attribute("id") is not null);
+        var own = stored.ToDictionary(key => key.Attribute("id")!.Value, StringComparer.Ordinal);
         var shared = cluster.Peek(state => state.Access.All(AccessKind.GatewayKey).ToDictionary(entry => entry.Name, entry => entry.Values, StringComparer.Ordinal));
         var isNews = false;
         foreach (var (id, copies) in shared.Where(entry => !own.ContainsKey(entry.Key)))

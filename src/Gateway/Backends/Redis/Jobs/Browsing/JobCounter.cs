@@ -26,9 +26,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         var shared = await store.ReadEachAsync(library.SharedSets, set => [set.CountCommand]);
         _sharedSizes = shared.ToDictionary(each => each.Item, each => (long?)each.Replies[0]);
         _tallies = shared.ToDictionary(each => each.Item, each => _tallies.GetValueOrDefault(each.Item) ?? SharedTally.Of(store, library, each.Item));
-        foreach (var (set, _) in shared)
+        foreach (var (set, size) in _sharedSizes)
         {
-            await _tallies[set].AdvanceAsync(_sharedSizes[set]);
+            await _tallies[set].AdvanceAsync(size);
         }
 
         reading.GapIf(
