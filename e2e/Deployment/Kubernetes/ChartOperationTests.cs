@@ -72,6 +72,7 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         rm "$cluster"/down/*
         refuses 'must be one of' upgrade --set recovery.id=2,recovery.survivor=quorate-9,recovery.backup=
         refuses 'is empty' upgrade --set recovery.id=2,recovery.survivor=quorate-0,recovery.backup=
+        refuses 'needs images of 0.5.0' upgrade --set recovery.id=2,recovery.survivor=quorate-2,recovery.backup=,image.tag=0.4.0
 
         {{StepWithStoppedNodes("## Recover from a lost quorum", "## Rotate the CA")}}
         helm get notes quorate | grep 'quorate-2 was changed in place' >/dev/null

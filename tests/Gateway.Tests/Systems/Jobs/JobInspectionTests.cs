@@ -89,7 +89,7 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
         Assert.Equal(("hangfire:default", "yearly", Yearly, completed),
             (schedule.Queue, schedule.Id, schedule.Cron, schedule.LastJob!.Id));
         Assert.Equal(new DateTimeOffset(Distant.Year, Distant.Month, 1, 0, 0, 0, default), schedule.NextRunAt);
-        Assert.NotNull(schedule.LastRunAt);
+        Assert.InRange(schedule.LastRunAt!.Value, DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow);
         Assert.EndsWith("InspectedHangfireJobs.Double", schedule.Name);
         Assert.Equal(2, (await BusyWorkerAsync(queue, await library.AddAsync("hold"))).Concurrency);
     }
