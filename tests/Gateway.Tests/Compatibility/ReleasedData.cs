@@ -80,7 +80,8 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
                 && !recorded!["kinds"]!.AsArray().Any(known => JsonNode.DeepEquals(known, kind)));
 
             // 0.4.0 listed the silence of an incident, but left the end of that silence out of its alerts.
-            foreach (var alert in response["incident"] is null ? [] : response["alerts"]!.AsArray())
+            var lacksSilenceEnd = release == "0.4-22a2c2c8" && response["incident"] is not null;
+            foreach (var alert in lacksSilenceEnd ? response["alerts"]!.AsArray() : [])
             {
                 alert!["silencedUntil"] = null;
             }
@@ -131,6 +132,13 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
             {
                 members.Remove("status");
                 members.Remove("statusDetail");
+            }
+
+            // The evidence of a firing alert is measured again at each evaluation.
+            if (members["evidence"] is JsonObject evidence
+                && members["state"]?.GetValue<string>() == AlertStates.Firing)
+            {
+                evidence.Remove("at");
             }
 
             members.Select(member => member.Value).OfType<JsonNode>().ToList().ForEach(value => Stored(value));

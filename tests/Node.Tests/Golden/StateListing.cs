@@ -4,6 +4,8 @@ using Quorate.Core.Raft;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Cache;
+using Quorate.Core.StateMachine.Documents.Changes;
+using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions.Exchange;
@@ -45,6 +47,8 @@ internal static class StateListing
         Documents(state);
         Section("blobs", state.Blobs.Range("").Select(blob => (blob.Id, (object?)blob)));
         Section("uploads", state.Blobs.Uploads.Select(upload => (upload.Id, (object?)upload)));
+        Section("replaced uploads", state.Blobs.Uploads.Select(upload => (
+            upload.Id, (object?)state.Blobs.ReplacedUploads(upload.Id))));
         Section("arriving blobs", state.Blobs.Arrivals.Select(arrival => (arrival.Id, (object?)arrival)));
         Section("followers", state.Sync.Followers.Select(follower => (follower.Id, (object?)follower)).Prepend(("", new { state.Sync.Retention, state.Sync.First, state.Sync.Last })));
         Section("changes", state.Sync.After(0).Select(change => ($"{change.Sequence}", (object?)change)));
@@ -82,6 +86,8 @@ internal static class StateListing
             Section("collections", collections.Select(collection => (collection.Name, (object?)new { collection.Strategy, collection.CreatedAt, collection.Count })));
             Section("documents", collections.SelectMany(collection => collection.Range("").Select(document => ($"{collection.Name} {document.Key}", (object?)document))));
             Section("versions", collections.SelectMany(collection => collection.AllVersions().Select(pair => ($"{collection.Name} {pair.Key}", (object?)pair.Value.Versions))));
+            Section("changes of collections", collections.Select(collection => (
+                collection.Name, (object?)DescribeChanges(state.Documents.Changes, collection))));
         }
 
         void Regions(ClusterState state)
@@ -105,6 +111,14 @@ internal static class StateListing
             yield return ($"{session.Id} {number}", state.Sessions.Reply(new SessionSequence(session.Id, number)));
         }
     }
+
+    private static object DescribeChanges(ChangeIndex changes, DocumentCollection collection) => new
+    {
+        changes.Head,
+        Horizon = changes.HorizonOf(collection.Name),
+        Items = changes.After(collection, default)
+            .Select(change => new { change.Position, change.Document?.Key, change.Mark }),
+    };
 
     private static object Describe(MessageQueue queue) => new
     {

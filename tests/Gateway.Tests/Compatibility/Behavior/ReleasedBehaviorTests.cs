@@ -24,6 +24,9 @@ public sealed class ReleasedBehaviorTests
     [RedisFact]
     public Task Version040() => AssertSameBehaviorAsync("0.4-22a2c2c8");
 
+    [RedisFact]
+    public Task Version050() => AssertSameBehaviorAsync("0.5-22b8693e");
+
     private static async Task AssertSameBehaviorAsync(string release)
     {
         await using var data = new ReleasedData(release, DataSet);

@@ -4,6 +4,7 @@ import re
 import subprocess
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from urllib.parse import quote
 
 from release import Gateway, wait_for
 from workload import DAY_MS
@@ -63,6 +64,10 @@ def primitives(gateway: Gateway) -> None:
 def dead_letter(gateway: Gateway, queue: str) -> None:
     gateway.call("PUT", f"queues/{queue}", {"maxDeliveries": 1})
     gateway.call("POST", f"queues/{queue}/messages", {"messages": [{"body": 1}]})
+    reject(gateway, queue)
+
+
+def reject(gateway: Gateway, queue: str) -> None:
     receipt = gateway.call("POST", f"queues/{queue}/dequeue", {})["messages"][0]["receipt"]
     gateway.call("POST", f"queues/{queue}/nack", {"receipts": [receipt]})
 
@@ -111,6 +116,40 @@ def since_version_4(gateway: Gateway) -> list[str]:
     wait_for(lambda: call("GET", repaired).get("repairs"), "the incident has its repair")
     wait_for(lambda: call("GET", repaired)["incident"]["isReplicated"], "the incident is replicated")
     return [f"/api/v1/{path}" for path in ("access/roles", "alerts/silences", repaired)]
+
+
+def reopened_incident(gateway: Gateway) -> list[str]:
+    """Stores an incident with two episodes, which are both resolved. Returns its read."""
+    call = gateway.call
+    dead_letter(gateway, "news")
+    expression = 'quorate_queue_messages{queue="news",state="dead"} > 0'
+    rule = {"expression": expression, "forMs": 0, "severity": "warning", "advice": "Redrive."}
+    call("PUT", "alerts/rules/dead_news", rule)
+    incident = incident_of(gateway, "dead_news")
+
+    def repair() -> None:
+        call("POST", "queues/news/redrive", {}, {"X-Reason": "golden"})
+        wait_for(lambda: call("GET", incident)["incident"].get("end"), "the incident is resolved")
+
+    repair()
+    reject(gateway, "news")
+    wait_for(lambda: not call("GET", incident)["incident"].get("end"), "the incident is reopened")
+    repair()
+    wait_for(lambda: len(call("GET", incident).get("repairs", [])) == 2, "the incident has both repairs")
+    wait_for(lambda: call("GET", incident)["incident"]["isReplicated"], "the incident is replicated")
+    return [f"/api/v1/{incident}"]
+
+
+def collection_changes(gateway: Gateway) -> list[str]:
+    """Returns the reads of a collection's changes: from the beginning, and from a position that a client has stored."""
+    call = gateway.call
+    call("POST", "collections", {"name": "notes"})
+    for key in ("kept", "deleted"):
+        call("PUT", f"collections/notes/docs/{key}", {"value": key})
+    position = call("GET", "collections/notes/changes")["position"]
+    call("DELETE", "collections/notes/docs/deleted")
+    call("PUT", "collections/notes/docs/later", {"value": "later"})
+    return ["/api/v1/collections/notes/changes", f"/api/v1/collections/notes/changes?since={quote(position)}"]
 
 
 def since_format_8(gateway: Gateway) -> tuple[list[str], list[dict[str, Any]]]:

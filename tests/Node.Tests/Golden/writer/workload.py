@@ -101,6 +101,8 @@ def primitives(gateway: Gateway, place: str, tokens: dict[str, str]) -> int:
     call("POST", f"locks/{place}.semaphore/acquire", {"owner": "a", "permits": 5, "take": 2, "ttlMs": DAY_MS})
     for candidate in "ab":
         call("POST", f"elections/{place}.scheduler/campaign", {"candidate": candidate, "value": {"at": candidate}, "sessionId": session})
+    term = call("GET", f"elections/{place}.scheduler")["fencingToken"]
+    call("PUT", f"kv/{place}.fenced", {"value": "by the leader"}, {"X-Fencing": f"{place}.scheduler:{term}"})
     call("PUT", f"limits/{place}.api", {"permits": 3, "windowMs": DAY_MS})
     call("POST", f"limits/{place}.api/acquire", {"permits": 2, "key": "tenant"})
     call("POST", f"barriers/{place}.open/enter", {"party": "a", "parties": 1, "ttlMs": DAY_MS})
@@ -133,6 +135,21 @@ def blobs(gateway: Gateway, place: str) -> None:
     call("PUT", f"blobs/{place}.small", bytes(range(256)), {"Content-Type": "image/png"})
     call("PUT", f"blobs/{place}.large", b"".join(f"{place} {part:03}".encode().ljust(16_384, b".") for part in range(70)))
     call("PUT", f"blobs/{place}.partial", b"p" * (1 << 20), {"Content-Range": f"bytes 0-{(1 << 20) - 1}/{(1 << 20) + 1}"})
+    conditional_blobs(gateway, place)
+
+
+def conditional_blobs(gateway: Gateway, place: str) -> None:
+    """Leaves conditional writes in the log, and an upload with a checksum and a condition that has replaced another."""
+    path = f"blobs/{place}.conditional"
+    gateway.call("PUT", path, b"first", {"If-None-Match": "*"})
+    gateway.call("PUT", path, b"second", {"If-Match": gateway.send("GET", path).headers["ETag"]})
+    gateway.call("DELETE", path, headers={"If-Match": gateway.send("GET", path).headers["ETag"]})
+
+    part = b"r" * (1 << 20)
+    first_part = {"Content-Range": f"bytes 0-{len(part) - 1}/{len(part) + 1}"}
+    checks = {"X-Content-Sha256": hashlib.sha256(part + b"!").hexdigest(), "If-None-Match": "*"}
+    gateway.call("PUT", f"blobs/{place}.replaced", b"q" * len(part), first_part)
+    gateway.call("PUT", f"blobs/{place}.replaced", part, first_part | checks)
 
 
 def ledger_and_procedures(gateway: Gateway, place: str, agree: Callable[[Gateway, str, str, Any], object] = Gateway.call) -> None:
@@ -245,6 +262,7 @@ def reads(gateway: Gateway) -> list[str]:
         paths += [f"kv/{place}.config/history", f"cache/{place}.page", f"state/{place}.mode", f"locks/{place}.exclusive/history", f"limits/{place}.api"]
         paths += [f"elections/{place}.scheduler", f"barriers/{place}.open", f"collections/{place}/docs/kept", f"workflows/{place}.waits"]
         paths += [f"ledger/accounts/{place}.tenant/statement", f"ledger/accounts/{place}.tenant/pending", f"procedures/{place}.count/versions"]
+        paths += [f"blobs/{place}.replaced/upload"]
         paths += [f"blobs/{place}.partial/upload", *(f"queues/{place}.mail/messages?state={state}" for state in ("ready", "delayed", "inflight", "dead"))]
     return [f"/api/v1/{path}" for path in paths]
 
@@ -272,6 +290,27 @@ def archive(gateway: Gateway) -> None:
     wait_for(lambda: b'"mail"' in gateway.begin("GET", "past").getresponse().read(), "a point-in-time view has the queue")
 
 
+def drops(gateway: Gateway) -> None:
+    """Drops two collections in eu. A concurrent write in us survives one of the drops."""
+    call = gateway.call
+
+    def documents(region: str) -> dict[str, int]:
+        items = call("GET", f"collections?region={region}")["items"]
+        return {item["name"]: item["documents"] for item in items if item["name"] in ("dropped", "survived")}
+
+    for name in ("dropped", "survived"):
+        call("POST", "collections?region=us", {"name": name, "conflictStrategy": "Manual"})
+        call("PUT", f"collections/{name}/docs/a?region=us", {"value": "seen"})
+    wait_for(lambda: documents("eu") == {"dropped": 1, "survived": 1}, "eu has both documents")
+
+    call("POST", "lab/links/eu/us/cut")
+    call("PUT", "collections/survived/docs/a?region=us", {"value": "unseen"})
+    for name in ("dropped", "survived"):
+        call("DELETE", f"collections/{name}", headers={"X-Reason": "golden"})
+    call("POST", "lab/links/eu/us/heal")
+    wait_for(lambda: documents("eu") == documents("us") == {"survived": 1}, "only the concurrent write remains")
+
+
 def regions(gateway: Gateway, redis: str) -> None:
     """Leaves an open and an automatically resolved conflict, an active deletion guard, and changes that wait in the outbox."""
     call = gateway.call
@@ -291,6 +330,9 @@ def regions(gateway: Gateway, redis: str) -> None:
     call("PUT", "systems/jobs", {"connectionString": f"{redis}?payloads=granted&allow=add-job,rename-key"})
     call("PUT", "alerts/channels/pager", {"kind": "pagerduty", "address": f"{gateway.url}/hook#routingKey={'0' * 32}", "severity": "critical"})
     call("PUT", "alerts/channels/stored", {"kind": "webhook", "address": f"{gateway.url}/hook", "severity": "critical"})
+    channel = {"kind": "webhook", "address": f"{gateway.url}/hook", "severity": "critical", "errorTexts": False}
+    call("PUT", "alerts/channels/without-errors", channel)
+    drops(gateway)
     for key in "abcd":
         call("PUT", f"collections/guarded/docs/{key}", {"value": key})
     wait_for(lambda: count("guarded", "us") == 4 and call("GET", "blobs?region=us")["items"], "the other region has everything")

@@ -192,6 +192,8 @@ def write_behavior(release: Release, scratch: Path, output: Path) -> None:
             }
             reads, writes = behavior.since_format_8(gateway) if log_format >= 8 else ([], [])
             reads += behavior.since_version_4(gateway)
+            reads += behavior.reopened_incident(gateway)
+            reads += behavior.collection_changes(gateway)
             save(output / "behavior-responses.json", record(gateway, ["/api/v1/alerts/rules", *reads]))
             save(output / "behavior-facts.json", {"writtenAt": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%SZ}", "writes": writes} | facts)
 
