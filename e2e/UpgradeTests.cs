@@ -8,6 +8,7 @@ namespace Quorate.EndToEnd;
 [Trait("Category", "Extended")]
 public sealed class UpgradeTests : IAsyncLifetime
 {
+    private static readonly EarlierVersion Previous = EarlierVersion.PreviousFormat;
     private static readonly EarlierVersion Release = EarlierVersion.Release;
     private static readonly string Ballast = new('x', 900_000);
 
@@ -107,11 +108,13 @@ public sealed class UpgradeTests : IAsyncLifetime
     [EarlierVersionFact]
     public async Task Cluster_goesForwardAndBackWhileItServes_untilTheUpgradeIsFinished()
     {
-        string[] earlier = [await Release.BuildNodeAsync()], current = [Paths.NodeAssembly], finishing = [.. current, "--format", $"{Release.Format + 1}"];
+        string[] earlier = [await Previous.BuildNodeAsync()];
+        string[] current = [Paths.NodeAssembly];
+        string[] finishing = [.. current, "--format", $"{Previous.Format + 1}"];
         await StartAllAsync(earlier);
         await using var gateway = await Gateway.StartAsync("--members", Members);
         await using var writer = new SteadyWriter(gateway);
-        await FormatIsAsync(gateway, Release.Format);
+        await FormatIsAsync(gateway, Previous.Format);
 
         await RollAsync(current, "n1", "n2", "n3");
         await KeepsPreviousFormatAsync();
@@ -132,7 +135,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         await KeepsPreviousFormatAsync();
 
         await RollAsync(finishing, "n3");
-        await FormatIsAsync(gateway, Release.Format + 1);
+        await FormatIsAsync(gateway, Previous.Format + 1);
         Assert.True(await UsesNewestFormatAsync(gateway));
         await AllAgreeAsync();
         await writer.ExpectNothingLostAsync();
@@ -155,19 +158,19 @@ public sealed class UpgradeTests : IAsyncLifetime
         async Task KeepsPreviousFormatAsync()
         {
             Assert.False(await UsesNewestFormatAsync(gateway));
-            await FormatIsAsync(gateway, Release.Format);
+            await FormatIsAsync(gateway, Previous.Format);
         }
     }
 
     [EarlierVersionFact]
     public async Task NodesInsideAGateway_keepTheirFormat_untilTheyAreToldToFinish()
     {
-        await StartAllAsync([await Release.BuildNodeAsync()]);
-        await ExpectAsync(Release.Format, "--members", Members);
+        await StartAllAsync([await Previous.BuildNodeAsync()]);
+        await ExpectAsync(Previous.Format, "--members", Members);
         _nodes.Values.ToList().ForEach(node => node.Kill());
 
-        await ExpectAsync(Release.Format, "--data", _data.Path);
-        await ExpectAsync(Release.Format + 1, "--data", _data.Path, "--format", $"{Release.Format + 1}");
+        await ExpectAsync(Previous.Format, "--data", _data.Path);
+        await ExpectAsync(Previous.Format + 1, "--data", _data.Path, "--format", $"{Previous.Format + 1}");
 
         static async Task ExpectAsync(int format, params string[] arguments)
         {
@@ -175,6 +178,15 @@ public sealed class UpgradeTests : IAsyncLifetime
             await AgreeAsync(gateway);
             await FormatIsAsync(gateway, format);
         }
+    }
+
+    /// <summary>After a new log format is added, update <see cref="EarlierVersion.PreviousFormat"/>.</summary>
+    [Fact]
+    public async Task NewCluster_hasTheFormatThatTheseTestsFinalize()
+    {
+        await using var gateway = await Gateway.StartAsync();
+
+        await FormatIsAsync(gateway, Previous.Format + 1);
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

@@ -5,10 +5,19 @@ namespace Quorate.EndToEnd.Harness;
 
 /// <summary>A version from the history of the repository. Its programs are built on first use and cached in <see cref="Paths.Cache"/>.</summary>
 /// <param name="Format">The newest log format that it writes.</param>
-internal sealed record EarlierVersion(string Commit, int Format)
+internal sealed record EarlierVersion(string Number, string Commit, int Format)
 {
     /// <summary>The latest release.</summary>
-    public static EarlierVersion Release { get; } = new("22a2c2c8", 8);
+    public static EarlierVersion Release { get; } = new("0.5.0", "22b8693e", 9);
+
+    /// <summary>The last release whose chart and images do not guard a rollback.</summary>
+    public static EarlierVersion Version040 { get; } = new("0.4.0", "22a2c2c8", 8);
+
+    /// <summary>
+    /// The last release with the log format before today's. Finalizing an upgrade needs a node that lacks the newest
+    /// format. Set this to <see cref="Release"/> when format 10 is added.
+    /// </summary>
+    public static EarlierVersion PreviousFormat => Version040;
 
     /// <returns>The assembly.</returns>
     public Task<string> BuildNodeAsync() => BuildAsync("src/Cluster/Node", "quorate-node.dll");
@@ -72,7 +81,8 @@ internal sealed class EarlierVersionFactAttribute : FactAttribute
 {
     public EarlierVersionFactAttribute()
     {
-        var commit = EarlierVersion.Release.Commit;
+        // The oldest commit that the tests build. A clone that has it also has the later ones.
+        var commit = EarlierVersion.Version040.Commit;
         try
         {
             Task.Run(() => EarlierVersion.GitAsync("cat-file", "-e", commit)).GetAwaiter().GetResult();

@@ -7,53 +7,40 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
     [ReleasedChartFact]
     public async Task Release_isUpgradedRolledBackAndFinalized_withItsCaAndItsTokens()
     {
-        cluster.AddImage("quorate/node:0.4.0", await EarlierVersion.Release.BuildNodeAsync());
-        cluster.AddImage("quorate/gateway:0.4.0", await EarlierVersion.Release.BuildGatewayAsync());
+        await ReleasedChart.AddImagesAsync(cluster, EarlierVersion.Release);
         await cluster.RunAsync(Script);
     }
 
     private static string Script => $$"""
-        mkdir released
-        git -C '{{Paths.Repository}}' archive {{EarlierVersion.Release.Commit}}:deploy/helm/quorate | tar -x -C released
-        helm install quorate ./released --wait --set nodes.replicas=1,gateways.replicas=1
-        settled 1
-        earlier=$(kubectl exec deploy/quorate-gateway -- cat /data/gateway/admin-token)
+        {{ReleasedChart.Install(EarlierVersion.Release)}}
+        earlier=$(service_token)
         secret_key ca.key >ca.key
         quorate kv put upgraded yes
 
-        upgrade --wait --set image.tag=0.4.0
+        upgrade --wait --set image.tag={{EarlierVersion.Release.Number}}
+        settled 1
+        upgrade --wait --set image.tag=
+        settled 1
+        token=$earlier has_value upgraded yes
+        quorate kv put downgraded yes
+
+        # This runs the hook of the released chart.
         helm rollback quorate 1 --wait
+        settled 1
+        token=$earlier has_value downgraded yes
         upgrade --wait
         settled 1
         secret_key ca.key | cmp - ca.key
-        token=$earlier has_value upgraded yes
-        refuses "kubectl -n default delete secret -l 'owner=helm,name=quorate,version<4'" upgrade --set rotateCa=trust
-        secret=$(secret_key secret)
-        set_secret "$secret\nanother secret"
-        refuses 'reinstall the retired cluster secret' upgrade
-        set_secret "$secret"
-        kubectl delete secret -l 'owner=helm,name=quorate,version<4'
+
+        # The released revisions guard a rollback, so a rotation does not require their deletion.
         upgrade --set rotateCa=trust --dry-run=server >/dev/null
 
-        # A rollback must also work when the only node is down.
-        upgrade --set gateways.annotations.changed=true-value
-        touch "$cluster/down/quorate-0"
-        kubectl wait --for=condition=Ready=false pod/quorate-0 --timeout=2m
-        helm rollback quorate 4
-        rm "$cluster/down/quorate-0"
-        settled 1
-
-        api settings | grep '"key":"format","value":"8"' >/dev/null
+        api settings | grep '"key":"format","value":"{{EarlierVersion.Release.Format}}"' >/dev/null
         {{LocalKubernetes.Steps("### Finalize an upgrade", "## Grow the cluster")[0]}}
         settled 1
-        api settings | grep '"key":"format","value":"9"' >/dev/null
+        api settings | grep '"key":"format","value":"{{EarlierVersion.PreviousFormat.Format + 1}}"' >/dev/null
 
-        set_secret "$secret\nanother secret"
-        refuses 'undo the change of secret' helm rollback quorate 4
+        set_secret "$(secret_key secret)\nanother secret"
+        refuses 'undo the change of secret' helm rollback quorate 1
         """;
-
-    private sealed class ReleasedChartFactAttribute : FactAttribute
-    {
-        public ReleasedChartFactAttribute() => Skip = LocalKubernetes.WhyMissing ?? new EarlierVersionFactAttribute().Skip;
-    }
 }
