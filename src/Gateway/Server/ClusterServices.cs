@@ -28,6 +28,7 @@ internal static class ClusterServices
         services.AddSingleton(cache);
         services.AddOptions<GatewayOptions>().Configure(options => GatewayConfiguration.Apply(builder.Configuration, cluster, options));
         services.TryAddSingleton(TimeProvider.System);
+        services.AddSingleton(new Deadlines { MinimumMs = builder.Configuration.GetValue<int>(Deadlines.Setting) });
         if (cluster.EmbeddedNodes > 0)
         {
             services.AddSingleton<EmbeddedCluster>().AddHostedService<ShutdownSnapshots>();
@@ -64,6 +65,7 @@ internal static class ClusterServices
                 new ClusterClientOptions(),
                 RemoteLinks.Connector(cluster, provider.GetService<EmbeddedCluster>(), provider.GetRequiredService<ILoggerFactory>())),
         };
+        client.Deadlines = provider.GetRequiredService<Deadlines>();
         observer?.Observe(region, client);
 
         // The links come last, so that the observer receives the whole replay.
@@ -88,6 +90,7 @@ internal static class ClusterServices
             provider.GetRequiredService<ILoggerFactory>());
         foreach (var region in regions.Served.Skip(1))
         {
+            region.Cluster.Deadlines = regions.First.Cluster.Deadlines;
             provider.GetService<IMirrorObserver>()?.Observe(region.Id, region.Cluster);
         }
 

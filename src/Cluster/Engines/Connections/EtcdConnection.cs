@@ -20,6 +20,9 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
 
     public string Host => address.Hosts[_current];
 
+    /// <summary>Returns the time that the caller has added to the deadline of the current request.</summary>
+    internal Func<TimeSpan> Extension { get; init; } = () => TimeSpan.Zero;
+
     /// <summary>All keys that begin with a text, which is not empty.</summary>
     public static RangeRequest Prefix(string prefix)
     {
@@ -33,7 +36,9 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
     {
         SslOptions = address.Tls(),
         UseProxy = false,
-        ConnectTimeout = TimeSpan.FromSeconds(3),
+
+        // The other half of the extension remains for the next member.
+        ConnectTimeout = TimeSpan.FromSeconds(3) + (Extension() / 2),
 
         // Without pings, a dead connection is reused until TCP gives up. etcd rejects pings on idle connections, or more than one
         // in 5 s.
@@ -170,6 +175,13 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
     /// <returns>The id of the member at this address, or null if it does not respond; and its status, unless it denies the request.</returns>
     private async Task<(ulong? Id, StatusResponse? Status)> StatusAsync(string host, CancellationToken cancel)
     {
+        // An advertised address is often unreachable from here, so only a configured one gets the extension.
+        var timeout = TimeSpan.FromSeconds(1);
+        if (address.Hosts.Contains(host))
+        {
+            timeout += Extension();
+        }
+
         try
         {
             try
@@ -188,6 +200,6 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
             return default;
         }
 
-        static CallOptions Brief(CallOptions call) => call.WithDeadline(DateTime.UtcNow.AddSeconds(1));
+        CallOptions Brief(CallOptions call) => call.WithDeadline(DateTime.UtcNow + timeout);
     }
 }

@@ -98,6 +98,25 @@ public sealed class KafkaConnection : IDisposable
         }
     }
 
+    /// <summary>Continues to wait during <paramref name="extension"/>, unless a connection has failed.</summary>
+    /// <remarks>The library waits for the whole timeout even after a refused connection or a wrong password.</remarks>
+    internal async Task<Metadata> MetadataAsync(
+        string? topic, TimeSpan patience, TimeSpan extension, CancellationToken cancel)
+    {
+        for (var left = extension; ; left -= patience)
+        {
+            try
+            {
+                return await MetadataAsync(topic, patience);
+            }
+            catch (KafkaException error) when (left >= patience && _lastError is null
+                && error.Error.Code is ErrorCode.Local_Transport or ErrorCode.Local_TimedOut)
+            {
+                cancel.ThrowIfCancellationRequested();
+            }
+        }
+    }
+
     /// <exception cref="KafkaException">The broker does not respond, or denies DescribeConfigs.</exception>
     public async Task<Dictionary<string, string>> TopicSettingsAsync(string topic, TimeSpan patience) =>
         (await Admin.DescribeConfigsAsync([new() { Type = ResourceType.Topic, Name = topic }], new() { RequestTimeout = patience }))[0]

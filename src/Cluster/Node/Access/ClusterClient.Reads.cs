@@ -29,7 +29,7 @@ public sealed partial class ClusterClient
                 throw new OverloadedException();
             }
 
-            read = new PendingRead(Environment.TickCount64 + (long)_options.Timeout.TotalMilliseconds);
+            read = new PendingRead(Environment.TickCount64 + TimeoutMs);
             ResumeSweeps();
             _unconfirmed.Add(read);
             SendReads();

@@ -6,6 +6,11 @@ namespace Quorate.Node.Access;
 /// </summary>
 public sealed partial class ClusterClient
 {
+    internal Deadlines Deadlines { get; set; } = new();
+
+    /// <summary>How long a request waits for a quorum.</summary>
+    internal long TimeoutMs => (long)Deadlines.Of(_options.Timeout).TotalMilliseconds;
+
     private const int SpareWaitLimits = 1024;
 
     // Writes that were answered "waiting", by ticket.
@@ -18,7 +23,7 @@ public sealed partial class ClusterClient
     private void BeginWait(PendingWrite write, long ticket, long waitMs)
     {
         var now = Environment.TickCount64;
-        write.WaitFor(ticket, (_mirror.Lease.AddMs(waitMs), now + waitMs), now + waitMs + (long)_options.Timeout.TotalMilliseconds);
+        write.WaitFor(ticket, (_mirror.Lease.AddMs(waitMs), now + waitMs), now + waitMs + TimeoutMs);
         if (!_waiting.TryGetValue(ticket, out var wait))
         {
             _waiting[ticket] = wait = [];

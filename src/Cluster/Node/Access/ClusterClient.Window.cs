@@ -47,7 +47,7 @@ public sealed partial class ClusterClient
             // The time behind other writes was not spent without a quorum.
             if (HasCommittedSince(write))
             {
-                write.Deadline = Environment.TickCount64 + (long)_options.Timeout.TotalMilliseconds;
+                write.Deadline = Environment.TickCount64 + TimeoutMs;
             }
 
             EndHold(write);

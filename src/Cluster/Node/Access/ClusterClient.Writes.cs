@@ -110,7 +110,7 @@ public sealed partial class ClusterClient
             }
 
             var now = Environment.TickCount64;
-            var write = new PendingWrite(this, ++_lastNumber, command, options, now + (long)_options.Timeout.TotalMilliseconds);
+            var write = new PendingWrite(this, ++_lastNumber, command, options, now + TimeoutMs);
             var length = write.Bytes.Length;
             if (new ByteBound(_options.MaxPendingBytes).Refuses(length, _pendingBytes) || (length > ByteBound.Small && now - _refusedAt < LeaderRestMs))
             {

@@ -8,6 +8,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>What this gateway may ask of one system, for polling and all viewers together: 20 requests a second, each for 3 s.</summary>
+/// <remarks>The first request of each kind also has the <see cref="ColdStartAllowance"/>.</remarks>
 internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
 {
     public const string TimedOut = "The request timed out.";
@@ -21,12 +22,15 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
     private readonly RequestRate _requests = new(time);
+    private volatile ColdStartAllowance _allowance = new();
     private long _commands;
     private long _busyTicks;
     private long _responses;
 
     /// <summary>The clock of the system's polls, pauses, caches and timestamps. Deadlines use <see cref="RealTime"/>.</summary>
     public TimeProvider Time => time;
+
+    public Deadlines Deadlines { get; init; } = new();
 
     /// <summary>Cancelled when the system is detached or the gateway stops.</summary>
     public CancellationToken Stopping => stop;
@@ -57,13 +61,16 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
         stop.ThrowIfCancellationRequested();
         await _requests.WaitAsync(stop);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(timeout ?? Patience);
+        var usual = timeout ?? Patience;
+        DeadlineExtension.Current = _allowance.For(what) + (Deadlines.Of(Patience) - Patience);
+        var extended = usual + DeadlineExtension.Current;
+        limit.CancelAfter(extended);
         Interlocked.Add(ref _commands, commands);
         var began = RealTime.Clock.GetTimestamp();
         try
         {
             var cancel = limit.Token;
-            var response = await Task.Run(() => ask(cancel), cancel).WaitAsync((timeout ?? Patience) + Grace, RealTime.Clock, stop);
+            var response = await Task.Run(() => ask(cancel), cancel).WaitAsync(extended + Grace, RealTime.Clock, stop);
             Interlocked.Increment(ref _responses);
             return response;
         }
@@ -74,9 +81,13 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
         }
         finally
         {
-            Interlocked.Add(ref _busyTicks, RealTime.Clock.GetElapsedTime(began).Ticks);
+            var elapsed = RealTime.Clock.GetElapsedTime(began);
+            Interlocked.Add(ref _busyTicks, elapsed.Ticks);
+            _allowance.Charge(what, elapsed - usual);
         }
     }
+
+    public void RenewAllowance() => _allowance = new();
 
     public static SystemGap GapOf(string what, string why) => new(what, why.Length > 300 ? why[..300] + "…" : why, Denial().IsMatch(why));
 

@@ -10,7 +10,7 @@ internal sealed class EtcdBackend : IBackend
 
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {
-        var etcd = new EtcdConnection(address);
+        var etcd = new EtcdConnection(address) { Extension = () => DeadlineExtension.Current };
         return new(new EtcdMonitor(address, etcd, budget), new EtcdKeyBrowser(etcd, budget), etcd);
     }
 }

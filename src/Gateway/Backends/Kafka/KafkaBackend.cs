@@ -22,7 +22,10 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
 
         // The cache's clock also limits its requests to the registry.
         var decoder = address.Registry is null ? IRecordDecoder.None
-            : new RegistryDecoder(new(new RegistryClient(address).LoadAsync, RealTime.Clock, budget.Stopping));
+            : new RegistryDecoder(new(new RegistryClient(address).LoadAsync, RealTime.Clock, budget.Stopping)
+            {
+                Deadlines = budget.Deadlines,
+            });
         return new(
             monitor,
             new KafkaCatalog(kafka, topics, groups),

@@ -32,7 +32,7 @@ internal static class RedisProbe
         var commands = new[] { auth, ["PING"], second }.Where(command => command.Length > 0).ToList();
         var request = commands.Select(words =>
             $"*{words.Length}\r\n" + string.Concat(words.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n")));
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(Patience + DeadlineExtension.Current);
         await using var stream = await ConnectAsync(address, server, limit.Token);
         await stream.WriteAsync(Encoding.UTF8.GetBytes(string.Concat(request)), limit.Token);
 

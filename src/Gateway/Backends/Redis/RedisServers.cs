@@ -21,6 +21,8 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     /// <inheritdoc cref="Budget.Time"/>
     public TimeProvider Time => budget.Time;
 
+    public Deadlines Deadlines => budget.Deadlines;
+
     /// <summary>Replaces the usual timeout of a command.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -242,15 +244,34 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
             ConfigurationChannel = "",
             CommandMap = CommandMap.Create([.. unused, .. await UnusableAsync(server, refusal)], available: false),
         };
-        options.AsyncTimeout = (int?)Timeout?.TotalMilliseconds ?? options.AsyncTimeout;
+        var commandTimeout = Timeout ?? TimeSpan.FromMilliseconds(options.AsyncTimeout);
+        options.AsyncTimeout = (int)Deadlines.Of(commandTimeout).TotalMilliseconds;
         try
         {
-            return await ConnectionMultiplexer.ConnectAsync(options);
+            return await ConnectPatientlyAsync(options, hasResponded: refusal is null);
         }
         catch (RedisConnectionException error) when ((rejection ?? refusal) is not null)
         {
             // The library reports a rejected certificate as a wrong password.
             throw new IOException(rejection ?? refusal, error);
+        }
+    }
+
+    /// <summary>
+    /// Only a second attempt gets the <see cref="DeadlineExtension"/>. In a cluster with an unreachable server, the
+    /// library waits for the whole timeout even though it has connected.
+    /// </summary>
+    private static async Task<ConnectionMultiplexer> ConnectPatientlyAsync(ConfigurationOptions options, bool hasResponded)
+    {
+        try
+        {
+            return await ConnectionMultiplexer.ConnectAsync(options);
+        }
+        catch (RedisConnectionException) when (hasResponded && DeadlineExtension.Current > TimeSpan.Zero)
+        {
+            var patient = options.Clone();
+            patient.ConnectTimeout = (int)DeadlineExtension.Current.TotalMilliseconds;
+            return await ConnectionMultiplexer.ConnectAsync(patient);
         }
     }
 

@@ -22,6 +22,8 @@ internal sealed class SchemaCache(Func<SchemaId, CancellationToken, Task<SchemaL
     private int _pending;
     private bool _isSlow;
 
+    public Deadlines Deadlines { get; init; } = new();
+
     public static string Shorten(string text) => text.Length > MaxErrorLength ? text[..MaxErrorLength] + "…" : text;
 
     /// <summary>Starts the missing lookups, and waits up to <see cref="MaxWait"/> for those that are not overdue.</summary>
@@ -32,12 +34,13 @@ internal sealed class SchemaCache(Func<SchemaId, CancellationToken, Task<SchemaL
         {
             // Ids that failed before come last, so that they cannot use up the throttle's budget ahead of a real schema.
             var entries = ids.OrderBy(id => _entries.GetValueOrDefault(id)?.Attempts ?? 0).Select(Start).OfType<Entry>();
-            lookups = [.. entries.Where(entry => !_isSlow && Age(entry) < MaxWait).Select(entry => entry.Pending).OfType<Task>()];
+            var awaited = entries.Where(entry => !_isSlow && Age(entry) < Deadlines.Of(MaxWait));
+            lookups = [.. awaited.Select(entry => entry.Pending).OfType<Task>()];
         }
 
         try
         {
-            await Task.WhenAll(lookups).WaitAsync(MaxWait, time);
+            await Task.WhenAll(lookups).WaitAsync(Deadlines.Of(MaxWait), time);
         }
         catch (TimeoutException)
         {

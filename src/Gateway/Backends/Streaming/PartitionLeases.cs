@@ -92,7 +92,10 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
     {
         try
         {
-            await (cluster.IsCurrent() ? WriteAsync().WaitAsync(OptionalWrite, RealTime.Clock) : Task.CompletedTask);
+            if (cluster.IsCurrent())
+            {
+                await WriteAsync().WaitAsync(cluster.Deadlines.Of(OptionalWrite), RealTime.Clock);
+            }
         }
         catch (Exception error) when (error
             is NoQuorumException or OverloadedException or DiskFullException or RefusedRequestException or TimeoutException)

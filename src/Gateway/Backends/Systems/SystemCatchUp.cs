@@ -30,7 +30,8 @@ internal static class SystemCatchUp
             await call.HttpContext.RequestServices.GetRequiredService<ClusterClient>().TryCatchUpAsync();
         }
 
-        if (systems.IsOutdated)
+        // A gateway that has just joined receives a system before the key that decrypts its connection string.
+        if (systems.IsOutdated || systems.Find(name)?.View.Kind == SystemSet.Unknown)
         {
             await systems.FollowAsync();
         }

@@ -97,8 +97,9 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     /// <summary>Creates a watch without starting it or adding it to the set.</summary>
     /// <exception cref="FormatException">The connection string is not valid.</exception>
-    public SystemWatch Create(string name, string connectionString, bool isKept) =>
-        SystemWatch.Of(name, connectionString, isKept, _backends, _time, _stopping.Token);
+    public SystemWatch Create(string name, string connectionString, bool isKept, bool isSimulated = false) =>
+        SystemWatch.Of(
+            name, connectionString, isKept, _backends, _time, _stopping.Token, isSimulated, _cluster.Deadlines);
 
     public SystemWatch? Find(string name) => All.FirstOrDefault(watch => watch.View.Name == name);
 
@@ -156,7 +157,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
             if (Find(name) is null)
             {
-                var watch = SystemWatch.Of(name, connectionString, isKept: false, _backends, _time, _stopping.Token, isSimulated);
+                var watch = Create(name, connectionString, isKept: false, isSimulated);
                 _attached.Add(watch);
                 All = [.. All, watch];
                 Start(watch);

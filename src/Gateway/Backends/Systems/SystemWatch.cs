@@ -1,3 +1,4 @@
+using System.Runtime;
 using System.Threading.RateLimiting;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
@@ -33,6 +34,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     private const int MaxRows = 50_000;
     private const int MaxGaps = 20;
     private const int MaxUsersOfAccount = 9;
+    private const int MaxColdAttempts = 3;
 
     /// <summary>A watched system with job queues is polled more often while a poll needs fewer commands.</summary>
     private const int CheapPoll = 5000;
@@ -63,10 +65,10 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     public SystemWatch(
         string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, AttachedSystem> open,
-        TimeProvider time, CancellationToken stopping = default)
+        TimeProvider time, Deadlines? deadlines = null, CancellationToken stopping = default)
     {
         _shutdown = stopping.Register(_stop.Cancel);
-        _budget = new Budget(time, _stop.Token);
+        _budget = new Budget(time, _stop.Token) { Deadlines = deadlines ?? new() };
         _open = open;
         var none = new Dictionary<string, int>();
         var capabilities = actions.Except(SystemActions.All).ToList();
@@ -90,6 +92,9 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     /// <summary>How much longer than the previous poll a poll may take before it is overdue.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>The time that this process has spent on compiling code.</summary>
+    public Func<TimeSpan> CompilationTime { get; init; } = () => JitInfo.GetCompilationTime();
 
     /// <summary>The system's capabilities, which are created on first use.</summary>
     public AttachedSystem Attached
@@ -118,13 +123,13 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <exception cref="FormatException">As <see cref="ConnectionString.Parse"/>.</exception>
     public static SystemWatch Of(
         string name, string connectionString, bool isKept, IEnumerable<IBackend> backends, TimeProvider time,
-        CancellationToken stopping, bool isSimulated = false)
+        CancellationToken stopping, bool isSimulated = false, Deadlines? deadlines = null)
     {
         var (address, backend) = Parse(connectionString, backends);
         address.IsSimulated = isSimulated;
         var watch = new SystemWatch(
             name, address.Kind, address.ToString(), address.List("allow"), isKept,
-            budget => backend.Open(address, budget), time, stopping);
+            budget => backend.Open(address, budget), time, deadlines, stopping);
         var payloads = address["payloads"] == PayloadPolicies.Open ? null : address["payloads"];
         watch.Picture = watch.Picture with { View = watch.View with { Payloads = payloads, IsSimulated = isSimulated } };
         watch.MaskedConnection = ConnectionText.MaskSecrets(connectionString);
@@ -178,13 +183,13 @@ internal sealed class SystemWatch : IAsyncDisposable
         return Task.WhenAny(next, Task.Delay(TimeSpan.FromMilliseconds(500), RealTime.Clock));
     }
 
-    /// <summary>Waits briefly for the first poll, which finds the servers that other requests use.</summary>
+    /// <summary>Waits for the first poll, which finds the servers that other requests use.</summary>
     public async Task AwaitFirstPollAsync(CancellationToken cancel)
     {
         var next = _read.Next;
         if (View.Freshness == SystemFreshness.Connecting)
         {
-            await next.WaitAsync(2 * Budget.Patience, RealTime.Clock, cancel)
+            await next.WaitAsync(_budget.Deadlines.Of(Grace), RealTime.Clock, cancel)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -230,21 +235,48 @@ internal sealed class SystemWatch : IAsyncDisposable
     }
 
     /// <returns>Whether it answered. If not, the rows stay as they were.</returns>
+    /// <remarks>
+    /// A first poll that fails while the gateway spends seconds on compiling code proves nothing about the system.
+    /// It is repeated, and the system remains "connecting".
+    /// </remarks>
     public async Task<bool> ReadAsync()
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var compiledBefore = CompilationTime();
+            var gap = await TryReadAsync();
+            if (gap is null)
+            {
+                return true;
+            }
+
+            var wasCold = CompilationTime() - compiledBefore > Budget.Patience;
+            if (!wasCold || gap.IsDenied || View.Freshness != SystemFreshness.Connecting || attempt == MaxColdAttempts)
+            {
+                var freshness = gap.IsDenied ? SystemFreshness.Denied : SystemFreshness.Down;
+                var view = View with { Freshness = freshness, Gaps = [gap], Commands = _budget.Commands };
+                Picture = Picture with { View = view };
+                return false;
+            }
+
+            _budget.RenewAllowance();
+        }
+    }
+
+    /// <returns>Why the poll failed; null if it succeeded.</returns>
+    private async Task<SystemGap?> TryReadAsync()
     {
         var reading = new Reading(Time.GetUtcNow());
         try
         {
             await SuperviseAsync(Task.Run(() => Attached.Get<ISystemMonitor>().ReadAsync(reading)));
             Picture = PictureOf(reading);
-            return true;
+            return null;
         }
         catch (Exception error) when (!_stop.IsCancellationRequested)
         {
             // Whatever another system answers, the gateway goes on.
-            var gap = (error as SystemFailure)?.Gap ?? new SystemGap(error.GetType().Name, error.Message);
-            Picture = Picture with { View = View with { Freshness = gap.IsDenied ? SystemFreshness.Denied : SystemFreshness.Down, Gaps = [gap], Commands = _budget.Commands } };
-            return false;
+            return (error as SystemFailure)?.Gap ?? new SystemGap(error.GetType().Name, error.Message);
         }
     }
 
@@ -274,7 +306,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <summary>Waits for a poll. While it is overdue, the system is down or, if some requests still succeed, partial.</summary>
     private async Task SuperviseAsync(Task poll)
     {
-        for (var limit = _busy + Grace; ; limit = Grace)
+        for (var limit = _busy + _budget.Deadlines.Of(Grace); ; limit = Grace)
         {
             var responses = _budget.Responses;
             await poll.WaitAsync(limit, RealTime.Clock, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -78,7 +78,7 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
         {
             var (rows, truncated) = await archive.ReadAsync(
                 (database, limit) => ReadSlicesAsync(database, queries, start.ToUnixTimeMilliseconds(), limit), cancel)
-                .WaitAsync(ArchiveTimeout, cancel);
+                .WaitAsync(regions.First.Cluster.Deadlines.Of(ArchiveTimeout), cancel);
             return (rows, truncated, null);
         }
         catch (Exception error) when (error is RefusedRequestException or TimeoutException)

@@ -1,5 +1,6 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka.Calls;
@@ -7,7 +8,8 @@ namespace Quorate.Gateway.Kafka.Calls;
 /// <param name="Topic">Null for all topics.</param>
 internal sealed record GetMetadata(string? Topic) : KafkaCall<Metadata>
 {
-    public override Task<Metadata> RunAsync(KafkaSession session, CancellationToken cancel) => session.Kafka.MetadataAsync(Topic, KafkaClient.BrokerTimeout);
+    public override Task<Metadata> RunAsync(KafkaSession session, CancellationToken cancel) =>
+        session.Kafka.MetadataAsync(Topic, Budget.Patience, DeadlineExtension.Current, cancel);
 }
 
 /// <summary>Omits partitions that fail, unless all do.</summary>
@@ -47,7 +49,7 @@ internal sealed record DescribeTopicSettings(IReadOnlyList<string> Topics) : Kaf
         try
         {
             var resources = Topics.Select(topic => new ConfigResource { Type = ResourceType.Topic, Name = topic }).ToList();
-            found = (await session.Kafka.Admin.DescribeConfigsAsync(resources, new() { RequestTimeout = KafkaClient.BrokerTimeout }))
+            found = (await session.Kafka.Admin.DescribeConfigsAsync(resources, new() { RequestTimeout = KafkaClient.OptionalTimeout }))
                 .Select(each => (each.ConfigResource, each.Entries));
         }
         catch (DescribeConfigsException partly) when (partly.Results.Exists(each => !each.Error.IsError))
@@ -75,7 +77,7 @@ internal sealed record DescribeTopicPermissions(string Topic) : KafkaCall<List<A
         }
 
         var described = await session.ExclusivelyAsync(admin => admin.DescribeTopicsAsync(
-            TopicCollection.OfTopicNames([Topic]), new() { RequestTimeout = KafkaClient.BrokerTimeout, IncludeAuthorizedOperations = true }));
+            TopicCollection.OfTopicNames([Topic]), new() { RequestTimeout = KafkaClient.OptionalTimeout, IncludeAuthorizedOperations = true }));
         return described.TopicDescriptions[0].AuthorizedOperations;
     }
 }

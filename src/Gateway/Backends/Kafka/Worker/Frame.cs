@@ -1,3 +1,5 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Kafka.Worker;
 
 internal enum FrameKind : byte
@@ -30,6 +32,9 @@ internal sealed record Frame(FrameKind Kind, long Id = 0, long Session = 0, stri
     /// <summary>The brokers that the gateway knows, separated by commas. A restarted worker connects to them too.</summary>
     public string Brokers { get; init; } = "";
 
+    /// <summary>The <see cref="DeadlineExtension"/> of a call.</summary>
+    public TimeSpan Extension { get; init; }
+
     /// <summary>Skips whatever the runtime or a startup hook printed before the greeting.</summary>
     public static void ReadGreeting(BinaryReader reader)
     {
@@ -46,6 +51,7 @@ internal sealed record Frame(FrameKind Kind, long Id = 0, long Session = 0, stri
         var frame = new Frame((FrameKind)reader.ReadByte(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadString(), reader.ReadString())
         {
             Brokers = reader.ReadString(),
+            Extension = TimeSpan.FromTicks(reader.ReadInt64()),
             Body = reader.ReadInt32() is >= 0 and <= MaxBodyBytes and var length ? new byte[length] : throw new IOException("A frame is too large."),
         };
         reader.BaseStream.ReadExactly(frame.Body);
@@ -60,6 +66,7 @@ internal sealed record Frame(FrameKind Kind, long Id = 0, long Session = 0, stri
         writer.Write(Address);
         writer.Write(Type);
         writer.Write(Brokers);
+        writer.Write(Extension.Ticks);
         writer.Write(Body.Length);
         writer.Write(Body);
         writer.Flush();

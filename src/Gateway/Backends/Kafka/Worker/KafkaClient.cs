@@ -7,10 +7,11 @@ namespace Quorate.Gateway.Kafka.Worker;
 /// <summary>Sends the calls of one attached Kafka to the worker.</summary>
 internal sealed class KafkaClient : ISystemEvents, IDisposable
 {
-    public static readonly TimeSpan BrokerTimeout = Budget.Patience;
+    /// <summary>For requests that some brokers never answer. Their failure refuses nothing, so it is not extended.</summary>
+    public static readonly TimeSpan OptionalTimeout = Budget.Patience;
 
     /// <summary>Longer than <see cref="BrokerTimeout"/>, so that the library's more specific error arrives first.</summary>
-    private static readonly TimeSpan CallTimeout = BrokerTimeout * 2;
+    private static readonly TimeSpan CallTimeout = Budget.Patience * 2;
 
     private static long _lastSession;
 
@@ -30,6 +31,9 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
     }
 
     public event Action? ConnectionChanged;
+
+    /// <summary>The timeout of a request to a broker, within the current call.</summary>
+    public static TimeSpan BrokerTimeout => Budget.Patience + DeadlineExtension.Current;
 
     /// <summary>A broker from before 0.10 stores no timestamps, and lists a group only while it has members.</summary>
     public bool IsOld => KafkaConnection.IsOldBroker(_address);
@@ -68,6 +72,7 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
         var frame = new Frame(FrameKind.Call, 0, _session, _address.WithSecrets, call.GetType().FullName!)
         {
             Brokers = _brokers,
+            Extension = DeadlineExtension.Current,
             Body = PipeJson.Write<object>(call),
         };
         var worker = await _supervisor.ConnectAsync().WaitAsync(cancel);

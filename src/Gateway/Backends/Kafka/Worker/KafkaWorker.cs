@@ -92,6 +92,7 @@ internal sealed class KafkaWorker(Stream input, Stream output)
 
     private async Task ExecuteAsync(Frame call, KafkaSession session, CancellationToken cancel)
     {
+        DeadlineExtension.Current = call.Extension;
         Frame response;
         try
         {

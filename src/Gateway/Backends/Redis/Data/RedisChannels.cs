@@ -148,7 +148,7 @@ internal sealed class RedisChannels(RedisDataPath path)
         await _changing.WaitAsync(session.Closed);
         try
         {
-            await change().WaitAsync(RedisLink.Deadline, RealTime.Clock, session.Closed);
+            await change().WaitAsync(path.Subscriptions.Deadline, RealTime.Clock, session.Closed);
         }
         catch (TimeoutException)
         {

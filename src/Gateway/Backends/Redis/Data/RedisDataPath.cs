@@ -105,13 +105,13 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
             if (changes is { } kind)
             {
                 await _guard.RequireUnownedAsync(key, kind, session.Database)
-                    .WaitAsync(RedisLink.Deadline, RealTime.Clock, Stopping);
+                    .WaitAsync(_commands.Deadline, RealTime.Clock, Stopping);
             }
 
             RedisKey[] keys = secondKey is null ? [key] : [key, secondKey(session)];
             sentTo = session;
             return await session.Database.ScriptEvaluateAsync(_select + script, keys, arguments, CommandFlags.NoScriptCache | CommandFlags.DemandMaster)
-                .WaitAsync(RedisLink.Deadline, RealTime.Clock, Stopping);
+                .WaitAsync(_commands.Deadline, RealTime.Clock, Stopping);
         }
         catch (RedisServerException error) when (error.Message.Contains("WRONGTYPE", StringComparison.Ordinal))
         {

@@ -10,10 +10,9 @@ namespace Quorate.Gateway.Redis;
 /// <param name="suspect">Requests a new poll of the topology.</param>
 internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int database, bool subscribes, Action suspect, CancellationToken stop) : IDisposable
 {
-    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
-
     private const int DiscoveryMs = 2000;
 
+    private static readonly TimeSpan UsualDeadline = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DiscoveryPoll = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(2);
 
@@ -21,6 +20,11 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
     private Task<RedisSession>? _opening;
     private volatile RedisSession? _session;
     private volatile RedisNode[]? _checked;
+
+    /// <summary>Only the first attempt to connect has the <see cref="ColdStartAllowance"/>.</summary>
+    private TimeSpan _allowance = ColdStartAllowance.Total;
+
+    public TimeSpan Deadline => redis.Deadlines.Of(UsualDeadline);
 
     /// <summary>Concurrent callers share one attempt.</summary>
     /// <exception cref="RefusedRequestException">The system has several independent primaries.</exception>
@@ -33,8 +37,13 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
 
         lock (_gate)
         {
+            if (_opening is { IsCompleted: true })
+            {
+                _allowance = TimeSpan.Zero;
+            }
+
             _opening = _opening is { IsCompleted: false } ? _opening : Task.Run(OpenAsync, stop);
-            return new(_opening.WaitAsync(Deadline, RealTime.Clock, stop));
+            return new(_opening.WaitAsync(Deadline + _allowance, RealTime.Clock, stop));
         }
     }
 
@@ -42,6 +51,7 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
 
     private async Task<RedisSession> OpenAsync()
     {
+        DeadlineExtension.Current = Deadline + _allowance - UsualDeadline;
         var (up, primary) = await FindPrimaryAsync();
         if (_session is not { IsOpen: true } session || !(session.Address == primary.Address || (session.IsCluster && primary.IsCluster)))
         {

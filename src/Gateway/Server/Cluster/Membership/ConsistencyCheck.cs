@@ -46,7 +46,8 @@ internal sealed class ConsistencyCheck(ClusterClient cluster, TimeProvider time)
         while (Array.FindAll(Copies(marked.Index), copy => copy.Hash is null) is [_, ..] missing)
         {
             var waited = time.GetElapsedTime(started);
-            if (waited > Limit || (waited > SilenceLimit && missing.All(copy => copy.Applied < marked.Index)))
+            var isSilent = waited > cluster.Deadlines.Of(SilenceLimit);
+            if (waited > Limit || (isSilent && missing.All(copy => copy.Applied < marked.Index)))
             {
                 break;
             }

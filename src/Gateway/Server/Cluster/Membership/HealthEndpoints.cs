@@ -64,7 +64,7 @@ internal static class HealthEndpoints
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(ReadyLimit);
+        limit.CancelAfter(cluster.Deadlines.Of(ReadyLimit));
         try
         {
             // What a client would do: it works only with a quorum and a mirror that follows.

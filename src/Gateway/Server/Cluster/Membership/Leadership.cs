@@ -37,7 +37,7 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
             return Failed("The target is not a voter, or the leader has just lost its leadership.");
         }
 
-        if (await next.WaitAsync(Limit, cancel) is not { } elected)
+        if (await next.WaitAsync(cluster.Deadlines.Of(Limit), cancel) is not { } elected)
         {
             return Failed($"No other node took over within {Limit.TotalSeconds:0} seconds; '{leader.Id}' is still the leader.");
         }
@@ -60,7 +60,8 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
         LogElection(logger, candidate.Id.Value, reason ?? "none given");
         using var next = new NextLeader(cluster, cluster.Leader?.Term ?? Term.Zero);
         await candidate.CampaignAsync(cancel);
-        return await next.WaitAsync(Limit, cancel) ?? throw new NoQuorumException(mayHaveHappened: true);
+        return await next.WaitAsync(cluster.Deadlines.Of(Limit), cancel)
+            ?? throw new NoQuorumException(mayHaveHappened: true);
     }
 
     private static TransferOutcome Failed(string detail) => new(new ProblemResult(ClusterProblems.TransferFailed, detail));

@@ -26,7 +26,7 @@ internal static class ReplayGate
     /// <summary>Waits briefly until the mirror has what other gateways have written. Without a quorum, it stays as it is.</summary>
     public static async Task TryCatchUpAsync(this ClusterClient cluster)
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(3));
+        using var deadline = new CancellationTokenSource(cluster.Deadlines.Of(TimeSpan.FromSeconds(3)));
         try
         {
             if (cluster.IsCurrent())

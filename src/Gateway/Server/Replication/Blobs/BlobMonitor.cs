@@ -62,13 +62,16 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
     private async Task AskAsync(RegionBlobs region, CancellationToken cancel)
     {
         var known = NodesOf(region);
-        _nodes[region.Id] = await Task.WhenAll(region.Replicas.All.Select(node => AskAsync(node, known, cancel)));
+        var timeout = region.Region.Cluster.Deadlines.Of(Patience);
+        var requests = region.Replicas.All.Select(node => AskAsync(node, known, timeout, cancel));
+        _nodes[region.Id] = await Task.WhenAll(requests);
     }
 
-    private static async Task<NodeBlobsView> AskAsync(IChunkReplica node, IReadOnlyList<NodeBlobsView> known, CancellationToken cancel)
+    private static async Task<NodeBlobsView> AskAsync(
+        IChunkReplica node, IReadOnlyList<NodeBlobsView> known, TimeSpan timeout, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(timeout);
         try
         {
             var status = await node.StatusAsync(limit.Token);

@@ -52,7 +52,7 @@ internal sealed class AllRegions(RegionSet regions, RegionServices services, Reg
         }
 
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        patience.CancelAfter(Patience);
+        patience.CancelAfter(regions.First.Cluster.Deadlines.Of(Patience));
         try
         {
             var request = PartOf(context, region, limit);

@@ -9,7 +9,7 @@ using Quorate.Node.Replication.Regions;
 namespace Quorate.Gateway.Regions;
 
 /// <summary>Passes requests on to the gateways of regions that other processes serve, over the links between regions.</summary>
-internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time) : IDisposable
+internal sealed class RegionsElsewhere(RegionsOptions options, Deadlines deadlines, TimeProvider time) : IDisposable
 {
     /// <summary>What belongs to one connection, and what a browser says of itself, which this gateway has looked at already.</summary>
     private static readonly HashSet<string> NotPassedOn = new(StringComparer.OrdinalIgnoreCase)
@@ -100,6 +100,7 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
             : throw new RefusedRequestException(
                 new ProblemResult(ApiProblems.RegionUnavailable, $"{id} is reachable only through a topic. Send the request to its own gateway.")));
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        patience = deadlines.Of(patience);
         limit.CancelAfter(patience);
         try
         {

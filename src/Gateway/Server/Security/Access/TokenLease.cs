@@ -64,7 +64,7 @@ internal sealed class TokenLease(ClusterClient cluster, long? ttlMs)
             return;
         }
 
-        using var limit = new CancellationTokenSource(RevocationLimit);
+        using var limit = new CancellationTokenSource(cluster.Deadlines.Of(RevocationLimit));
         Task revocation = cluster.ExecuteAsync(new AccessDelete(entry.Kind, entry.Name), options, limit.Token);
         await revocation.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

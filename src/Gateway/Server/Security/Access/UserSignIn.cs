@@ -13,7 +13,9 @@ namespace Quorate.Gateway.Access;
 /// Lets in people with an account here: by passkey or, where they have none at hand, by password. Whoever is invited, or signed in, chooses these himself. Browsers send forms: a page's script asks the
 /// browser for the passkey and puts it into the form (<c>passkeys.js</c>).
 /// </summary>
-internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits, IPasswordHasher<User> hasher, IDataProtectionProvider protection, TimeProvider time)
+internal sealed class UserSignIn(
+    AccessDirectory directory, RequestLimits limits, IPasswordHasher<User> hasher, IDataProtectionProvider protection,
+    Deadlines deadlines, TimeProvider time)
 {
     private const int MinPasswordLength = 12;
     private const int MaxPasswordLength = 256;
@@ -83,7 +85,7 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
     private async Task<IResult> EnterWithPasswordAsync(HttpContext context, UserManager<User> manager)
     {
         var form = await SignIn.ReadFormAsync(context);
-        if (!await _turn.WaitAsync(Patience, context.RequestAborted))
+        if (!await _turn.WaitAsync(deadlines.Of(Patience), context.RequestAborted))
         {
             return Results.LocalRedirect(SignInProblems.Of(SignInProblems.Busy));
         }

@@ -116,5 +116,6 @@ internal static class AuditFeature
         query,
         services.GetService<AuditRecorder>(),
         services.GetRequiredService<RecordReader>(),
-        services.GetRequiredService<RegionSet>().First.Id);
+        services.GetRequiredService<RegionSet>().First.Id,
+        services.GetRequiredService<ClusterClient>().Deadlines);
 }

@@ -12,7 +12,8 @@ namespace Quorate.Gateway.Audit;
 /// log after it happened. Therefore the archive is read with an overlap, and the entries that the files have already supplied are left out.
 /// </remarks>
 /// <param name="recorder">Null without authentication.</param>
-internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, RecordReader archive, string region)
+internal sealed class AuditListing(
+    AuditQuery query, AuditRecorder? recorder, RecordReader archive, string region, Deadlines deadlines)
 {
     private const long OverlapMs = 10_000;
 
@@ -52,7 +53,7 @@ internal sealed class AuditListing(AuditQuery query, AuditRecorder? recorder, Re
 
         cursor = EnterArchive(cursor);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(hasItems ? FillLimit : Timeout.InfiniteTimeSpan);
+        limit.CancelAfter(hasItems ? deadlines.Of(FillLimit) : Timeout.InfiniteTimeSpan);
         try
         {
             return await FillAsync([.. files.Items], cursor, page.Limit, hasItems ? MaxFillRows : RecordReader.MaxScanned, limit.Token);

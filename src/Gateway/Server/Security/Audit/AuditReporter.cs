@@ -70,7 +70,8 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
         if (replicate && cluster.IsCurrent())
         {
             // The action is done, so a failure to replicate its note must not fail the request.
-            await QueueReport().WaitAsync(ReplicationLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await QueueReport().WaitAsync(cluster.Deadlines.Of(ReplicationLimit))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
