@@ -154,6 +154,6 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
     public sealed class TwoRegions : SharedGateway
     {
         private protected override Task<Gateway> StartAsync() =>
-            Gateway.StartAsync(["--regions", "eu,us", "--Archive:Enabled", "true", "--Archive:IntervalMs", "200", .. Gateway.StableLeader]);
+            Gateway.StartAsync(["--regions", "eu,us", "--Archive:Enabled", "true", "--Archive:IntervalMs", "200"]);
     }
 }

@@ -8,7 +8,7 @@ public sealed class FailoverTests(Chromium browser)
     [BrowserFact]
     public async Task Leader_stoppedInTheBrowser_isReplacedWhileWritesGoOn()
     {
-        await using var gateway = await Gateway.StartAsync(Gateway.StableLeader);
+        await using var gateway = await Gateway.StartAsync(TestTiming.ProductionDeadlines);
         await using var writer = new SteadyWriter(gateway);
         await using var tab = await browser.OpenAsync(gateway, "/faults");
         await tab.MarkAsync();
@@ -53,7 +53,7 @@ public sealed class FailoverTests(Chromium browser)
     [BrowserFact]
     public async Task Leader_isolatedInTheBrowser_isReplacedAndFollowsOnceHealed()
     {
-        await using var gateway = await Gateway.StartAsync(Gateway.StableLeader);
+        await using var gateway = await Gateway.StartAsync(TestTiming.ProductionDeadlines);
         await using var writer = new SteadyWriter(gateway);
         await using var tab = await browser.OpenAsync(gateway, "/faults");
         var first = await gateway.LeaderAsync();

@@ -15,7 +15,7 @@ public sealed class FilterTests(Chromium browser)
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync("XGROUP CREATE orders billing 0 MKSTREAM", "XADD orders 1000-0 to you");
         await using var gateway = await Gateway.StartAsync(
-            [Gateway.OwnProcess, "--regions", "eu,us", "--Systems:cache", $"redis://{redis.Address}", .. Gateway.StableLeader]);
+            [Gateway.OwnProcess, "--regions", "eu,us", "--Systems:cache", $"redis://{redis.Address}"]);
         var (eu, us) = (gateway.Client, gateway.Client.In("us"));
         await eu.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
         await eu.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(ForMs: 0));

@@ -191,7 +191,7 @@ public sealed class IncidentTests : IDisposable
     {
         var channels = Path.Combine(_directory.Path, "channels");
         await File.WriteAllTextAsync(channels, $"pager webhook {_pager.Url}/hook\n");
-        return await Gateway.StartAsDeliveredAsync(["--Alerts:ChannelsFile", channels, .. Gateway.StableLeader, .. arguments]);
+        return await Gateway.StartAsDeliveredAsync(["--Alerts:ChannelsFile", channels, .. arguments]);
     }
 
     private async Task<Tab> FollowLinkAsync(Gateway gateway, string rule, string cause)

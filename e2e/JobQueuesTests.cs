@@ -34,7 +34,7 @@ public sealed class JobQueuesTests(Chromium browser)
         await Deadlines.EventuallyAsync(async () => (await library.CountAsync()).Failed == 61, "all jobs have failed");
         library.IsBroken = false;
         await using var gateway = await Gateway.StartAsDeliveredAsync(
-            ["--Systems:shop", $"redis://{redis.Address}?allow=retry-jobs", .. Gateway.StableLeader]);
+            ["--Systems:shop", $"redis://{redis.Address}?allow=retry-jobs"]);
         await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListSystemRowsAsync<SystemQueue>("shop")).Total > 0, "the queue is found");
         await using var tab = await browser.OpenAsync(gateway, "/alerts");
 
@@ -79,7 +79,7 @@ public sealed class JobQueuesTests(Chromium browser)
         await Deadlines.EventuallyAsync(async () => (await library.CountAsync()).Failed == 2, "both jobs have failed");
         await library.AddAsync("hold");
         await using var gateway = await Gateway.StartAsDeliveredAsync(
-            ["--Systems:shop", $"redis://{redis.Address}?allow=edit-job", .. Gateway.StableLeader]);
+            ["--Systems:shop", $"redis://{redis.Address}?allow=edit-job"]);
         await Deadlines.EventuallyAsync(
             async () => (await gateway.Client.ListSystemRowsAsync<SystemQueue>("shop")).Total > 0, "the queue is found");
         await LookAtEachPageAsync(
@@ -111,7 +111,7 @@ public sealed class JobQueuesTests(Chromium browser)
     public async Task Demo_hasJobsToRunAndResume_andItsRedisEndsWithAKilledGateway()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync(
-            [Gateway.OwnProcess, "--demo", "--nodes", "1", .. Gateway.StableLeader]);
+            [Gateway.OwnProcess, "--demo", "--nodes", "1"]);
         await Deadlines.EventuallyAsync(
             async () => (await gateway.Client.ListSystemRowsAsync<SystemQueue>()).Items.Count(row => row.Jobs is not null) == 2, "the demo has its job queues");
         await LookAtEachPageAsync(gateway, Pages);

@@ -12,7 +12,7 @@ public sealed class NativeCommandLineTests
             '{Paths.Repository}deploy/single-file.sh' linux-{Paths.Architecture} released/quorate >&2
             export PATH=$PWD/released:$PATH DOTNET_ROOT=$PWD/released QUORATE_URL=http://127.0.0.1:{FreePort.Next()}
             export DOTNET_BUNDLE_EXTRACT_BASE_DIR=$PWD/server
-            quorate dev --urls $QUORATE_URL {string.Join(' ', Gateway.StableLeader)} > banner & server=$!
+            quorate dev --urls $QUORATE_URL {string.Join(' ', Gateway.WithDefaults([]))} > banner & server=$!
             until grep -qs /sign-in/ banner && [ -s dev/curlrc ]; do kill -0 $server; sleep 0.1; done
             export QUORATE_TOKEN=$(cat dev/admin-token)
             await sh -c 'quorate status | grep "3 of 3 voters"'

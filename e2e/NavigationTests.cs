@@ -16,7 +16,7 @@ public sealed class NavigationTests(Chromium browser)
     public async Task Console_ofThreeRegions_reachesPanelsAndObjects_andListsReplicatedDataOnce()
     {
         await using var gateway = await Gateway.StartAsync(
-            ["--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3", "--Archive:Enabled", "true", .. Gateway.StableLeader]);
+            ["--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3", "--Archive:Enabled", "true"]);
         await gateway.PutAsync("changed", 1);
         await gateway.Client.CreateCollectionAsync("acme-customers", ConflictStrategies.Manual);
         await gateway.Client.PutDocumentAsync("acme-customers", "acme-oslo", System.Text.Json.JsonSerializer.SerializeToElement("Tromsø"));

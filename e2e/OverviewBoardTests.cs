@@ -21,7 +21,7 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
     [BrowserFact]
     public async Task Overview_withThousandsOfLocksAndQueues_followsEachChange_andGroupsTheIdleQueues()
     {
-        await using var gateway = await Gateway.StartAsync(Gateway.StableLeader);
+        await using var gateway = await Gateway.StartAsync();
         var client = gateway.Client;
         await using var tab = await browser.OpenAsync(gateway, "/");
         await Expect(tab.TestId("first-step")).ToHaveCountAsync(4);
@@ -64,7 +64,8 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
     public async Task Overview_ofARegionWithoutQuorum_namesTheCause_inEveryLook()
     {
         await using var gateway = await Gateway.StartAsync(
-            ["--regions", "eu,us", "--Regions:NodesPerRegion", "3", "--Archive:Enabled", "true", "--Archive:IntervalMs", "100", .. Gateway.StableLeader]);
+            "--regions", "eu,us", "--Regions:NodesPerRegion", "3", "--Archive:Enabled", "true",
+            "--Archive:IntervalMs", "100", TestTiming.ProductionDeadlines);
         var us = gateway.Client.In("us");
 
         // A problem of the test machine would add a row, and push the board out of the viewport.

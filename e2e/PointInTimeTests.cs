@@ -19,7 +19,7 @@ public sealed class PointInTimeTests(Chromium browser)
         [
             Gateway.OwnProcess, "--regions", "eu,us", "--Regions:NodesPerRegion", "3", "--Archive:Enabled", "true",
             "--Archive:IntervalMs", "100",
-            $"--Systems:shop=redis://{redis.Address}", .. Gateway.StableLeader,
+            $"--Systems:shop=redis://{redis.Address}",
         ]);
         var us = gateway.Client.In("us");
         await us.AcquireLockAsync("checkout", new AcquireLockRequest("worker-211", TtlMs: 600_000));

@@ -11,7 +11,7 @@ public sealed class ReadmeTests
     [RedisFact]
     public async Task Tour_attachesARedis_retriesItsFailedJob_andNotifiesAChannel()
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync(Gateway.StableLeader);
+        await using var gateway = await Gateway.StartAsDeliveredAsync();
         var webhook = $"http://127.0.0.1:{FreePort.Next()}/";
         using var chat = new HttpListener();
         chat.Prefixes.Add(webhook);
@@ -43,7 +43,7 @@ public sealed class ReadmeTests
     [Fact]
     public async Task Tour_withoutItsRedis_showsEachError_andEnds()
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync(Gateway.StableLeader);
+        await using var gateway = await Gateway.StartAsDeliveredAsync();
         var blocks = Blocks("## Attach a Redis", "### Set up an alert")[1..];
         var script = $"set +e; exec 2>&1\n{string.Concat(blocks)}true";
 

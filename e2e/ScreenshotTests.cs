@@ -128,7 +128,8 @@ public sealed class ScreenshotTests(Chromium browser)
 
     private async Task OverviewImageAsync()
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync("--demo", "--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3");
+        await using var gateway = await Gateway.StartAsDeliveredAsync(
+            "--demo", "--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3", TestTiming.ProductionDeadlines);
         await using var tab = await browser.OpenAsync(gateway, "/");
         foreach (var gaps in (int[])[16, 8, 2])
         {

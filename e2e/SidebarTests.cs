@@ -39,7 +39,7 @@ public sealed class SidebarTests(Chromium browser)
     {
         await using var redis = await RedisServer.StartAsync();
         await using var gateway = await Gateway.StartAsDeliveredAsync(
-            ["--Systems:r00", $"redis://{redis.Address}?allow=keys", .. Gateway.StableLeader]);
+            ["--Systems:r00", $"redis://{redis.Address}?allow=keys"]);
         await using var tab = await browser.OpenAsync(gateway, "/cluster");
         await Expect(tab.Row("nav-system", "r00")).ToHaveAttributeAsync("data-severity", "healthy");
         await Expect(tab.TestId("overview-region")).ToBeVisibleAsync();
@@ -85,7 +85,7 @@ public sealed class SidebarTests(Chromium browser)
         await using var redis = await RedisServer.StartAsync();
         var systems = Enumerable.Range(0, 50)
             .SelectMany(number => (string[])[$"--Systems:r{number:00}", $"redis://{redis.Address}"]);
-        await using var gateway = await Gateway.StartAsync([.. systems, .. Gateway.StableLeader]);
+        await using var gateway = await Gateway.StartAsync([.. systems]);
         await using var tab = await browser.OpenAsync(gateway, "/task-queues");
         var sidebar = tab.TestId("navigation");
         await Expect(tab.TestId("nav-system")).ToHaveCountAsync(50);
@@ -115,7 +115,7 @@ public sealed class SidebarTests(Chromium browser)
     [BrowserFact]
     public async Task Console_ofPrefixLimitedAccounts_omitsWhatTheyCannotUse_andIsNeverDeniedASubscription()
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync(["--regions", "eu,us", .. Gateway.StableLeader]);
+        await using var gateway = await Gateway.StartAsDeliveredAsync(["--regions", "eu,us"]);
         await gateway.Client.PutQueueAsync("shop/mails", new QueueConfiguration());
         foreach (var (area, entry) in new[] { (AccessAreas.Counters, "nav-data"), (AccessAreas.Queues, "go-queues") })
         {

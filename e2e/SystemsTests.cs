@@ -89,7 +89,7 @@ public sealed class SystemsTests(Chromium browser)
         await library.StartWorkerAsync();
         await Deadlines.EventuallyAsync(async () => (await library.CountAsync()).Failed == 1, "the job has failed");
         library.IsBroken = false;
-        await using var gateway = await Gateway.StartAsDeliveredAsync(Gateway.StableLeader);
+        await using var gateway = await Gateway.StartAsDeliveredAsync();
         await using var tab = await browser.OpenAsync(gateway, "/");
 
         // The name is also that of the page /systems/jobs.
@@ -149,7 +149,8 @@ public sealed class SystemsTests(Chromium browser)
     public async Task Console_onEtcdsLog_showsTheEngine_andSaysWhatNeedsNodes()
     {
         await using var etcd = await LocalEtcd.StartAsync(3);
-        await using var gateway = await Gateway.StartAsync("--Cluster:Log", $"etcd://{etcd.Hosts}");
+        await using var gateway = await Gateway.StartAsync(
+            "--Cluster:Log", $"etcd://{etcd.Hosts}", TestTiming.ProductionDeadlines);
         await using var tab = await browser.OpenAsync(gateway, "/blobs");
         await Expect(tab.TestId("headline")).ToContainTextAsync("Quorate nodes");
 

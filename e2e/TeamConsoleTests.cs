@@ -30,7 +30,7 @@ public sealed class TeamConsoleTests(Chromium browser)
         }
 
         await using var gateway = await Gateway.StartAsDeliveredAsync(
-            ["--Systems:cache", $"redis://{redis.Address}?allow=keys,delete-key", .. Gateway.StableLeader]);
+            ["--Systems:cache", $"redis://{redis.Address}?allow=keys,delete-key"]);
         await gateway.Client.PutRoleAsync("orders", [Grant("cache/orders:"), Grant("cache/sidekiq:orders")]);
         await gateway.Client.PutAccountAsync("ada", ["orders"]);
         await gateway.Client.PutAlertRuleAsync("unread", new(ProblemSeverities.Warning, "Start the consumer.", 0, "quorate_system_lag > 0"));

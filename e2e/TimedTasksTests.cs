@@ -11,7 +11,7 @@ public sealed class TimedTasksTests(Chromium browser)
     [BrowserFact]
     public async Task Questions_fromTheStartPage_takeTwoClicks()
     {
-        await using var gateway = await Gateway.StartAsync(Gateway.StableLeader);
+        await using var gateway = await Gateway.StartAsync();
         var client = gateway.Client;
         await client.AcquireLockAsync("orders/settle", new AcquireLockRequest("worker-211", TtlMs: 300_000));
         var waiting = client.AcquireLockAsync("orders/settle", new AcquireLockRequest("worker-7", WaitMs: 300_000));

@@ -101,7 +101,7 @@ public sealed class NginxTests(Chromium browser, NginxTests.Proxied proxied) : I
                 return;
             }
 
-            Gateway = await Gateway.StartAsDeliveredAsync([.. Gateway.StableLeader, "--Gateway:BehindProxy=true"]);
+            Gateway = await Gateway.StartAsDeliveredAsync(["--Gateway:BehindProxy=true"]);
             _nginx = new LocalServer("nginx", _port, ["-p", ".", "-c", "nginx.conf", "-e", "stderr"]);
             await LocalServer.RunAsync("dotnet", Paths.NodeAssembly, "certs", "--out", _nginx.Folder, "--gateways", "localhost");
             var site = (await File.ReadAllTextAsync(Path.Combine(Paths.Repository, "deploy/nginx/quorate.conf")))

@@ -6,9 +6,6 @@ namespace Quorate.EndToEnd.Harness;
 /// <summary>A gateway with its embedded cluster: a port and a data directory of its own, and a client for it.</summary>
 internal sealed class Gateway : IAsyncDisposable
 {
-    /// <summary>Arguments for tests that expect the leader to stay: with the defaults, a 250 ms stall of a busy machine causes an election.</summary>
-    public static readonly string[] StableLeader = ["--Cluster:HeartbeatMs", "250", "--Cluster:ElectionTimeoutMs", "1500-2500"];
-
     /// <summary>
     /// An argument for tests that kill or freeze the gateway, or depend on a new process. Others get a
     /// <see cref="HostedGateway"/>.
@@ -27,7 +24,7 @@ internal sealed class Gateway : IAsyncDisposable
     {
         _assembly = assembly;
         _data = Path.Combine(_directory.Path, "data");
-        _arguments = ["--data", _data, .. arguments.Where(argument => argument != OwnProcess)];
+        _arguments = ["--data", _data, .. WithDefaults([.. arguments.Where(argument => argument != OwnProcess)])];
         _isHosted = assembly == Paths.GatewayAssembly && !arguments.Contains(OwnProcess);
         _run = Run("http://127.0.0.1:0");
     }
@@ -51,6 +48,10 @@ internal sealed class Gateway : IAsyncDisposable
 
     private GatewayProcess Process =>
         _run as GatewayProcess ?? throw new InvalidOperationException($"Start this gateway with {nameof(OwnProcess)}.");
+
+    /// <summary>The first election also waits for the election timeout, so a longer one would delay every test.</summary>
+    public static string[] WithDefaults(string[] arguments) =>
+        TestTiming.WithDefaults(arguments, "--Cluster:HeartbeatMs=250", "--Cluster:ElectionTimeoutMs=1500-2500");
 
     /// <summary>Starts one where nobody signs in, and without an archive unless the arguments ask for one.</summary>
     public static Task<Gateway> StartAsync(params string[] arguments) => StartAsDeliveredAsync(["--Auth:Mode", "None", "--Archive:Enabled", "false", .. arguments]);

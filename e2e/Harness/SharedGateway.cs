@@ -13,27 +13,26 @@ public class SharedGateway : IAsyncLifetime
 
     public async Task DisposeAsync() => await Gateway.DisposeAsync();
 
-    private protected virtual Task<Gateway> StartAsync() => Gateway.StartAsync(Gateway.StableLeader);
+    private protected virtual Task<Gateway> StartAsync() => Gateway.StartAsync();
 }
 
 /// <summary>With the default authentication, so sign-in is required.</summary>
 public sealed class SignInGateway : SharedGateway
 {
-    private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync(Gateway.StableLeader);
+    private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync();
 }
 
 /// <summary>The same in a process of its own.</summary>
 public sealed class FreezableGateway : SharedGateway
 {
-    private protected override Task<Gateway> StartAsync() =>
-        Gateway.StartAsDeliveredAsync([Gateway.OwnProcess, .. Gateway.StableLeader]);
+    private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync(Gateway.OwnProcess);
 }
 
 /// <summary>With an archive that is written five times a second.</summary>
 public sealed class ArchivingGateway : SharedGateway
 {
     private protected override Task<Gateway> StartAsync() =>
-        Gateway.StartAsync(["--Archive:Enabled", "true", "--Archive:IntervalMs", "200", .. Gateway.StableLeader]);
+        Gateway.StartAsync(["--Archive:Enabled", "true", "--Archive:IntervalMs", "200"]);
 }
 
 /// <summary>On a port outside the ephemeral range, where another process could take it between a kill and the restart.</summary>

@@ -13,12 +13,15 @@ internal static class GatewayErrors
     /// <summary>Reports a line from a gateway process if it is an error with an exception.</summary>
     public static void Inspect(string? line)
     {
-        if (line is not null && line.Contains(" fail: ") && line.Contains("Exception"))
+        if (line is not null && line.Contains(" fail: ") && line.Contains("Exception") && !IsRejection(line))
         {
             // The gateway writes each entry on one line.
             Report(line.Replace("    at ", "\n   at "));
         }
     }
+
+    /// <summary>The hub rejects a request with a HubException, which the caller receives.</summary>
+    private static bool IsRejection(string line) => line.Contains(".HubException: ");
 
     /// <summary>Inspects the remaining output of a gateway process.</summary>
     public static async Task InspectAsync(StreamReader output)

@@ -52,11 +52,13 @@ public sealed class CatchUpTests : IAsyncLifetime
     public async Task Token_IssuedAtAnotherGateway_Gets503UntilThisOneHasCaughtUp()
     {
         await using var lagging = await ClusterFixture.JoinAsync(_cluster, services => services.AddSingleton(_links.To(_cluster)), Tokens);
+        lagging.UseProductionTimeout();
         _links.StopAfter(lagging.Cluster.AppliedIndex.Value);
         using var api = new ApiClient(lagging.Address, token: (await _admin.IssueTokenAsync("admin")).Token);
 
         (await api.GetAsync(Routes.Limits)).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum);
 
+        lagging.UseLongTimeout();
         _links.Resume(lagging.Cluster);
         (await api.GetAsync(Routes.Limits)).Ok();
         using var unknown = new ApiClient(lagging.Address, token: $"qrt_{new string('0', 16)}_{new string('a', 32)}");

@@ -65,7 +65,7 @@ public sealed class OutageTests : IDisposable
     [Fact]
     public async Task Gateway_ThatStartsWithoutAQuorum_ReportsIt_WithItsRulesAndSilences()
     {
-        await using var nodes = await ClusterFixture.StartAsync();
+        await using var nodes = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         await nodes.Service<AlertRound>().StopAsync(default);
         await using var gateway = await ClusterFixture.JoinAsync(
             nodes, _time.Register, $"--Alerts:Channels=hook webhook {_receiver.Address}hook");

@@ -62,7 +62,7 @@ public sealed class GoneCallerTests(ClusterFixture cluster)
     [Fact]
     public async Task Grant_CommittedAfterTheCallerHasGone_IsGivenBack()
     {
-        await using var own = await ClusterFixture.StartAsync();
+        await using var own = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         (await own.Api.PutAsync(Routes.Queue("queue"), """{"visibilityMs":600000,"maxDeliveries":1}""")).Ok();
         (await own.Api.PostAsync($"{Routes.Queue("queue")}/messages", """{"messages":[{"body":1}]}""")).Ok();
         var stopped = own.Followers.ToList();

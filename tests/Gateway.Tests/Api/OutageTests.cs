@@ -10,10 +10,10 @@ public sealed class OutageTests
     [Fact]
     public async Task Requests_WithoutQuorum_FailAfterTheTimeoutAndWorkAgainAfterwards()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         (await cluster.Api.PutAsync(Routes.Key("k"), """{"value":1}""")).Ok();
-        Assert.True(cluster.ProductionTimeout < TimeSpan.FromSeconds(2), "The API promises no_quorum within two seconds.");
         cluster.UseProductionTimeout();
+        Assert.True(cluster.Cluster.TimeoutMs < 2000, "The API promises no_quorum within two seconds.");
         var stopped = cluster.Followers.Take(1).Append(cluster.Leader).ToList();
         stopped.ForEach(node => node.Stop());
 
@@ -47,7 +47,7 @@ public sealed class OutageTests
     [Fact]
     public async Task Requests_WhileLeadersStopOneAfterAnother_AllSucceed()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         using var enough = new CancellationTokenSource();
         var clients = Enumerable.Range(0, 4).Select(client => WriteAndReadAsync(cluster, client, enough.Token)).ToArray();
 
@@ -68,7 +68,7 @@ public sealed class OutageTests
     [Fact]
     public async Task Write_ToAnIsolatedLeader_IsCarriedOutByTheNext()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         var isolated = cluster.Leader;
         (await cluster.Api.PostAsync(Routes.NodeFault(isolated.Id.Value, "isolate"))).Ok();
 
@@ -82,7 +82,7 @@ public sealed class OutageTests
     [Fact]
     public async Task Acquire_WaitingWhileTheLeaderStops_IsStillGranted()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         var token = (await cluster.Api.PostAsync(Routes.Lock("l") + "/acquire", """{"owner":"first"}""")).Ok()["fencingToken"].GetInt64();
         var second = cluster.Api.PostAsync(Routes.Lock("l") + "/acquire", """{"owner":"second","waitMs":60000}""");
         await Eventually.HoldsAsync(() => cluster.Cluster.Peek(state => state.Locks.Get("l")?.Waits.Count == 1));
@@ -96,7 +96,7 @@ public sealed class OutageTests
     [Fact]
     public async Task Transfer_ToAStoppedNode_FailsWithoutHoldingUpWrites()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         var follower = cluster.Followers.First();
         follower.Stop();
 

@@ -114,6 +114,7 @@ public sealed class EngineTests
             [await second.Api.PutAsync(Routes.Blob("b"), "1"), await second.Api.PostAsync(Routes.Members, """{"id":"n4"}"""), await second.Api.PostAsync(Routes.Election)],
             answer => answer.Problem(HttpStatusCode.Conflict, ErrorCodes.NeedsNodes));
 
+        second.UseProductionTimeout();
         fail();
         await Eventually.HoldsAsync(async () => (await second.Api.GetAsync(Routes.Ready)).Text.Contains("Writes are waiting for"));
     }

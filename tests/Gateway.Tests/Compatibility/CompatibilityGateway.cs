@@ -22,20 +22,20 @@ internal sealed class CompatibilityGateway : IAsyncDisposable
 
     public static async Task<CompatibilityGateway> StartAsync(string directory, TimeProvider time, params string[] settings)
     {
-        var builder = GatewayApplication.CreateBuilder(["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={directory}", .. settings]);
+        string[] arguments = ["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={directory}", .. settings];
+        var builder = GatewayApplication.CreateBuilder(TestTiming.WithDefaults(arguments, ClusterFixture.LongElections));
         ErrorLog.ReplaceConsole(builder.Logging);
         builder.Services.AddSingleton(time);
         var app = builder.BuildGateway();
         app.Services.GetRequiredService<RegionSet>().Start();
         await app.StartAsync();
+        ClusterFixture.StartElections(app.Services);
         app.Services.GetRequiredService<OwnAddress>().Set(app.Urls);
         return new CompatibilityGateway(app);
     }
 
-    /// <summary>Also lets later requests wait for the quorum as long as those of a <see cref="ClusterFixture"/>.</summary>
     public Task AwaitQuorumAsync()
     {
-        ClusterFixture.UseLongTimeout(Services);
         var cluster = Services.GetRequiredService<ClusterClient>();
         return Eventually.HoldsAsync(() => cluster.Leader is { } leader
             && cluster.Peek(state => state.Formats.Version > 1 && state.AppliedTerm == leader.Term)

@@ -46,11 +46,10 @@ public sealed class FirstReleaseGateway : IAsyncLifetime, IAsyncDisposable
     public async Task RestartAsync(params string[] settings)
     {
         await StopAsync();
-        var builder = GatewayApplication.CreateBuilder(
-            ["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={DataDirectory}", "--Cluster:Embedded:Nodes=1", .. settings]);
+        var builder = GatewayApplication.CreateBuilder(TestTiming.WithDefaults(
+            ["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={DataDirectory}", "--Cluster:Embedded:Nodes=1", .. settings]));
         ErrorLog.ReplaceConsole(builder.Logging);
         _app = builder.BuildGateway();
-        ClusterFixture.UseLongTimeout(_app.Services);
         _app.Services.GetRequiredService<RegionSet>().Start();
         await _app.StartAsync();
         var address = _app.Services.GetRequiredService<OwnAddress>();

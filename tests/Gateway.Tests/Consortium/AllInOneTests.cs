@@ -53,11 +53,13 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         await Client.PutKeyAsync("without-m1", One);
         await Eventually.HoldsAsync(async () => await Client.GetClusterAsync() is { FaultTolerance: 0, Leader: not "m1", Nodes: [{ Health: "stopped" }, ..] });
 
+        cluster.Gateway.UseProductionTimeout();
         await Client.ActOnNodeAsync("m3", FaultActions.Stop);
         await Eventually.HoldsAsync(async () => await Client.GetClusterAsync() is { HasQuorum: false, Leader: null });
         await Eventually.HoldsAsync(async () => await Api.GetAsync(Routes.Ready) is { Status: HttpStatusCode.ServiceUnavailable } probe
             && probe.Text.Contains("two thirds"));
 
+        cluster.Gateway.UseLongTimeout();
         await Client.ActOnNodeAsync("m1", FaultActions.Start);
         await Client.ActOnNodeAsync("m3", FaultActions.Start);
         await HealthyAsync();

@@ -9,7 +9,7 @@ public sealed class FaultInjectionTests
     [Fact]
     public async Task Actions_OnANode_SayWhatStateItIsInAndMayBeRepeated()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         foreach (var (action, state) in ((string, string)[])
         [
             (FaultActions.Stop, "stopped"), (FaultActions.Stop, "stopped"),
@@ -27,7 +27,7 @@ public sealed class FaultInjectionTests
     [Fact]
     public async Task Actions_OnAnUnknownNode_AreNotFound()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         foreach (var action in (string[])[FaultActions.Stop, FaultActions.Start, FaultActions.Isolate, FaultActions.Heal])
         {
             (await cluster.Api.PostAsync(Routes.NodeFault("n9", action))).Problem(HttpStatusCode.NotFound, ErrorCodes.NodeNotFound, "id");

@@ -1,5 +1,5 @@
-using System.Reflection;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
@@ -14,6 +14,7 @@ using Quorate.Gateway.Replication;
 using Quorate.Node;
 using Quorate.Node.Access;
 using Quorate.Node.Replication;
+using Quorate.Node.Tests.Access;
 
 namespace Quorate.Gateway.Tests.Hosting;
 
@@ -23,14 +24,13 @@ namespace Quorate.Gateway.Tests.Hosting;
 /// </summary>
 public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 {
-    /// <summary>With the production timeout, every request of every test would assert that the machine is fast.</summary>
-    private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(30);
-
-    private static readonly FieldInfo ClientOptions = typeof(ClusterClient).GetField("_options", BindingFlags.Instance | BindingFlags.NonPublic)!;
+    /// <summary>Tests of failover pass <see cref="TestTiming.ProductionElections"/>.</summary>
+    internal const string LongElections = "--Cluster:ElectionTimeoutMs=3000-4000";
 
     private readonly string[] _settings;
     private readonly string _secret = Guid.NewGuid().ToString();
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-gateway-").FullName;
+    private JoinedGateways _joined = new();
     private WebApplication _app = null!;
     private ClusterFixture? _nodesOf;
     private Action<IServiceCollection>? _replace;
@@ -48,9 +48,6 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
     /// <summary>An administrator's; null where nobody signs in.</summary>
     public string? Token => Service<OwnToken>().Value;
-
-    /// <summary>How long the gateway waits for a quorum when no test interferes.</summary>
-    internal TimeSpan ProductionTimeout { get; private set; }
 
     /// <summary>Otherwise a failed monitoring round fails the test, although the gateway survives it.</summary>
     internal bool ExpectsFailedRounds { get; set; }
@@ -101,26 +98,30 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     {
         var members = string.Join(',', first.Nodes.Select(node => $"{node.Id}={node.Address}"));
         var fixture = new ClusterFixture([$"--Cluster:Members={members}", $"--Cluster:Secret={first._secret}", .. settings]) { _nodesOf = first, _replace = replace };
+        fixture._joined = first._joined;
         await fixture.InitializeAsync();
         return fixture;
     }
 
     public async Task InitializeAsync()
     {
-        var builder = GatewayApplication.CreateBuilder(["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={_directory}", $"--Cluster:Secret={_secret}", "--Auth:Mode=None", .. _settings]);
+        string[] own = [$"--Cluster:DataDirectory={_directory}", $"--Cluster:Secret={_secret}", "--Auth:Mode=None"];
+        var builder = GatewayApplication.CreateBuilder(
+            ["--urls=http://127.0.0.1:0", .. own, .. TestTiming.WithDefaults(_settings, LongElections)]);
         ErrorLog.ReplaceConsole(builder.Logging);
-        if (_nodesOf is not null)
+        var links = _nodesOf?.Service<EmbeddedCluster>().CreateLinks();
+        if (links is not null)
         {
-            builder.Services.AddSingleton(_nodesOf._app.Services.GetRequiredService<EmbeddedCluster>().CreateLinks());
+            builder.Services.AddSingleton(links);
         }
 
+        builder.Services.AddSingleton<IStartupFilter>(_joined);
         GatewayProbe.AddTo(builder.Services);
         _replace?.Invoke(builder.Services);
         _app = builder.BuildGateway();
-        ProductionTimeout = ((ClusterClientOptions)ClientOptions.GetValue(Cluster)!).Timeout;
-        UseLongTimeout();
         _app.Services.GetRequiredService<RegionSet>().Start();
         await _app.StartAsync();
+        StartElections(_app.Services);
         var addresses = _app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;
         Service<OwnAddress>().Set(addresses);
         Address = Service<OwnAddress>().Url;
@@ -134,15 +135,33 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
         await Eventually.HoldsAsync(() => !Service<ClusterOptions>().IsAllInOne
             || Service<ITopologySource>().Current is { HasQuorum: true } topology && topology.HealthyVoters == topology.Voters);
         Api = new ApiClient(Address, token: Token);
+
+        // A test replaces the links in order to hold this gateway back, so no write waits for it.
+        if (links is null || links == Service<IReadOnlyList<INodeLink>>())
+        {
+            _joined.Add(Cluster);
+        }
     }
 
-    /// <summary>Call this before taking the quorum away, or each request that fails for lack of one takes 30 seconds.</summary>
-    internal void UseProductionTimeout() => SetTimeout(_app.Services, ProductionTimeout);
+    /// <summary>
+    /// Call this before a step that tests a deadline, such as taking the quorum away or freezing an attached system.
+    /// Otherwise each request that times out takes 30 seconds.
+    /// </summary>
+    internal void UseProductionTimeout() => Service<Deadlines>().MinimumMs = 0;
 
-    internal void UseLongTimeout() => UseLongTimeout(_app.Services);
+    internal void UseLongTimeout() => Service<Deadlines>().MinimumMs = TestTiming.MinDeadlineMs;
 
-    /// <summary>For a gateway that a test has built without this fixture.</summary>
-    internal static void UseLongTimeout(IServiceProvider gateway) => SetTimeout(gateway, LongTimeout);
+    /// <summary>Starts the first elections, which would otherwise wait for the long election timeout.</summary>
+    internal static void StartElections(IServiceProvider gateway)
+    {
+        foreach (var region in gateway.GetRequiredService<RegionSet>().Served)
+        {
+            if (region.Embedded is { Nodes.Count: > 1 } embedded)
+            {
+                FirstElection.Start(embedded.Nodes);
+            }
+        }
+    }
 
     /// <summary>Ends the process, as far as one can from within, and starts it again with the same data.</summary>
     public Task RestartAsync() => RestartAfterAsync(() => Task.CompletedTask);
@@ -150,6 +169,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     /// <param name="downtime">Runs while the gateway is stopped.</param>
     public async Task RestartAfterAsync(Func<Task> downtime)
     {
+        _joined.Remove(Cluster);
         Api.Dispose();
         await _app.StopAsync();
         await _app.DisposeAsync();
@@ -164,6 +184,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
             .Select(service => service.ExecuteTask?.Exception).FirstOrDefault(error => error is not null)?.ToString();
         crash ??= Service<MonitoringFaults>().Current()
             .Find(fault => fault.Task != "overview" && !ExpectsFailedRounds)?.ToString();
+        _joined.Remove(Cluster);
         Api.Dispose();
         await _app.StopAsync();
         await _app.DisposeAsync();
@@ -172,14 +193,6 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     }
 
     async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
-
-    private static void SetTimeout(IServiceProvider gateway, TimeSpan timeout)
-    {
-        foreach (var region in gateway.GetRequiredService<RegionSet>().Served)
-        {
-            ClientOptions.SetValue(region.Cluster, (ClusterClientOptions)ClientOptions.GetValue(region.Cluster)! with { Timeout = timeout });
-        }
-    }
 }
 
 [CollectionDefinition(Name)]

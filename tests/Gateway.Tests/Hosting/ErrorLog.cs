@@ -20,8 +20,7 @@ internal sealed class ErrorLog : ILoggerProvider, ILogger
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        // The hub rejects a request with a HubException, which the caller receives.
-        if (IsEnabled(logLevel) && exception is not (null or HubException))
+        if (IsEnabled(logLevel) && exception is not null && !IsIntended(exception))
         {
             GatewayErrors.Report($"{formatter(state, exception)}\n{exception}");
         }
@@ -29,5 +28,18 @@ internal sealed class ErrorLog : ILoggerProvider, ILogger
 
     public void Dispose()
     {
+    }
+
+    /// <summary>Such an exception would distract from the cause of another test's failure.</summary>
+    private static bool IsIntended(Exception exception)
+    {
+        // The hub rejects a request with a HubException. A request is aborted when a test revokes its token.
+        if (exception is HubException or TaskCanceledException { Message: "The request was aborted" })
+        {
+            return true;
+        }
+
+        // Only a fake throws from the test assembly into a gateway.
+        return exception.GetBaseException().TargetSite?.Module.Assembly == typeof(ErrorLog).Assembly;
     }
 }

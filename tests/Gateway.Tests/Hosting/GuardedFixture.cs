@@ -20,7 +20,7 @@ public sealed class GuardedFixture : IAsyncLifetime
 
     public ClusterFixture Strict { get; private set; } = null!;
 
-    /// <summary>At <see cref="Plain"/>. A change of access returns when both gateways have applied it.</summary>
+    /// <summary>At <see cref="Plain"/>.</summary>
     public QuorateClient Admin { get; private set; } = null!;
 
     /// <summary>Applies to both gateways.</summary>
@@ -34,14 +34,20 @@ public sealed class GuardedFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        // On a busy machine, a stall would start an election. Gateways skip optional writes until it ends.
-        Plain = await ClusterFixture.StartAsync(Time.Register, $"--Auth:Mode={Mode}", "--Cluster:ElectionTimeoutMs=1500-2500");
+        Plain = await ClusterFixture.StartAsync(Time.Register, $"--Auth:Mode={Mode}");
         Strict = await ClusterFixture.JoinAsync(
             Plain, Time.Register, $"--Auth:Mode={Mode}",
             $"--Approvals:Operations={(Mode == "None" ? "" : "forceReleaseLock,purgeQueue,removeMember,resolveConflicts")}");
-        var handler = new AccessChangeWait(Strict) { InnerHandler = new Alternation(this) };
-        _clients.Add(new HttpClient(handler) { BaseAddress = Plain.Address });
+        _clients.Add(new HttpClient(new Alternation(this)) { BaseAddress = Plain.Address });
         Admin = new QuorateClient(_clients[^1], Plain.Token);
+    }
+
+    /// <summary>Gives both gateways their production deadlines until the result is disposed.</summary>
+    public IDisposable UseProductionTimeouts()
+    {
+        Plain.UseProductionTimeout();
+        Strict.UseProductionTimeout();
+        return new LongTimeoutsAgain(this);
     }
 
     /// <summary>Makes an account, and answers a token of it that both gateways know.</summary>
@@ -69,6 +75,15 @@ public sealed class GuardedFixture : IAsyncLifetime
         await Plain.DisposeAsync();
     }
 
+    private sealed class LongTimeoutsAgain(GuardedFixture gateways) : IDisposable
+    {
+        public void Dispose()
+        {
+            gateways.Plain.UseLongTimeout();
+            gateways.Strict.UseLongTimeout();
+        }
+    }
+
     private sealed class Alternation(GuardedFixture gateways) : HttpClientHandler
     {
         private int _requests;
@@ -79,28 +94,17 @@ public sealed class GuardedFixture : IAsyncLifetime
             var path = request.RequestUri!.AbsolutePath;
             var isForSystem = path.StartsWith(Routes.Systems + "/", StringComparison.Ordinal)
                 && path.IndexOf('/', Routes.Systems.Length + 1) > 0;
+            if (gateways.Alternates && isForSystem)
+            {
+                request.Headers.Add(JoinedGateways.NoWaitHeader, "true");
+            }
+
             if (gateways.Alternates && isForSystem && Interlocked.Increment(ref _requests) % 2 == 0)
             {
                 request.RequestUri = new(gateways.Strict.Address, request.RequestUri.PathAndQuery);
             }
 
             return base.SendAsync(request, cancellationToken);
-        }
-    }
-
-    private sealed class AccessChangeWait(ClusterFixture other) : DelegatingHandler
-    {
-        protected override async Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var response = await base.SendAsync(request, cancellationToken);
-            if (request.Method != HttpMethod.Get
-                && request.RequestUri!.AbsolutePath.StartsWith(Routes.Access, StringComparison.Ordinal))
-            {
-                await other.Cluster.ReadAsync(state => state.AppliedIndex, cancellationToken);
-            }
-
-            return response;
         }
     }
 }

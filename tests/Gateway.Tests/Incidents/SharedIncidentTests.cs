@@ -19,7 +19,7 @@ public sealed class SharedIncidentTests(Databases databases)
         string[] settings = ["--Auth:Mode=Tokens", "--Archive:IntervalMs=200", $"--ConnectionStrings:Archive={await databases.CreateAsync()}"];
 
         // During an election the two gateways can give the alert different ids, and the incident would then have both.
-        await using var first = await ClusterFixture.StartAsync([.. settings, "--Cluster:ElectionTimeoutMs=1500-2500"]);
+        await using var first = await ClusterFixture.StartAsync(settings);
         await using var second = await ClusterFixture.JoinAsync(first, settings);
         using HttpClient one = new() { BaseAddress = first.Address }, two = new() { BaseAddress = second.Address };
         var (here, there) = (new QuorateClient(one, first.Token), new QuorateClient(two, first.Token));

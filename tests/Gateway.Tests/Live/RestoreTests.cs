@@ -23,7 +23,7 @@ public sealed class RestoreTests : IAsyncLifetime
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(2));
     private ClusterFixture _cluster = null!;
 
-    public async Task InitializeAsync() => _cluster = await ClusterFixture.StartAsync();
+    public async Task InitializeAsync() => _cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
 
     public async Task DisposeAsync()
     {

@@ -96,7 +96,7 @@ public sealed class WakeupTests(ClusterFixture cluster)
     public async Task Followers_WhoseStateMachinesAreBlocked_StillAcknowledgeWrites()
     {
         // A blocked follower that won an election could not apply the writes, so a pause of the machine must not cause one.
-        await using var own = await ClusterFixture.StartAsync("--Cluster:ElectionTimeoutMs=3000-4000");
+        await using var own = await ClusterFixture.StartAsync();
         var write = new ElectionCampaign(_name, "leader", default, 600_000, null);
         using var release = new ManualResetEventSlim();
         var blocked = 0;

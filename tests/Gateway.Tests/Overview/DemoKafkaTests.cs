@@ -44,6 +44,7 @@ public sealed class DemoKafkaTests
         await time.UntilAsync(async () => await BehindAsync() < 500);
 
         using var worker = Process.GetProcessById(cluster.Service<KafkaSupervisor>().ProcessId!.Value);
+        cluster.UseProductionTimeout();
         worker.Kill();
         await AwaitLiveAsync(except: first.Address);
 

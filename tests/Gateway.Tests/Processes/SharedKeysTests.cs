@@ -128,7 +128,11 @@ public sealed class SharedKeysTests : IAsyncLifetime
         // As if she had been deleted while the gateway was down.
         await File.WriteAllTextAsync(Path.Combine(data, "access.json"), kept);
         await LoseQuorumAsync();
-        await using var gateway = await GatewayServer.StartAsync(data, Routes.Live, proxy: null, ["--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens"]);
+        await using var gateway = await GatewayServer.StartAsync(data, Routes.Live, proxy: null,
+        [
+            "--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens",
+            TestTiming.ProductionDeadlines,
+        ]);
         using var http = new HttpClient { BaseAddress = gateway.Address };
 
         Assert.Equal(HttpStatusCode.OK, await AskAsync(Routes.Cluster, tokens["ada"]));

@@ -44,6 +44,7 @@ public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTes
         var (events, tail) = (await SubscribeAsync("c"), Own(Client.TailRecordsAsync(Name, "s", cancellation: Deadline).GetAsyncEnumerator()));
         await tail.MoveNextAsync();
 
+        using var timeouts = Gateways.UseProductionTimeouts();
         redis.Pause();
         Assert.Contains("may have been applied", (await Assert.ThrowsAsync<QuorateException>(() => SetAsync("k", "v"))).Message);
         Assert.True((await NextAsync(events, each => each.Warning is not null)).IsInterrupted);
@@ -151,6 +152,7 @@ public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTes
             }
         }
 
+        using var timeouts = Gateways.UseProductionTimeouts();
         high.Kill();
         await RefusedAsync(ErrorCodes.SystemUnavailable, GetAsync("{a}v"));
     }

@@ -19,6 +19,7 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
         Assert.Equal(("/jobs/nightly", $"lease {holder}", true), (held.Name, held.Holders.Single(), held.ExpiresAt > DateTimeOffset.UtcNow.AddMinutes(8)));
         await system.RowsAsync<SystemLag>(rows => rows is [{ Behind: 0 }, { Behind: 0 }]);
 
+        using var timeouts = gateways.UseProductionTimeouts();
         etcd.Members[0].Pause();
         await system.RowsAsync<SystemMember>(rows => rows is [{ Name: "e1", State: SystemStates.Unreachable }, { State: SystemStates.Ok }, { State: SystemStates.Ok }]);
         etcd.Members[0].Kill();

@@ -34,6 +34,7 @@ public sealed class KafkaFaultTests(GuardedFixture gateways) : IDisposable
         await system.RowAsync<SystemLag>("g", row => row.State == SystemStates.Ok);
         var worker = Assert.NotNull(Worker);
 
+        using var timeouts = gateways.UseProductionTimeouts();
         mock.SetUp(false, broker: 3);
         await system.UntilAsync(view => view.Gaps.Any(gap => gap.Request == "OffsetFetch g" && gap.Why.Contains("imed out")));
         mock.SetCoordinator("g", 1);

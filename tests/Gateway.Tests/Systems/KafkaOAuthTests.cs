@@ -91,6 +91,7 @@ public sealed class KafkaOAuthTests : IDisposable
         silent.Start();
         var address = $"kafka://gateway:hunter2@{_listener.Address}?sasl=oauthbearer&tokenEndpoint=http://{silent.LocalEndpoint}";
 
+        using var timeouts = _gateways.UseProductionTimeouts();
         Assert.Contains("did not respond", await FailureAsync(address, "token endpoint"));
     }
 

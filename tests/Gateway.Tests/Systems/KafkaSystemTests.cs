@@ -32,6 +32,7 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
         await system.ActAsync(SystemActions.Publish, "orders", new(Value: "test"));
         await system.RowsAsync<SystemQueue>(rows => rows is [{ Depth: 107 }, { Depth: 6 }]);
 
+        using var timeouts = gateways.UseProductionTimeouts();
         kafka.Kill();
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Down);
     }

@@ -26,7 +26,8 @@ public sealed class KafkaWorkerTests : IDisposable
     {
         _kafka.Create("orders");
         _kafka.Grant(DocumentedPermissions.Systems, "Monitor depth and lag");
-        await using var gateway = await GatewayServer.StartAsync(_directory, "--Cluster:Embedded:Nodes=1");
+        await using var gateway = await GatewayServer.StartAsync(
+            _directory, "--Cluster:Embedded:Nodes=1", TestTiming.ProductionDeadlines);
         var (client, locks) = (new QuorateClient(gateway.Http), 0);
         Assert.Empty(Children());
         await client.PutSystemAsync("k", $"kafka://{_kafka.Address}");

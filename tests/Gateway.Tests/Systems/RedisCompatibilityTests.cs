@@ -192,6 +192,7 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
         Assert.Equal("2", await low.SayAsync("LLEN {b}jobs"));
         Assert.Contains("Database 2", Assert.Single((await gateways.Admin.TestSystemAsync($"redis://{user}/2")).Gaps).Why);
 
+        using var timeouts = gateways.UseProductionTimeouts();
         high.Kill();
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok }, { State: SystemStates.Leaderless }]);
         await system.RowsAsync<SystemLock>(rows => rows is [.., { State: SystemStates.Unknown }, { State: SystemStates.Ok }]);

@@ -80,6 +80,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
             $"127.0.0.1:{closed}", row => row is { Type: "replica", State: SystemStates.Ok, Caveats: [SystemCaveats.ReportedByPrimary] });
         await AcceptsAsync(system);
 
+        using var timeouts = gateways.UseProductionTimeouts();
         replica.Pause();
         await primary.SayAsync($"SET a {new string('x', 10_000)}");
         await system.RowsAsync<SystemLag>(rows => rows is [{ Behind: > 10_000 }]);

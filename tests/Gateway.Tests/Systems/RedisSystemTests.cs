@@ -110,6 +110,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await redis.SayAsync("ACL SETUSER default -pttl");
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Partial);
 
+        using var timeouts = gateways.UseProductionTimeouts();
         redis.Pause();
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Down);
         Assert.Single((await gateways.Admin.ListSystemRowsAsync<SystemLock>(system.Name)).Items);
@@ -129,6 +130,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"redis://{sentinel.Address}?allow=failover");
         await system.RowsAsync<SystemLeader>(rows => rows is [{ Name: "shop", Type: "sentinel", InSync.Count: 2 } row] && row.Leader == primary.Address);
 
+        using var timeouts = gateways.UseProductionTimeouts();
         replica.Pause();
         await primary.SayAsync($"SET a {new string('x', 10_000)}");
         await system.RowsAsync<SystemLag>(rows => rows is [{ Unit: "bytes", Behind: > 10_000 }]);

@@ -9,7 +9,7 @@ public sealed class TimelineTests
     [Fact]
     public async Task Timeline_IsFilteredByKindObjectPersonAndTime_AndReadPageByPage()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
         await TakeByForceAsync(cluster.Api, "orders/1", "worker-1");
         await TakeByForceAsync(cluster.Api, "orders/2", "worker-2");
         (await cluster.Api.PostAsync(Routes.NodeFault(cluster.Followers.First().Id.Value, FaultActions.Isolate))).Ok();
@@ -37,7 +37,7 @@ public sealed class TimelineTests
     [InlineData("from=yesterday", "from")]
     public async Task Timeline_AskedForWhatCannotBe_SaysSo(string query, string field)
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
 
         (await cluster.Api.GetAsync($"{Routes.Timeline}?{query}")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
     }

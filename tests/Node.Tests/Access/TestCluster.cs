@@ -30,6 +30,11 @@ internal sealed class TestCluster : IDisposable
                 Founders = ids,
                 DataDirectory = _data.Sub(id),
                 Secret = secret,
+
+                // With the production range, a stall of 250 ms causes an election. A stopped leader is still replaced
+                // immediately, because its connections close.
+                ElectionTimeoutMinMs = 3000,
+                ElectionTimeoutMaxMs = 4000,
                 Snapshots = snapshots ?? new(),
             },
             Logger))];
@@ -45,6 +50,8 @@ internal sealed class TestCluster : IDisposable
         {
             node.SetPeers(peers);
         }
+
+        FirstElection.Start(Nodes);
     }
 
     public RecordingLogger Logger { get; } = new();

@@ -34,6 +34,9 @@ internal static class SettingNames
         var keys = SettingRecorder.Keys.Keys.Where(key => key == "urls" || (key.Contains(':') && !Framework.Contains(key.Split(':')[0]))).ToList();
         keys.RemoveAll(key => key.Split(':') is ["Systems", not "*", ..] or ["Auth", "Groups", not "*", ..]);
 
+        // Only test fixtures use this key, so it carries no promise.
+        keys.Remove(Node.Access.Deadlines.Setting);
+
         // A single value is enumerated only to reject an array.
         keys.RemoveAll(key => key.EndsWith(":*", StringComparison.Ordinal) && GatewaySettings.Find(key[..^2]) is TextSetting);
 

@@ -1,0 +1,30 @@
+using Quorate.Core.Raft;
+
+namespace Quorate.Node.Tests.Access;
+
+/// <summary>Lets a test cluster have a long election timeout without waiting for it at the start.</summary>
+internal static class FirstElection
+{
+    /// <summary>More than any election timeout. A node without a vote never becomes a candidate.</summary>
+    private const int MaxTicks = 10_000;
+
+    /// <summary>Lets the election timeout of one node pass immediately. The election itself is an ordinary one.</summary>
+    public static void Start(IReadOnlyList<QuorateNode> nodes)
+    {
+        // A node drops its messages to a peer until it is connected.
+        var links = nodes.SelectMany(node => node.Links);
+        Eventually.True(() => links.All(link => link.ConnectedSince is not null), "the nodes are connected");
+
+        // After a restart, only a node with the longest log can win.
+        var candidate = nodes.Select(node => node.Host!).MaxBy(host => host.Status.LastIndex.Value)!;
+        _ = candidate.AskAsync(raft =>
+        {
+            for (var tick = 0; tick < MaxTicks && raft.Role == RaftRole.Follower && raft.Leader.IsNone; tick++)
+            {
+                raft.Tick();
+            }
+
+            return raft.Role;
+        });
+    }
+}
