@@ -1,29 +1,32 @@
 #!/usr/bin/env bash
-# Builds, lints and tests the repository. No test is run twice. See --help.
+# Builds and tests the repository. No test is run twice. See --help.
 set -uo pipefail
 cd "$(dirname "$0")" || exit 2
 
 usage() {
   cat <<'TEXT'
-Usage: ./test.sh [--quick] [--no-build] [AREA]
+Usage: ./test.sh [--quick | --slow] [--no-build] [AREA]
        ./test.sh --extended [AREA]
+       ./test.sh --analyze
 
-Builds, runs ./lint.sh, and runs every test that is not marked [Trait("Category", "Extended")].
-It then checks that the tests executed every client method, CLI command and HTTP operation.
+Builds, and runs the fast tests and a few whole scenarios with real servers and a browser.
 It needs Linux, the .NET 10 SDK, curl and openssl. A test that lacks an optional program is skipped,
 and the report says how to install that program.
 
 tests/install.sh installs the missing servers and tools first. It installs system packages only as root,
 or through sudo with CI=true, and it starts no system service.
 
-  --quick     Leave out the linters, e2e/, external servers and tests marked [Trait("Category", "Slow")].
-              Installs no servers or tools.
-  --extended  Build everything with the analyzers and with warnings as errors, and run the other tests:
-              packaging, the oldest SDK, rolling upgrades, load, and the long browser and multi-process scenarios.
-  --no-build  Use the build of the last run that had neither --quick nor AREA.
+  --quick     Leave out the whole scenarios, e2e/ and external servers. Installs no servers or tools.
+  --slow      Run the other tests marked [Trait("Category", "Slow")]. Then check that the tests executed every client
+              method, CLI command and HTTP operation. That check needs the records of ./test.sh, so this command
+              also runs the fast tests unless ./test.sh has run since the last change of the code.
+  --extended  The release check. Build as --analyze does, and run the tests marked [Trait("Category", "Extended")]:
+              packaging, images, the oldest SDK, Kubernetes, upgrades, load and the longest scenarios.
+  --analyze   Build everything with the analyzers and with warnings as errors, and run ./lint.sh. Runs no test.
+  --no-build  Use the build of the last run that built every test project.
   AREA        Run one project (Gateway, Core, e2e), or the tests of all projects whose folder, class or
               method name starts with AREA or its singular (Locks, MembersTests), or one test by its full
-              name. Includes the area's extended tests. Does not lint.
+              name. Includes the area's slow and extended tests, unless an option selects a category.
   --help      Print this text.
 
 Environment:
@@ -32,7 +35,7 @@ Environment:
   QUORATE_TEST_HANG   How long a project may go without finishing a test (default 15m).
 
 The last line is "N passed, N failed, N skipped". Results are in artifacts/test-results,
-or with --extended in artifacts/extended-results.
+or in artifacts/slow-results, artifacts/extended-results and artifacts/analyze-results.
 Exit code: 0 if nothing failed; 1 after a failure, crash, hang or missing result; 2 for a usage error.
 TEXT
 }
@@ -44,12 +47,15 @@ export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=800 DOTNET_ThreadPool_Unf
 export DOTNET_EnableWriteXorExecute=0
 # shellcheck source=tests/cache.sh
 source tests/cache.sh
+# shellcheck source=tests/report.sh
+source tests/report.sh
 configuration=Release
 results=artifacts/test-results
-built=artifacts/built
-gateway_error='gateway error | ' # See tests/Support/GatewayErrors.cs.
-quick='' extended='' no_build='' has_all_servers='' area='' filter='' projects=() runs=()
-passed=0 failed=0 skipped=0
+built=artifacts/built # Contains the options of that build.
+reach=artifacts/reach
+quick='' slow='' extended='' analyze='' no_build='' has_all_servers='' area='' filter='' projects=() runs=()
+# Other builds than that of the analyzers skip the flow analysis for nullable warnings. The compiled code is the same.
+build_options=(-p:Nullable=annotations)
 
 say() { printf '\n== %s\n' "$*"; }
 
@@ -94,6 +100,8 @@ parse_arguments() {
     case $argument in
       --help | -h) usage && exit 0 ;;
       --quick) quick=true ;;
+      --slow) slow=true results=artifacts/slow-results ;;
+      --analyze) analyze=true results=artifacts/analyze-results ;;
       --extended) extended=true results=artifacts/extended-results ;;
       --no-build) no_build=true ;;
       -*) give_up "Unknown option '$argument'. See ./test.sh --help." 2 ;;
@@ -104,9 +112,12 @@ parse_arguments() {
         ;;
     esac
   done
-  [ -z "$quick" ] || [ -z "$extended" ] || give_up "Use either --quick or --extended." 2
+  [[ $quick$slow$extended$analyze != truetrue* ]] || give_up "Use only one of --quick, --slow, --extended and --analyze." 2
+  [ -z "$analyze" ] || [ -z "$area$no_build" ] || give_up "--analyze takes no other argument." 2
   [ -z "$no_build" ] || [ -z "$extended" ] || give_up "--extended must build, because the build runs the analyzers." 2
-  [ -z "$no_build" ] || [ -f $built ] || give_up "--no-build needs the build of a run without --quick or AREA." 2
+  [ -z "$no_build" ] || [ -f $built ] || give_up "--no-build needs the build of ./test.sh, --analyze or --extended." 2
+  [ -z "$extended$analyze" ] || build_options=(-p:RunAnalyzers=true -p:TreatWarningsAsErrors=true)
+  [ -z "$no_build" ] || read -ra build_options <$built
 }
 
 is_named() { # project file: whether the area is its name or its directory
@@ -119,14 +130,23 @@ mentions() { # project file, text
   grep -rqiF --include='*.cs' --include='*.razor' --exclude-dir=bin --exclude-dir=obj "$2" "$(dirname "$1")"
 }
 
+has_current_records() {
+  [ -f $reach/complete ] || return
+  [ -z "$(find src tests e2e -name obj -prune -o \( -name '*.cs' -o -name '*.razor' \) -newer $reach/started -print -quit)" ]
+}
+
+# A slow test that is also marked Smoke runs with the fast tests.
 select_categories() {
   filter='Category!=Reach'
   if [ -n "$extended" ]; then
     filter='Category=Extended'
   elif [ -n "$quick" ]; then
     filter+='&Category!=Extended&Category!=Slow'
-  elif [ -z "$area" ]; then
+  elif [ -n "$slow" ]; then
     filter+='&Category!=Extended'
+    if [ -n "$area" ] || has_current_records; then filter+='&Category=Slow&Category!=Smoke'; fi
+  elif [ -z "$area" ]; then
+    filter+='&Category!=Extended&(Category!=Slow|Category=Smoke)'
   fi
 }
 
@@ -134,7 +154,11 @@ select_projects() {
   local project all=() stem=${area%s}
   [ -n "$quick" ] || all=(e2e/*.csproj)
   for project in tests/*.Tests/*.csproj; do
-    if [ -z "$extended" ] || mentions "$project" '"Category", "Extended"'; then all+=("$project"); fi
+    case $filter in
+      Category=Extended) mentions "$project" '"Category", "Extended"' || continue ;;
+      *'&Category=Slow'*) mentions "$project" '"Category", "Slow"' || continue ;;
+    esac
+    all+=("$project")
   done
   for project in "${all[@]}"; do
     if [ -z "$area" ] || is_named "$project"; then projects+=("$project"); fi
@@ -179,7 +203,7 @@ plan_runs() {
   runs=("${first[@]}" "${second[@]}" "${rest[@]}")
 }
 
-no_match() { give_up "No test matches '$area'${quick:+ with --quick}${extended:+ with --extended}. See ./test.sh --help." 2; }
+no_match() { give_up "No test matches '$area'${quick:+ with --quick}${slow:+ with --slow}${extended:+ with --extended}. See ./test.sh --help." 2; }
 
 # Execution
 
@@ -193,18 +217,13 @@ install_programs() {
   [ $code -eq 0 ] || [ $code -eq 3 ]
 }
 
-# Only the packaging tests need the net8.0 libraries, and only --extended checks bench/. Other runs build the test projects
-# and their references, and skip the flow analysis for nullable warnings. The compiled code is the same.
+# Only the packaging tests need the net8.0 libraries, and only the analyzers check bench/. Other runs build the test
+# projects and their references.
 build_projects() {
-  local line target=artifacts/tests.slnf options=(-p:Nullable=annotations)
+  local line target=artifacts/tests.slnf
   printf '{"solution": {"path": "../Admin.sln", "projects": [%s]}}\n' "$(printf '"%s"\n' "${projects[@]}" | paste -sd,)" >$target
-  if [ -n "$extended" ]; then
-    target=Admin.sln
-    options=(-p:RunAnalyzers=true -p:TreatWarningsAsErrors=true)
-  elif [[ -n $area && ${projects[0]} = e2e/* ]]; then
-    target=Admin.sln
-  fi
-  limited dotnet build "$target" -c $configuration "${options[@]}" --nologo -v minimal -tl:off | while IFS= read -r line; do
+  if [[ -n $extended$analyze || (-n $area && ${projects[0]} = e2e/*) ]]; then target=Admin.sln; fi
+  limited dotnet build "$target" -c $configuration "${build_options[@]}" --nologo -v minimal -tl:off | while IFS= read -r line; do
     case $line in
       *' -> '*) progress "built$(cut -d' ' -f2,3 <<<"$line")" ;;
       '  Restored '* | '') ;;
@@ -213,16 +232,17 @@ build_projects() {
   done
 }
 
-# Tests that start processes run what users deploy. It is precompiled, so each process also starts sooner.
+# The slow tests that start processes run what users deploy. It is precompiled, so each process also starts sooner.
 # The CLI takes the assemblies that the gateway's publish has precompiled, which also speeds up `quorate dev`.
 publish_programs() {
-  local programs=$QUORATE_TEST_PROGRAMS options=(-v quiet -p:Nullable=annotations -p:PublishCompressionFormats=gzip)
-  [ -z "$extended" ] || options=(-v quiet)
+  local programs=$QUORATE_TEST_PROGRAMS options=(-v quiet "${build_options[@]}")
+  [ -n "$extended" ] || options+=(-p:PublishCompressionFormats=gzip)
   progress "publishing the gateway and the CLI"
   rm -rf "$programs" &&
     dotnet publish src/Gateway -o "$programs" "${options[@]}" &&
     dotnet publish src/Cli -o "$programs/cli" "${options[@]}" '-p:PrecompiledAssemblies=quorate|System.CommandLine|Spectre.*' &&
-    ln -f "$programs"/{Quorate.*,quorate-node,MudBlazor,OpenTelemetry*}.dll "$programs/cli"
+    ln -f "$programs"/{Quorate.*,quorate-node,MudBlazor,OpenTelemetry*}.dll "$programs/cli" &&
+    touch "$programs/published"
 }
 
 run_tests() { # name, project file, filter
@@ -248,11 +268,17 @@ record_reach() {
   unset QUORATE_TEST_REACH
   [ -z "$area$quick$extended" ] || return 0
   if [ -z "$has_all_servers" ]; then
-    note "Without those packages, this run cannot check that the tests execute every method, command and operation."
+    [ -z "$slow" ] || note "Without those packages, this run cannot check that the tests execute every method, command and operation."
     return
   fi
-  export QUORATE_TEST_REACH=$PWD/$results/reach
-  mkdir "$QUORATE_TEST_REACH"
+  if [ -n "$slow" ]; then
+    export QUORATE_TEST_REACH=$PWD/$results/reach
+    mkdir "$QUORATE_TEST_REACH"
+    [[ $filter != *'&Category=Slow'* ]] || cp $reach/* "$QUORATE_TEST_REACH"
+  else
+    export QUORATE_TEST_REACH=$PWD/$reach
+    rm -rf $reach && mkdir $reach && touch $reach/started
+  fi
 }
 
 check_reach() {
@@ -282,102 +308,21 @@ watch_lanes() {
   done
 }
 
-# Results
+# Commands
 
-fail() { # what failed
-  failed=$((failed + 1))
-  echo "$1" >>"$results/failures"
+analyze_only() {
+  local build
+  say "Building with the analyzers, and linting"
+  rm -f $built
+  phase build build_projects &
+  build=$!
+  if phase lint limited ./lint.sh; then passed=1; else fail "./lint.sh"; fi
+  wait "$build" || give_up "The build failed."
+  passed=$((passed + 1))
+  echo "${build_options[*]}" >$built
 }
 
-unescape() { sed "s/&quot;/\"/g; s/&lt;/</g; s/&gt;/>/g; s/&amp;/\\&/g"; }
-
-counter() { # attribute, trx file
-  sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "$2" | head -n 1
-}
-
-evaluate_project() { # project name
-  local trx=$results/$1.trx code total executed succeeded
-  code=$(cat "$results/$1.code" 2>/dev/null)
-  [ -f "$trx" ] && total=$(counter total "$trx") executed=$(counter executed "$trx") succeeded=$(counter passed "$trx")
-  if [ -z "${total:-}" ] || [ -z "${executed:-}" ] || [ -z "${succeeded:-}" ]; then
-    fail "$1 left no result (exit code ${code:-unknown})"
-    return
-  fi
-  passed=$((passed + succeeded)) failed=$((failed + executed - succeeded)) skipped=$((skipped + total - executed))
-  sed -n '/<UnitTestResult .* outcome="Failed"/s/.* testName="\([^"]*\)".*/\1/p' "$trx" | unescape >"$results/$1/failed"
-  cat "$results/$1/failed" >>"$results/failures"
-  awk '/<UnitTestResult / { skip = /outcome="NotExecuted"/ } skip && sub(/.*<Message>/, "") { sub(/<\/Message>.*/, ""); print; skip = 0 }' "$trx" |
-    unescape >>"$results/skips"
-  if grep -q 'Test Run Aborted\|test run was aborted' "$results/$1/output"; then
-    fail "$1 crashed or hung: see $results/$1/output"
-  elif [ "$executed" -eq "$succeeded" ] && { [ "$code" != 0 ] || grep -q '<RunInfo [^>]*outcome="Error"' "$trx"; }; then
-    fail "$1 failed outside of a test (exit code ${code:-unknown}): see $results/$1/output"
-  elif [ "$total" -eq 0 ] && [ -z "$area" ]; then
-    fail "$1 ran no test"
-  fi
-}
-
-slowest_classes() {
-  cat "$results"/*.trx 2>/dev/null | LC_ALL=C awk '
-    /<UnitTestResult / && match($0, / duration="[^"]*/) {
-      split(substr($0, RSTART + 11, RLENGTH - 11), time, ":")
-      match($0, / testName="[^"(]*/)
-      class = substr($0, RSTART + 11, RLENGTH - 11)
-      sub(/\.[^.]*$/, "", class)
-      seconds[class] += time[1] * 3600 + time[2] * 60 + time[3]
-    }
-    END { for (class in seconds) printf "%5.0f s  %s\n", seconds[class], class }' | sort -rn | sed -n 1,20p
-}
-
-# A CI service may keep only the end of its log, so the report repeats the start of each message.
-failure_messages() {
-  awk '/^  Failed |^The active test run was aborted|^The test running when/ { left = 16 }
-    /^  (Passed|Skipped) / { left = 0 } left-- > 0 && NF' "$results"/*/output |
-    cut -c1-400 | sed -n 1,160p
-}
-
-# The trace id in a test's message identifies its exception. Projects without a failed test are left out, because
-# some tests provoke errors.
-gateway_errors() {
-  local failures
-  for failures in "$results"/*/failed; do
-    [ ! -s "$failures" ] || sed -n "s/^$gateway_error//p" "$(dirname "$failures")/output"
-  done | awk '/^   at / { if (frames++ >= 8) next } !/^   at / { frames = 0 } { print }' | cut -c1-400 | tail -n 200
-}
-
-# A guard of the category Reach needs the records of a complete run.
-commands_of_failed_tests() {
-  local failures
-  for failures in "$results"/*/failed; do
-    case $failures in
-      *.Reach/failed) [ ! -s "$failures" ] || echo ./test.sh ;;
-      *) sed 's/(.*//; s|^|./test.sh |' "$failures" 2>/dev/null ;;
-    esac
-  done | sort -u
-}
-
-# A node on such a disk reports disk_low, which fails the tests that expect a healthy cluster.
-is_disk_low() { df -Pk "${TMPDIR:-/tmp}" | awk 'NR == 2 { exit !($4 * 10 < $2) }'; }
-
-report() {
-  say "The 20 slowest classes (the sum of their tests, without fixtures)"
-  slowest_classes
-  say "Elapsed and CPU time (projects run concurrently; the build's CPU time excludes the compiler server)"
-  awk '{ printf "%5d s  %5d s  %s\n", $1, $2 + $3, $4 }' "$results/times"
-  printf '%5d s  in total\n' "$SECONDS"
-  [ ! -s "$results/skips" ] || { say "Skipped tests, by reason" && sort "$results/skips" | uniq -c; }
-  [ ! -s "$results/notes" ] || { say "Not checked" && cat "$results/notes"; }
-  [ -z "$(failure_messages)" ] || { say "Messages of the first failed tests" && failure_messages; }
-  [ -z "$(gateway_errors)" ] || { say "Exceptions that gateways logged" && gateway_errors; }
-  [ ! -s "$results/failures" ] || { say "Failed" && cat "$results/failures"; }
-  [ -z "$(commands_of_failed_tests)" ] || { say "To run a failed test again" && commands_of_failed_tests; }
-  if [ "$failed" -gt 0 ] && is_disk_low; then
-    say "Less than 10% of the disk of ${TMPDIR:-/tmp} is free, so test clusters report disk_low. Free some space, or set TMPDIR."
-  fi
-  printf '\n%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
-}
-
-# Installs and lints while the build runs.
+# Installs while the build runs.
 prepare() {
   local build
   if [ -z "$no_build" ]; then
@@ -388,22 +333,42 @@ prepare() {
   fi
   if [ -n "$quick" ]; then
     export QUORATE_TEST_SERVERS=off
-    note "--quick leaves out the linters, e2e/, external servers and slow tests."
+    note "--quick leaves out e2e/, external servers and the whole scenarios."
   else
     phase install install_programs || give_up "$(cat "$results/notes")"
   fi
-  [ -n "$extended" ] || note "./test.sh --extended runs the analyzers, and tests packaging, the oldest SDK, upgrades, load and long scenarios."
-  [ -n "$area$quick$extended" ] || phase lint limited ./lint.sh || fail "./lint.sh"
-  [[ ${projects[0]} != e2e/* ]] || export QUORATE_TEST_PROGRAMS=$PWD/artifacts/programs
-  [ -z "$no_build" ] || return 0
+  [ -n "$area$slow$extended" ] || note "./test.sh --slow runs the slow tests, and ./test.sh --analyze runs the analyzers and linters."
+  if [ -z "$no_build" ]; then
+    wait "$build" || give_up "The build failed."
+    [ -n "$area$quick" ] || echo "${build_options[*]}" >$built
+  fi
 
-  wait "$build" || give_up "The build failed."
-  [[ ${projects[0]} != e2e/* ]] || phase publish publish_programs || give_up "The publish failed."
-  [ -n "$area$quick" ] || touch $built
+  # The few processes of the fast tests start from the build output in less time than a publish takes.
+  [[ ${projects[0]} = e2e/* && -n $area$slow$extended ]] || return 0
+  export QUORATE_TEST_PROGRAMS=$PWD/artifacts/programs
+  [[ -n $no_build && $QUORATE_TEST_PROGRAMS/published -nt $built ]] || phase publish publish_programs || give_up "The publish failed."
+}
+
+run_all() {
+  local run
+  prepare
+  record_reach
+
+  say "Testing"
+  run_lane &
+  run_lane &
+  watch_lanes
+  wait
+  [ -z "$slow" ] || [ -z "${QUORATE_TEST_REACH:-}" ] || check_reach
+
+  for run in "${runs[@]}"; do
+    evaluate_project "${run%% *}"
+  done
+  [ $((passed + failed + skipped)) -gt 0 ] || no_match
+  [ "${QUORATE_TEST_REACH:-}" != "$PWD/$reach" ] || touch $reach/complete
 }
 
 main() {
-  local run
   parse_arguments "$@"
   select_categories
   select_projects
@@ -414,20 +379,7 @@ main() {
   { rm -rf "$results" && mkdir -p "$results"; } || give_up "Cannot create $results."
   trap 'stop_descendants $$; give_up "Interrupted."' INT TERM
 
-  prepare
-  record_reach
-
-  say "Testing"
-  run_lane &
-  run_lane &
-  watch_lanes
-  wait
-  [ -z "${QUORATE_TEST_REACH:-}" ] || check_reach
-
-  for run in "${runs[@]}"; do
-    evaluate_project "${run%% *}"
-  done
-  [ $((passed + failed + skipped)) -gt 0 ] || no_match
+  if [ -n "$analyze" ]; then analyze_only; else run_all; fi
   report
   [ "$failed" -eq 0 ]
 }

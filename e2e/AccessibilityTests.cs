@@ -4,6 +4,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>axe finds nothing serious or critical on any page, panel or dialog. The same visit checks that the Chinese texts fit.</summary>
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
 {
     private static readonly string[] Grave = ["serious", "critical"];

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 namespace Quorate.EndToEnd;
 
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class BlobsTests(SharedGateway shared, Chromium browser)
 {
     private const int Size = (20 << 20) + 4321;

@@ -1,6 +1,7 @@
 namespace Quorate.EndToEnd;
 
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class CacheTests(SharedGateway shared, Chromium browser)
 {
     private readonly Gateway _gateway = shared.Gateway;

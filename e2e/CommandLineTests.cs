@@ -10,6 +10,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Manual_asPrinted_works() => Assert.Matches(
         """3 of 3 voters.*consistency +ok.*migrate \d+ leading.*a mistake.* \{"limit":100} Deleted.*mail 1 mail 2 quorate-.*rollback$""",
         await terminal.RunAsync(string.Concat(Terminal.Blocks("docs/guides/cli.md")) + "COMP_LINE='quorate kv ro' COMP_POINT=13 _quorate quorate ro; echo $COMPREPLY"));
@@ -55,6 +56,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
     [Theory]
     [InlineData("STOP", "0 76")]
     [InlineData("KILL", "0 137")]
+    [Trait("Category", "Slow")]
     public async Task Command_whoseGuardIsPausedOrKilled_isGoneBeforeTheNextBegins(string signal, string codes) => Assert.Equal(codes, await terminal.RunAsync($"""
         name={signal}; {Stubborn}
         kill -{signal} $holder
@@ -64,6 +66,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Command_whoseLockIsTakenAway_isStopped() => Assert.Equal("76", await terminal.RunAsync($"""
         name=taken; {Stubborn}
         curl -sf -X DELETE $QUORATE_URL/api/v1/locks/taken --oauth2-bearer $QUORATE_TOKEN >&2
@@ -72,6 +75,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [ServerFact("haproxy")]
+    [Trait("Category", "Slow")]
     public async Task Gateway_thatFreezes_isLeft_byWhoHolds_andByWhoComes() => Assert.Equal("came 0", await terminal.RunAsync($"""
         port={FreePort.Next()}
         printf '%s\n' 'listen way' " bind 127.0.0.1:$port" ' server gateway {terminal.Gateway.Address.Authority}' > way.cfg
@@ -88,6 +92,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [ServerFact("python3")]
+    [Trait("Category", "Slow")]
     public async Task Doctor_withoutAQuorum_saysWhatToDo_andBundlesNoSecret()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync("--nodes", "1", "--Archive:Enabled", "false");
@@ -105,6 +110,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Restore_besideAClusterThatWantsTwoPeople_waitsForTheSecond_andLeavesNothingOfAFailure() => Assert.Matches(
         @"^66 1 77 1 77 \{""name"":""b.tar"".* the cluster agreed$",
         await Terminal.RunAsync(gateway: null, script: $$"""
@@ -132,6 +138,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Signal_reachesTheWholeGroup_andTheNextCandidateLeads() => Assert.Equal("75 7 heard next", await terminal.RunAsync("""
         quorate elect e --ttl 1h -- sh -c 'trap "wait; exit 7" USR1; (trap "echo heard > inner; exit" USR1; touch ready; sleep 300 & wait) & wait' & leader=$!
         await test -e ready
@@ -143,6 +150,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Signal_thatArrivesAsTheCommandEnds_doesNotReplaceItsExitCode() => Assert.Equal("7 7 7", await terminal.RunAsync("""
         for round in 1 2 3; do
             code quorate lock late -- sh -c '(touch "$0"; while kill -USR1 $PPID; do :; done) & until test -e "$0"; do :; done; exit 7' $round
@@ -150,6 +158,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ExitCodes_areAsListed() => Assert.Equal("3 127 75 64 64 64 64 66 65 77 64 5 @a --try piped", await terminal.RunAsync("""
         code quorate lock a -- sh -c 'exit 3'
         code quorate lock a -- no-such-program
@@ -178,9 +187,11 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public Task Backup_toADirectory_isRestoredWithItsBlobs() => RehearseAsync("store/bucket/daily", "");
 
     [OptionalToolFact("rclone")]
+    [Trait("Category", "Slow")]
     public Task Backup_toS3_isRestoredWithItsBlobs() => RehearseAsync("s3://bucket/daily", $"""
         port={FreePort.Next()}
         export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret AWS_REGION=us-east-1 AWS_ENDPOINT_URL=http://127.0.0.1:$port

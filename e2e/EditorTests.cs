@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>Drafts survive navigation, and code fields are highlighted.</summary>
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class EditorTests(SharedGateway shared, Chromium browser)
 {
     private readonly Gateway _gateway = shared.Gateway;

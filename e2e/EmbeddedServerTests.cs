@@ -15,6 +15,7 @@ public sealed class EmbeddedServerTests : IDisposable
         file => Assert.DoesNotMatch("(?i)Gateway|Dashboard|MudBlazor|Kafka|MailKit|EntityFramework|Sqlite|Nethereum|sodium", Path.GetFileName(file)));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task FencingTokens_GrowAcrossRestarts()
     {
         var (first, second) = (await RunAsync(), await RunAsync());

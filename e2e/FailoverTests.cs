@@ -3,9 +3,11 @@ using System.Text.RegularExpressions;
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class FailoverTests(Chromium browser)
 {
     [BrowserFact]
+    [Trait("Category", "Smoke")]
     public async Task Leader_stoppedInTheBrowser_isReplacedWhileWritesGoOn()
     {
         await using var gateway = await Gateway.StartAsync(TestTiming.ProductionDeadlines);

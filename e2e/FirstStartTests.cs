@@ -1,6 +1,7 @@
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class FirstStartTests(Chromium browser)
 {
     [BrowserFact]

@@ -16,6 +16,7 @@ public sealed class GrowthTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task SingleNode_becomesThreeBehindAGateway_bySettingsAlone()
     {
         await BeginAloneAsync();

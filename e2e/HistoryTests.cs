@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>What happened earlier, and what fires now.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IClassFixture<ArchivingGateway>
 {
     private readonly Gateway _gateway = shared.Gateway;

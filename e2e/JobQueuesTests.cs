@@ -5,6 +5,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>The job queues of an attached Redis in the console.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class JobQueuesTests(Chromium browser)
 {
     private const string Mails = "/queues/jobs?system=demo-redis&queue=bull%3Amails";

@@ -3,6 +3,7 @@ using Quorate.Client;
 namespace Quorate.EndToEnd;
 
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class KeyValueTests(SharedGateway shared, Chromium browser)
 {
     private readonly Gateway _gateway = shared.Gateway;

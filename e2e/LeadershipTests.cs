@@ -1,11 +1,13 @@
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IClassFixture<SharedGateway>
 {
     private readonly Gateway _gateway = shared.Gateway;
 
     [BrowserFact]
+    [Trait("Category", "Smoke")]
     public async Task Leadership_transferredInTheBrowser_isANewTermWithItsCauseAndEveryNodeBelievesIt()
     {
         await using var tab = await browser.OpenAsync(_gateway, "/leaders");
@@ -48,6 +50,7 @@ public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IC
     }
 
     [BrowserFact]
+    [Trait("Category", "Smoke")]
     public async Task Member_addedAndRemovedInTheBrowser_showsWhatTheQuorumBecomesFirst()
     {
         // The charts of a gateway keep showing a removed node, so this test cannot share one.

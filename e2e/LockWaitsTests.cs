@@ -4,6 +4,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>Who waits for whom, a deadlock and its victim, the flight recorder and the fence: as an operator finds them.</summary>
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class LockWaitsTests(SharedGateway shared, Chromium browser)
 {
     private const string Sales = "waits/ledger/sales";

@@ -1,11 +1,13 @@
 namespace Quorate.EndToEnd;
 
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class LocksTests(SharedGateway shared, Chromium browser)
 {
     private readonly Gateway _gateway = shared.Gateway;
 
     [BrowserFact]
+    [Trait("Category", "Smoke")]
     public async Task Locks_takenAndReleasedOverRest_appearCountDownAndDisappear()
     {
         await using var tab = await browser.OpenAsync(_gateway, "/locks");

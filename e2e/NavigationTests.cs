@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>The menu, the search and the pages that cover several regions, against a gateway with three regions.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class NavigationTests(Chromium browser)
 {
     private static readonly string[] Panels = ["topology", "leaders", "locks", "queues", "conflicts", "replication"];

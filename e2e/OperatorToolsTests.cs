@@ -6,6 +6,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>Tasks that an operator completes in the console, against a gateway that requires sign-in.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class OperatorToolsTests(SignInGateway shared, Chromium browser) : IClassFixture<SignInGateway>
 {
     private QuorateClient Client => shared.Gateway.Client;

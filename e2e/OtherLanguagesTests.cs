@@ -21,6 +21,7 @@ public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway share
     public Task Types_areThoseOfTheApi() => LocalServer.RunAsync("python3", Path.Combine(Clients, "generate.py"), "--check");
 
     [ServerFact("npm")]
+    [Trait("Category", "Slow")]
     public async Task TypeScript_passesItsTests_andItsReadmeRuns()
     {
         await File.WriteAllTextAsync(Path.Combine(Clients, "typescript/test/readme.ts"), Examples("typescript"));
@@ -37,9 +38,11 @@ public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway share
     }
 
     [ServerFact("python3")]
+    [Trait("Category", "Slow")]
     public Task Python_passesItsTests_andItsReadmeRuns() => RunAsync("python", """python3 test_reach.py && python3 -c "$1" """, Examples("python"));
 
     [ServerFact("mypy")]
+    [Trait("Category", "Slow")]
     public async Task Python_keepsToItsTypes()
     {
         // The package, and every other Python file that is linted and is not part of a test.
@@ -53,6 +56,7 @@ public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway share
     }
 
     [ServerFact("npm")]
+    [Trait("Category", "Slow")]
     public async Task MixedFleet_hasOneLeader_withEitherPrimitive()
     {
         await RunAsync("typescript", $"{InstallTypeScript}\nnode_modules/.bin/tsc --noCheck");

@@ -4,6 +4,7 @@ using Quorate.Client;
 namespace Quorate.EndToEnd;
 
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class OverviewTests(SharedGateway shared, Chromium browser)
 {
     private readonly Gateway _gateway = shared.Gateway;

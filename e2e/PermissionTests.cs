@@ -4,6 +4,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>What a browser cannot do: for a page of somebody else, and for a user who may not.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class PermissionTests(SignInGateway shared, Chromium browser) : IClassFixture<SignInGateway>
 {
     private readonly Gateway _gateway = shared.Gateway;

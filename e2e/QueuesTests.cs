@@ -3,11 +3,13 @@ using System.Text.Json;
 namespace Quorate.EndToEnd;
 
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class QueuesTests(SharedGateway shared, Chromium browser)
 {
     private readonly Gateway _gateway = shared.Gateway;
 
     [BrowserFact]
+    [Trait("Category", "Smoke")]
     public async Task Queue_filledAndWorkedOffOverRest_isSeenLive()
     {
         await using var tab = await browser.OpenAsync(_gateway, "/queues");

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace Quorate.EndToEnd;
 
 /// <summary>Runs the tour of docs/getting-started.md as it stands there, but for the ports.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReadmeTests
 {
     private const string DefaultAddress = "localhost:5080";

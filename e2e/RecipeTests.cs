@@ -4,6 +4,7 @@ namespace Quorate.EndToEnd;
 public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Cron_runsOncePerPeriod() => Assert.Equal("once 75 ran 3", await terminal.RunAsync("""
         AT_LEAST=10m cron.sh short echo once; cron.sh short echo twice
         code quorate lock cron/short --try -- true
@@ -14,6 +15,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Deployment_waitsForTheOneBefore() => Assert.Equal("first second", await terminal.RunAsync("""
         deploy.sh production sh -c 'touch begun; until [ -e go ]; do sleep 0.05; done; echo first' &
         await test -e begun
@@ -23,6 +25,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Reboots_ofTwoOperators_areTwoAtATime() => Assert.Equal("2 3", await terminal.RunAsync("""
         mkdir down; printf '#!/bin/sh\ntouch down/$1; until [ -e go ]; do sleep 0.05; done' > reboot; chmod +x reboot
         rolling-reboot.sh 2 ./reboot a b & rolling-reboot.sh 2 ./reboot c &
@@ -31,6 +34,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Rollout_thatFailsItsCheck_isTakenBack_howeverLargeTheValue() => Assert.Equal("1 66 0 1 1 mended", await terminal.RunAsync("""
         (seq 20000; echo) > good
         echo bad | code rollout.sh config false
@@ -43,6 +47,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         """));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Job_thatFailsTwice_waitsForItsRedrive() => Assert.EndsWith("made cat.png 1 mended broken.png", await terminal.RunAsync("jobs.sh"));
 
     [Fact]
@@ -57,6 +62,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Reservations_ofTheLastPieces_neverOversell()
     {
         var client = terminal.Gateway.Client;
@@ -71,6 +77,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Build_isChargedWhatItUsed_andDoesNotStartWithoutCredit()
     {
         var client = terminal.Gateway.Client;
@@ -88,6 +95,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
     }
 
     [PostgresFact]
+    [Trait("Category", "Slow")]
     public async Task Write_withAnEarlierToken_isRefused()
     {
         await using var postgres = new LocalPostgres();

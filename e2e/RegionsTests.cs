@@ -5,6 +5,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>Three regions in one process: cut, both write, heal, settle, undo, all in the browser.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class RegionsTests(Chromium browser)
 {
     [BrowserFact]
@@ -68,6 +69,7 @@ public sealed class RegionsTests(Chromium browser)
     }
 
     [BrowserFact]
+    [Trait("Category", "Smoke")]
     public async Task Conflicts_several_areSettledTogetherAfterADryRun()
     {
         await using var gateway = await Gateway.StartAsync("--regions", "eu,us");

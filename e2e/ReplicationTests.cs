@@ -3,9 +3,11 @@ using System.Text.Json;
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class ReplicationTests(Chromium browser)
 {
     [BrowserFact]
+    [Trait("Category", "Smoke")]
     public async Task Followers_whileDocumentsAreWritten_areSeenCatchingUp()
     {
         await using var gateway = await Gateway.StartAsync("--followers", "f1,f2");

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class RestartTests(RestartableGateway shared, Chromium browser) : IClassFixture<RestartableGateway>
 {
     private readonly Gateway _gateway = shared.Gateway;

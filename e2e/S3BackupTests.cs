@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 namespace Quorate.EndToEnd;
 
 /// <summary>Backups to rclone's S3 server, and to stubs of S3 and STS for what rclone cannot do. All are on loopback, and all keys are dummies.</summary>
+[Trait("Category", "Slow")]
 public sealed class S3BackupTests(Terminal terminal) : IClassFixture<Terminal>
 {
     private const string Keys = "export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret AWS_REGION=us-east-1\n";

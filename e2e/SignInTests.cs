@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>People sign in with passkeys, which a virtual authenticator of the browser keeps.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class SignInTests(Chromium browser)
 {
     [BrowserFact]

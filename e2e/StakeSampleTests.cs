@@ -1,5 +1,6 @@
 namespace Quorate.EndToEnd;
 
+[Trait("Category", "Slow")]
 public sealed class StakeSampleTests
 {
     /// <summary>The fee of 100 is split by the weights 1549, 1200, 1100 and 800, and two units wait for later fees.</summary>

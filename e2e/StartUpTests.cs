@@ -12,6 +12,7 @@ public sealed class StartUpTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Start_onAPortThatIsTaken_saysSoInOneLine()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
@@ -53,6 +54,7 @@ public sealed class StartUpTests : IDisposable
     [InlineData("--urls https://127.0.0.1:0 --Gateway:Http2Urls http://127.0.0.1:0")]
     [InlineData("--urls https://192.0.2.1:5443 --Gateway:BehindProxy true")]
     [InlineData("--Kestrel:Endpoints:Own:Url https://127.0.0.1:0")]
+    [Trait("Category", "Slow")]
     public async Task Start_withHttpsAndNoCertificate_saysSoInOneLine(string arguments) => Assert.Equal(
         $"https requires a certificate: set Gateway:Tls to its directory. {ConfigurationError}",
         await Terminal.RunAsync($"HOME=$PWD code dotnet '{Paths.GatewayAssembly}' {arguments} 2>&1", gateway: null));

@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>A real Kafka, Redis and etcd beside the cluster.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class SystemsTests(Chromium browser)
 {
     private static readonly (string Name, string Path, string Ready)[] Pages =

@@ -5,6 +5,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>What can be stored can be typed, and what is saved is what is shown.</summary>
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class TypingTests(SharedGateway shared, Chromium browser)
 {
     /// <summary>Lets a test lose what the page sends, and cut its connections.</summary>

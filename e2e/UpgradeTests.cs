@@ -54,7 +54,7 @@ public sealed class UpgradeTests : IAsyncLifetime
     }
 
     [EarlierVersionFact]
-    public async Task DataDirectoryOfAReleasedGateway_goesForwardAndBack_withAccountsAuditAndHistory()
+    public async Task ReleasedDataDirectory_goesForwardAndBack_withAccountsAuditAndHistory()
     {
         var released = await Release.BuildGatewayAsync();
         await using var gateway = await Gateway.StartVersionAsync(released, "--Archive:IntervalMs", "200", "--urls", $"http://127.0.0.1:{FreePort.Next()}");

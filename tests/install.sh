@@ -4,6 +4,7 @@
 # On Debian and Ubuntu it installs packages when it runs as root, or through sudo with CI=true. It starts no system service.
 # It installs anvil, Bull and BullMQ into the cache with npm.
 # With micromamba, it also installs helm, Kubernetes, rclone, Traefik, Valkey and the oldest supported .NET SDK there.
+# --without-sdk leaves out that SDK and Kubernetes, which only the release check needs.
 # Standard output lists what is still missing.
 # Exit code: 0 if every Debian package is present; 1 if apt-get failed; 2 for a usage error; 3 if a package is missing.
 set -uo pipefail
@@ -117,7 +118,7 @@ install_debian_packages || { echo "apt-get could not install: ${missing[*]}"; ex
 sdk=$(sed -n 's/.*"version": "\(.*\)".*/\1/p' global.json)
 [ $# -gt 0 ] || install_from_conda_forge "dotnet-$sdk" "dotnet=$sdk" "$cache/dotnet-$sdk/lib/dotnet/dotnet"
 install_from_conda_forge helm kubernetes-helm
-install_from_conda_forge kubernetes kubernetes kube-apiserver
+[ $# -gt 0 ] || install_from_conda_forge kubernetes kubernetes kube-apiserver
 install_from_conda_forge rclone rclone
 install_from_conda_forge traefik traefik
 install_from_conda_forge valkey-server valkey-server

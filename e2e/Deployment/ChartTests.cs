@@ -45,6 +45,7 @@ public sealed class ChartTests
     }
 
     [HelmFact]
+    [Trait("Category", "Slow")]
     public async Task Values_thatContradictEachOther_areNamed()
     {
         (string Values, string Named)[] cases =
@@ -183,6 +184,7 @@ public sealed class ChartTests
     }
 
     [HelmFact]
+    [Trait("Category", "Slow")]
     public async Task BackupJob_hasItsServiceAccount_andKeysThatAreNoVariableNamesBecomeArguments()
     {
         var chart = await Chart.RenderAsync(

@@ -5,6 +5,7 @@ namespace Quorate.EndToEnd.Deployment;
 
 /// <summary>A gateway under <c>/quorate</c> behind a real nginx, which runs deploy/nginx/quorate.conf with other ports and certificates.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class NginxTests(Chromium browser, NginxTests.Proxied proxied) : IClassFixture<NginxTests.Proxied>
 {
     /// <summary>The addresses in a page that lead to this host, but not under the sub-path.</summary>

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 
 namespace Quorate.Byzantine.Tests;
 
-[Trait("Category", "Slow")]
 public sealed class ClusterTests
 {
     [Fact]
@@ -25,6 +24,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Four_members_survive_one_failure_and_report_the_second()
     {
         await using var cluster = await TestCluster.StartAsync();
@@ -45,6 +45,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_restart_of_all_members_keeps_the_writes_before_and_after_a_snapshot()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
@@ -59,6 +60,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Members_that_lost_their_last_blocks_fetch_them_and_do_not_sign_twice()
     {
         await using var cluster = await TestCluster.StartAsync();
@@ -95,6 +97,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Restarts_under_load_lose_no_acknowledged_write_and_cause_no_double_signing()
     {
         await using var cluster = await TestCluster.StartAsync(SnapshotEvery(32 << 10));
@@ -153,6 +156,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_idle_cluster_trims_its_blocks()
     {
         await using var cluster = await TestCluster.StartAsync(SnapshotEvery(8 << 10));
@@ -163,6 +167,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_key_without_its_signing_record_follows_but_does_not_vote_until_it_is_replaced()
     {
         await using var cluster = await TestCluster.StartAsync();

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 
 namespace Quorate.Byzantine.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class DistanceTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly string Large = new('x', 900_000);

@@ -118,6 +118,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Stopping_the_first_member_keeps_its_api_and_a_stopped_member_returns()
     {
         await _local.StopAsync("m1");

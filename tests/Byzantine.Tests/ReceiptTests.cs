@@ -36,6 +36,7 @@ public sealed class ReceiptTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_receipt_of_a_wait_that_timed_out_omits_the_holders()
     {
         await using var cluster = await TestCluster.StartAsync();
@@ -50,6 +51,7 @@ public sealed class ReceiptTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Receipts_outlast_a_restart_and_end_with_their_blocks()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);

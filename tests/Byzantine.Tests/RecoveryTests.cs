@@ -1,5 +1,6 @@
 namespace Quorate.Byzantine.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class RecoveryTests : IDisposable
 {
     private readonly TempDirectory _directory = new();

@@ -35,6 +35,7 @@ public sealed class StakeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_bond_changes_the_weights_of_consensus_and_outlasts_a_restart_from_a_snapshot()
     {
         Assert.Equal(new StakeResult.Changed("m1", 6300, 0, 1649), await RunAsync(new StakeBond(5000)));

@@ -61,6 +61,7 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Elector_WhoseFirstGatewayIsFrozen_LeadsThroughTheSecond()
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);

@@ -30,6 +30,7 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Patience_BeginsWithTheFirstFailure()
     {
         var network = new FakeNetwork(Fault.Late);

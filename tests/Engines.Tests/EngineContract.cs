@@ -75,6 +75,7 @@ public abstract class EngineContract : LogContract
     }
 }
 
+[Trait("Category", "Slow")]
 public sealed class MemoryLogTests : EngineContract
 {
     private readonly FakeEngine _engine = new();

@@ -1,5 +1,6 @@
 namespace Quorate.Engines.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class EtcdLogTests : EngineContract
 {
     private LocalEtcd _etcd = null!;

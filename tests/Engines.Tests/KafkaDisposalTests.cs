@@ -3,6 +3,7 @@ using Quorate.Engines.Connections;
 
 namespace Quorate.Engines.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class KafkaDisposalTests
 {
     [Fact]

@@ -1,5 +1,6 @@
 namespace Quorate.Engines.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class KafkaLogTests : EngineContract, IDisposable
 {
     private readonly MockKafka _kafka = MockKafka.Stoppable();
@@ -35,7 +36,6 @@ public sealed class KafkaLogTests : EngineContract, IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Log_WithASilentLeader_IsNeitherEmptyNorLost()
     {
         _kafka.Elect("quorate", 0, 2);
@@ -53,7 +53,6 @@ public sealed class KafkaLogTests : EngineContract, IDisposable
     [Theory]
     [InlineData("quorate")]
     [InlineData("missing")]
-    [Trait("Category", "Slow")]
     public async Task Prepare_ThatTimesOut_FailsInsteadOfGivingAdvice(string topic)
     {
         using var engine = new KafkaEngine(ConnectionString.Parse($"kafka://{_kafka.Hosts}/{topic}"));

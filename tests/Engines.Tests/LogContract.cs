@@ -97,6 +97,7 @@ public abstract class LogContract : IAsyncLifetime
     protected abstract Task OutageAsync(Func<Task> meanwhile);
 }
 
+[Trait("Category", "Slow")]
 public sealed class OwnNodesTests : LogContract, IDisposable
 {
     private readonly TestCluster _nodes = new();

@@ -15,6 +15,7 @@ public sealed class SequencingSimulation
     private const int EndMs = 200_000;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Seeds_WithFaults_KeepEveryInvariant() => Assert.All(Enumerable.Range(1, 30), seed => Run(seed, faults: 0.02));
 
     [Fact]

@@ -136,6 +136,7 @@ public abstract class Scenarios(Application application) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Worker_RenewsWhileItWorks_AndGivesBackWhenStopped()
     {
         await Client.PutWorkflowAsync("slow", new([new("a", MaxAttempts: 1)]));
@@ -159,6 +160,7 @@ public abstract class Scenarios(Application application) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Consumer_WorksInTheSendersTrace_Acks_Extends_AndGivesBackWhenStopped()
     {
         await Client.PutQueueAsync("mail", new(MaxDeliveries: 1));
@@ -184,6 +186,7 @@ public abstract class Scenarios(Application application) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Events_ReachWhoSubscribedBefore_InTheirScope_AsRouted()
     {
         var (bus, state) = (Get<IClusterEventBus>(), Get<IStateSynchronizer>());
@@ -206,6 +209,7 @@ public abstract class Scenarios(Application application) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Nodes_AreFound_UntilTheyLeaveOrAreTakenOffline()
     {
         var nodes = Get<INodeManager>();
@@ -225,6 +229,7 @@ public abstract class Scenarios(Application application) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Client_HasTheOtherPrimitivesToo()
     {
         await Client.CreateCollectionAsync("orders");

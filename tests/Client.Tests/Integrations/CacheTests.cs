@@ -119,6 +119,7 @@ public sealed class CacheTests : Replicas
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Replica_ThatIsCutOff_ComputesItself_AndForgetsWhenItIsBack()
     {
         var isCut = true;

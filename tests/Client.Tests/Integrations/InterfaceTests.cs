@@ -44,6 +44,7 @@ public sealed class InterfaceTests : Replicas
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Lock_TimesOut_IsCancelled_IsLost_AndPassesOn()
     {
         var locks = new QuorateLockProvider(Client, TimeSpan.FromSeconds(5));

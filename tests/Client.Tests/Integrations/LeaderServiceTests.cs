@@ -10,6 +10,7 @@ public sealed class LeaderServiceTests : Replicas
     private readonly ConcurrentQueue<string> _story = new();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Leader_ThatIsCutOff_StopsBeforeTheNextBegins_AndStandsAgain()
     {
         var isCut = false;
@@ -42,6 +43,7 @@ public sealed class LeaderServiceTests : Replicas
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Work_ThatFails_BeginsAgainInANewTerm()
     {
         var terms = 0;

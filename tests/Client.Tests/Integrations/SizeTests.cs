@@ -14,6 +14,7 @@ public sealed class SizeTests : Replicas
     private static readonly string Unlisted = new('x', 5000);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Discover_FindsMoreThanAPageOfInstances_AndOneThatIsTooLargeToBeListed()
     {
         var nodes = new NodeManager(Client);
@@ -27,6 +28,7 @@ public sealed class SizeTests : Replicas
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ListLocks_FindsMoreThanAPage()
     {
         var names = Enumerable.Range(0, MoreThanAPage).Select(number => $"{number:D4}").ToList();
@@ -49,6 +51,7 @@ public sealed class SizeTests : Replicas
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Subscription_DeliversMoreEventsThanItBuffers_InOrder()
     {
         const int MoreThanTheBuffer = 300;

@@ -15,12 +15,14 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
     [InlineData(Part)]
     [InlineData(Part + 1)]
     [InlineData(2 * Part)]
+    [Trait("Category", "Slow")]
     public Task Upload_WithoutProgress_StoresEveryPart(int size) => UploadAsync(Client, size);
 
     [Theory]
     [InlineData(0)]
     [InlineData(Part)]
     [InlineData(Part + 1)]
+    [Trait("Category", "Slow")]
     public async Task PutAndReplace_OfAStreamThatCannotSeek_StoreAllOfIt(int size)
     {
         var content = RandomNumberGenerator.GetBytes(size);
@@ -35,6 +37,7 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Upload_ThatAnotherOneReplaces_FailsAndLeavesTheOtherIntact()
     {
         var slow = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
@@ -52,6 +55,7 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Upload_InTheApplicationsProcess_StoresEveryPart()
     {
         using var data = new TempDirectory();
@@ -61,6 +65,7 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Upload_WithFailover_ReportsEachPart_AndKeepsTheContentType()
     {
         using var http = QuorateConnection.Parse(Gateway.Address.ToString()).CreateHttpClient();
@@ -88,6 +93,7 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Upload_OfAStreamThatEndsEarly_CanBeInspectedAndAborted_AndLeavesTheOldBlob()
     {
         await Client.PutBlobAsync(Name, new MemoryStream([7]));

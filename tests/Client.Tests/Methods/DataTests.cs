@@ -50,6 +50,7 @@ public sealed class DataTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Procedure_WritesOnEachCall_ButNotOnADryRunOrARetry()
     {
         await Client.PutProcedureAsync(Name, new(Increment.Replace("NAME", Name)));

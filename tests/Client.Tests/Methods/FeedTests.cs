@@ -1,5 +1,6 @@
 namespace Quorate.Client.Tests.Methods;
 
+[Trait("Category", "Slow")]
 public sealed class FeedTests(MethodGateway shared) : MethodTestBase(shared)
 {
     [Fact]

@@ -128,6 +128,7 @@ public sealed class ListTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public Task Procedures() => CheckAsync(
         name => Client.PutProcedureAsync(name, new("function run() {}")),
         () => Client.ListProceduresAsync(),

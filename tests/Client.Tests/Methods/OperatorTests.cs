@@ -18,7 +18,6 @@ public sealed class OperatorTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Member_IsListedFromItsAdditionToItsRemoval()
     {
         await Client.AddMemberAsync(new("n4"));
@@ -74,6 +73,7 @@ public sealed class OperatorTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Lock_ThatWasHeldAndForced_IsInThePast_TheTimeline_AndTheChanges()
     {
         await Client.AcquireLockAsync(Name, new("worker", TtlMs: 600_000));

@@ -24,7 +24,6 @@ public sealed class TwoRegions : IAsyncLifetime
     }
 }
 
-[Trait("Category", "Slow")]
 public sealed class RegionTests(TwoRegions regions) : IClassFixture<TwoRegions>
 {
     /// <summary>The gateway moves 1,000 changes or deletions with one log entry.</summary>
@@ -39,6 +38,7 @@ public sealed class RegionTests(TwoRegions regions) : IClassFixture<TwoRegions>
     [Theory]
     [InlineData(DeletionGuardActions.Release)]
     [InlineData(DeletionGuardActions.Refuse)]
+    [Trait("Category", "Slow")]
     public async Task MassDeletion_IsHeld_UntilAnOperatorDecides(string action)
     {
         // The guard lets half of a collection pass.
@@ -60,6 +60,7 @@ public sealed class RegionTests(TwoRegions regions) : IClassFixture<TwoRegions>
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ParkedChanges_ReachTheOtherRegion_AfterARetry()
     {
         await CreateAsync();

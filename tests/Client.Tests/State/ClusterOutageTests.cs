@@ -15,6 +15,7 @@ public sealed class ClusterOutageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Requests_NoQuorum_FailAndLockIsNotGranted()
     {
         await using var cluster = await ClusterFixture.StartAsync();

@@ -13,12 +13,15 @@ public sealed class RedisCompatibilityTests
     private static readonly JsonElement One = JsonElement.Parse("1");
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task Backend_OnARedisCluster_ServesValuesMessagesAndLocksOfAnyName() => ClusterAsync(RedisServer.Program);
 
     [ValkeyFact]
+    [Trait("Category", "Slow")]
     public Task Backend_OnAValkeyCluster_ServesValuesMessagesAndLocksOfAnyName() => ClusterAsync(RedisServer.Valkey);
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Backend_ThatConnectsToAClusterLate_WaitsForItsTopology()
     {
         var servers = await RedisServer.StartClusterAsync(RedisServer.Program);

@@ -24,6 +24,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Requests_RedisHangs_FailInTimeAndSucceedAfterwards()
     {
         await using var backend = await ConnectAsync();
@@ -55,6 +56,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Redis_LostEverything_VersionsAndTokensGoOnGrowing()
     {
         await using var backend = await ConnectAsync();
@@ -73,6 +75,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Sync_RedisRestarts_FollowsTheLossAndWhatIsWrittenNext()
     {
         await using var backend = await ConnectAsync();
@@ -88,6 +91,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Sync_RedisRestarts_HearsMessagesAgain()
     {
         await using var backend = await ConnectAsync();
@@ -107,6 +111,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Sync_RedisHangs_KeepsTheValueAndSaysHowOldItIs()
     {
         await using var backend = await ConnectAsync();
@@ -124,6 +129,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Leader_RedisHangs_StepsDownBeforeAnybodyElseCanLead()
     {
         var options = new LeaderElectorOptions { Ttl = TimeSpan.FromSeconds(1), RetryInterval = TimeSpan.FromMilliseconds(20) };
@@ -151,6 +157,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Redis_NotThereAtFirst_IsFoundWhenItComes()
     {
         _redis!.Kill();

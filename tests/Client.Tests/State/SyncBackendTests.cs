@@ -6,7 +6,6 @@ namespace Quorate.Client.Tests;
 
 /// <summary>What <see cref="ISyncBackend"/> promises, kept by each of them. Two processes are two backends over the same servers.</summary>
 [Collection(BackendCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class SyncBackendTests(BackendServers servers)
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(10);

@@ -21,6 +21,7 @@ public sealed class CowTreeProperties
         select (kind, key, value);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Tree_AnySequenceOfChanges_EqualsSortedDictionary() =>
         Properties.Hold(Steps.ListOf(2000), steps => Compare(steps), times: 40);
 

@@ -15,6 +15,7 @@ using static Quorate.Core.Tests.Consortium.MemberLog;
 
 namespace Quorate.Core.Tests.Consortium;
 
+[Trait("Category", "Slow")]
 public sealed class HostileCommandProperties
 {
     private const int Steps = 3000;

@@ -180,6 +180,7 @@ public sealed class HostileMemberTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void CommandsWithChangedBytes_NeverThrow_AndLeaveAStateThatCanBeRestored()
     {
         for (var seed = 0; seed < 2 * Properties.Factor; seed++)

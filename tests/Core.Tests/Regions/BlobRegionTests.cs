@@ -12,7 +12,6 @@ using Quorate.Core.Tests.StateMachine;
 namespace Quorate.Core.Tests.Regions;
 
 /// <summary>Blobs between regions: the same everywhere once every manifest and every chunk has come, and visible nowhere before.</summary>
-[Trait("Category", "Slow")]
 public sealed class BlobRegionTests
 {
     private static readonly string[] Ids = ["ap", "eu", "us"];
@@ -175,6 +174,7 @@ public sealed class BlobRegionTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Regions_AnyOrderAndAnyDuplicates_HoldTheSameBlobs() => Properties.Hold(
         (from region in Gen.Choose(0, 2) from act in Gen.Choose(0, 11) from a in Gen.Choose(0, 1000) select (region, act, a)).ListOf(),
         script =>

@@ -9,6 +9,7 @@ namespace Quorate.Core.Tests.Regions;
 /// Regions that fork are cut off from each other, write to whatever documents they see, and are healed, round after round. A value is there until somebody
 /// who saw it wrote over it or deleted it: afterwards the documents are those values, each once, and the same everywhere.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class ForkProperties
 {
     private static readonly string[] Ids = ["ap", "eu", "us"];

@@ -109,6 +109,7 @@ public sealed class OutboxTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Outbox_AnyWorkload_LosesNothingAndSurvivesASnapshot()
     {
         var script =

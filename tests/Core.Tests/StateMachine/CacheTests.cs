@@ -14,6 +14,7 @@ public sealed class CacheTests
     private const int Large = 1 << 20;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Cache_AnyWorkload_EqualsPlainDictionary() =>
         Properties.Hold(Scripts.Cache, script =>
         {
@@ -49,6 +50,7 @@ public sealed class CacheTests
         }, times: 200);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Cache_UnderPressure_KeepsTheNewestValuesAndCountsThem()
     {
         var values = new byte[CacheTable.MaxValueBytes];
@@ -104,6 +106,7 @@ public sealed class CacheTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Snapshot_WithSpilledKeys_GoesOnLikeTheOriginal()
     {
         var original = Filled();
@@ -121,6 +124,7 @@ public sealed class CacheTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Put_BeyondTheKeys_OldestIsForgotten()
     {
         var replica = new Replica();

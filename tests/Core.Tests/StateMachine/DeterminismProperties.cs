@@ -7,6 +7,7 @@ namespace Quorate.Core.Tests.StateMachine;
 public sealed class DeterminismProperties
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Apply_SameLogOnTwoReplicas_GivesSameHashResultsAndEventsAtEachIndex() =>
         Properties.Hold(Scripts.Everything, script =>
         {
@@ -30,6 +31,7 @@ public sealed class DeterminismProperties
         }, times: 40);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Freeze_WhileApplyingGoesOn_KeepsItsHash() =>
         Properties.Hold(Scripts.Everything, script =>
         {

@@ -6,7 +6,6 @@ using Quorate.Core.Tests.StateMachine.Formats;
 namespace Quorate.Core.Tests.StateMachine;
 
 /// <summary>Every command that there is, with arguments that nobody thought about: a new one takes part by being there.</summary>
-[Trait("Category", "Slow")]
 public sealed class EveryCommandTests
 {
     private const int Rounds = 6;
@@ -33,6 +32,7 @@ public sealed class EveryCommandTests
 
     /// <summary>A table that was hardly used leaves records out of a snapshot: what the first command changed, and later answers show, must not be among them.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public void Apply_AsTheFirstCommand_IsNotForgottenBySnapshots()
     {
         // What a follower loads is in no snapshot, and it takes none meanwhile.

@@ -62,6 +62,7 @@ public sealed class KvHistoryProperties
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void History_BeyondItsBytes_ForgetsTheSameOnARestoredReplica()
     {
         var replica = new Replica();

@@ -14,6 +14,7 @@ public sealed class KvPageTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Slow")]
     public void Table_RandomWritesOfThousandsOfKeys_EqualsSortedDictionary(int seed)
     {
         var (random, replica) = (new Random(seed), new Replica());
@@ -124,6 +125,7 @@ public sealed class KvPageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void History_WhilePagesAreEvicted_KeepsRevisionsAndFrozenStates()
     {
         const int keys = 200;
@@ -152,6 +154,7 @@ public sealed class KvPageTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Category", "Slow")]
     public void Overwrite_WithOverlappingViews_ChangesNoOpenViewOrHandle(int seed)
     {
         var (random, replica, reference) = (new Random(seed), new Replica(), new Replica());

@@ -8,6 +8,7 @@ namespace Quorate.Core.Tests.StateMachine;
 public sealed class LockProperties
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void LocksTogether_AnyWorkload_AreHeldAllOrNoneAndWaitedForInAll()
     {
         var asked = new Dictionary<long, (IReadOnlyList<LockPart> Parts, string Owner)>();
@@ -39,6 +40,7 @@ public sealed class LockProperties
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Locks_AnyWorkload_TokensOfExclusiveGrantsStrictlyIncrease()
     {
         var newest = new Dictionary<string, long>();
@@ -105,6 +107,7 @@ public sealed class LockProperties
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Locks_AnyWorkload_AreServedInOrder() => Judge((replica, before, _) =>
     {
         foreach (var (name, old) in before)
@@ -124,6 +127,7 @@ public sealed class LockProperties
     });
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Locks_AnyWorkload_RefuseExactlyTheRequestsThatGetStuck() => Judge((replica, before, taken) =>
     {
         var locks = replica.State.Locks.Range("").ToList();
@@ -145,6 +149,7 @@ public sealed class LockProperties
     });
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Locks_TheWorkloads_ReachWhatTheyAreFor()
     {
         var kinds = new HashSet<Type>();

@@ -30,6 +30,7 @@ public sealed class ReplicaProperties
         });
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Log_AnyWorkload_HasNoGapsAndKeepsWhatFollowersNeed() =>
         Properties.Hold(Scripts.Documents, script =>
         {

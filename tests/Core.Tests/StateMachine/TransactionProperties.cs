@@ -15,6 +15,7 @@ namespace Quorate.Core.Tests.StateMachine;
 public sealed class TransactionProperties
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Transaction_AnyWorkload_IsTheBatchOfOneBranchOrNothing()
     {
         var refusals = new SortedSet<string>(StringComparer.Ordinal);

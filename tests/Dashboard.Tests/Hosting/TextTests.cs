@@ -82,6 +82,7 @@ public partial class TextTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Languages_Keys_AreAllUsed()
     {
         var all = string.Concat(Sources());

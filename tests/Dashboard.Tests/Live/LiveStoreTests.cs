@@ -52,6 +52,7 @@ public class LiveStoreTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Apply_EndlessSamples_KeepsAnHourInLittleRoom()
     {
         Apply(Topics.Metrics, 1, LiveKinds.Snapshot, new MetricsPayload([Examples.Sample(5000)]));

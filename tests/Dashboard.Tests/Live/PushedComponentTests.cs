@@ -11,6 +11,7 @@ public class PushedComponentTests : ConsoleContext
     private static readonly SystemView Events = KafkaExamples.Kafka();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task FollowedSystem_IsReadAfterItsOwnPoll_AndNeitherAfterAnotherPollNorEverySecond()
     {
         Live.Start();
@@ -28,6 +29,7 @@ public class PushedComponentTests : ConsoleContext
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void FollowedSystem_ThatNoRegionReports_IsPolled()
     {
         var probe = Open<Probe>("/");

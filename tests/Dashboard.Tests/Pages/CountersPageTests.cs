@@ -35,6 +35,7 @@ public class CountersPageTests : ConsoleContext
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Headline_CountsAllWhateverIsFiltered_AndSaysNothingThatCannotBeReadAnyMore()
     {
         Gateway.List(Routes.Counters, () => (CounterView[])[new("seats", 7, 12, At), new("tickets", -1, 13, At)]);

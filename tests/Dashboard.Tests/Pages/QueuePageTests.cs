@@ -54,6 +54,7 @@ public class QueuePageTests : ConsoleContext
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Page_WhileReadsFail_ShowsTheError_AndDoesNotDiagnoseTheLastValues()
     {
         ShowCluster(Examples.Cluster());

@@ -24,6 +24,7 @@ public class SessionsPageTests : ConsoleContext
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Sessions_OfAllRegions_AreClosedWhereTheyAreAndNameTheRegionThatIsMissing()
     {
         ShowRegions();

@@ -19,6 +19,7 @@ public class TopologyPageTests : ConsoleContext
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void GraphAndPanel_OfARespondingNodeWithAnAlert_ShowTheEvaluatedState()
     {
         var page = Show(Examples.Cluster());

@@ -21,7 +21,6 @@ namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>How long tokens, links, certificates and the word of another region are good, and for whom.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class CredentialTests(GuardedFixture gateways)
 {
     private string Data => GatewayConfiguration.DataDirectory(gateways.Plain.Service<IConfiguration>());
@@ -75,6 +74,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
     public void FirstToken_IsForItsOwnerAlone(string file) => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(Data, file)));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Addresses_WithHttps_AreEncryptedBesideOneForHttp2Too()
     {
         var (own, urls) = (Certify("beside"), Array.ConvertAll(FreePort.Next(2), port => $"https://127.0.0.1:{port}"));
@@ -97,6 +97,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Certificate_ThatCameWithoutItsKey_IsLogged_AndTheOneInUseStillEnds()
     {
         var (own, log) = (Certify("half"), new Errors());

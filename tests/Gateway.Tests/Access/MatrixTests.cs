@@ -13,7 +13,6 @@ namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>Each role asks everything that is declared. What comes of it is the table in the manual, so that nothing is added or opened unseen.</summary>
 [Collection(nameof(PermissionCluster))]
-[Trait("Category", "Slow")]
 public sealed class MatrixTests(PermissionCluster cluster)
 {
     /// <summary>Every name in a request is "1": the first of these developers owns it, the second does not.</summary>
@@ -33,6 +32,7 @@ public sealed class MatrixTests(PermissionCluster cluster)
     };
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task GeneratedMatrix_OfEachRouteTopicAndPartOfATransaction_IsCurrent()
     {
         using var http = new HttpClient { BaseAddress = cluster.Gateway.Address };

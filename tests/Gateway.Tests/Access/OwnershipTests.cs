@@ -91,6 +91,7 @@ public sealed class OwnershipTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Upload_OfSomebodyElse_IsNeitherContinuedNorGivenUp()
     {
         AssertForbidden(await PartAsync(_alice, 0), allowed: true);

@@ -33,6 +33,7 @@ public sealed class ProviderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Person_OfAProvider_HasTheRolesOfHisGroups()
     {
         await _provider.StartAsync();
@@ -56,6 +57,7 @@ public sealed class ProviderTests : IAsyncLifetime
 
     /// <summary>The browser is known by the proxy: its cookie is for https alone, and so is the address to which the provider sends it.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Callback_BehindAProxy_LeavesASecureCookieAndCountsFailures()
     {
         await _provider.StartAsync();

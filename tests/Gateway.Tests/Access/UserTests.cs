@@ -14,7 +14,6 @@ using Quorate.Node.Access;
 namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>People with an account here. The end-to-end tests have a real browser.</summary>
-[Trait("Category", "Slow")]
 public sealed class UserTests : IAsyncLifetime
 {
     private const string Password = "correct horse battery";
@@ -38,6 +37,7 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Invited_ChoosesAPasswordOnceAndSignsInWithIt()
     {
         var invitation = await _admin.InviteAsync("ada");
@@ -67,6 +67,7 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Passkey_OfSomebodyInvited_LetsHimInWithoutAQuorumAndNobodyElse()
     {
         var site = new UriBuilder(_cluster.Address) { Host = "localhost" }.Uri.GetLeftPart(UriPartial.Authority);
@@ -109,6 +110,7 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Password_WrongTooOften_IsNotLookedAtAnyMore_EvenWithoutAQuorum()
     {
         await ChooseAsync("ada");
@@ -147,6 +149,7 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Password_ReplacedWhileItIsLookedAt_LetsNobodyIn()
     {
         await ChooseAsync("ada");
@@ -176,6 +179,7 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Password_FromWhereTooManyFailed_IsNotLookedAt()
     {
         await ChooseAsync("ada");
@@ -191,6 +195,7 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Credentials_OfWhoeverShowedAToken_AreChosenOnlyByWhoMayIssueTokens()
     {
         var viewer = Browser();

@@ -13,7 +13,6 @@ namespace Quorate.Gateway.Tests.Alerts;
 
 /// <summary>Who is told, and how often.</summary>
 [Collection(nameof(Databases))]
-[Trait("Category", "Slow")]
 public sealed class AlertTests(Databases databases) : IDisposable
 {
     private const string AnyKey = """{"severity":"critical","advice":"Delete it.","expression":"quorate_keys > 0"}""";
@@ -59,6 +58,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
     }
 
     [PostgresFact]
+    [Trait("Category", "Slow")]
     public async Task NoQuorum_IsToldWithoutOne_ByOneOfTwoGateways_AndItsMeasurementsArriveAfterwards()
     {
         string[] settings = [Hook, "--Archive:IntervalMs=500", $"--ConnectionStrings:Archive={await databases.CreateAsync()}"];
@@ -96,6 +96,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Alert_ThatIsSilenced_IsToldWhenTheSilenceEnds_InTheFormOfEachChannel()
     {
         using var smtp = new TcpListener(IPAddress.Loopback, 0);

@@ -7,6 +7,7 @@ using static Quorate.Gateway.Tests.Archive.HistoryTests;
 
 namespace Quorate.Gateway.Tests.Alerts;
 
+[Trait("Category", "Slow")]
 public sealed class AlertmanagerTests
 {
     private const string Always = """{"severity":"critical","advice":"None.","expression":"quorate_keys >= 0"}""";

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Quorate.Gateway.Tests.Alerts;
 
 /// <summary>The Prometheus rules for failures that a gateway cannot report itself.</summary>
+[Trait("Category", "Slow")]
 public sealed class AvailabilityRulesTests
 {
     /// <summary>The end of <c>rules.yml</c>.</summary>

@@ -10,6 +10,7 @@ using Quorate.Gateway.Notifications;
 namespace Quorate.Gateway.Tests.Alerts;
 
 /// <summary>Channels that are added through the API, and the grouping of notifications.</summary>
+[Trait("Category", "Slow")]
 public sealed class ChannelTests : IDisposable
 {
     private readonly Receiver _receiver = new();
@@ -48,7 +49,6 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task LostQuorum_InAnotherRegion_IsOneMessageThatNamesTheNodes_WhileAWebhookGetsEachAlert()
     {
         await using var cluster = await ClusterFixture.StartAsync(

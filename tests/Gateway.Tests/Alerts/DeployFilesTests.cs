@@ -67,10 +67,12 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
     }
 
     [ServerFact("promtool")]
+    [Trait("Category", "Slow")]
     public Task Dashboards_HaveValidQueries() => AssertInPromtoolAsync(
         "dashboards", new { promql_expr_test = GrafanaDashboards.Expressions.Select(expr => new { expr, eval_time = "0m" }) });
 
     [ServerFact("promtool")]
+    [Trait("Category", "Slow")]
     public Task Alerts_OfTwoGateways_NameEachObjectOnce_AndLinkToTheRunbook()
     {
         var rule = ProblemKindInfo.Of(ProblemKinds.ReaderStuck);
@@ -101,6 +103,7 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
     }
 
     [ServerFact("promtool")]
+    [Trait("Category", "Slow")]
     public Task CustomRule_Fires_WithItsNameAndObject_ForTheMetricsRole()
     {
         var problem = ProblemSeriesTests.Problem(
@@ -124,6 +127,7 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
 
     /// <summary>The series are those of a real scrape; each is 0 in the first minute and 1 in the second.</summary>
     [ServerFact("promtool")]
+    [Trait("Category", "Slow")]
     public async Task Rules_OverTheSeriesOfAScrape_FireInPromtool()
     {
         using var http = new HttpClient { BaseAddress = cluster.Address };

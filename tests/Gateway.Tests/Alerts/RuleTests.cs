@@ -90,6 +90,7 @@ public sealed class RuleTests(ClusterFixture shared)
     }
 
     [ServerFact("redis-server")]
+    [Trait("Category", "Slow")]
     public async Task RedisListBeyondTheLargest100_IsEvaluated()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -9,12 +9,12 @@ using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Tests.Anchoring;
 
-[Trait("Category", "Slow")]
 public sealed class AnchoringTests
 {
     private const string Credential = "t0psecret";
 
     [OptionalToolFact("anvil")]
+    [Trait("Category", "Slow")]
     public async Task Failures_AreProblemsThatClear_AndOnlyMinedAnchorsVerify()
     {
         await using var anvil = new Anvil();
@@ -56,6 +56,7 @@ public sealed class AnchoringTests
     }
 
     [OptionalToolFact("anvil")]
+    [Trait("Category", "Slow")]
     public async Task RewrittenHistory_IsNoticed_EvenIfItIsAnchoredAgain()
     {
         await using var anvil = new Anvil();
@@ -92,6 +93,7 @@ public sealed class AnchoringTests
     }
 
     [OptionalToolFact("anvil")]
+    [Trait("Category", "Slow")]
     public async Task EndpointThatOmitsLogs_DoesNotCauseASecondAnchorForTheSameBlocks()
     {
         await using var anvil = new Anvil();
@@ -116,6 +118,7 @@ public sealed class AnchoringTests
     }
 
     [OptionalToolFact("anvil")]
+    [Trait("Category", "Slow")]
     public async Task EndpointWithLimitedRangesAndStaleLogs_AcrossARestart_YieldsAnchorsThatVerify()
     {
         await using var anvil = new Anvil();
@@ -155,6 +158,7 @@ public sealed class AnchoringTests
     }
 
     [OptionalToolFact("anvil")]
+    [Trait("Category", "Slow")]
     public async Task FeeCeiling_IsShownAndKept_AndAStuckPriceRisesUpToIt()
     {
         await using var anvil = new Anvil();
@@ -189,6 +193,7 @@ public sealed class AnchoringTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task HangingChain_BlocksNeitherWritesNorShutdown_AndProofsAreServed()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);

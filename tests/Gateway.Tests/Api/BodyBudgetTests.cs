@@ -7,7 +7,6 @@ namespace Quorate.Gateway.Tests.Api;
 
 /// <summary>Bodies that come slowly, or wait long after they came, leave room for the others.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class BodyBudgetTests(ClusterFixture cluster)
 {
     private const int Large = 1_000_000;
@@ -49,6 +48,7 @@ public sealed class BodyBudgetTests(ClusterFixture cluster)
 
     /// <summary>Faster than the server's own limit.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Body_ThatTrickles_IsRefusedInTheEnd()
     {
         using var client = await BeginAsync();

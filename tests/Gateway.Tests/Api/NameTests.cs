@@ -119,6 +119,7 @@ public sealed partial class NameTests(ClusterFixture cluster)
     [InlineData("..")]
     [InlineData("%2E")]
     [InlineData("%2e.")]
+    [Trait("Category", "Slow")]
     public async Task Write_WithADotSegmentForANewName_IsRefusedEverywhere(string segment)
     {
         foreach (var (method, path) in Paths().Where(each => each.Path.Contains('{')))

@@ -4,10 +4,10 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Api;
 
 /// <summary>What clients see while nodes fail.</summary>
-[Trait("Category", "Slow")]
 public sealed class OutageTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Requests_WithoutQuorum_FailAfterTheTimeoutAndWorkAgainAfterwards()
     {
         await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
@@ -45,6 +45,7 @@ public sealed class OutageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Requests_WhileLeadersStopOneAfterAnother_AllSucceed()
     {
         await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
@@ -66,6 +67,7 @@ public sealed class OutageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Write_ToAnIsolatedLeader_IsCarriedOutByTheNext()
     {
         await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);
@@ -80,6 +82,7 @@ public sealed class OutageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Acquire_WaitingWhileTheLeaderStops_IsStillGranted()
     {
         await using var cluster = await ClusterFixture.StartAsync(TestTiming.ProductionElections);

@@ -5,6 +5,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Api;
 
 /// <summary>A full cluster says so, and goes on with everything that does not let it grow.</summary>
+[Trait("Category", "Slow")]
 public sealed class QuotaTests
 {
     private const int Quota = 3_000_000;

@@ -27,6 +27,7 @@ public sealed class RedirectedWriteTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Request_RedirectedToAnotherOrigin_NamesTheNewAddress()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");

@@ -23,6 +23,7 @@ public sealed class TableTests(ClusterFixture cluster)
     public Task Keys() => AssertTableAsync("expiresAt", _client.ListKeysAsync, item => item.Key, (name, rank) => _client.PutKeyAsync(name, Value, ttlMs: rank * 60_000), "key");
 
     [Fact]
+    [Trait("Category", "Slow")]
     public Task Blobs() => AssertTableAsync("size", _client.ListBlobsAsync, item => item.Id, (name, rank) => _client.PutBlobAsync(name, new MemoryStream(new byte[rank])), "id");
 
     [Fact]

@@ -20,7 +20,6 @@ namespace Quorate.Gateway.Tests.Approvals;
 
 /// <summary>A gateway where a lock is forced, and a role changed, only when two people want it.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
 {
     private QuorateClient _anna = null!;
@@ -65,6 +64,7 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
 
     /// <summary>The state still has it, as it does when the cluster stood still meanwhile.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Approval_EndsAfterFifteenMinutesOfTheWallClock()
     {
         var clock = new SettableClock { Now = DateTimeOffset.UtcNow };

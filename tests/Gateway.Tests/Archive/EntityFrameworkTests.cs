@@ -86,7 +86,6 @@ public sealed class EntityFrameworkTests(Databases databases)
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task DefaultGateway_UsesItsArchiveWithoutLoadingEfCore()
     {
         await using var gateway = await AllInOneProcess.StartAsync();

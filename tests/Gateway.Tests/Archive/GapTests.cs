@@ -12,7 +12,6 @@ namespace Quorate.Gateway.Tests.Archive;
 
 /// <summary>Time that was not recorded is reported as a gap.</summary>
 [Collection(nameof(Databases))]
-[Trait("Category", "Slow")]
 public sealed class GapTests(Databases databases) : IDisposable
 {
     private static readonly DateTimeOffset Noon = new(2026, 3, 4, 12, 0, 0, TimeSpan.Zero);
@@ -39,6 +38,7 @@ public sealed class GapTests(Databases databases) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Term_BeforeARestart_EndsWhenItsLeaderWasLastSeen()
     {
         // With several nodes, an election just before the restart would begin a term that the gateway has not seen yet.

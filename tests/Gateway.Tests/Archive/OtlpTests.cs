@@ -4,6 +4,7 @@ namespace Quorate.Gateway.Tests.Archive;
 
 /// <summary>An exporter receives the spans of every gateway in the process, so no other test may run concurrently.</summary>
 [Collection(Processes.Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class OtlpTests
 {
     [Fact]

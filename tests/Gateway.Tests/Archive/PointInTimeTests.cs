@@ -13,6 +13,7 @@ public sealed class PointInTimeTests
     private const string Quickly = "--Archive:IntervalMs=100";
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Rows_OfEveryRegionAndSystem_KeepTheirStates_AfterARestart_AsFarAsTheCallerMayReadThem()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -7,7 +7,6 @@ namespace Quorate.Gateway.Tests.Audit;
 
 /// <summary>Actions on attached systems, which write no log entry of their own.</summary>
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class ActionRecordTests(GuardedFixture gateways)
 {
     [RedisFact]

@@ -13,7 +13,6 @@ namespace Quorate.Gateway.Tests.Audit;
 
 /// <summary>The audit log across a gateway's files, the archive and other gateways.</summary>
 [Collection(nameof(Databases))]
-[Trait("Category", "Slow")]
 public sealed class AuditListingTests(Databases databases)
 {
     private const string Roles = "access/roles";
@@ -23,6 +22,7 @@ public sealed class AuditListingTests(Databases databases)
     private static readonly DateTimeOffset Earlier = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.AddDays(-3).ToUnixTimeSeconds());
 
     [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
+    [Trait("Category", "Slow")]
     public async Task List_WithAnyPageSize_ContinuesIntoTheArchive_AndHasEachEntryOnce(string kind)
     {
         await using var cluster = await ClusterFixture.StartAsync([.. Settings, $"--ConnectionStrings:Archive={await databases.CreateAsync(kind)}"]);
@@ -69,6 +69,7 @@ public sealed class AuditListingTests(Databases databases)
     }
 
     [PostgresFact]
+    [Trait("Category", "Slow")]
     public async Task List_AtAReplacedGateway_HasTheEarlierEntries_AlsoWhenPagesAlternateBetweenGateways()
     {
         string[] settings = [.. Settings, $"--ConnectionStrings:Archive={await databases.CreateAsync()}"];
@@ -96,6 +97,7 @@ public sealed class AuditListingTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ListAndExport_WithArchivedWrites_DoNotCallTheTimeBeforeTheFilesComplete()
     {
         await using var cluster = await ClusterFixture.StartAsync([.. Settings, "--Archive:AuditWrites=true"]);
@@ -114,6 +116,7 @@ public sealed class AuditListingTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task List_ThatEndsAtAGatewayWithLaterFiles_DoesNotDenyTheListedEntries()
     {
         string[] settings = [.. Settings, "--Archive:Enabled=false"];
@@ -133,6 +136,7 @@ public sealed class AuditListingTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task List_AtARestartedGateway_HasTheEntriesOfItsDowntime()
     {
         await using var first = await ClusterFixture.StartAsync(Settings);
@@ -149,6 +153,7 @@ public sealed class AuditListingTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task List_AcrossAGapAtOneGateway_StatesTheGap_AndEndsWithoutRepeats()
     {
         string[] settings = [.. Settings, "--Archive:Enabled=false"];
@@ -209,6 +214,7 @@ public sealed class AuditListingTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task List_WithoutAnArchive_SaysWhereItEnds()
     {
         var before = DateTimeOffset.UtcNow.AddSeconds(-1);
@@ -223,6 +229,7 @@ public sealed class AuditListingTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task List_WhileTheArchiveIsUnavailable_HasTheFiles_AndSaysSo()
     {
         await using var cluster = await ClusterFixture.StartAsync([.. Settings, $"--ConnectionStrings:Archive=Host=127.0.0.1;Port={FreePort.Next()}"]);

@@ -7,7 +7,6 @@ namespace Quorate.Gateway.Tests.Cache;
 /// The measurement behind docs/adr/0008: hit rates of the local layer beside LRU, over traces that are the same in every run. Run it with
 /// <c>dotnet test tests/Gateway.Tests --filter AdmissionTests --logger "console;verbosity=detailed"</c> to see the table.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class AdmissionTests(ITestOutputHelper output)
 {
     private const int Keys = 50_000;
@@ -27,6 +26,7 @@ public sealed class AdmissionTests(ITestOutputHelper output)
     ];
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Admission_OverZipfAndScans_HitsMoreThanLru()
     {
         output.WriteLine("| trace | room | LRU | W-TinyLFU |");

@@ -6,6 +6,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Cache;
 
 /// <summary>The cache before a real Redis that is killed, restarted, paused and fed with old values: slower at most, visible, never wrong.</summary>
+[Trait("Category", "Slow")]
 public sealed class CacheRedisTests
 {
     private const int Filler = 900_000;

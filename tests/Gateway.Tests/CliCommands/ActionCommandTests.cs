@@ -13,7 +13,6 @@ namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary><c>quorate system act</c> against real gateways and a real Redis.</summary>
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {
     private const string DeleteReady = "delete-jobs sidekiq:mail --all --state ready";
@@ -115,6 +114,7 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task LongOperation_IsFollowedToItsEnd_AndSparesLaterJobs()
     {
         var redis = await AttachRedisAsync(jobs: 3);
@@ -129,6 +129,7 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Operation_ThatFailsAfterTheResponse_FailsTheCommand()
     {
         var redis = await AttachRedisAsync(jobs: 3);

@@ -4,7 +4,6 @@ namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary>Backups that fail.</summary>
 [Collection(CommandGateway.Name)]
-[Trait("Category", "Slow")]
 public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase(fixture)
 {
     private const int MiB = 1 << 20;
@@ -43,6 +42,7 @@ public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task MultipartUpload_WhosePartIsRejected_IsAborted()
     {
         var requests = new ConcurrentQueue<string>();

@@ -5,7 +5,6 @@ namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary>A command changes only what it names.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
 {
     private readonly Shell _shell = new(cluster);
@@ -108,6 +107,7 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Logins_InParallel_KeepEveryContext_AndUnknownMembers()
     {
         var file = Path.Combine(_shell.Home, "contexts.json");

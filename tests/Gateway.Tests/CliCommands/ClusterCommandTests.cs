@@ -1,10 +1,10 @@
 namespace Quorate.Gateway.Tests.CliCommands;
 
 [Collection(CommandGateway.Name)]
-[Trait("Category", "Slow")]
 public sealed class ClusterCommandTests(CommandGateway fixture) : CommandTestBase(fixture)
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Member_IsAddedAndRemoved()
     {
         await using var gateway = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
@@ -21,6 +21,7 @@ public sealed class ClusterCommandTests(CommandGateway fixture) : CommandTestBas
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Context_IsListedSelectedAndDeleted_WithItsToken()
     {
         var outcome = await Shell.RunAsync("""

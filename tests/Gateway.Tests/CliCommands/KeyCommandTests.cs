@@ -29,6 +29,7 @@ public sealed class KeyCommandTests(CommandGateway fixture) : CommandTestBase(fi
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Keys_WithoutAPrefix_AreImportedListedAndExported()
     {
         var outcome = await Shell.RunAsync("quorate kv import >&2; quorate kv export", """{"!all":[1],"~all":"z"}""");
@@ -40,6 +41,7 @@ public sealed class KeyCommandTests(CommandGateway fixture) : CommandTestBase(fi
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Keys_ExportedAndImportedUnderAnotherPrefix_ArePreviewedFirst()
     {
         (await Api.PutAsync(Routes.Key("cli-from/é"), """{"value":{"b":12345678901234567890123,"a":"😀"}}""")).Ok();
@@ -56,6 +58,7 @@ public sealed class KeyCommandTests(CommandGateway fixture) : CommandTestBase(fi
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Export_ToALinkOrPipe_WritesThroughIt()
     {
         var outcome = await Shell.RunAsync("""

@@ -23,6 +23,7 @@ public sealed class LedgerCommandTests(CommandGateway fixture) : CommandTestBase
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Link_AppliesAllTransfersOrNone()
     {
         await OutputOfAsync("ledger put linked/bank --issuer\nledger put linked/team");

@@ -5,8 +5,8 @@ namespace Quorate.Gateway.Tests.CliCommands;
 /// <summary>
 /// <c>quorate lock</c> at a gateway that fails. The stub's status 500 is one that the HTTP client does not retry.
 /// </summary>
-[Trait("Category", "Slow")]
 [Collection(CommandGateway.Name)]
+[Trait("Category", "Slow")]
 public sealed class LockOutageTests(CommandGateway fixture) : CommandTestBase(fixture)
 {
     [Fact]

@@ -5,7 +5,6 @@ namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary>A command covers every item, however many requests that takes.</summary>
 [Collection(CommandGateway.Name)]
-[Trait("Category", "Slow")]
 public sealed class PagingTests(CommandGateway fixture) : CommandTestBase(fixture)
 {
     private static readonly string[] Names =
@@ -24,6 +23,7 @@ public sealed class PagingTests(CommandGateway fixture) : CommandTestBase(fixtur
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task AccountsAndPendingTransfers_AreAllListed()
     {
         await Client.PutLedgerAccountAsync("pager", issuer: true);
@@ -46,6 +46,7 @@ public sealed class PagingTests(CommandGateway fixture) : CommandTestBase(fixtur
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task DefinitionsRunsAndTaskQueues_AreAllListed()
     {
         await ForEachNameAsync(async name =>

@@ -28,6 +28,7 @@ public sealed class ProcedureCommandTests(CommandGateway fixture) : CommandTestB
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Procedure_FromStandardInput_IsPrintedAsItWasGiven_AndCalledWithoutArguments()
     {
         const string Text = "function run(tx, args) { return [tx.add('bare/calls', 1), args]; }\n";

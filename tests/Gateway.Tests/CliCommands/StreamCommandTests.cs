@@ -4,10 +4,10 @@ namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary>Without a count, these commands print until they are interrupted.</summary>
 [Collection(CommandGateway.Name)]
-[Trait("Category", "Slow")]
 public sealed class StreamCommandTests(CommandGateway fixture) : CommandTestBase(fixture)
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Watch_OfMoreKeysThanASnapshotHolds_PrintsAllAndThenEachChange()
     {
         var keys = Enumerable.Range(0, 1001).Select(number => $"watched/{number:0000}").ToList();
@@ -42,6 +42,7 @@ public sealed class StreamCommandTests(CommandGateway fixture) : CommandTestBase
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Tail_PrintsTheEventsOfEveryTopic()
     {
         using var tail = new RunningCommand(Shell, "events tail");

@@ -4,7 +4,6 @@ namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary>The commands for an attached Redis, without their optional arguments.</summary>
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class SystemCommandTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {
     [RedisFact]
@@ -40,6 +39,7 @@ public sealed class SystemCommandTests(GuardedFixture gateways) : RedisDataTestB
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task ValuesAndMessages_ComeFromStandardInput()
     {
         var redis = await StartAsync();
@@ -56,6 +56,7 @@ public sealed class SystemCommandTests(GuardedFixture gateways) : RedisDataTestB
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Records_OfSeveralBatches_AreConsumedInOrder_AndTailed()
     {
         var redis = await StartAsync();

@@ -4,7 +4,6 @@ namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary>Input and output are exact, errors name their line, and failures have an exit code.</summary>
 [Collection(CommandGateway.Name)]
-[Trait("Category", "Slow")]
 public sealed class TextTests(CommandGateway fixture) : IDisposable
 {
     private const string Text = "é 日本 😀 \u00A0\uFFFD \\u00E9";
@@ -15,6 +14,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
     public void Dispose() => _shell.Dispose();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Values_InALatin1Locale_AreStoredAndPrintedAsUtf8()
     {
         var json = $$"""{"a":"{{Text.Replace("\\", "\\\\")}}","b":"\u001B"}""";
@@ -47,6 +47,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
     [Theory]
     [InlineData("\uFEFF1\r\n   \r\n\r\n\uFEFF{\"a\": \"😀\"}\r\n x\ry \né", "1\n{\"a\":\"😀\"}\n x\ry \né\n", 4)]
     [InlineData("1\r2\r", "1\n2\n", 2)]
+    [Trait("Category", "Slow")]
     public async Task Send_SkipsBlankLines_AndKeepsTheOthersExactly(string input, string bodies, int count)
     {
         var queue = await CreateQueueAsync();
@@ -85,6 +86,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Consume_WhenOutputOrCommandFails_ExitsWith1_AndLosesNothing()
     {
         var queue = await CreateQueueAsync("""{"maxDeliveries":1}""");

@@ -13,6 +13,7 @@ namespace Quorate.Gateway.Tests.Cluster;
 public sealed class HealthTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Ready_FollowsTheQuorum_WhileLiveStaysUp()
     {
         await using var cluster = await ClusterFixture.StartAsync();

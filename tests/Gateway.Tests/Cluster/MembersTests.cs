@@ -9,10 +9,10 @@ using Quorate.Node.Hosting;
 namespace Quorate.Gateway.Tests.Cluster;
 
 /// <summary>Nodes that come and go, as operators see it at another gateway than the one that they asked.</summary>
-[Trait("Category", "Slow")]
 public sealed class MembersTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Member_AddedRemovedAndAddedAgain_IsShownOnlyWhileItIsOne()
     {
         await using var first = await ClusterFixture.StartAsync();
@@ -33,6 +33,7 @@ public sealed class MembersTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Member_RemovedAtAnotherGateway_CanBeAddedAgainWhereItRan()
     {
         await using var first = await ClusterFixture.StartAsync();
@@ -49,6 +50,7 @@ public sealed class MembersTests
 
     /// <summary>As happens to one that is added again, between its start and its entry in the log.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task EmbeddedMember_WhoseLinkWasDropped_IsReachedAgain()
     {
         await using var cluster = await ClusterFixture.StartAsync();
@@ -60,6 +62,7 @@ public sealed class MembersTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Remove_TheLastVoter_HasOneReasonAgainstIt()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
@@ -71,6 +74,7 @@ public sealed class MembersTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Add_AtTheAddressOfAnother_IsRefused()
     {
         await using var cluster = await ClusterFixture.StartAsync();

@@ -5,6 +5,7 @@ using Quorate.Gateway.Cluster;
 namespace Quorate.Gateway.Tests.Cluster;
 
 [Collection(ClusterCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class MemoryExhaustionTests(ClusterFixture cluster)
 {
     [Fact]

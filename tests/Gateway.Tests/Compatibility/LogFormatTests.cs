@@ -3,7 +3,6 @@ using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
-[Trait("Category", "Slow")]
 public sealed class LogFormatTests
 {
     private const string Roles = """{"roles":["admin"]}""";

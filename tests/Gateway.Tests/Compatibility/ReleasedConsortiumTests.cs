@@ -8,7 +8,6 @@ namespace Quorate.Gateway.Tests.Compatibility;
 /// Today's members continue the chains that a release wrote. Each header commits to the results of the previous block, so a rule that changes within a
 /// released log format makes a member diverge here. tests/Node.Tests/Golden/writer/consortium.py shows what the data contains.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class ReleasedConsortiumTests
 {
     private const string Api = "/api/v1";

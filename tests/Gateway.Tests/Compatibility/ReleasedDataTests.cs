@@ -15,7 +15,6 @@ namespace Quorate.Gateway.Tests.Compatibility;
 /// Today's gateway opens the data directory of each release, returns what that release returned, and continues the work that was in progress. When a
 /// test fails, fix the product: golden data is never written again. tests/Node.Tests/Golden/writer/workload.py shows what the data contains.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixture<ReleasedDataFixture>
 {
     private const string Api = "/api/v1";

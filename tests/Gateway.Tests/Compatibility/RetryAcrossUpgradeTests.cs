@@ -5,7 +5,6 @@ using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
-[Trait("Category", "Slow")]
 public sealed class RetryAcrossUpgradeTests
 {
     private const string One = """{"value":1}""";

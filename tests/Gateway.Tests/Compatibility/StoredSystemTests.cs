@@ -8,7 +8,6 @@ namespace Quorate.Gateway.Tests.Compatibility;
 
 /// <summary>During an upgrade, gateways of two versions read the same stored connection strings.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class StoredSystemTests(GuardedFixture gateways)
 {
     [Fact]

@@ -2,7 +2,6 @@ using System.Text.Json;
 
 namespace Quorate.Gateway.Tests.Consortium;
 
-[Trait("Category", "Slow")]
 public sealed class LinkConflictTests(TwoClusters clusters) : IClassFixture<TwoClusters>
 {
     [Fact]

@@ -14,6 +14,7 @@ namespace Quorate.Gateway.Tests.Evaluation;
 public sealed class EvaluationTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Queues_BeyondTheTwentyListedProblems_AreAllAlerting_AndPagedAcrossRegions()
     {
         await using var gateway = await ClusterFixture.StartAsync("--Regions:Embedded=eu,us");
@@ -172,6 +173,7 @@ public sealed class EvaluationTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task BlobTopic_ReportsTheNodesOfItsOwnRegion()
     {
         await using var gateway = await ClusterFixture.StartAsync("--Regions:Embedded=eu,us", "--Regions:NodesPerRegion=3");

@@ -4,7 +4,6 @@ using Quorate.Fuzz;
 namespace Quorate.Gateway.Tests.Fuzzing;
 
 /// <summary>Any bytes give a result or a typed error, and allocate no more than a linear bound. The inputs are the same in every run.</summary>
-[Trait("Category", "Slow")]
 public sealed class ParserProperties
 {
     private const int MutatedCases = 2000;

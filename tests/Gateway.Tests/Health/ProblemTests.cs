@@ -3,6 +3,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Health;
 
 [Collection(ClusterCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class ProblemTests(ClusterFixture cluster)
 {
     [Fact]

@@ -8,7 +8,6 @@ using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Tests.Http;
 
-[Trait("Category", "Slow")]
 public sealed class ReverseProxyTests
 {
     [Theory]
@@ -57,6 +56,7 @@ public sealed class ReverseProxyTests
     public void SubPath_ThatIsMalformedOrShadowsTheApi_IsRejected(string text) => Assert.False(SettingRules.IsPathBase(text));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Gateway_UnderASubPath_ServesLiteralNamesRedirectsStreamsAndItsDescription()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Gateway:BehindProxy=true", "--Gateway:PathBase=/q");

@@ -6,7 +6,6 @@ using static Quorate.Contracts.ProblemKinds;
 namespace Quorate.Gateway.Tests.Incidents;
 
 /// <summary>What each kind of channel receives when a problem returns, gets worse, or ends only in part.</summary>
-[Trait("Category", "Slow")]
 public sealed class NotificationRoundTests : IAsyncLifetime
 {
     private const int Quiet = 320;

@@ -10,7 +10,6 @@ namespace Quorate.Gateway.Tests.Incidents;
 /// Plays random overlapping faults, restarts and silences, and a healthy day, through a <see cref="RoundHarness"/>.
 /// <c>ROUND_SEEDS</c> sets the number of seeds.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Steps = 24;
@@ -53,6 +52,7 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Category", "Slow")]
     public async Task IncidentsAndNotifications_MatchTheInjectedFaults(int seed)
     {
         var random = new Random(seed);
@@ -97,6 +97,7 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(DaySeeds))]
+    [Trait("Category", "Slow")]
     public async Task HealthyDay_NotifiesNobody(int seed)
     {
         var day = new SimulatedDay(_round.Now, new Random(seed));
@@ -111,6 +112,7 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
     /// <summary>Prints the simulated seconds from each fault to its notification.</summary>
     [Theory]
     [MemberData(nameof(DaySeeds))]
+    [Trait("Category", "Slow")]
     public async Task EachFault_InThatDay_IsNotifiedInTime_AndResolvedAfterwards(int seed)
     {
         var random = new Random(seed);

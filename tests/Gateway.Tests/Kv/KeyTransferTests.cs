@@ -86,6 +86,7 @@ public sealed class KeyTransferTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Preview_FindsTheKeysThatTheGatewayRejects_ForSizeFundsAndQuota()
     {
         await using var small = await ClusterFixture.StartAsync("--Gateway:MaxPayloadBytes=16384", "--Cluster:QuotaBytes=1048576");

@@ -18,6 +18,7 @@ public sealed class KvWatchTests(ClusterFixture cluster)
     private readonly string _prefix = $"watch-{Guid.NewGuid():N}/";
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Watch_UnderWritesAndReconnects_SeesEveryChangeOnceAndInOrder()
     {
         const int Total = Rounds * Writers * Writes;

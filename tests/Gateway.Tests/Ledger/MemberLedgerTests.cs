@@ -7,7 +7,6 @@ using Quorate.Gateway.Tests.Procedures;
 namespace Quorate.Gateway.Tests.Ledger;
 
 /// <summary>The ledger in Byzantine mode. Each test has an issuer, an account of m1 and an account of m2 under a prefix of its own.</summary>
-[Trait("Category", "Slow")]
 public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourMembers>
 {
     private readonly string _at = $"{Guid.NewGuid():N}/";

@@ -3,7 +3,6 @@ using System.Net;
 namespace Quorate.Gateway.Tests.Limits;
 
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class LimitChangeTests(ClusterFixture cluster)
 {
     private const long Hour = 3_600_000;
@@ -61,6 +60,7 @@ public sealed class LimitChangeTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task RetryAfter_IsForTheCallersOwnNumberOfPermits()
     {
         const long Window = 64_000;

@@ -6,7 +6,6 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Limits;
 
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class LimitTests(ClusterFixture cluster)
 {
     private const long Minute = 60_000;
@@ -50,6 +49,7 @@ public sealed class LimitTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Acquire_ThatWaits_IsAnsweredInOrderWhenTheWindowHasPassed()
     {
         await Eventually.SetUpWithinLeaseAsync(1000, async windowMs =>
@@ -108,6 +108,7 @@ public sealed class LimitTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Acquire_AtTwoGateways_GivesNoMoreThanTheLimit_AndWithoutAQuorumWhatIsHeld()
     {
         const long Long = 160_000;

@@ -6,7 +6,6 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Locks;
 
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class LockTests(ClusterFixture cluster)
 {
     private readonly string _name = $"lock/{Guid.NewGuid():N}";
@@ -113,6 +112,7 @@ public sealed class LockTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Acquire_SameOwnerWithALaterLimitGoesAway_NobodyIsLeftWaiting()
     {
         await AcquireAsync("""{"owner":"holder"}""");

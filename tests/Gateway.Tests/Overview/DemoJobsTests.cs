@@ -6,13 +6,13 @@ using Quorate.Gateway.Tests.Archive;
 
 namespace Quorate.Gateway.Tests.Overview;
 
-[Trait("Category", "Slow")]
 public sealed class DemoJobsTests
 {
     private const string Redis = DemoJobs.SystemName;
     private const string Mails = "bull:mails";
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Demo_HasJobQueues_InTheTableTheOverviewTheAlertsAndTheHistory()
     {
         var time = new GatewayTime();

@@ -48,7 +48,6 @@ public sealed class OverviewApiTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Demo_WithoutOtherSettings_FillsEveryPanel_AndItsReplicasAuthenticate()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Demo:Enabled=true", "--Auth:Mode=Tokens", "--Regions:NodesPerRegion=1");

@@ -9,7 +9,6 @@ using static Quorate.Gateway.Tests.Procedures.ProcedureApi;
 namespace Quorate.Gateway.Tests.Procedures;
 
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class ConcurrentCallTests(GuardedFixture gateways)
 {
     private ApiClient First => gateways.Plain.Api;
@@ -28,6 +27,7 @@ public sealed class ConcurrentCallTests(GuardedFixture gateways)
         IncrementConcurrentlyAsync($"two-gateways-{name}", [First, Second], clients: 8, calls: name == "keys" ? 25 : 5, body);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Calls_AreNotStarved_ByAnotherGatewayOrByQuickerCalls()
     {
         (await First.StoreAsync("flood", Increment)).Ok();
@@ -68,6 +68,7 @@ public sealed class ConcurrentCallTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ReadOnlyCalls_SeeOneState_WhileOthersWrite()
     {
         (await First.StoreAsync("pair", "const a = tx.get('pair/a'); for (let i = 0; i < 500; i++) {} if (a !== tx.get('pair/b')) throw 'torn';")).Ok();
@@ -101,6 +102,7 @@ public sealed class ConcurrentCallTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ReadOnlyCall_WithoutAQuorum_Fails()
     {
         await using var cluster = await ClusterFixture.StartAsync();
@@ -127,6 +129,7 @@ public sealed class ConcurrentCallTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task IdempotencyKey_ReturnsTheFirstResult_AfterARestart_AlsoOfARead()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");

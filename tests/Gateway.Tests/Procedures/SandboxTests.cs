@@ -5,7 +5,6 @@ using Quorate.Gateway.Procedures;
 namespace Quorate.Gateway.Tests.Procedures;
 
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class SandboxTests(ClusterFixture cluster)
 {
     private ApiClient Api => cluster.Api;
@@ -34,6 +33,7 @@ public sealed class SandboxTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task OrdinaryScripts_HaveTheirResult_InEveryCall()
     {
         foreach (var parts in Cases("language.txt").Select(line => line.Split(" ==> ")))

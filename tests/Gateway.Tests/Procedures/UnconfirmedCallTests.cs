@@ -7,10 +7,10 @@ using Quorate.Gateway.Procedures;
 namespace Quorate.Gateway.Tests.Procedures;
 
 /// <summary>The members agree on blocks, but none of them checks calls.</summary>
+[Trait("Category", "Slow")]
 public sealed class UnconfirmedCallTests(FourMembers members) : IClassFixture<FourMembers>
 {
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Call_ThatNoMemberChecks_FailsAndChangesNothing_AndNoPersonCanConfirmIt()
     {
         await members.AdmitAsync("count", ProcedureApi.Increment);

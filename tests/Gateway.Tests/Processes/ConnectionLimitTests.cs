@@ -6,7 +6,6 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Processes;
 
 [Collection(Alone.Name)]
-[Trait("Category", "Slow")]
 public sealed class ConnectionLimitTests
 {
     private const int MaxFiles = 600;

@@ -8,6 +8,7 @@ public sealed class QueueTracksTests
     private readonly QueueTracks _tracks = new();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void ThousandsThatMove_AllHaveRates_AndShareTheHistory()
     {
         for (var second = 0; second < 100; second++)

@@ -6,10 +6,10 @@ namespace Quorate.Gateway.Tests.RedisData;
 
 /// <summary>The data API with the documented permissions, in each topology, and while servers fail.</summary>
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task EachCapability_NeedsItsNameInAllow_AndOnlyItsOwnRules()
     {
         var redis = Own(await RedisServer.StartAsync());
@@ -30,12 +30,15 @@ public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTes
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task Cluster_OnRedis_ServesEveryShard() => ClusterAsync(RedisServer.Program);
 
     [ValkeyFact]
+    [Trait("Category", "Slow")]
     public Task Cluster_OnValkey_ServesEveryShard() => ClusterAsync(RedisServer.Valkey);
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Server_ThatFreezesOrIsKilled_FailsRequests_AndStreamsReportItAndResume()
     {
         var redis = Own(await RedisServer.StartAsync());
@@ -83,6 +86,7 @@ public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTes
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Writes_GoToThePrimaryThatSentinelNames()
     {
         var first = Own(await RedisServer.StartAsync());
@@ -101,6 +105,7 @@ public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTes
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Subscribers_ShareOneSubscription_ThatEndsWithTheLast()
     {
         var redis = await StartAsync();

@@ -5,7 +5,6 @@ using Quorate.Gateway.Streaming;
 namespace Quorate.Gateway.Tests.RedisData;
 
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class RedisStreamTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {
     private const long Long = 600_000;

@@ -8,7 +8,6 @@ using Quorate.Gateway.Tests.CliCommands;
 namespace Quorate.Gateway.Tests.RedisData;
 
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {
     [RedisFact]
@@ -181,6 +180,7 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task CommandLine_ChangingAValue_KeepsItsExpiry()
     {
         var redis = await StartAsync();
@@ -199,6 +199,7 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task CommandLine_RunsEveryOperation()
     {
         await StartAsync();

@@ -14,7 +14,6 @@ namespace Quorate.Gateway.Tests.Regions;
 
 /// <summary>Blobs between three regions, through the API alone where that can be.</summary>
 [Collection(RegionsCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
 {
     private const int Chunk = 1 << 20;
@@ -29,6 +28,7 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Blob_WrittenInOneRegion_IsReadInTheOthersByteForByteAndGoesWithADeletion()
     {
         var content = Content((5 * Chunk) + 77);
@@ -103,6 +103,7 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Blob_WhoseContentNoRegionHas_IsNotHereYetUntilOneHasIt()
     {
         var content = Content((2 * Chunk) + 5);
@@ -150,6 +151,7 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Blob_DamagedOnTheDiskOfItsRegion_ComesOnceItIsRepairedAndIsCounted()
     {
         var content = Content(Chunk + 9);

@@ -213,6 +213,7 @@ public sealed class RegionAddressingTests(RegionsFixture regions)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task List_OfAllRegions_NamesTheOneWithoutAQuorum()
     {
         var node = (await regions.Api.GetAsync(Routes.Cluster + "?region=ap")).Ok()["nodes"].EnumerateArray().Single().GetProperty("id").GetString();

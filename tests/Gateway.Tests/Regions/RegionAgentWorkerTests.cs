@@ -102,6 +102,7 @@ public sealed class RegionAgentWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ARegionWhoseClockJumps_IsShownAsRefusedAndGoesOnWhenItIsRight()
     {
         var options = _regions["us"].Peek(state => state.Regions.Settings!);

@@ -2,6 +2,7 @@ using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Sessions;
 
+[Trait("Category", "Slow")]
 public sealed class ClientTests
 {
     [Fact]

@@ -61,7 +61,6 @@ public sealed class SettingsFileTests : IDisposable
     }
 
     [Theory]
-    [Trait("Category", "Slow")]
     [InlineData("Quorate.Gateway.dll --Approvals:Quorum two", "{}", "Approvals:Quorum must be a whole number")]
     [InlineData("Quorate.Gateway.dll --follow http://127.0.0.1:1 --follower f", """{"a":1 "b":2}""", "appsettings.json: Line 1, column 8")]
     [InlineData("quorate.dll dev", """{"Approvals":{"Operation":["deleteQueue"]}}""", "Did you mean Approvals:Operations?")]

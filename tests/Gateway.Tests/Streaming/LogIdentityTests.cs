@@ -4,7 +4,6 @@ namespace Quorate.Gateway.Tests.Streaming;
 
 /// <summary>Receipts and positions of a topic that is created again, and of a very wide one.</summary>
 [Collection(RecordGateways.Name)]
-[Trait("Category", "Slow")]
 public sealed class LogIdentityTests(RecordGateways gateways) : RecordTestBase(gateways)
 {
     private static readonly string[] New = [.. Enumerable.Range(0, 8).Select(i => $"new{i}")];
@@ -26,6 +25,7 @@ public sealed class LogIdentityTests(RecordGateways gateways) : RecordTestBase(g
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Preview_OfAnEarlierTopic_IsRefused()
     {
         var request = new SystemActionRequest(Value: "v");

@@ -1,7 +1,6 @@
 namespace Quorate.Gateway.Tests.Streaming;
 
 [Collection(RecordGateways.Name)]
-[Trait("Category", "Slow")]
 public sealed class NewestMessagesTests(RecordGateways gateways) : RecordTestBase(gateways)
 {
     [Fact]

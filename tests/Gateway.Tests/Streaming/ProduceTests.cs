@@ -6,7 +6,6 @@ using Quorate.Gateway.Tests.CliCommands;
 namespace Quorate.Gateway.Tests.Streaming;
 
 [Collection(RecordGateways.Name)]
-[Trait("Category", "Slow")]
 public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gateways)
 {
     [Fact]
@@ -67,6 +66,7 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task RetriedPublishAction_WritesOnce()
     {
         var preview = await First.PreviewSystemActionAsync(Events, SystemActions.Publish, Topic, new(Value: "v"));
@@ -101,6 +101,7 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task CommandLine_ListsProducesConsumesAndTails()
     {
         using var shell = new Shell(Gateways.First);
@@ -144,6 +145,7 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task CommandLine_RejectsWrappedBase64_BeforeItWritesARecord()
     {
         using var shell = new Shell(Gateways.First);

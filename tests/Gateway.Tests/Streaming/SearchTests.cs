@@ -5,7 +5,6 @@ namespace Quorate.Gateway.Tests.Streaming;
 
 /// <summary>Tails with an end, and the filters of the messages route.</summary>
 [Collection(RecordGateways.Name)]
-[Trait("Category", "Slow")]
 public sealed class SearchTests(RecordGateways gateways) : RecordTestBase(gateways)
 {
     [Fact]

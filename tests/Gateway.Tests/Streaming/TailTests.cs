@@ -7,7 +7,6 @@ using Quorate.Gateway.Streaming;
 namespace Quorate.Gateway.Tests.Streaming;
 
 [Collection(RecordGateways.Name)]
-[Trait("Category", "Slow")]
 public sealed class TailTests(RecordGateways gateways) : RecordTestBase(gateways)
 {
     [Fact]
@@ -71,6 +70,7 @@ public sealed class TailTests(RecordGateways gateways) : RecordTestBase(gateways
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Viewers_ShareOneReader_AndASlowOneIsToldWhatItMissed()
     {
         var access = Gateways.First.Service<TopicAccess>();

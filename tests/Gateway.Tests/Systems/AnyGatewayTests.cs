@@ -4,7 +4,6 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Plays scenarios of other test classes, and sends their requests for a system to two gateways in turn.</summary>
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class AnyGatewayTests(GuardedFixture gateways)
 {
     private static readonly (Type Class, string Method)[] Scenarios =
@@ -18,6 +17,7 @@ public sealed class AnyGatewayTests(GuardedFixture gateways)
     ];
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Scenarios_SentToTwoGatewaysInTurn_Pass_WithAndWithoutSignIn()
     {
         var open = new GuardedFixture { Mode = "None" };

@@ -84,6 +84,7 @@ public sealed class EtcdCompatibilityTests(GuardedFixture gateways)
     }
 
     [EtcdFact]
+    [Trait("Category", "Slow")]
     public async Task Log_WhenStatusAndCompactNeedRoot_RunsAndTrims_AndNamesBoth()
     {
         await using var stub = await StubEtcd.StartAsync();

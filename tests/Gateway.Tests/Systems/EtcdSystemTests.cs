@@ -4,6 +4,7 @@ using Quorate.Engines.Connections;
 namespace Quorate.Gateway.Tests.Systems;
 
 [Collection(GuardedFixture.Servers)]
+[Trait("Category", "Slow")]
 public sealed class EtcdSystemTests(GuardedFixture gateways)
 {
     [EtcdFact]

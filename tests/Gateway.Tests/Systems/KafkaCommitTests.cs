@@ -4,7 +4,6 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>The commits of a group that consumes through the gateway. A stub shows each commit, and can lose it.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
 {
     private static readonly (string, string, int) Commit = ("g", "orders", 0);
@@ -28,6 +27,7 @@ public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Commit_OfAQuietPartition_IsRenewedWhileTheGroupPolls()
     {
         await AckAsync(await ConsumeAsync());
@@ -46,6 +46,7 @@ public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Commit_ThatHasVanishedOrMovedBack_IsReportedUntilTheNextAck()
     {
         await AckAsync(await ConsumeAsync());
@@ -64,6 +65,7 @@ public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Commit_ThatHasVanishedWithUnreadRecords_ReportsThem()
     {
         await AckAsync(await ConsumeAsync());
@@ -75,6 +77,7 @@ public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Deletion_BeforeTheFirstCommitOrRecord_IsReportedToGroupsTailsAndPages()
     {
         await ConsumeAsync(max: 1, visibilityMs: 1);
@@ -93,6 +96,7 @@ public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Deletion_InAPartitionThatTheGroupHasOnlySeenEmpty_IsReported()
     {
         _stub.Create("quiet", partitions: 1);

@@ -10,7 +10,6 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>The real client library against <see cref="StubKafka"/>, with exactly the ACLs of the manual.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposable
 {
     private const string Monitor = "Monitor depth and lag";
@@ -23,6 +22,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     public void Dispose() => _kafka.Dispose();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Messages_WithOrWithoutThePermissionOnTheReaderGroup_AreRead()
     {
         _kafka.Create("orders");
@@ -42,6 +42,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Group_OfTheNewProtocol_ShowsItsMembers_AndIsResetOnlyWhileEmpty()
     {
         _kafka.Create("orders");
@@ -92,6 +93,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Lag_BehindAnOpenTransaction_CountsToTheEndOfTheLog_AndNamesTheTransaction()
     {
         var log = _kafka.Create("orders").Partitions[0];
@@ -111,6 +113,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     [InlineData("21", -973932308)]
     [InlineData("foobar", -790332482)]
     [InlineData("a-little-bit-long-string", -985981536)]
+    [Trait("Category", "Slow")]
     public async Task ReplayAndPublish_PartitionAsTheJavaClientDoes(string key, int murmur2)
     {
         var (orders, _) = (_kafka.Create("orders", partitions: 17), _kafka.Create("dead"));
@@ -125,6 +128,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Replay_OfOnePartition_IsRejectedIfTheTopicHasOthers()
     {
         var (orders, _, _) = (_kafka.Create("orders"), _kafka.Create("single"), _kafka.Create("several", partitions: 2));
@@ -139,6 +143,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Replay_OfALargeMessage_FollowsTheLimitOfTheTargetToTheByte()
     {
         var (orders, dead) = (_kafka.Create("orders"), _kafka.Create("dead"));
@@ -156,6 +161,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Replay_AfterAFailedMessageAFailedCommitOrExpiredOffsets_CopiesNothingTwice()
     {
         var (orders, _) = (_kafka.Create("orders"), _kafka.Create("dead"));
@@ -183,6 +189,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Replay_WithoutAQuorum_CopiesOnce_AndStoresItsProgressAfterwards()
     {
         var (orders, _) = (_kafka.Create("orders"), _kafka.Create("dead"));
@@ -243,6 +250,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Slow")]
     public async Task Log_WithOrWithoutThePermissionOnTheReaderGroup_IsCreatedWrittenReadAndTrimmed(bool mayDescribeReader)
     {
         _kafka.Grant(DocumentedPermissions.LogBackends, "Run", "Create the topics");

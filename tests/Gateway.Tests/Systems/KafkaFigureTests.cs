@@ -5,7 +5,6 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Lag, depth, replay and search where offsets mislead. These tests run against any <see cref="TestKafka"/>.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class KafkaFigureTests(GuardedFixture gateways) : IAsyncLifetime
 {
     private readonly TestKafka _kafka = TestKafka.Start();
@@ -63,6 +62,7 @@ public sealed class KafkaFigureTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task MarkersAndAbortedRecords_CountNeitherForReplay_NorAsNewestMessages_NorAsLagOrLoss()
     {
         var (topic, target) = (await _kafka.CreateAsync(), await _kafka.CreateAsync());

@@ -15,7 +15,6 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>librdkafka's client credentials flow, against stubs of the token endpoint and of the broker.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class KafkaOAuthTests : IDisposable
 {
     private readonly GuardedFixture _gateways;
@@ -55,6 +54,7 @@ public sealed class KafkaOAuthTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task WrongSecret_IsExplained_EvenIfTheEndpointRepeatsIt()
     {
         var why = await FailureAsync(Address("hunter3"), "invalid_client");
@@ -65,6 +65,7 @@ public sealed class KafkaOAuthTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task TokenEndpoint_WithAPrivateCa_NeedsTheOptionTokenCa()
     {
         var folder = Directory.CreateTempSubdirectory("quorate-ca-").FullName;
@@ -85,6 +86,7 @@ public sealed class KafkaOAuthTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task TokenEndpoint_ThatHangs_IsNamed()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);

@@ -5,7 +5,6 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Resets, undoes and deletes the offsets of a group, on the brokers in <c>QUORATE_TEST_KAFKA</c> or on a stub.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
 {
     private readonly TestKafka _kafka = TestKafka.Start();
@@ -27,6 +26,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Reset_SkipsOnlyWhatItsPreviewCounted_AndCanBeUndone()
     {
         Assert.Contains("No change", await _system.PreviewFailsAsync(ErrorCodes.ActionRefused, ResetOffsets, _kafka.Group, To("previous")));
@@ -57,6 +57,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Undo_OfOnePartition_KeepsTheOthers_AndOneWithoutACommitHasNoneAgain()
     {
         _topic = await _kafka.CreateAsync(partitions: 2);
@@ -75,6 +76,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Undo_AfterSeveralChanges_RestoresEachEarlierState()
     {
         _topic = await _kafka.CreateAsync(partitions: 2);
@@ -99,6 +101,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Undo_OfADeletion_RemovesALaterCommitFromAPartitionThatHadNone()
     {
         _topic = await _kafka.CreateAsync(partitions: 2);
@@ -129,6 +132,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Preview_AfterResetsOfSinglePartitions_SeesNoConsumer()
     {
         var group = _kafka.Group + "-new";
@@ -143,6 +147,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Undo_WithoutThePermissionToDelete_SaysWhatItCannotRestore()
     {
         using var stub = new StubKafka();
@@ -215,6 +220,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task GroupWithUnknownMembers_IsResetUnlessTheBrokerRejectsIt()
     {
         using var stub = new StubKafka();

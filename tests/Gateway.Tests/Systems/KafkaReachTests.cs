@@ -2,7 +2,6 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Reads of topics with open transactions, and with timestamps that are out of order.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class KafkaReachTests(GuardedFixture gateways) : IAsyncLifetime
 {
     private readonly TestKafka _kafka = TestKafka.Start();
@@ -19,6 +18,7 @@ public sealed class KafkaReachTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task OpenTransaction_IsNamedBySearchTailAndConsume()
     {
         const string Named = "An open transaction hides the records from 0:1.";
@@ -54,6 +54,7 @@ public sealed class KafkaReachTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Newest_AreThoseWithTheLatestTimestamps_InAnyPartitionAndAtAnyOffset()
     {
         var topic = await _kafka.CreateAsync(partitions: 3);

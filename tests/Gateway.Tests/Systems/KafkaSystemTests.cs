@@ -5,10 +5,10 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 namespace Quorate.Gateway.Tests.Systems;
 
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class KafkaSystemTests(GuardedFixture gateways)
 {
     [ServerFact("java", "npm")]
+    [Trait("Category", "Slow")]
     public async Task Group_OnARealBroker_ShowsItsLag_AndIsResetOnlyWhileEmpty()
     {
         await using var kafka = await OldKafka.StartAsync();
@@ -38,6 +38,7 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
     }
 
     [ServerFact("java", "npm")]
+    [Trait("Category", "Slow")]
     public async Task MistypedTopic_OnAnOldBroker_IsNotCreated()
     {
         await using var kafka = await OldKafka.StartAsync();
@@ -73,6 +74,7 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Actions_OnABrokerThatReportsNeitherPermissionsNorSettings_Work_UnlessAPartitionHasNoLeader()
     {
         using var kafka = new MockKafka("orders", "dead");
@@ -89,6 +91,7 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Topics_MoreThanOneReadingTakes_AreListedSearchedAndMeasured_WithFewRequests()
     {
         using var kafka = new MockKafka([.. Enumerable.Range(0, 3000).Select(i => $"topic-{i}")]);

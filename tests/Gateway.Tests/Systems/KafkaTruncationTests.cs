@@ -6,7 +6,6 @@ namespace Quorate.Gateway.Tests.Systems;
 /// Positions after an election, on a stub. <see cref="KafkaFaults.Variations"/> has an unclean election on real brokers.
 /// </summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class KafkaTruncationTests(GuardedFixture gateways)
 {
     private const string Topic = "orders";
@@ -16,6 +15,7 @@ public sealed class KafkaTruncationTests(GuardedFixture gateways)
     [InlineData(9)]
     [InlineData(3)]
     [InlineData(0)]
+    [Trait("Category", "Slow")]
     public async Task Positions_AfterTenRecords_ContinueAtTheFirstRecordOfTheNewLeader_AndReportAGap(int kept)
     {
         using var stub = new StubKafka();
@@ -62,6 +62,7 @@ public sealed class KafkaTruncationTests(GuardedFixture gateways)
     [Theory]
     [InlineData("latest")]
     [InlineData("earliest previous")]
+    [Trait("Category", "Slow")]
     public async Task Positions_OfAResetAnUndoOrTheEnd_HaveAnEpoch(string resets)
     {
         using var stub = new StubKafka();
@@ -87,6 +88,7 @@ public sealed class KafkaTruncationTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ReplayAndPreview_FromBeforeAnUncleanElection_SkipNoNewRecord()
     {
         using var stub = new StubKafka();
@@ -113,6 +115,7 @@ public sealed class KafkaTruncationTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ResetPreview_ThatCannotReadTheEpochs_SaysSo()
     {
         using var stub = new StubKafka();

@@ -9,7 +9,6 @@ using Quorate.Gateway.Tests.Processes;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>The child process that runs the Kafka client.</summary>
-[Trait("Category", "Slow")]
 public sealed class KafkaWorkerTests : IDisposable
 {
     private readonly StubKafka _kafka = new();
@@ -22,6 +21,7 @@ public sealed class KafkaWorkerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Worker_KilledAndFrozenWhileLocksAreTaken_IsRestarted_AndNeverOutlivesTheGateway()
     {
         _kafka.Create("orders");

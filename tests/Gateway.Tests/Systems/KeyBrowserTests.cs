@@ -105,9 +105,11 @@ public sealed class KeyBrowserTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task Cluster_OnRedis_IsBrowsedAndChangedOnEveryShard() => ClusterAsync(RedisServer.Program);
 
     [ValkeyFact]
+    [Trait("Category", "Slow")]
     public Task Cluster_OnValkey_IsBrowsedAndChangedOnEveryShard() => ClusterAsync(RedisServer.Valkey);
 
     [EtcdFact]

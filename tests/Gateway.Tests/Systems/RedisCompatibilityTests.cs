@@ -10,27 +10,35 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
     private const string Page = DocumentedPermissions.Systems;
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task Standalone_OnRedis_UsesOnlyTheConfiguredDatabase() => StandaloneAsync(RedisServer.Program);
 
     [ValkeyFact]
+    [Trait("Category", "Slow")]
     public Task Standalone_OnValkey_UsesOnlyTheConfiguredDatabase() => StandaloneAsync(RedisServer.Valkey);
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task Cluster_OnRedis_ShowsEveryShard_AndNotifiesShardedWaiters() => ClusterAsync(RedisServer.Program);
 
     [ValkeyFact]
+    [Trait("Category", "Slow")]
     public Task Cluster_OnValkey_ShowsEveryShard_AndNotifiesShardedWaiters() => ClusterAsync(RedisServer.Valkey);
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task Sentinel_OnRedis_ShowsTheKeysOfItsPrimary_AndFailsOver() => SentinelAsync(RedisServer.Program);
 
     [ValkeyFact]
+    [Trait("Category", "Slow")]
     public Task Sentinel_OnValkey_ShowsTheKeysOfItsPrimary_AndFailsOver() => SentinelAsync(RedisServer.Valkey);
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task Group_OnRedis_ShowsItsLastReadConsumersAndPendingEntries() => GroupAsync(RedisServer.Program);
 
     [ValkeyFact]
+    [Trait("Category", "Slow")]
     public Task Group_OnValkey_ShowsItsLastReadConsumersAndPendingEntries() => GroupAsync(RedisServer.Valkey);
 
     [RedisFact]
@@ -78,6 +86,7 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task View_WithKeysThatAreNotListed_IsPartial_AndUnreadableRowsAreUnknown()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -98,6 +107,7 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
     }
 
     [ServerFact("redis-server", "openssl")]
+    [Trait("Category", "Slow")]
     public async Task Replica_AnnouncedByItsAddress_PassesTlsWithAHostName_ButNotWithAnotherAddress()
     {
         var folder = Directory.CreateTempSubdirectory("quorate-tls-");

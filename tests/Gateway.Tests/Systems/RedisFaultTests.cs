@@ -11,6 +11,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
     private static readonly string[] SlowLoading = ["key-load-delay 100000", "loading-process-events-interval-bytes 1024"];
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task RejectedWrites_OnRedis_AreCritical_WithTheirOwnAdvice() => RejectedWritesAsync(RedisServer.Program);
 
     [ValkeyFact]
@@ -56,6 +57,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Cluster_WithUncoveredSlots_IsCritical()
     {
         await using var redis = await RedisServer.StartAsync("cluster-enabled yes", $"cluster-port {FreePort.Next()}");

@@ -20,6 +20,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
     public Task SeenKeys_OnValkey_StayKnownWhileEmpty_AndReturnWithoutAScan() => SeenKeysAsync(RedisServer.Valkey);
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task NamedKeys_AreReadWithoutAScan_OnTheirShard()
     {
         var servers = await RedisServer.StartClusterAsync(RedisServer.Program);

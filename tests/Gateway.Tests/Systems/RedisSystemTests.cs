@@ -31,6 +31,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task StreamsAndLists_ShowDepthAndLag_AreReadWithoutConsuming_AndReplayed()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -81,6 +82,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Reader_OverTls_SeesPermittedData_AndDeniedRequestsAreReported()
     {
         var (folder, port) = (Directory.CreateTempSubdirectory("quorate-tls-"), FreePort.Next());
@@ -101,6 +103,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Server_SlowedPausedAndKilled_KeepsItsLastReading_AndComesBack()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -121,6 +124,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Sentinel_ShowsPrimaryAndLag_AndFailsOver()
     {
         await using var primary = await RedisServer.StartAsync();

@@ -6,10 +6,10 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 namespace Quorate.Gateway.Tests.Systems;
 
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class SystemConnectionTests(GuardedFixture gateways)
 {
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Edit_KeepsTheStoredPassword_AndNeverSendsItToAnotherServer()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -61,6 +61,7 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ConfiguredSystem_NamesItsSetting()
     {
         using var kafka = new StubKafka();
@@ -75,6 +76,7 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task View_CanNameASystem_ThatAnotherGatewayHasJustAttached()
     {
         using var kafka = new StubKafka();
@@ -101,6 +103,7 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task WithoutSignIn_EveryGatewayWithTheSecret_UsesAStoredSystem()
     {
         await using var redis = await RedisServer.StartAsync();

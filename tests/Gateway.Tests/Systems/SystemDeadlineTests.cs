@@ -5,6 +5,7 @@ using Quorate.Gateway.Systems;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Deadlines hold against a fake client library that blocks its thread and ignores cancellation.</summary>
+[Trait("Category", "Slow")]
 public sealed class SystemDeadlineTests : IDisposable
 {
     private readonly HangingSystem _system = new();

@@ -7,7 +7,6 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>A team whose only grant is on the topics <c>orders.*</c> of one Kafka. The group <c>shared</c> also reads another team's topic.</summary>
 [Collection(GuardedFixture.Name)]
-[Trait("Category", "Slow")]
 public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, IDisposable
 {
     private const string Own = "orders.new";
@@ -48,6 +47,7 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
     public void Dispose() => _kafka.Dispose();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Team_SeesItsTopicsAndTheirGroups_AndTotalsOfThoseAlone()
     {
         Assert.Equal([Own], (await _team.ListSystemRowsAsync<SystemQueue>()).Items.Select(row => row.Name));
@@ -100,6 +100,7 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Team_ChangesItsOwnOffsetsOfASharedGroup_ButCannotDeleteThatGroup()
     {
         await ActAsync(SystemActions.ResetOffsets, "shared", new(Own, "latest"));
@@ -120,6 +121,7 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ApprovalOfActions_IsGivenWithinTheTeam_AndAlsoGuardsAttaching()
     {
         await using var strict = await ClusterFixture.JoinAsync(

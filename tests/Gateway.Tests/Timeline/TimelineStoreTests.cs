@@ -56,6 +56,7 @@ public sealed class TimelineStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Files_HoweverMuchHappens_AreTwo_AndHaveWhatIsKept()
     {
         for (var run = 0; run < 4; run++)

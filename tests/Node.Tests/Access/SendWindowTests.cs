@@ -54,6 +54,7 @@ public sealed class SendWindowTests
     [Theory]
     [InlineData(true, typeof(OverloadedException))]
     [InlineData(false, typeof(NoQuorumException))]
+    [Trait("Category", "Slow")]
     public async Task HeldWrite_ThatTimesOut_IsOverload_OnlyIfTheClusterCommits(bool commits, Type error)
     {
         await using var client = Connect(TimeSpan.FromSeconds(3));

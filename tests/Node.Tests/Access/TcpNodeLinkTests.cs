@@ -220,6 +220,7 @@ public sealed class TcpNodeLinkTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Slow_client_is_bounded_and_catches_up()
     {
         const int bound = 256 << 10;

@@ -9,10 +9,10 @@ using Quorate.Node.Tests.Access;
 
 namespace Quorate.Node.Tests.Blobs;
 
-[Trait("Category", "Slow")]
 public sealed class ChunkKeeperTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Node_ThatLacksChunksOfABlob_FetchesThemFromTheOthers()
     {
         using var cluster = new TestCluster();
@@ -34,6 +34,7 @@ public sealed class ChunkKeeperTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Node_WithADamagedChunk_ReplacesItByTheOneOfAnother()
     {
         using var cluster = new TestCluster();
@@ -79,6 +80,7 @@ public sealed class ChunkKeeperTests
 
     /// <summary>An uploader may take minutes from storing a chunk to naming it. The node's clock was an hour behind when it stored this one.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Node_WhoseWallClockIsBehind_KeepsChunksAsLong()
     {
         var collectAfter = TimeSpan.FromSeconds(2);

@@ -21,6 +21,7 @@ public sealed class RemoteChunksTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Fetch_WhatWasStored_AnswersIt()
     {
         var (digest, data) = Chunks.Random();
@@ -68,6 +69,7 @@ public sealed class RemoteChunksTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Fetch_FromAnIsolatedNode_IsRefusedToNodesAndNotToClients()
     {
         var (digest, data) = Chunks.Random(1000);

@@ -47,6 +47,7 @@ public sealed class EarlySnapshotTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task An_idle_node_takes_one_snapshot_and_a_stop_adds_none()
     {
         using var node = await StartWithAsync("a", "b");
@@ -76,6 +77,7 @@ public sealed class EarlySnapshotTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_terminated_leader_leaves_a_snapshot_of_its_keys()
     {
         using var cluster = new ProcessCluster();

@@ -3,6 +3,7 @@ using Quorate.Node.Tests.Access;
 
 namespace Quorate.Node.Tests.Hosting;
 
+[Trait("Category", "Slow")]
 public sealed class EvictionTests
 {
     private const int Keys = 60;

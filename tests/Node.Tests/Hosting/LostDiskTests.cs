@@ -5,7 +5,6 @@ using Quorate.Node.Tests.Access;
 namespace Quorate.Node.Tests.Hosting;
 
 /// <summary>An empty data directory proves nothing: neither that there is no cluster, nor that its node never promised anything.</summary>
-[Trait("Category", "Slow")]
 public sealed class LostDiskTests : IDisposable
 {
     private readonly TestCluster _cluster = new();
@@ -17,6 +16,7 @@ public sealed class LostDiskTests : IDisposable
     private QuorateNode N3 => _cluster.Nodes[2];
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Start_DiskLostWhileAnotherWasAway_ElectsNobodyWithoutTheWrite()
     {
         _cluster.AwaitLeader();
@@ -44,6 +44,7 @@ public sealed class LostDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Start_FormerDiskReturns_IsRefusedForGood()
     {
         _cluster.AwaitLeader();
@@ -70,6 +71,7 @@ public sealed class LostDiskTests : IDisposable
     public void Start_CopyThatRanOn_OriginalIsRefused() => StartOldCopy(() => { });
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Start_CopyThatRanOn_OriginalIsRefusedAlsoWhileNobodyLeads() => StartOldCopy(() =>
     {
         N1.Stop();
@@ -110,6 +112,7 @@ public sealed class LostDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Start_AllDisksLost_FoundsAnew()
     {
         _cluster.AwaitLeader();

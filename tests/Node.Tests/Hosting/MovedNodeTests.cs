@@ -5,6 +5,7 @@ using Quorate.Core.Raft;
 namespace Quorate.Node.Tests.Hosting;
 
 /// <summary>A node that moves is told its new address and the old ones of the others, who are told nothing.</summary>
+[Trait("Category", "Slow")]
 public sealed class MovedNodeTests : IDisposable
 {
     private static readonly string[] Ids = ["n1", "n2", "n3"];

@@ -30,6 +30,7 @@ public class PulseTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Beat_WhileSomebodyBeginsToWait_IsNeverLost()
     {
         // On a busy machine a round takes a slice of the scheduler's.

@@ -10,6 +10,7 @@ public sealed class RefoundingTests : IDisposable
     private readonly TestCluster _cluster = new();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Refound_FromADirectoryThatIsBehind_GivesNoNumberAgain()
     {
         var survivor = _cluster.Nodes[0];

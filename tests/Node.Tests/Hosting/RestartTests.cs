@@ -7,6 +7,7 @@ using Quorate.Node.Tests.Access;
 
 namespace Quorate.Node.Tests.Hosting;
 
+[Trait("Category", "Slow")]
 public sealed class RestartTests
 {
     private const int Keys = 30;

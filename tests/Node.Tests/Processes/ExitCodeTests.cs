@@ -12,7 +12,6 @@ using Quorate.Node.Storage;
 
 namespace Quorate.Node.Tests.Processes;
 
-[Trait("Category", "Slow")]
 public sealed class ExitCodeTests : IDisposable
 {
     private readonly TempDirectory _data = new();
@@ -103,6 +102,7 @@ public sealed class ExitCodeTests : IDisposable
         AssertOneLine(2, "no node data", "verify", "--data", _data.Path);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Restore_makes_a_directory_that_a_node_starts_on()
     {
         var backup = WriteSnapshot(_data.Sub("old"));

@@ -4,10 +4,10 @@ using Quorate.Node.Tests.Access;
 namespace Quorate.Node.Tests.Processes;
 
 /// <summary>The commands of <c>quorate-node</c> that act on running nodes.</summary>
-[Trait("Category", "Slow")]
 public sealed class OperatorCommandTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Node_is_made_the_leader_and_goes_on_alone_after_refound()
     {
         var probes = new Dictionary<string, int> { ["n1"] = FreePort.Next(), ["n2"] = FreePort.Next(), ["n3"] = FreePort.Next() };
@@ -37,6 +37,7 @@ public sealed class OperatorCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Preflight_passes_for_healthy_voters_and_names_a_changed_file()
     {
         using var files = new TempDirectory();

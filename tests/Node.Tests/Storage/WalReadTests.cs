@@ -13,6 +13,7 @@ public sealed class WalReadTests : IDisposable
     [Theory]
     [InlineData(WalOptions.MinSegmentBytes)]
     [InlineData(1 << 20)]
+    [Trait("Category", "Slow")]
     public void Read_after_appends_overwrites_and_restarts_returns_the_current_entries(int segmentBytes)
     {
         var (random, expected, options) = (new Random(segmentBytes), new List<Entry>(), new WalOptions { SegmentBytes = segmentBytes });

@@ -112,6 +112,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Renewal_WithACertificateThatHasEnded_IsLoggedAndChangesNothing_ThoughNobodyConnects()
     {
         var options = WithTls("a");

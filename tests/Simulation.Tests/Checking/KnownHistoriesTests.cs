@@ -5,6 +5,7 @@ using Quorate.Simulation.Histories;
 namespace Quorate.Simulation.Tests.Checking;
 
 /// <summary>Recorded histories whose verdicts are known, kept outside of the repository.</summary>
+[Trait("Category", "Slow")]
 public class KnownHistoriesTests
 {
     private const long MaxSteps = 5_000_000;

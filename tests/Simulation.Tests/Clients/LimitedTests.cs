@@ -4,6 +4,7 @@ using Quorate.Simulation.Time;
 
 namespace Quorate.Simulation.Tests.Clients;
 
+[Trait("Category", "Slow")]
 public class LimitedTests
 {
     /// <summary>Lease time under the fastest leader gains up to a tenth on virtual time: the window ends by the gateways' stopwatches, not by that.</summary>

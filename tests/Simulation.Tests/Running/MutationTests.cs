@@ -6,7 +6,6 @@ namespace Quorate.Simulation.Tests.Running;
 /// A simulation is as good as the mistakes it notices: here it must notice classic ones, and ones that were made here and corrected, each
 /// built in again on purpose. Which seeds notice changes whenever a run draws something more, so the first of many counts.
 /// </summary>
-[Trait("Category", "Slow")]
 public class MutationTests
 {
     private const int MaxSeeds = 400;

@@ -4,6 +4,7 @@ using Quorate.Simulation.Running;
 namespace Quorate.Simulation.Tests.Running;
 
 /// <summary>Regions for hours of virtual time, cut off, crashed and with wrong clocks; and mistakes that must be noticed.</summary>
+[Trait("Category", "Slow")]
 public class RegionSeedTests
 {
     private const int Seeds = 16;
@@ -21,7 +22,6 @@ public class RegionSeedTests
     public static TheoryData<string> Mistakes => [.. Enum.GetNames<Mistake>().Where(name => name != nameof(Mistake.None))];
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void Run_FirstSeeds_RegionsAgreeInTheEnd() => AssertRegionsAgree(1, FirstSeeds);
 
     [Fact]
@@ -39,7 +39,6 @@ public class RegionSeedTests
 
     [Theory]
     [MemberData(nameof(Mistakes))]
-    [Trait("Category", "Slow")]
     public void Run_WithMistakeBuiltIn_IsNoticed(string name)
     {
         var mistake = Enum.Parse<Mistake>(name);

@@ -29,6 +29,7 @@ public class SeedTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Run_TraceIsRead_GoesTheSameWayAsUnread() =>
         Assert.Equal(Simulation.Running.Simulation.Run(9).TraceHash, Simulation.Running.Simulation.Run(9, traceLines: TextWriter.Null).TraceHash);
 
@@ -46,10 +47,12 @@ public class SeedTests
 
     /// <summary>A message is delivered while its enqueue has no answer yet, and then the run ends.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public void Run_EndsWithAnEnqueueUnderWay_ItsMessageIsKnown() => Assert.Null(Simulation.Running.Simulation.Run(4478).Failure);
 
     /// <summary>Snapshots follow each other faster than one is sent to a member with a new disk.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public void Run_SnapshotsInQuickSuccession_NewDiskCatchesUp() => Assert.Null(Simulation.Running.Simulation.Run(6238).Failure);
 
     /// <summary>Many repeated votes on one proposal receive no answer.</summary>

@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 
+[Trait("Category", "Slow")]
 public sealed class LinkSimulationTests(ITestOutputHelper output)
 {
     private const int MaxSeeds = 100;

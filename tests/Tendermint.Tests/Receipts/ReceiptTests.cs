@@ -52,6 +52,7 @@ public sealed class ReceiptTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void EveryBit_IsChecked()
     {
         var bytes = Whole.Encode();

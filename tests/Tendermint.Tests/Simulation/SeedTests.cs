@@ -5,6 +5,7 @@ public sealed class SeedTests
     private const int QuickSeeds = 200;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void QuickSet_KeepsEveryInvariant_AndExercisesEveryPath()
     {
         var worlds = Enumerable.Range(1, QuickSeeds).Select(seed => new World(Scenario.Of(seed))).Select(world =>

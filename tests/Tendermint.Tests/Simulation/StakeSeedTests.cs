@@ -1,5 +1,6 @@
 namespace Quorate.Tendermint.Tests.Simulation;
 
+[Trait("Category", "Slow")]
 public sealed class StakeSeedTests
 {
     private const int QuickSeeds = 60;

@@ -13,6 +13,7 @@ public sealed class RandomRunTests
         int.TryParse(Environment.GetEnvironmentVariable("QUORATE_SEED"), out var seed) ? seed : null;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Cluster_UnderRandomFaults_KeepsInvariantsAndProgressesWhenHealed()
     {
         long committed = 0;

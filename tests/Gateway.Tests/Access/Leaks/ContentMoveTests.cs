@@ -13,7 +13,6 @@ namespace Quorate.Gateway.Tests.Access.Leaks;
 /// afterwards is the judge: after an action that it may run, it reads nothing, and after one that only an administrator may run, it does.
 /// </summary>
 [Collection(GuardedFixture.Servers)]
-[Trait("Category", "Slow")]
 public sealed class ContentMoveTests(GuardedFixture gateways)
 {
     private const string Secret = "zqsecret";
@@ -66,6 +65,7 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Content_NeverMovesIntoTheCallersView()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -127,6 +127,7 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task KafkaReplay_ToATopicThatAnotherSystemShows_IsDenied()
     {
         using var kafka = new StubKafka();

@@ -10,7 +10,6 @@ internal sealed class PlantedFactAttribute() : ServerFactAttribute(RedisServer.P
 
 /// <summary>Makes every read as a limited account, and searches the responses for the marks of what that account must not see.</summary>
 [Collection(nameof(PlantedWorld))]
-[Trait("Category", "Slow")]
 public sealed partial class LeakTests(PlantedWorld world)
 {
     /// <summary>Routes that need Byzantine mode, a read replica or an unfinished upload. They are called, but have nothing to return.</summary>
@@ -25,6 +24,7 @@ public sealed partial class LeakTests(PlantedWorld world)
     }
 
     [PlantedFact]
+    [Trait("Category", "Slow")]
     public async Task Administrator_SeesEveryMark()
     {
         var text = string.Concat((await SweepAsync(world.Gateway.Token!, mayWrite: true)).Where(reply => reply.IsSuccess).Select(reply => reply.Text));
@@ -35,6 +35,7 @@ public sealed partial class LeakTests(PlantedWorld world)
     }
 
     [PlantedFact]
+    [Trait("Category", "Slow")]
     public async Task Viewer_WithoutPayloads_SeesNamesButNoPayload()
     {
         var token = await world.TokenAsync("viewer");
@@ -46,6 +47,7 @@ public sealed partial class LeakTests(PlantedWorld world)
     }
 
     [PlantedFact]
+    [Trait("Category", "Slow")]
     public async Task Administrator_WithPayloadsNone_SeesNoPayload()
     {
         var reads = world.Sweep.Reads.Where(read => read.Target.StartsWith(Routes.OfSystem(RedisSystem) + "/", StringComparison.Ordinal))
@@ -61,6 +63,7 @@ public sealed partial class LeakTests(PlantedWorld world)
     public void Notifications_ContainNoPayload() => Assert.DoesNotContain(PayloadMark, string.Concat(world.Notifications.Bodies("/hook")));
 
     [PlantedFact]
+    [Trait("Category", "Slow")]
     public async Task Team_SeesItsOwnObjects_AndNoMarkOfTheOtherTeam()
     {
         string[] prefixes = [.. PlantedWorld.Systems.Select(system => $"{system}/{Blue}."), $"{RedisSystem}/sidekiq:{Blue}.", $"{RedisSystem}/bull:{Blue}."];

@@ -10,7 +10,6 @@ namespace Quorate.Gateway.Tests.Access.Leaks;
 
 /// <summary>Who has the grant on payloads, the writes that would reveal them, and the audit of reads.</summary>
 [Collection(nameof(PlantedWorld))]
-[Trait("Category", "Slow")]
 public sealed class PayloadTests(PlantedWorld world)
 {
     private static readonly string Key = NameOf(Red, "string");

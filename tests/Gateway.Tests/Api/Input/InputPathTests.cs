@@ -4,12 +4,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Quorate.Gateway.Tests.Api.Input;
 
 /// <summary>The rule holds on every path that a request can take to its handler.</summary>
-[Trait("Category", "Slow")]
 public sealed class InputPathTests
 {
     private const string Origin = "https://app.example";
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task IgnoredInput_IsCounted_AndItsWarningIsExposedToOtherOrigins()
     {
         await using var cluster = await ClusterFixture.StartAsync($"--Gateway:AllowedOrigins={Origin}");
@@ -24,6 +24,7 @@ public sealed class InputPathTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task NearMiss_InARequestThatNeedsApproval_OpensNoApproval()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Approvals:Operations=purgeQueue");
@@ -51,6 +52,7 @@ public sealed class InputPathTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Request_ForAnotherRegion_IsCheckedAndWarnedOfOnce()
     {
         var (eu, us) = (FreePort.Next(), FreePort.Next());
@@ -70,6 +72,7 @@ public sealed class InputPathTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ReadReplica_AppliesTheRule()
     {
         await using var cluster = await ClusterFixture.StartAsync();

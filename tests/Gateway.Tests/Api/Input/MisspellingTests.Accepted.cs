@@ -47,6 +47,7 @@ public sealed partial class MisspellingTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task EveryObjectOfEveryOperation_WithABehaviorThatItWouldIgnore_IsRejected_UnlessVersion020IgnoredIt()
     {
         var verdicts = InputVerdicts.Read(GoldenData.PathOf("0.2-82403acc", InputVerdicts.FileName));

@@ -9,7 +9,6 @@ namespace Quorate.Gateway.Tests.Api.Input;
 
 /// <summary>Generated from the OpenAPI document, so a new operation, member or query parameter is covered without a change here.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed partial class MisspellingTests(ClusterFixture cluster)
 {
     private static readonly ApiDescription Document = ApiDescription.Committed;
@@ -20,6 +19,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         Document.Operations.Where(operation => operation.Method != "HEAD" && !operation.Path.StartsWith("/healthz", StringComparison.Ordinal));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task EveryMemberOfEveryOperation_Misspelled_IsRejectedWithASuggestion()
     {
         var tried = 0;
@@ -39,6 +39,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task EveryQueryParameterOfEveryOperation_Misspelled_IsRejectedWithASuggestion()
     {
         var tried = 0;
@@ -57,6 +58,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
 
     /// <summary>A reader that honours the spelling rejects the value's type. For any other reader the spelling itself must be rejected.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task EveryMemberOfEveryOperation_InAnotherLetterCase_IsNotIgnored()
     {
         foreach (var (operation, place) in Operations.SelectMany(ObjectsOf, (operation, place) => (operation, place)))
@@ -74,6 +76,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task EveryWrite_WithADryRunThatItWouldIgnore_IsRejected()
     {
         foreach (var operation in Operations.Where(operation => operation.Method != "GET"))

@@ -206,6 +206,7 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task UnknownMembers_BeyondTheBound_AreRejected()
     {
         var members = string.Concat(Enumerable.Range(0, InputCheck.MaxUnknownNames + 1).Select(i => $",\"z{i}\":0"));

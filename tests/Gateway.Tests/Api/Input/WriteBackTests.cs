@@ -8,7 +8,6 @@ namespace Quorate.Gateway.Tests.Api.Input;
 
 /// <summary>Read, modify, write back: only the edited member changes. In paths and bodies, * stands for a name of the test's own.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed class WriteBackTests(ClusterFixture cluster)
 {
     private const string Expiring = """{"value":1,"ttlMs":600000}""";
@@ -159,6 +158,7 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Slow")]
     public async Task Key_WrittenBackAndRetried_KeepsItsExpiry_BeforeAndAfterAnUpgrade(bool hasOldFormat)
     {
         await using var earlier = hasOldFormat ? await FirstReleaseGateway.StartAsync() : null;

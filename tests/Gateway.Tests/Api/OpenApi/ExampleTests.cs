@@ -5,7 +5,6 @@ using System.Text.RegularExpressions;
 namespace Quorate.Gateway.Tests.Api.OpenApi;
 
 /// <summary>Sends what the document and the manual show. Some of it changes members and rules: the cluster belongs to these tests.</summary>
-[Trait("Category", "Slow")]
 public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassFixture<ExampleTests.Cluster>
 {
     private static readonly string Manual = string.Concat(

@@ -8,7 +8,6 @@ namespace Quorate.Gateway.Tests.Api.OpenApi;
 /// Calls every GET with only its required parameters, on a cluster that the demo has filled. <see cref="ApiClient"/> validates each response, as it does
 /// for the writes and errors of all other tests.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed partial class ResponseTests
 {
     private static readonly ApiDescription Api = ApiDescription.Committed;

@@ -5,6 +5,7 @@ namespace Quorate.Gateway.Tests.Regions.Model;
 /// <summary>
 /// No acknowledged write is lost, whatever the regions and their clients do. <c>SYNC_SEEDS</c> sets the number of seeds.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class SyncModelTests
 {
     private static readonly int Seeds = int.Parse(

@@ -305,6 +305,7 @@ public sealed partial class UnseenWriteTests
     [InlineData("time")]
     [InlineData("quota")]
     [InlineData("count")]
+    [Trait("Category", "Slow")]
     public void Position_BeforeAnExpiredTombstone_IsRejected_ButANewListingAndLaterPositionsAreNot(string cause)
     {
         _eu = new ModelRegion("eu", Tick, isRegion: false);

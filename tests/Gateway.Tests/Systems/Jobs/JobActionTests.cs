@@ -53,6 +53,7 @@ public sealed class JobActionTests(GuardedFixture gateways)
     }
 
     [JobLibraryFact(BullMq6)]
+    [Trait("Category", "Slow")]
     public async Task ABulkAction_LeavesTheJobsThatFailAfterItsPreview()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -74,12 +75,15 @@ public sealed class JobActionTests(GuardedFixture gateways)
     }
 
     [JobLibraryFact(BullMq5)]
+    [Trait("Category", "Slow")]
     public Task BullMq5_KeepsPrioritiesAndFlows() => PrioritiesAndFlowsAsync(BullMq5);
 
     [JobLibraryFact(BullMq6)]
+    [Trait("Category", "Slow")]
     public Task BullMq6_KeepsPrioritiesAndFlows() => PrioritiesAndFlowsAsync(BullMq6);
 
     [JobLibraryFact(Bull)]
+    [Trait("Category", "Slow")]
     public Task Bull_KeepsPriorities() => PrioritiesAndFlowsAsync(Bull);
 
     [RedisFact]

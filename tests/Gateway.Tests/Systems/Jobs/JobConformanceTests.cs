@@ -4,12 +4,14 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>One scenario for all job libraries. The real library creates the jobs, reports the expected counts, and runs the jobs after each action.</summary>
 [Collection(GuardedFixture.Jobs)]
+[Trait("Category", "Slow")]
 public sealed class JobConformanceTests(GuardedFixture gateways)
 {
     /// <summary>Part of each label, to show that a job keeps its data.</summary>
     private const string Mark = " żółw \"漢\"";
 
     [JobLibraryFact(BullMq5)]
+    [Trait("Category", "Smoke")]
     public Task BullMq5_Conforms() => StandaloneAsync(RedisServer.Program, redis => new ScriptedJobDriver(BullMq5, redis.Port), "bull:mail", "bull:mail:wait");
 
     [JobLibraryFact(BullMq6)]

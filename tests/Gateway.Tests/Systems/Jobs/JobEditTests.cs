@@ -13,24 +13,30 @@ public sealed class JobEditTests(GuardedFixture gateways)
     private const string Mark = " żółw \"漢\" ]] \\ 😀";
 
     [JobLibraryFact(BullMq5)]
+    [Trait("Category", "Slow")]
     public Task BullMq5_AddsCorrectsAndRepeats() =>
         RunAsync(redis => new ScriptedJobDriver(BullMq5, redis.Port), "bull:mail", "send");
 
     [JobLibraryFact(BullMq6)]
+    [Trait("Category", "Slow")]
     public Task BullMq6_AddsCorrectsAndRepeats() =>
         RunAsync(redis => new ScriptedJobDriver(BullMq6, redis.Port), "bull:mail", "send");
 
     [JobLibraryFact(Bull)]
+    [Trait("Category", "Slow")]
     public Task Bull_AddsCorrectsAndRepeats() => RunAsync(redis => new ScriptedJobDriver(Bull, redis.Port), "bull:mail", null);
 
     [JobLibraryFact(Sidekiq)]
+    [Trait("Category", "Slow")]
     public Task Sidekiq_AddsAndCorrects() =>
         RunAsync(redis => new ScriptedJobDriver(Sidekiq, redis.Port), "sidekiq:mail", "SendMail");
 
     [JobLibraryFact(Celery)]
+    [Trait("Category", "Slow")]
     public Task Celery_Adds() => RunAsync(redis => new ScriptedJobDriver(Celery, redis.Port), "celery:mail", "send");
 
     [JobLibraryFact(Rq)]
+    [Trait("Category", "Slow")]
     public Task Rq_Repeats_AndRefusesToWriteAPickle() =>
         RunAsync(redis => new ScriptedJobDriver(Rq, redis.Port), "rq:mail", null);
 
@@ -38,6 +44,7 @@ public sealed class JobEditTests(GuardedFixture gateways)
     public Task Hangfire_AddsCorrectsAndRepeats() => RunAsync(redis => new HangfireDriver(redis), "hangfire:default", null);
 
     [JobLibraryFact(BullMq6)]
+    [Trait("Category", "Slow")]
     public async Task RepeatingAChild_WhoseParentHasCompleted_DoesNotRepeatTheParent()
     {
         await using var redis = await RedisServer.StartAsync();

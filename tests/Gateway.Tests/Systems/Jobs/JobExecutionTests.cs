@@ -4,6 +4,7 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>An action's scripts are bounded, and its result is true when Redis stalls or fails over.</summary>
 [Collection(GuardedFixture.Jobs)]
+[Trait("Category", "Slow")]
 public sealed class JobExecutionTests(GuardedFixture gateways)
 {
     private static readonly SystemActionRequest Junk = new() { All = true, State = JobStates.Ready, Text = "junk" };

@@ -239,6 +239,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
     }
 
     [JobLibraryFact(BullMq6)]
+    [Trait("Category", "Slow")]
     public async Task ABullMqCopy_HasTheOptionsOfItsTemplate()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -64,6 +64,7 @@ public sealed class JobGuardTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Queues_BeyondTheLimitOfARegistry_StayGuarded()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -17,15 +17,19 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
     private QuorateClient Client => gateways.Admin;
 
     [JobLibraryFact(BullMq5)]
+    [Trait("Category", "Slow")]
     public Task BullMq5_HasLogsAttemptsResultsFlowsSchedulesAndWorkers() => InspectBullAsync(BullMq5);
 
     [JobLibraryFact(BullMq6)]
+    [Trait("Category", "Slow")]
     public Task BullMq6_HasLogsAttemptsResultsFlowsSchedulesAndWorkers() => InspectBullAsync(BullMq6);
 
     [JobLibraryFact(Bull)]
+    [Trait("Category", "Slow")]
     public Task Bull_HasLogsAttemptsResultsSchedulesAndWorkers() => InspectBullAsync(Bull);
 
     [JobLibraryFact(Rq)]
+    [Trait("Category", "Slow")]
     public async Task Rq_HasAttemptsResultsDependenciesAndWorkers()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -49,6 +53,7 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
     }
 
     [JobLibraryFact(Sidekiq)]
+    [Trait("Category", "Slow")]
     public async Task Sidekiq_HasItsProcess_WhichStaysQuietWhileItFinishesAJob()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -139,6 +144,7 @@ public sealed class JobInspectionTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Failures_AreGroupedByPatternAndListed_AcrossQueuesAndLibraries()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -13,6 +13,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
     private static readonly SystemActionRequest AllFailed = new() { All = true, State = JobStates.Failed };
 
     [JobLibraryFact(BullMq6)]
+    [Trait("Category", "Slow")]
     public async Task AParent_ThatBecomesReadyAfterThePreview_IsNotDeleted()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -43,6 +44,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
     public Task Bull_KeepsTheNextRunOfASchedule() => KeepsScheduleAsync(Bull);
 
     [JobLibraryFact(BullMq5)]
+    [Trait("Category", "Slow")]
     public Task BullMq_KeepsTheNextRunOfASchedule() => KeepsScheduleAsync(BullMq5);
 
     [RedisFact]
@@ -99,6 +101,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task ALongCount_ReportsItsProgress_AndCannotBeExecutedUntilItIsComplete()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -7,6 +7,7 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Replies are bounded in bytes, whatever the mix of sizes. The keys are written directly.</summary>
 [Collection(GuardedFixture.Jobs)]
+[Trait("Category", "Slow")]
 public sealed class JobReplySizeTests(GuardedFixture gateways)
 {
     /// <summary>Redis disconnects a client whose reply exceeds this limit.</summary>

@@ -77,6 +77,7 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task TheGuard_KnowsQueuesBeforeAPoll_AndLeavesSimilarNamesAlone()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -166,6 +167,7 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task HangfireHistories_DoNotUseUpTheTrackedKeys_AndALongOneStillNamesTheQueue()
     {
         await using var redis = await RedisServer.StartAsync();

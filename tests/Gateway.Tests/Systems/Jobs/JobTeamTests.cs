@@ -18,6 +18,7 @@ public sealed class JobTeamTests(GuardedFixture gateways)
     private QuorateClient Admin => gateways.Admin;
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Flows_DoNotNameAnotherTeamsQueue()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -50,6 +51,7 @@ public sealed class JobTeamTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task ChangingAParent_NeedsAGrantOnItsQueue_AndIsAudited()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -79,6 +81,7 @@ public sealed class JobTeamTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task PrefixGrantOnPayloads_AppliesAcrossQueues_IfItCoversAllReadableQueues()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -98,6 +101,7 @@ public sealed class JobTeamTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task OneAccount_RunsFourBulkActions_AndLeavesRoomForAnother()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -18,6 +18,7 @@ public sealed class JobVariantTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task ABullMqWorker_Counts_OnWhicheverShardItNamedItsConnection()
     {
         var servers = await RedisServer.StartClusterAsync(RedisServer.Program);
@@ -35,6 +36,7 @@ public sealed class JobVariantTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task AHeldCeleryTask_CountsUnderItsTopic_AndIsReservedOnceItIsDue()
     {
         await using var redis = await RedisServer.StartAsync();

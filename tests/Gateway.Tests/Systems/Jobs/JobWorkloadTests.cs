@@ -9,6 +9,7 @@ namespace Quorate.Gateway.Tests.Systems;
 /// Runs the <see cref="JobEntanglements"/> and a <see cref="JobWorkload"/> with each library. <c>./soak.sh --jobs</c> sets JOB_SEED and
 /// JOB_ROUNDS. JOB_SERVER and JOB_PYTHON select another server program on the PATH, and another Python with RQ and Celery.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class JobWorkloadTests(GuardedFixture gateways, ITestOutputHelper output) : IClassFixture<GuardedFixture>
 {
     private const string Allow = ",edit-job";

@@ -10,6 +10,7 @@ public sealed class ManyJobQueuesTests(GuardedFixture gateways)
     private const int Count = JobInstallation.QueuesPerPoll + 500;
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Queues_AreReadInTurns_AndTheLastOneAlertsAndCanBeRepaired()
     {
         await using var redis = await RedisServer.StartAsync();

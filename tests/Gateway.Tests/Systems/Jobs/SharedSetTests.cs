@@ -29,6 +29,7 @@ public sealed class SharedSetTests
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task TheCounts_FollowRandomChanges_WithEqualAndInfiniteScores()
     {
         await using var redis = await RedisServer.StartAsync();

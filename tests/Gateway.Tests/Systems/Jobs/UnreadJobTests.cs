@@ -41,6 +41,7 @@ public sealed class UnreadJobTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task ShardThatWasNeverReached_IsAGap()
     {
         var (low, high) = await RedisServer.StartClusterAsync(RedisServer.Program);
@@ -54,6 +55,7 @@ public sealed class UnreadJobTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task MigratingSlot_IsAGap()
     {
         var (low, high) = await RedisServer.StartClusterAsync(RedisServer.Program);
@@ -72,6 +74,7 @@ public sealed class UnreadJobTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task ServerThatWasNeverReached_FailsEveryList()
     {
         await using var cluster = await ClusterFixture.StartAsync($"--Systems:down=redis://127.0.0.1:{FreePort.Next()}");
