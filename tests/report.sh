@@ -52,7 +52,7 @@ slowest_classes() {
 # A CI service may keep only the end of its log, so the report repeats the start of each message.
 failure_messages() {
   awk '/^  Failed |^The active test run was aborted|^The test running when/ { left = 16 }
-    /^  (Passed|Skipped) / { left = 0 } left-- > 0 && NF' "$results"/*/output |
+    /^  (Passed|Skipped) / { left = 0 } left-- > 0 && NF' "$results"/*/output 2>/dev/null |
     cut -c1-400 | sed -n 1,160p
 }
 

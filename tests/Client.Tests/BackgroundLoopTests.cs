@@ -114,18 +114,22 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
     [Fact]
     public async Task LiveFeed_SurvivesAHandlerThatThrows_AndATimeout()
     {
-        var attempts = 0;
+        var timeouts = new Queue<TimeoutException>();
         var feed = new LiveFeed(new LiveFeedOptions
         {
-            GatewayUrl = () => attempts++ == 0 ? throw new TimeoutException() : Gateway.Address,
+            GatewayUrl = () => timeouts.TryDequeue(out var timeout) ? throw timeout : Gateway.Address,
             AccessToken = () => Gateway.Token,
         });
         feed.StatusChanged += _ => throw new NotSupportedException();
         using var limit = new CancellationTokenSource(Eventually.Deadline);
 
-        var first = await feed.Subscribe([Topics.Elections], null, limit.Token).FirstAsync();
+        // The reach probe also reads the address, whenever a public method returns.
+        var messages = feed.Subscribe([Topics.Elections], null, limit.Token);
+        timeouts.Enqueue(new());
+        var first = await messages.FirstAsync();
 
         Assert.Equal(LiveKinds.Snapshot, first.Kind);
+        Assert.Empty(timeouts);
     }
 
     [Fact]

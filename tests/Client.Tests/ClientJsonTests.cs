@@ -6,6 +6,7 @@ namespace Quorate.Client.Tests;
 public sealed class ClientJsonTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Records_ThatTheClientNames_NeedNoReflection()
     {
         using var assembly = new PEReader(File.OpenRead(typeof(QuorateClient).Assembly.Location));

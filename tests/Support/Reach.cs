@@ -1,7 +1,7 @@
 namespace Quorate.Testing;
 
 /// <summary>
-/// Records which methods, commands and operations the tests execute. During a complete run, <c>test.sh</c> names a directory in
+/// Records which methods, commands and operations the tests execute. For the fast and slow tests, <c>test.sh</c> names a directory in
 /// <c>QUORATE_TEST_REACH</c>. Each process appends one name per line to its own file there, <c>KIND.PROCESS</c>. When all projects
 /// have ended, the tests of the category <c>Reach</c> compare these records with the product.
 /// </summary>
@@ -44,7 +44,7 @@ internal sealed class ReachFactAttribute : FactAttribute
     {
         if (Reach.Folder is null)
         {
-            Skip = "only a complete run of ./test.sh records what the tests execute";
+            Skip = "only ./test.sh --slow has the records of all tests";
         }
     }
 }

@@ -73,6 +73,7 @@ public abstract class Scenarios(Application application) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Proposal_OutvotesAMinority_AndIsCarriedOutOnce()
     {
         var consensus = Get<IConsensusEngine>();
@@ -91,6 +92,7 @@ public abstract class Scenarios(Application application) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Workflow_GoesThroughEveryKindOfStep_OverAnElection()
     {
         var (state, consensus, tasks) = (Get<IStateSynchronizer>(), Get<IConsensusEngine>(), new ConcurrentQueue<WorkflowTask>());

@@ -73,6 +73,7 @@ public sealed class LeaderPrimitiveTests(MethodGateway shared) : MethodTestBase(
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task TermFence_NeedsNoPermissionOnLocks_AndGuardsProcedures()
     {
         string[] areas = [AccessAreas.Elections, AccessAreas.Keys, AccessAreas.Procedures];

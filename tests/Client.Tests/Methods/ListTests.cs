@@ -136,6 +136,7 @@ public sealed class ListTests(MethodGateway shared) : MethodTestBase(shared)
         procedure => procedure.Name);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public Task ProcedureVersions() => CheckAsync(
         name => Client.PutProcedureAsync(Name, new($"function run() {{ return '{name}'; }}")),
         () => Client.ListProcedureVersionsAsync(Name),

@@ -83,6 +83,7 @@ public sealed class RestoredRegionTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Coordinator_RestoredOverABadLine_AllAgree()
     {
         for (var seed = 10; seed < 40; seed++)

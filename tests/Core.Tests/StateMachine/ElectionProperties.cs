@@ -8,6 +8,7 @@ namespace Quorate.Core.Tests.StateMachine;
 public sealed class ElectionProperties
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Election_AnyWorkload_HasOneLeaderAtATimeWithGrowingTokens() =>
         Properties.Hold(Scripts.Elections, script =>
         {

@@ -8,6 +8,7 @@ namespace Quorate.Core.Tests.StateMachine;
 public sealed class KvHistoryProperties
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void History_AnyWorkload_IsTheNewestOfWhatHappenedToTheKey() =>
         Properties.Hold(Scripts.Histories, script =>
         {

@@ -8,6 +8,7 @@ namespace Quorate.Core.Tests.StateMachine;
 public sealed class KvProperties
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Kv_AnyWorkload_EqualsPlainDictionary() =>
         Properties.Hold(Scripts.Keys, script =>
         {

@@ -11,6 +11,7 @@ public sealed class KvReplayProperties
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Slow")]
     public void ChangesSince_AnyWorkload_AreThoseThatHappenedOrNone(bool restored)
     {
         var told = 0;

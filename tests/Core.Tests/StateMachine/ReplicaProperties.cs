@@ -9,6 +9,7 @@ namespace Quorate.Core.Tests.StateMachine;
 public sealed class ReplicaProperties
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Follower_AnyWorkloadPulledInAnySteps_HoldsWhatTheSourceHolds() =>
         Properties.Hold(Scripts.Documents, script =>
         {

@@ -240,6 +240,7 @@ public class LayoutTests : ConsoleContext
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Palette_EveryPageOfTheMenu_IsFound()
     {
         var layout = Frame();

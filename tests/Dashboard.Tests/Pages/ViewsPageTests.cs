@@ -9,6 +9,7 @@ public class ViewsPageTests : ConsoleContext
     private static readonly SavedView Orders = new("orders", [], [], ["orders/"]);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Channel_IsSavedWithTheChosenView()
     {
         Gateway.List(Routes.AlertChannels, Array.Empty<AlertChannelView>);

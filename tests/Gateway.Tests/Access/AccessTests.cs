@@ -18,6 +18,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>A gateway whose callers sign in.</summary>
+[Trait("Category", "Slow")]
 public sealed class AccessTests : IAsyncLifetime
 {
     private static readonly JsonElement Value = JsonSerializer.SerializeToElement("value");
@@ -138,7 +139,6 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task SignIn_WithRolesOfAProvider_EndsWithItsTimeAndWhenARoleChanges()
     {
         await _admin.PutRoleAsync("watcher", [new(AccessAreas.Keys, AccessLevels.Read)]);
@@ -238,7 +238,6 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task TokenOfTheGateway_RevokedOrLost_IsReplaced()
     {
         var former = _cluster.Token!;

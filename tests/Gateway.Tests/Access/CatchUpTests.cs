@@ -8,6 +8,7 @@ using Quorate.Node.Access;
 namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>A gateway whose mirror is behind neither rejects a valid token nor accepts one from the past.</summary>
+[Trait("Category", "Slow")]
 public sealed class CatchUpTests : IAsyncLifetime
 {
     private const string Tokens = "--Auth:Mode=Tokens";
@@ -48,7 +49,6 @@ public sealed class CatchUpTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Token_IssuedAtAnotherGateway_Gets503UntilThisOneHasCaughtUp()
     {
         await using var lagging = await ClusterFixture.JoinAsync(_cluster, services => services.AddSingleton(_links.To(_cluster)), Tokens);
@@ -67,7 +67,6 @@ public sealed class CatchUpTests : IAsyncLifetime
 
     /// <summary>A gateway reloads its mirror after a restore or a refound.</summary>
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task OpenRequests_WhileTheMirrorReloads_EndOnlyIfTheirTokenIsRevoked()
     {
         var (kept, revoked) = (await _admin.IssueTokenAsync("admin"), await _admin.IssueTokenAsync("admin"));

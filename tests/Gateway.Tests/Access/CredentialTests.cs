@@ -89,6 +89,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Console_BesideAnEndpointWithHttpsAlone_AsksOnLoopbackWithoutIt()
     {
         await using var gateway = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens", "--Kestrel:Endpoints:Own:Url=https://127.0.0.1:0", $"--Gateway:Tls={Certify("endpoint")}");
@@ -127,6 +128,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Certificate_RenewedUnderLoad_IsShownWithoutAFailedRequest()
     {
         var (own, url) = (Certify("certs"), $"https://127.0.0.1:{FreePort.Next()}");

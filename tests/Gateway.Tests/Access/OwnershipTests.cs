@@ -7,6 +7,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>Alice and Bob may both write everything; what she has under an id is hers all the same.</summary>
+[Trait("Category", "Slow")]
 public sealed class OwnershipTests : IAsyncLifetime
 {
     private ClusterFixture _cluster = null!;
@@ -91,7 +92,6 @@ public sealed class OwnershipTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Upload_OfSomebodyElse_IsNeitherContinuedNorGivenUp()
     {
         AssertForbidden(await PartAsync(_alice, 0), allowed: true);

@@ -10,6 +10,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>Somebody for whom a provider vouches, and who has no account here.</summary>
+[Trait("Category", "Slow")]
 public sealed class ProviderTests : IAsyncLifetime
 {
     private readonly OpenIdProvider _provider = new(FreePort.Next());
@@ -33,7 +34,6 @@ public sealed class ProviderTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Person_OfAProvider_HasTheRolesOfHisGroups()
     {
         await _provider.StartAsync();
@@ -57,7 +57,6 @@ public sealed class ProviderTests : IAsyncLifetime
 
     /// <summary>The browser is known by the proxy: its cookie is for https alone, and so is the address to which the provider sends it.</summary>
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Callback_BehindAProxy_LeavesASecureCookieAndCountsFailures()
     {
         await _provider.StartAsync();

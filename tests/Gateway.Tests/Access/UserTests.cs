@@ -14,6 +14,7 @@ using Quorate.Node.Access;
 namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>People with an account here. The end-to-end tests have a real browser.</summary>
+[Trait("Category", "Slow")]
 public sealed class UserTests : IAsyncLifetime
 {
     private const string Password = "correct horse battery";
@@ -37,7 +38,6 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Invited_ChoosesAPasswordOnceAndSignsInWithIt()
     {
         var invitation = await _admin.InviteAsync("ada");
@@ -67,7 +67,6 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Passkey_OfSomebodyInvited_LetsHimInWithoutAQuorumAndNobodyElse()
     {
         var site = new UriBuilder(_cluster.Address) { Host = "localhost" }.Uri.GetLeftPart(UriPartial.Authority);
@@ -110,7 +109,6 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Password_WrongTooOften_IsNotLookedAtAnyMore_EvenWithoutAQuorum()
     {
         await ChooseAsync("ada");
@@ -149,7 +147,6 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Password_ReplacedWhileItIsLookedAt_LetsNobodyIn()
     {
         await ChooseAsync("ada");
@@ -179,7 +176,6 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Password_FromWhereTooManyFailed_IsNotLookedAt()
     {
         await ChooseAsync("ada");
@@ -195,7 +191,6 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Credentials_OfWhoeverShowedAToken_AreChosenOnlyByWhoMayIssueTokens()
     {
         var viewer = Browser();

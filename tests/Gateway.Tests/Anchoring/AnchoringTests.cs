@@ -180,6 +180,7 @@ public sealed class AnchoringTests
     }
 
     [OptionalToolFact("anvil")]
+    [Trait("Category", "Slow")]
     public async Task WrongChain_GetsNoTransaction()
     {
         await using var anvil = new Anvil();

@@ -86,6 +86,7 @@ public sealed class EntityFrameworkTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task DefaultGateway_UsesItsArchiveWithoutLoadingEfCore()
     {
         await using var gateway = await AllInOneProcess.StartAsync();

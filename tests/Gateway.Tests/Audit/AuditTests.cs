@@ -12,6 +12,7 @@ using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Audit;
 
+[Trait("Category", "Slow")]
 public sealed class AuditTests : IAsyncLifetime
 {
     private static readonly JsonElement Value = JsonSerializer.SerializeToElement("secret value");
@@ -70,7 +71,6 @@ public sealed class AuditTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Beginnings_AreRecordedOnce_AndChangesOfAccessAsActs()
     {
         await _admin.CampaignAsync("e", new CampaignRequest("first", TtlMs: 300_000));
@@ -86,7 +86,6 @@ public sealed class AuditTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task WithoutAQuorum_NotesWaitBoundedOnDisk_AndAnswersSayHowOldPermissionsAre()
     {
         Assert.Null((await _admin.GetIdentityAsync()).PermissionsAsOf);
@@ -114,7 +113,6 @@ public sealed class AuditTests : IAsyncLifetime
 
     /// <summary>What stands in no entry of the log by itself.</summary>
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task RefusalsCopiesAndActsOnNodes_AreRecorded()
     {
         using var stranger = new HttpClient { BaseAddress = _cluster.Address };
@@ -137,7 +135,6 @@ public sealed class AuditTests : IAsyncLifetime
     [Theory]
     [InlineData(HttpTransportType.WebSockets)]
     [InlineData(HttpTransportType.LongPolling)]
-    [Trait("Category", "Slow")]
     public async Task RefusalsAtTheHub_AreRecorded(HttpTransportType transport)
     {
         await _admin.PutAccountAsync("idle", []);
@@ -183,7 +180,6 @@ public sealed class AuditTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Audit_AfterARestart_HasEachEntryOnce()
     {
         await _admin.PutKeyAsync("a", Value);

@@ -177,6 +177,7 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Approval_CoversThePreview_ThatTheCommandNames()
     {
         var redis = await AttachRedisAsync(jobs: 3);

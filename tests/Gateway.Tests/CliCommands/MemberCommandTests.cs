@@ -4,6 +4,7 @@ using Quorate.Gateway.Tests.Procedures;
 
 namespace Quorate.Gateway.Tests.CliCommands;
 
+[Trait("Category", "Slow")]
 public sealed class MemberCommandTests(FourMembers members) : IClassFixture<FourMembers>, IDisposable
 {
     private readonly Shell _shell = new(members.Gateway);
@@ -35,7 +36,6 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Import_AgainstAPolicy_WritesNothing()
     {
         await members.SetPolicyAsync(AccessAreas.Keys, "theirs/", required: 1, "m2");
@@ -46,7 +46,6 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task DryRunOfAnImport_WithoutThePermissionToWrite_ShowsTheDifferences()
     {
         await members.SetPolicyAsync(AccessAreas.Keys, "compared/", required: 1, "m2");

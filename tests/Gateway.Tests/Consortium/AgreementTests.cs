@@ -9,6 +9,7 @@ using Quorate.Peers;
 namespace Quorate.Gateway.Tests.Consortium;
 
 /// <summary>Retries of agreed writes, overrides, and changes that would lose the quorum.</summary>
+[Trait("Category", "Slow")]
 public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMembers>
 {
     private const string One = """{"value":1}""";
@@ -93,7 +94,6 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Changes_ThatWouldLoseTheQuorum_NeedForce_AndARemovedMemberSaysSo()
     {
         await using var gateway = await ClusterFixture.StartAsync("--Deployment:Mode=P2P", "--FaultInjection:Enabled=true", "--Auth:Mode=Tokens");

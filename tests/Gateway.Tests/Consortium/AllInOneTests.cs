@@ -6,6 +6,7 @@ using Quorate.Peers;
 namespace Quorate.Gateway.Tests.Consortium;
 
 /// <summary>Four members in one process.</summary>
+[Trait("Category", "Slow")]
 public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture<AllInOneTests.Cluster>
 {
     private const string Key = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
@@ -45,7 +46,6 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Writes_SurviveOneStoppedMember_AndWaitForTheSecond()
     {
         await HealthyAsync();
@@ -81,7 +81,6 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Motions_AdmitRekeyAndRemoveAMember_WithOverTwoThirds()
     {
         using var replacement = PeerKey.Generate();

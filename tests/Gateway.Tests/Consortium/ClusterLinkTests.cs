@@ -6,6 +6,7 @@ using Quorate.Gateway.Tests.CliCommands;
 namespace Quorate.Gateway.Tests.Consortium;
 
 /// <summary>Links between two real clusters, through the routes, the client and the command line.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoClusters>
 {
     private readonly QuorateClient _trade = clusters.Trade.Client;
@@ -35,7 +36,6 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Relay_ReturnsALateMessageAsADeadLetter_AndExitsWhenBothEndsAreClosed()
     {
         await clusters.OpenAsync("late", timeoutMs: 1000);
@@ -134,7 +134,6 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task ConflictingReceipts_FreezeTheLinkAndRaiseACriticalAlert_UntilAMotionResumesIt()
     {
         await clusters.OpenAsync("fork");

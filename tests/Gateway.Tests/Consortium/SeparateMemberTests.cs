@@ -25,6 +25,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
     private readonly QuorateClient _beta = members.At(members.Beta);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Primitives_WorkAcrossMembers()
     {
         await _alpha.PutQueueAsync("mail", new QueueConfiguration());
@@ -151,6 +152,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Write_UnderAPolicy_IsAppliedWhenTheOtherMemberSendsItToo()
     {
         await PassAsync(new(SetPolicy: new(AccessAreas.Everything, [], "release/", Required: 2)));

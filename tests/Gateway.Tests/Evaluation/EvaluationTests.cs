@@ -132,6 +132,7 @@ public sealed class EvaluationTests
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task SystemThatWasNeverRead_IsNamedInItsEmptyLists_WithTheReason()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -42,6 +42,7 @@ public sealed class EventTests : IClassFixture<ClusterFixture>, IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Subscribe_ResumedFromAnId_GetsEachEventOnceAcrossReconnects()
     {
         var topic = $"{Topics.Bus}{_root}.*.paid";

@@ -11,6 +11,7 @@ using Quorate.Node.Access;
 namespace Quorate.Gateway.Tests.Health;
 
 /// <summary>Monitoring survives its own failures and unreadable data, and reports both.</summary>
+[Trait("Category", "Slow")]
 public sealed class MonitoringFaultTests : IAsyncLifetime
 {
     private readonly GatewayTime _time = new();
@@ -22,7 +23,6 @@ public sealed class MonitoringFaultTests : IAsyncLifetime
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task FailedLoopAndFailedArea_AreShown_AndRunAgain()
     {
         await using var gateway = await ClusterFixture.JoinAsync(
@@ -73,7 +73,6 @@ public sealed class MonitoringFaultTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task CorruptIncidentFile_IsKeptAndShown_UntilItIsDeleted()
     {
         const string Corrupt = """[{"incident":""";

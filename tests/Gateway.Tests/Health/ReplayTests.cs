@@ -10,6 +10,7 @@ using static Quorate.Gateway.Tests.Archive.HistoryTests;
 namespace Quorate.Gateway.Tests.Health;
 
 /// <summary>A gateway whose mirror is in the middle of the log publishes nothing from it.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReplayTests : IAsyncLifetime, IDisposable
 {
     private const string Ready = """quorate_queue_messages{queue="orders",state="ready"}""";
@@ -37,7 +38,6 @@ public sealed class ReplayTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Replay_IsNotSampledPublishedOrAlerted_ButAStoppedNodeIs()
     {
         // Halfway the queue has 2 ready messages and a dead letter. At the end it has 7 and none.

@@ -13,6 +13,7 @@ using Quorate.Node.Access;
 namespace Quorate.Gateway.Tests.Incidents;
 
 /// <summary>What a gateway does with records and files that it cannot read.</summary>
+[Trait("Category", "Slow")]
 public sealed class IncidentStorageTests : IAsyncLifetime
 {
     private ClusterFixture _cluster = null!;

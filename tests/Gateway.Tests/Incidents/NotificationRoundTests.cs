@@ -18,6 +18,7 @@ public sealed class NotificationRoundTests : IAsyncLifetime
     public async Task DisposeAsync() => await _round.DisposeAsync();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task FlappingProblem_IsOneIncident_WithFourMessagesForPeople_AndEveryTransitionForWebhooks()
     {
         for (var episode = 1; episode <= 6; episode++)
@@ -154,6 +155,7 @@ public sealed class NotificationRoundTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task RejectedWrites_WithANewCause_PageAgainAfterAnAcknowledgement()
     {
         var fault = Begin(SystemDegraded, "cache/writes");
@@ -186,6 +188,7 @@ public sealed class NotificationRoundTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task SilencedIncident_SendsNoLaterAlert_AndIsResolvedOnlyAsAWhole()
     {
         var (first, second, outage) = (Begin(NodeAway, "n1"), Begin(NodeAway, "n2"), Begin(NoQuorum, null));

@@ -95,6 +95,7 @@ public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourM
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Procedure_SpendsOnlyWhatItIsGranted_AndNeverIssues()
     {
         const string body = "if (args.from) tx.transfer({ id: args.id, from: args.from, to: args.to, amount: 10 }); else tx.put(args.key, 1);";

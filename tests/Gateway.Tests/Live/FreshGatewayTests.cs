@@ -5,6 +5,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Live;
 
 /// <summary>A subscriber that goes on at a gateway which was not there when things happened: it misses nothing that is kept.</summary>
+[Trait("Category", "Slow")]
 public sealed class FreshGatewayTests : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -25,7 +26,6 @@ public sealed class FreshGatewayTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task KvWatch_ResumedFromBeforeTheGatewayBegan_GetsEveryChangeOnceAndInOrder()
     {
         var from = await PutAsync("a/kept", 0);
@@ -63,7 +63,6 @@ public sealed class FreshGatewayTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task KvWatch_OneKeyChangedTooOften_SaysSoAndBeginsAnew()
     {
         var from = await PutAsync("c/busy", 0);

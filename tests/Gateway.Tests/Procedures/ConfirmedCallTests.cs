@@ -16,6 +16,7 @@ using IConsortium = Quorate.Gateway.Api.IConsortium;
 namespace Quorate.Gateway.Tests.Procedures;
 
 /// <summary>Procedures in Byzantine mode. The member m4 is hostile where a test needs one.</summary>
+[Trait("Category", "Slow")]
 public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<FourMembers>
 {
     private const string Take = """
@@ -51,7 +52,6 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Call_CommitsWithItsGrants_WhereItsMemberMayNotWrite()
     {
         const string body = """
@@ -142,7 +142,6 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task Call_WithAnIdempotencyKey_ReturnsTheFirstResult_HoweverItsArgumentsAreFormatted()
     {
         await members.AdmitAsync("once", ProcedureApi.Increment);

@@ -52,6 +52,7 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Blob_WrittenBehindACutLink_ComesAfterTheHeal()
     {
         await Client.CutLinkAsync("eu", "us", "a test");

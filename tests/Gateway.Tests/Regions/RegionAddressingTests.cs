@@ -97,6 +97,7 @@ public sealed class RegionAddressingTests(RegionsFixture regions)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Blob_UploadOfARegion_IsUnderWayThereAlone()
     {
         var part = new ByteArrayContent(new byte[1 << 20]);

@@ -18,6 +18,7 @@ public sealed class DecoderTests : RegistryTestBase
     private const string Message = """syntax = "proto3"; message M { M m = 1; string s = 2; }""";
 
     [NodeFact]
+    [Trait("Category", "Slow")]
     public async Task RecordsOfIndependentEncoders_AreDecoded_WithTheirReferences()
     {
         var (encoded, decoder) = (await EncodedRecords.RegisterAsync(Registry), Decoder());

@@ -6,6 +6,7 @@ namespace Quorate.Gateway.Tests.Settings;
 public sealed class SettingsTests
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Settings_SayWhereTheyComeFrom_AndShowNoSecret()
     {
         const string Secret = "only-we-may-know-this";

@@ -9,6 +9,7 @@ public sealed class LogIdentityTests(RecordGateways gateways) : RecordTestBase(g
     private static readonly string[] New = [.. Enumerable.Range(0, 8).Select(i => $"new{i}")];
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Receipt_OfAnEarlierTopic_IsStale_AndTheGroupReadsTheNewOneFromItsStart()
     {
         await ProduceAsync(0, "a", "b", "c");

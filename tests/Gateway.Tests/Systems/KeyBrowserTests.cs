@@ -113,6 +113,7 @@ public sealed class KeyBrowserTests(GuardedFixture gateways)
     public Task Cluster_OnValkey_IsBrowsedAndChangedOnEveryShard() => ClusterAsync(RedisServer.Valkey);
 
     [EtcdFact]
+    [Trait("Category", "Slow")]
     public async Task Etcd_HasTheSameBrowser_ReadOnly()
     {
         await using var etcd = await LocalEtcd.StartAsync();

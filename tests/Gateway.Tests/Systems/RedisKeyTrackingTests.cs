@@ -109,6 +109,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task KeysOfAJobLibrary_AreNeitherQueuesNorLocks_AndDoNotUseUpTheLimit()
     {
         await using var redis = await RedisServer.StartAsync();

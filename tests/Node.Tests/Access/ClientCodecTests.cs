@@ -117,6 +117,7 @@ public sealed class ClientCodecTests
             bytes => OnlyFormatExceptions(() => ClientRequestCodec.Read(bytes)) && OnlyFormatExceptions(() => ReadWholly(bytes))));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Read_of_a_damaged_frame_throws_nothing_but_a_format_exception() =>
         Check.One(Config.QuickThrowOnFailure.WithMaxTest(2_000), Prop.ForAll(
             (from reply in Replies from position in Gen.Choose(0, 10_000) from value in Gen.Choose(0, 255) from cut in Flag

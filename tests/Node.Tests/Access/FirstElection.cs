@@ -8,12 +8,16 @@ internal static class FirstElection
     /// <summary>More than any election timeout. A node without a vote never becomes a candidate.</summary>
     private const int MaxTicks = 10_000;
 
+    /// <summary>Some nodes never connect, such as one that was removed. The election timeout then starts the election.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
+
     /// <summary>Lets the election timeout of one node pass immediately. The election itself is an ordinary one.</summary>
     public static void Start(IReadOnlyList<QuorateNode> nodes)
     {
-        // A node drops its messages to a peer until it is connected.
-        var links = nodes.SelectMany(node => node.Links);
-        Eventually.True(() => links.All(link => link.ConnectedSince is not null), "the nodes are connected");
+        if (!SpinWait.SpinUntil(() => nodes.All(CanVote), MaxWait))
+        {
+            return;
+        }
 
         // After a restart, only a node with the longest log can win.
         var candidate = nodes.Select(node => node.Host!).MaxBy(host => host.Status.LastIndex.Value)!;
@@ -27,4 +31,8 @@ internal static class FirstElection
             return raft.Role;
         });
     }
+
+    /// <summary>A new node has no host until it has met its peers, and it drops messages until it is connected.</summary>
+    private static bool CanVote(QuorateNode node) =>
+        node.Host is not null && node.Links.All(link => link.ConnectedSince is not null);
 }

@@ -153,6 +153,7 @@ public sealed class TcpNodeLinkTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Follow_from_thousands_of_entries_behind_resumes_from_the_log()
     {
         using var cluster = new TestCluster(new ClientLimits { QueuedEntryBytes = 1 << 20 });

@@ -57,6 +57,7 @@ public sealed class ChunkKeeperTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Node_WithChunksThatNobodyNames_CollectsThemAndNoOthers()
     {
         using var directory = new TempDirectory();

@@ -34,6 +34,7 @@ public sealed class ExitCodeTests : IDisposable
         AssertOneLine(2, "requires certificates or a secret", "--id", "n1", "--listen", "0.0.0.0:0", "--peers", "n1=127.0.0.1:7001", "--data", _data.Path);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Port_that_is_taken_exits_with_2()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
@@ -43,6 +44,7 @@ public sealed class ExitCodeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Data_directory_that_cannot_be_written_exits_with_2()
     {
         File.WriteAllText(_data.Sub("file"), "");
@@ -51,6 +53,7 @@ public sealed class ExitCodeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Data_directory_of_another_node_exits_with_2()
     {
         using (WriteAheadLog.Open(new DataLayout(_data.Path).Log, new WalOptions { Node = new NodeId("n7") }, NullLogger.Instance))
@@ -61,6 +64,7 @@ public sealed class ExitCodeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Damaged_log_exits_with_1_at_start_and_in_verify()
     {
         var damaged = WriteDamagedLog(out var offset);
@@ -121,6 +125,7 @@ public sealed class ExitCodeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Restore_of_an_archive_brings_the_content_of_blobs()
     {
         var (archive, target, content) = (_data.Sub("backup.tar"), _data.Sub("new"), new byte[] { 1, 2, 3 });
@@ -144,6 +149,7 @@ public sealed class ExitCodeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Restore_into_a_directory_that_is_not_empty_exits_with_2()
     {
         var backup = WriteSnapshot(_data.Sub("old"));

@@ -10,7 +10,7 @@ namespace Quorate.Node.Tests.Processes;
 public sealed class FailoverTests
 {
     [Fact]
-    [Trait("Category", "Smoke")]
+    [Trait("Category", "Slow")]
     public async Task Killed_leader_loses_no_acknowledged_write_and_comes_back()
     {
         using var cluster = new ProcessCluster();

@@ -74,6 +74,7 @@ public sealed class MessageCodecTests
         });
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Read_WhatWasWritten_IsTheSame() =>
         Prop.ForAll(Messages.ToArbitrary(), message =>
         {
@@ -92,6 +93,7 @@ public sealed class MessageCodecTests
         Prop.ForAll(Bytes.ToArbitrary(), bytes => AnswersOrRefuses(bytes)).Check(Config.QuickThrowOnFailure.WithMaxTest(5000));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Read_DamagedMessage_AnswersOrThrowsFormatException() =>
         Prop.ForAll(
             Messages.ToArbitrary(), Gen.Choose(0, 1000).ToArbitrary(), Gen.Choose(0, 255).ToArbitrary(),
@@ -103,6 +105,7 @@ public sealed class MessageCodecTests
             }).Check(Config.QuickThrowOnFailure.WithMaxTest(5000));
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Read_TruncatedAnywhere_ThrowsFormatException() =>
         Prop.ForAll(Messages.ToArbitrary(), message =>
         {

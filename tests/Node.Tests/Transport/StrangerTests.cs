@@ -15,6 +15,7 @@ public sealed class StrangerTests
     private const string Nowhere = "127.0.0.1:1";
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Strangers_ThatTrickle_KeepNeitherPeersNorClientsOut()
     {
         using var a = new TestNode("a", clients: client => client.Stream.ReadByte());

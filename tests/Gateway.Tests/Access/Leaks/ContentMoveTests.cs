@@ -145,6 +145,7 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
 
     /// <summary>The safeguard maps keys to queues by their names alone. This compares it with each library's own layout.</summary>
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task EveryKeyOfAJobQueue_IsKnownAsANameOfThatQueue()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -84,6 +84,7 @@ public sealed class PayloadTests(PlantedWorld world)
 
     /// <summary>Both systems have the same address, so only the secret can make their ids differ.</summary>
     [PlantedFact]
+    [Trait("Category", "Slow")]
     public async Task None_WithoutAuthentication_HidesValuesAndSaltsPreviews()
     {
         var redis = $"redis://{world.Redis.Address}?allow=delete-key";

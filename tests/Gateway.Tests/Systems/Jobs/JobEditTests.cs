@@ -41,6 +41,7 @@ public sealed class JobEditTests(GuardedFixture gateways)
         RunAsync(redis => new ScriptedJobDriver(Rq, redis.Port), "rq:mail", null);
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public Task Hangfire_AddsCorrectsAndRepeats() => RunAsync(redis => new HangfireDriver(redis), "hangfire:default", null);
 
     [JobLibraryFact(BullMq6)]
@@ -63,6 +64,7 @@ public sealed class JobEditTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task TheActions_NeedTheirOwnPermission_ValidInput_AndAnUnchangedJob()
     {
         await using var redis = await RedisServer.StartAsync();

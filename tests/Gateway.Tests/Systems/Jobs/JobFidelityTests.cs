@@ -38,6 +38,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task AFailedJob_ThatIsAlsoReady_KeepsItsData()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -168,6 +169,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task TheGuard_RecognizesAnUnconfiguredPrefix_AndStillAcceptsValidJobs()
     {
         await using var redis = await RedisServer.StartAsync();

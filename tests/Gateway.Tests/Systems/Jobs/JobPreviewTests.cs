@@ -41,6 +41,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
     }
 
     [JobLibraryFact(Bull)]
+    [Trait("Category", "Slow")]
     public Task Bull_KeepsTheNextRunOfASchedule() => KeepsScheduleAsync(Bull);
 
     [JobLibraryFact(BullMq5)]
@@ -48,6 +49,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
     public Task BullMq_KeepsTheNextRunOfASchedule() => KeepsScheduleAsync(BullMq5);
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task AnotherGateway_ProvesThePreviewedJobs_OrRefuses()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -172,6 +174,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Hangfire_RunNow_DoesNotGuessTheQueue_WhenOnlyTheDefaultQueueExists()
     {
         await using var redis = await RedisServer.StartAsync();

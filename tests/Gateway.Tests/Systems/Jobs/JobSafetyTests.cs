@@ -148,6 +148,7 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    [Trait("Category", "Slow")]
     public async Task Sidekiq_CountsALargeSharedSetByQueue_UnderACustomPrefix()
     {
         await using var redis = await RedisServer.StartAsync();
