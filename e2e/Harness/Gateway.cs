@@ -49,7 +49,7 @@ internal sealed class Gateway : IAsyncDisposable
     private GatewayProcess Process =>
         _run as GatewayProcess ?? throw new InvalidOperationException($"Start this gateway with {nameof(OwnProcess)}.");
 
-    /// <summary>The first election also waits for the election timeout, so a longer one would delay every test.</summary>
+    /// <summary>The first election waits for this election timeout, so a longer one delays every test.</summary>
     public static string[] WithDefaults(string[] arguments) =>
         TestTiming.WithDefaults(arguments, "--Cluster:HeartbeatMs=250", "--Cluster:ElectionTimeoutMs=1500-2500");
 

@@ -30,7 +30,7 @@ public sealed class Terminal : IAsyncLifetime
         return BlocksOf(text[start..end], language);
     }
 
-    public async Task InitializeAsync() => Gateway = await Gateway.StartAsDeliveredAsync(["--Archive:Enabled", "false"]);
+    public async Task InitializeAsync() => Gateway = await Gateway.StartAsDeliveredAsync("--Archive:Enabled", "false");
 
     public async Task DisposeAsync() => await Gateway.DisposeAsync();
 

@@ -100,7 +100,7 @@ public abstract class LogContract : IAsyncLifetime
 [Trait("Category", "Slow")]
 public sealed class OwnNodesTests : LogContract, IDisposable
 {
-    private readonly TestCluster _nodes = new();
+    private readonly TestCluster _nodes = new(testsFailover: true);
 
     public void Dispose() => _nodes.Dispose();
 

@@ -1,7 +1,8 @@
 namespace Quorate.Testing;
 
 /// <summary>
-/// Records which methods, commands and operations the tests execute. For the fast and slow tests, <c>test.sh</c> names a directory in
+/// Records which methods, commands and operations the tests execute.
+/// For the fast and slow tests, <c>test.sh</c> names a directory in
 /// <c>QUORATE_TEST_REACH</c>. Each process appends one name per line to its own file there, <c>KIND.PROCESS</c>. When all projects
 /// have ended, the tests of the category <c>Reach</c> compare these records with the product.
 /// </summary>

@@ -3,7 +3,7 @@ namespace Quorate.Testing;
 /// <summary>Gateway arguments that keep a busy machine from failing a test.</summary>
 internal static class TestTiming
 {
-    /// <summary>Lengthens the gateway's short deadlines. It is shorter than <see cref="Eventually.Deadline"/>.</summary>
+    /// <summary>Lengthens the gateway's short deadlines. <see cref="Eventually.Deadline"/> is longer.</summary>
     public const int MinDeadlineMs = 30_000;
 
     /// <summary>An argument for a test of a deadline.</summary>

@@ -9,7 +9,6 @@ using static Quorate.Core.Tests.Consortium.MemberLog;
 
 namespace Quorate.Core.Tests.Consortium;
 
-[Trait("Category", "Slow")]
 public sealed class StakeTests
 {
     private const long EvidenceMs = 64_000;

@@ -23,7 +23,8 @@ internal sealed class CompatibilityGateway : IAsyncDisposable
     public static async Task<CompatibilityGateway> StartAsync(string directory, TimeProvider time, params string[] settings)
     {
         string[] arguments = ["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={directory}", .. settings];
-        var builder = GatewayApplication.CreateBuilder(TestTiming.WithDefaults(arguments, ClusterFixture.LongElections));
+        var builder = GatewayApplication.CreateBuilder(
+            TestTiming.WithDefaults(arguments, ClusterFixture.LongElections));
         ErrorLog.ReplaceConsole(builder.Logging);
         builder.Services.AddSingleton(time);
         var app = builder.BuildGateway();

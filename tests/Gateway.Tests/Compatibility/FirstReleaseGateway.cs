@@ -46,8 +46,9 @@ public sealed class FirstReleaseGateway : IAsyncLifetime, IAsyncDisposable
     public async Task RestartAsync(params string[] settings)
     {
         await StopAsync();
-        var builder = GatewayApplication.CreateBuilder(TestTiming.WithDefaults(
-            ["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={DataDirectory}", "--Cluster:Embedded:Nodes=1", .. settings]));
+        settings = TestTiming.WithDefaults(settings);
+        var builder = GatewayApplication.CreateBuilder(
+            ["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={DataDirectory}", "--Cluster:Embedded:Nodes=1", .. settings]);
         ErrorLog.ReplaceConsole(builder.Logging);
         _app = builder.BuildGateway();
         _app.Services.GetRequiredService<RegionSet>().Start();

@@ -27,7 +27,8 @@ public sealed class KafkaLedgerTests(ITestOutputHelper output)
         await using var kafka = FaultyKafka.Start();
         await kafka.CreateTopicAsync(2);
         var system = $"kafka://{kafka.Hosts.Split(',')[0]}?allow=produce,consume,tail,reset-offsets,delete-offsets,delete-group";
-        string[] settings = [$"--Cluster:Log={kafka.Log}", $"--Systems:events={system}", TestTiming.ProductionDeadlines];
+        string[] settings =
+            [$"--Cluster:Log={kafka.Log}", $"--Systems:events={system}", TestTiming.ProductionDeadlines];
         await using var first = await ClusterFixture.StartAsync(settings);
         await using var second = await ClusterFixture.StartAsync(settings);
         await Task.WhenAll(RecordGateways.UntilReadAsync(first), RecordGateways.UntilReadAsync(second));

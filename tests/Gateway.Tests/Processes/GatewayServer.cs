@@ -38,7 +38,8 @@ internal sealed class GatewayServer : IAsyncDisposable
             "dotnet",
             [
                 TestPrograms.Gateway, "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None",
-                "--Archive:Enabled", "false", .. TestTiming.WithDefaults(settings, "--Cluster:ElectionTimeoutMs=1500-2500"),
+                "--Archive:Enabled", "false",
+                .. TestTiming.WithDefaults(settings, "--Cluster:ElectionTimeoutMs=1500-2500"),
             ])
         {
             WorkingDirectory = directory,

@@ -4,7 +4,7 @@ using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Systems;
 
-/// <summary>A stalled server stands for a busy gateway: either way, the first response is later than the usual deadline.</summary>
+/// <summary>A stalled server imitates a busy gateway: the first response is later than the usual deadline.</summary>
 [Collection(GuardedFixture.Servers)]
 [Trait("Category", "Slow")]
 public sealed class SlowAttachTests(GuardedFixture gateways)

@@ -8,10 +8,10 @@ internal static class FirstElection
     /// <summary>More than any election timeout. A node without a vote never becomes a candidate.</summary>
     private const int MaxTicks = 10_000;
 
-    /// <summary>Some nodes never connect, such as one that was removed. The election timeout then starts the election.</summary>
+    /// <summary>A removed node never connects. The election timeout then starts the election.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
 
-    /// <summary>Lets the election timeout of one node pass immediately. The election itself is an ordinary one.</summary>
+    /// <summary>Lets one node's election timeout pass immediately, which starts an ordinary election.</summary>
     public static void Start(IReadOnlyList<QuorateNode> nodes)
     {
         if (!SpinWait.SpinUntil(() => nodes.All(CanVote), MaxWait))
@@ -32,7 +32,7 @@ internal static class FirstElection
         });
     }
 
-    /// <summary>A new node has no host until it has met its peers, and it drops messages until it is connected.</summary>
+    /// <summary>A new node has no host until it has met its peers. It drops messages until it is connected.</summary>
     private static bool CanVote(QuorateNode node) =>
         node.Host is not null && node.Links.All(link => link.ConnectedSince is not null);
 }

@@ -16,9 +16,12 @@ internal sealed class TestCluster : IDisposable
     private readonly string? _secret;
 
     /// <param name="fill">Puts data into the directory that has one for each node.</param>
+    /// <param name="testsFailover">Keeps the production election timeout of 250 to 500 ms.</param>
     public TestCluster(
-        ClientLimits? limits = null, string? secret = null, Action<string>? fill = null, SnapshotPolicy? snapshots = null)
+        ClientLimits? limits = null, string? secret = null, Action<string>? fill = null, SnapshotPolicy? snapshots = null,
+        bool testsFailover = false)
     {
+        var electionMs = testsFailover ? 250 : 3000;
         _secret = secret;
         fill?.Invoke(_data.Path);
         string[] ids = ["n1", "n2", "n3"];
@@ -30,11 +33,8 @@ internal sealed class TestCluster : IDisposable
                 Founders = ids,
                 DataDirectory = _data.Sub(id),
                 Secret = secret,
-
-                // With the production range, a stall of 250 ms causes an election. A stopped leader is still replaced
-                // immediately, because its connections close.
-                ElectionTimeoutMinMs = 3000,
-                ElectionTimeoutMaxMs = 4000,
+                ElectionTimeoutMinMs = electionMs,
+                ElectionTimeoutMaxMs = electionMs + 250,
                 Snapshots = snapshots ?? new(),
             },
             Logger))];

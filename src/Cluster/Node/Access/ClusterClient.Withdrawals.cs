@@ -83,7 +83,8 @@ public sealed partial class ClusterClient
 
     private void Send(RequestWithdraw withdraw)
     {
-        _withdrawal = new PendingWrite(this, ++_lastNumber, withdraw, WriteOptions.None, Environment.TickCount64 + TimeoutMs);
+        _withdrawal = new PendingWrite(
+            this, ++_lastNumber, withdraw, WriteOptions.None, Environment.TickCount64 + TimeoutMs);
         Add(_withdrawal);
         Send(_withdrawal);
     }

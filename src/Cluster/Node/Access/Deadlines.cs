@@ -6,7 +6,7 @@ namespace Quorate.Node.Access;
 /// </summary>
 internal sealed class Deadlines
 {
-    /// <summary>The configuration key of <see cref="MinimumMs"/>. It is not a public setting, and it can change.</summary>
+    /// <summary>The configuration key of <see cref="MinimumMs"/>. It is not a public setting.</summary>
     public const string Setting = "Internal:MinDeadlineMs";
 
     /// <summary>Zero in production.</summary>

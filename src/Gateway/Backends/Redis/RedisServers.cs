@@ -261,7 +261,8 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     /// Only a second attempt gets the <see cref="DeadlineExtension"/>. In a cluster with an unreachable server, the
     /// library waits for the whole timeout even though it has connected.
     /// </summary>
-    private static async Task<ConnectionMultiplexer> ConnectPatientlyAsync(ConfigurationOptions options, bool hasResponded)
+    private static async Task<ConnectionMultiplexer> ConnectPatientlyAsync(
+        ConfigurationOptions options, bool hasResponded)
     {
         try
         {

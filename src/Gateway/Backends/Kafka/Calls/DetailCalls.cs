@@ -12,7 +12,8 @@ internal sealed record ListTopicSettings(string Topic) : KafkaCall<List<SystemTo
     public override async Task<List<SystemTopicSetting>> RunAsync(KafkaSession session, CancellationToken cancel)
     {
         var found = await session.Kafka.Admin.DescribeConfigsAsync(
-            [new() { Type = ResourceType.Topic, Name = Topic }], new() { RequestTimeout = KafkaClient.OptionalTimeout });
+            [new() { Type = ResourceType.Topic, Name = Topic }],
+            new() { RequestTimeout = KafkaClient.OptionalTimeout });
 
         // The library calls only built-in values defaults, and not those of the broker's configuration.
         return [.. found[0].Entries.Values.OrderBy(each => each.Name, StringComparer.Ordinal).Select(each => new SystemTopicSetting(

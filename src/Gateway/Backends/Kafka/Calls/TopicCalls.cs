@@ -49,7 +49,8 @@ internal sealed record DescribeTopicSettings(IReadOnlyList<string> Topics) : Kaf
         try
         {
             var resources = Topics.Select(topic => new ConfigResource { Type = ResourceType.Topic, Name = topic }).ToList();
-            found = (await session.Kafka.Admin.DescribeConfigsAsync(resources, new() { RequestTimeout = KafkaClient.OptionalTimeout }))
+            var options = new DescribeConfigsOptions { RequestTimeout = KafkaClient.OptionalTimeout };
+            found = (await session.Kafka.Admin.DescribeConfigsAsync(resources, options))
                 .Select(each => (each.ConfigResource, each.Entries));
         }
         catch (DescribeConfigsException partly) when (partly.Results.Exists(each => !each.Error.IsError))
@@ -77,7 +78,8 @@ internal sealed record DescribeTopicPermissions(string Topic) : KafkaCall<List<A
         }
 
         var described = await session.ExclusivelyAsync(admin => admin.DescribeTopicsAsync(
-            TopicCollection.OfTopicNames([Topic]), new() { RequestTimeout = KafkaClient.OptionalTimeout, IncludeAuthorizedOperations = true }));
+            TopicCollection.OfTopicNames([Topic]),
+            new() { RequestTimeout = KafkaClient.OptionalTimeout, IncludeAuthorizedOperations = true }));
         return described.TopicDescriptions[0].AuthorizedOperations;
     }
 }

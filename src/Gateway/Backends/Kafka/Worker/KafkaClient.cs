@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Kafka.Worker;
 /// <summary>Sends the calls of one attached Kafka to the worker.</summary>
 internal sealed class KafkaClient : ISystemEvents, IDisposable
 {
-    /// <summary>For requests that some brokers never answer. Their failure refuses nothing, so it is not extended.</summary>
+    /// <summary>For requests that some brokers never answer. Their failure refuses no action.</summary>
     public static readonly TimeSpan OptionalTimeout = Budget.Patience;
 
     /// <summary>Longer than <see cref="BrokerTimeout"/>, so that the library's more specific error arrives first.</summary>
