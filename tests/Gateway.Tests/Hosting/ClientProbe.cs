@@ -90,11 +90,14 @@ internal static class ClientProbe
     private static bool IsConnectedToFake(object? part, int depth) => part switch
     {
         HttpClient http => !IsReal(Handler.GetValue(http), http.BaseAddress),
-        LiveFeedOptions { GatewayUrl: not null } feed => !GatewayProbe.IsListening(AddressOf(feed)),
+        LiveFeedOptions { GatewayUrl: { } url } feed when IsOfTest(url) => !GatewayProbe.IsListening(AddressOf(feed)),
         not null when depth > 0 && Packages.Contains(part.GetType().Assembly.GetName().Name) =>
             part.GetType().GetFields(OwnFields).Any(field => IsConnectedToFake(field.GetValue(part), depth - 1)),
         _ => false,
     };
+
+    /// <summary>The probe never calls a delegate of the product, where each call selects the next gateway.</summary>
+    private static bool IsOfTest(Delegate url) => url.Method.Module.Assembly == typeof(ClientProbe).Assembly;
 
     private static Uri? AddressOf(LiveFeedOptions feed)
     {
