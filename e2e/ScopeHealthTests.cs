@@ -24,7 +24,8 @@ public sealed class ScopeHealthTests(Chromium browser)
             "XREADGROUP GROUP senders mailer-1 COUNT 2 STREAMS mails >");
         await using var gateway = await Gateway.StartAsync(
         [
-            "--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3", "--Systems:shop-redis", $"redis://{redis.Address}",
+            "--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3",
+            "--Systems:shop-redis", $"redis://{redis.Address}",
             "--Systems:infra-etcd", $"etcd://{etcd.Hosts}", "--Systems:bus-kafka", $"kafka://{kafka.Hosts}?groups=billing",
         ]);
         var (eu, us) = (gateway.Client, gateway.Client.In("us"));

@@ -18,8 +18,8 @@ internal sealed class TestCluster : IDisposable
     /// <param name="fill">Puts data into the directory that has one for each node.</param>
     /// <param name="testsFailover">Keeps the production election timeout of 250 to 500 ms.</param>
     public TestCluster(
-        ClientLimits? limits = null, string? secret = null, Action<string>? fill = null, SnapshotPolicy? snapshots = null,
-        bool testsFailover = false)
+        ClientLimits? limits = null, string? secret = null, Action<string>? fill = null,
+        SnapshotPolicy? snapshots = null, bool testsFailover = false)
     {
         var electionMs = testsFailover ? 250 : 3000;
         _secret = secret;
