@@ -87,6 +87,52 @@ public sealed class ChunkStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Read_OfADamagedChunkThatIsRepairedMeanwhile_KeepsTheGoodCopy()
+    {
+        var (digest, data) = Chunks.Random(1000);
+        var file = Chunks.FileOf(_directory.Path, digest);
+        _store.Store(digest, data);
+        Chunks.FlipBit(file);
+        var damaged = await File.ReadAllBytesAsync(file);
+        var lateBuffer = new byte[BlobLimits.ChunkBytes];
+        Task<int?> lateRead;
+
+        // The lock stops the late reader between its read and its next step. This thread can enter the lock again.
+        lock (_store.StripeOf(digest))
+        {
+            lateRead = Task.Run(() => _store.Read(digest, lateBuffer));
+            Eventually.True(() => lateBuffer.AsSpan().StartsWith(damaged), "the late reader has the damaged content");
+            Assert.Null(_store.Read(digest, _buffer));
+            _store.Store(digest, data);
+        }
+
+        var length = await lateRead;
+        Assert.True(_store.Has(digest), "The late reader set the good copy aside.");
+        Assert.Equal(data, lateBuffer[..length!.Value]);
+        Assert.Equal((1, 1), (_store.Corrupt, _store.Repaired));
+    }
+
+    [Fact]
+    public async Task Store_ThatFails_KeepsTheCopyThatAnotherThreadStored()
+    {
+        await Eventually.HoldsAsync(async () =>
+        {
+            var (digest, data) = Chunks.Random();
+            var failing = Task.Run(() => _store.Store(digest, data));
+            Eventually.True(() => failing.IsCompleted || TemporaryFiles().Length > 0, "the first write has begun");
+            if (!TryOvertake(digest, data))
+            {
+                await failing;
+                return false;
+            }
+
+            await Assert.ThrowsAnyAsync<IOException>(() => failing);
+            Assert.Equal(data.Length, _store.Read(digest, _buffer));
+            return true;
+        });
+    }
+
+    [Fact]
     public void Read_AChunkThatIsNotThere_IsNoDamage()
     {
         Assert.Null(_store.Read(Chunks.Random(10).Digest, _buffer));
@@ -124,4 +170,27 @@ public sealed class ChunkStoreTests : IDisposable
     }
 
     public void Dispose() => _directory.Dispose();
+
+    /// <summary>Makes the write in progress fail at its rename, and stores the same chunk before it.</summary>
+    /// <returns>False if that write has already renamed its file.</returns>
+    private bool TryOvertake(Digest digest, byte[] data)
+    {
+        lock (_store.StripeOf(digest))
+        {
+            if (TemporaryFiles() is not [var temporary])
+            {
+                return false;
+            }
+
+            File.Delete(temporary);
+            _store.Store(digest, data);
+            return true;
+        }
+    }
+
+    private string[] TemporaryFiles()
+    {
+        var directory = Directory.CreateDirectory(Path.Combine(_directory.Path, "tmp"));
+        return Directory.GetFiles(directory.FullName);
+    }
 }

@@ -76,7 +76,7 @@ public sealed class ChunkStore
 
     /// <summary>Stores a chunk, which is durable when this returns. One that is there already stays.</summary>
     /// <param name="data">Matches <paramref name="chunk"/>; whoever got it from elsewhere has checked it.</param>
-    /// <exception cref="IOException">The disk failed, or is full. Nothing is there then.</exception>
+    /// <exception cref="IOException">The disk failed, or is full. This call then leaves no file.</exception>
     public void Store(Digest chunk, ReadOnlySpan<byte> data)
     {
         _ = _created.Value;
@@ -92,6 +92,7 @@ public sealed class ChunkStore
         }
 
         var temporary = Path.Combine(_temporary, Interlocked.Increment(ref _lastTemporary).ToString(System.Globalization.CultureInfo.InvariantCulture));
+        var isRenamed = false;
         try
         {
             using (var handle = File.OpenHandle(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None))
@@ -106,13 +107,20 @@ public sealed class ChunkStore
                 File.Move(temporary, path, overwrite: true);
             }
 
+            isRenamed = true;
             _names.Sync(Path.GetDirectoryName(path)!);
         }
         catch (IOException)
         {
-            // An fsync that failed leaves behind what nobody knows: the name goes, so that nobody takes it for durable.
             File.Delete(temporary);
-            File.Delete(path);
+
+            // After a failed fsync, the name must not count as durable. Before the rename, a file of that name is the
+            // copy that another thread has stored.
+            if (isRenamed)
+            {
+                File.Delete(path);
+            }
+
             throw;
         }
         finally
@@ -134,29 +142,26 @@ public sealed class ChunkStore
     /// <returns>Its length; null when it is not there, or damaged, which is also reported to <see cref="FoundDamaged"/>.</returns>
     public int? Read(Digest chunk, Span<byte> buffer)
     {
-        var path = PathOf(chunk);
-        int length;
-        try
+        var first = Verify(chunk, buffer);
+        if (!first.IsDamaged)
         {
-            using var handle = File.OpenHandle(path);
-            length = ReadAll(handle, buffer);
-        }
-        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return null;
-        }
-        catch (IOException)
-        {
-            // A sector that cannot be read is damage like any other.
-            length = -1;
+            return first.Length;
         }
 
-        if (length >= 0 && DigestOf(buffer[..length]) == chunk)
+        lock (StripeOf(chunk))
         {
-            return length;
+            // Since the first read, another thread may have set the file aside and stored a good copy under its name.
+            var again = Verify(chunk, buffer);
+            if (!again.IsDamaged)
+            {
+                return again.Length;
+            }
+
+            File.Move(PathOf(chunk), PathOf(chunk) + Damaged, overwrite: true);
         }
 
-        SetAside(chunk, path);
+        Interlocked.Increment(ref _corrupt);
+        FoundDamaged?.Invoke(chunk);
         return null;
     }
 
@@ -212,6 +217,8 @@ public sealed class ChunkStore
         return Digest.Read(hash);
     }
 
+    internal Lock StripeOf(Digest chunk) => _stripes[(int)(chunk.Fourth % Stripes)];
+
     private static int ReadAll(Microsoft.Win32.SafeHandles.SafeFileHandle handle, Span<byte> buffer)
     {
         var total = 0;
@@ -223,21 +230,29 @@ public sealed class ChunkStore
         return total;
     }
 
-    private void SetAside(Digest chunk, string path)
+    /// <returns>The length is null if the file is missing or damaged.</returns>
+    private (int? Length, bool IsDamaged) Verify(Digest chunk, Span<byte> buffer)
     {
-        lock (StripeOf(chunk))
+        try
         {
-            // Somebody else may have noticed, and replaced it, meanwhile.
-            if (!File.Exists(path))
+            using var handle = File.OpenHandle(PathOf(chunk));
+            var length = ReadAll(handle, buffer);
+            if (DigestOf(buffer[..length]) == chunk)
             {
-                return;
+                return (length, false);
             }
 
-            File.Move(path, path + Damaged, overwrite: true);
+            return (null, true);
         }
-
-        Interlocked.Increment(ref _corrupt);
-        FoundDamaged?.Invoke(chunk);
+        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return (null, false);
+        }
+        catch (IOException)
+        {
+            // A sector that cannot be read is damage like any other.
+            return (null, true);
+        }
     }
 
     private static bool TouchFile(string path)
@@ -272,6 +287,4 @@ public sealed class ChunkStore
         var name = chunk.ToString();
         return Path.Combine(_directory, name[..2], name);
     }
-
-    private Lock StripeOf(Digest chunk) => _stripes[(int)(chunk.Fourth % Stripes)];
 }
