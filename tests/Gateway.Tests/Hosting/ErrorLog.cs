@@ -31,7 +31,7 @@ internal sealed class ErrorLog : ILoggerProvider, ILogger
     }
 
     /// <summary>Such an exception would distract from the cause of another test's failure.</summary>
-    private static bool IsIntended(Exception exception)
+    public static bool IsIntended(Exception exception)
     {
         // The hub rejects a request with a HubException. A request is aborted when a test revokes its token.
         if (exception is HubException or TaskCanceledException { Message: "The request was aborted" })
