@@ -308,28 +308,33 @@ watch_lanes() {
   done
 }
 
+start_build() {
+  rm -f $built
+  phase build build_projects &
+  build_pid=$!
+}
+
+# --no-build accepts only a build of every test project.
+await_build() {
+  wait "$build_pid" || give_up "The build failed."
+  [ -n "$area$quick" ] || echo "${build_options[*]}" >$built
+}
+
 # Commands
 
 analyze_only() {
-  local build
   say "Building with the analyzers, and linting"
-  rm -f $built
-  phase build build_projects &
-  build=$!
+  start_build
   if phase lint limited ./lint.sh; then passed=1; else fail "./lint.sh"; fi
-  wait "$build" || give_up "The build failed."
+  await_build
   passed=$((passed + 1))
-  echo "${build_options[*]}" >$built
 }
 
 # Installs while the build runs.
 prepare() {
-  local build
   if [ -z "$no_build" ]; then
     say "Building"
-    rm -f $built
-    phase build build_projects &
-    build=$!
+    start_build
   fi
   if [ -n "$quick" ]; then
     export QUORATE_TEST_SERVERS=off
@@ -338,10 +343,7 @@ prepare() {
     phase install install_programs || give_up "$(cat "$results/notes")"
   fi
   [ -n "$area$slow$extended" ] || note "./test.sh --slow runs the slow tests, and ./test.sh --analyze runs the analyzers and linters."
-  if [ -z "$no_build" ]; then
-    wait "$build" || give_up "The build failed."
-    [ -n "$area$quick" ] || echo "${build_options[*]}" >$built
-  fi
+  [ -n "$no_build" ] || await_build
 
   # The few processes of the fast tests start from the build output in less time than a publish takes.
   [[ ${projects[0]} = e2e/* && -n $area$slow$extended ]] || return 0
