@@ -38,7 +38,8 @@ internal sealed class LeaderObservations(ClusterClient cluster, ITopologySource 
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
-        await base.StopAsync(cancellationToken);
+        // The shutdown timeout must not end this wait, or two threads would write the same file.
+        await base.StopAsync(CancellationToken.None);
         Save();
     }
 

@@ -72,7 +72,8 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
-        await base.StopAsync(cancellationToken);
+        // The shutdown timeout must not end this wait, or two threads would write the same file.
+        await base.StopAsync(CancellationToken.None);
         Write();
     }
 

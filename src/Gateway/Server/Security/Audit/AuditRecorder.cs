@@ -114,7 +114,9 @@ internal sealed partial class AuditRecorder : BackgroundService
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         _followers.ForEach(follower => follower.Dispose());
-        await base.StopAsync(cancellationToken);
+
+        // The shutdown timeout must not end this wait, or two threads would write the same file.
+        await base.StopAsync(CancellationToken.None);
         _noted = default;
         Write();
     }
