@@ -65,6 +65,20 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         code wait $holder
         """));
 
+    /// <summary>The pipe has no variables, two deadlines in the past, and two in the distant future.</summary>
+    [Fact]
+    public async Task Supervisor_thatStartsLate_usesTheNewerDeadlines()
+    {
+        var output = await terminal.RunAsync("""
+            mkfifo deadlines; exec 5<>deadlines
+            head -c 20 /dev/zero >&5
+            printf '\0\0\0\0\0\0\0\1%.0s' terminate kill >&5
+            quorate '[supervise]' 5 echo ran
+            """);
+
+        Assert.Equal("ran", output);
+    }
+
     [Fact]
     [Trait("Category", "Slow")]
     public async Task Command_whoseLockIsTakenAway_isStopped() => Assert.Equal("76", await terminal.RunAsync($"""
@@ -83,7 +97,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         await curl http://127.0.0.1:$port
         held="curl -s $QUORATE_URL/api/v1/locks/long --oauth2-bearer $QUORATE_TOKEN | grep -o 'expiresAt[^,]*'"
         QUORATE_URL=http://127.0.0.1:$port,$QUORATE_URL
-        quorate lock long --ttl 9s -- sh -c 'touch begun; until [ -e go ]; do sleep 0.05; done' & holder=$!
+        quorate lock long --ttl 18s -- sh -c 'touch begun; until [ -e go ]; do sleep 0.05; done' & holder=$!
         await test -e begun
         kill -STOP $way
         quorate lock other --try -- echo came

@@ -41,6 +41,10 @@ internal sealed partial class Supervisor
                 }
             },
             TaskCreationOptions.LongRunning);
+
+        // After a slow start, the first deadlines have passed and newer ones are in the pipe. No command runs yet.
+        SpinWait.SpinUntil(
+            () => listening.IsCompleted || signals.Last > 0 || Environment.TickCount64 < terminateAt, LastGraceMs);
         if (signals.Last > 0 || Environment.TickCount64 >= terminateAt)
         {
             return signals.Last > 0 ? (int)Exit.Signalled + signals.Last : (int)Exit.LeaseLost;
