@@ -13,7 +13,7 @@ internal sealed class LinkNews
     private static readonly TimeSpan SettledAfter = TimeSpan.FromSeconds(10);
 
     /// <summary>Nodes of a cluster start one after the other: for so long it is no news that one is not there yet.</summary>
-    private static readonly TimeSpan QuietStart = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan QuietStart = TimeSpan.FromSeconds(5);
 
     private readonly FaultNews _news = new();
     private readonly long _createdAt = Stopwatch.GetTimestamp();
