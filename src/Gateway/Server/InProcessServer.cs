@@ -95,6 +95,7 @@ internal sealed class InProcessServer
 
         builder.Configuration[GatewayConfiguration.ModeKey] = GatewayConfiguration.None;
         builder.Configuration[GatewaySettings.ArchiveEnabled.Key] = bool.FalseString;
+        builder.Configuration[Deadlines.Setting] = configuration[Deadlines.Setting];
         Secrets.ReadFiles(builder.Configuration);
         builder.AddOwnAddress();
         builder.AddCluster(modules).AddFeatures(modules).AddAccess().AddApprovals().Services

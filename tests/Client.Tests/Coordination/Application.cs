@@ -13,7 +13,11 @@ public abstract class Application : IAsyncLifetime
 
     protected IAsyncDisposable? Beside { get; set; }
 
-    public static ServiceProvider Start(params string[] settings) => new ServiceCollection().AddQuorate(new ConfigurationBuilder().AddCommandLine(settings).Build()).BuildServiceProvider();
+    public static ServiceProvider Start(params string[] settings)
+    {
+        var configuration = new ConfigurationBuilder().AddCommandLine(TestTiming.WithDefaults(settings)).Build();
+        return new ServiceCollection().AddQuorate(configuration).BuildServiceProvider();
+    }
 
     public async Task InitializeAsync() => Services = Start([$"Cluster:DataDirectory={_data}", .. await SettingsAsync()]);
 

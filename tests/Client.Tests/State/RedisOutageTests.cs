@@ -11,6 +11,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
     private static readonly SyncOptions Eager = new() { RefreshInterval = TimeSpan.FromMilliseconds(50) };
 
+    private readonly RequestTimers _timers = new();
     private RedisServer? _redis;
 
     public async Task InitializeAsync() => _redis = RedisServer.IsInstalled ? await RedisServer.StartAsync() : null;
@@ -30,11 +31,11 @@ public sealed class RedisOutageTests : IAsyncLifetime
         await using var backend = await ConnectAsync();
         var version = await backend.SetAsync("rate", Number(1));
 
-        _redis!.Pause();
+        Pause();
         await Assert.ThrowsAsync<SyncBackendException>(() => backend.GetAsync("rate"));
         await Assert.ThrowsAsync<SyncBackendException>(() => backend.TryAcquireLockAsync("door", "me", Long));
         await Assert.ThrowsAsync<SyncBackendException>(() => backend.PublishAsync("rate", Number(2)));
-        _redis.Continue();
+        Continue();
 
         await AnswersAsync(backend);
         Assert.Equal(version, (await backend.GetAsync("rate"))!.Version);
@@ -119,11 +120,11 @@ public sealed class RedisOutageTests : IAsyncLifetime
         await service.SetAsync("rate", 1);
         await using var sync = await service.SyncAsync<int>("rate");
 
-        _redis!.Pause();
+        Pause();
         await Assert.ThrowsAsync<SyncBackendException>(() => service.UpdateAsync<int>("rate", rate => rate + 1));
         var confirmed = sync.ConfirmedAt;
         Assert.Equal(1, sync.Current);
-        _redis.Continue();
+        Continue();
 
         await Eventually.HoldsAsync(() => sync.ConfirmedAt > confirmed);
     }
@@ -144,11 +145,11 @@ public sealed class RedisOutageTests : IAsyncLifetime
         var heldAtHandover = (bool?)null;
         second.Changed += leads => heldAtHandover ??= leads && leadership.IsHeld;
 
-        _redis!.Pause();
+        Pause();
         await Eventually.HoldsAsync(() => leadership.LostToken.IsCancellationRequested);
         Assert.False(first.IsLeader);
         await first.DisposeAsync();
-        _redis.Continue();
+        Continue();
 
         var next = await waiting.WaitAsync(Limit);
         Assert.True(next.Fence.Token > leadership.Fence.Token);
@@ -162,6 +163,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     {
         _redis!.Kill();
         await using var backend = Open();
+        _timers.ExpectsTimeouts = true;
         await Assert.ThrowsAsync<SyncBackendException>(() => backend.SetAsync("rate", Number(1)));
 
         await _redis.StartAgainAsync();
@@ -171,7 +173,20 @@ public sealed class RedisOutageTests : IAsyncLifetime
 
     private static JsonElement Number(int number) => JsonSerializer.SerializeToElement(number);
 
-    private RedisSyncBackend Open() => new(new RedisSyncOptions { ConnectionString = _redis!.Address, Timeout = Patience });
+    private RedisSyncBackend Open() =>
+        new(new RedisSyncOptions { ConnectionString = _redis!.Address, Timeout = Patience }, _timers);
+
+    private void Pause()
+    {
+        _timers.ExpectsTimeouts = true;
+        _redis!.Pause();
+    }
+
+    private void Continue()
+    {
+        _redis!.Continue();
+        _timers.ExpectsTimeouts = false;
+    }
 
     /// <summary>The first request includes connecting, which on a busy machine can take longer than the timeout.</summary>
     private async Task<RedisSyncBackend> ConnectAsync()
@@ -200,4 +215,20 @@ public sealed class RedisOutageTests : IAsyncLifetime
             return false;
         }
     });
+
+    /// <summary>Lengthens the timeout of the requests that must succeed.</summary>
+    private sealed class RequestTimers : TimeProvider
+    {
+        public bool ExpectsTimeouts { get; set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime == Patience && !ExpectsTimeouts)
+            {
+                dueTime = TimeSpan.FromMilliseconds(TestTiming.MinDeadlineMs);
+            }
+
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }

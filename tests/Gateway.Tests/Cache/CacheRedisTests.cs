@@ -11,7 +11,7 @@ public sealed class CacheRedisTests
 {
     private const int Filler = 900_000;
 
-    /// <summary>Long enough that a healthy Redis always answers, and shorter than the Redis client's own timeout.</summary>
+    /// <summary>For the tests in which requests wait for a Redis that does not respond.</summary>
     private const int TimeoutMs = 3000;
 
     [RedisFact]
@@ -91,7 +91,7 @@ public sealed class CacheRedisTests
     public async Task Redis_KilledAndRestarted_RequestsGoOnAndItGetsWhatItMissed()
     {
         await using var redis = await RedisServer.StartAsync();
-        await using var cluster = await StartAsync(redis);
+        await using var cluster = await StartAsync(redis, TimeoutMs);
         (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":"before"}""")).Ok();
         redis.Kill();
         await RequestsStopAskingRedisAsync(cluster);
@@ -112,7 +112,7 @@ public sealed class CacheRedisTests
     public async Task Redis_HangsAndComesBackWithTheOldValue_IsNeverServed()
     {
         await using var redis = await RedisServer.StartAsync();
-        await using var cluster = await StartAsync(redis);
+        await using var cluster = await StartAsync(redis, TimeoutMs);
         (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":"before"}""")).Ok();
         var store = cluster.Service<RedisStore>();
         var firstFailure = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -182,9 +182,11 @@ public sealed class CacheRedisTests
         }
     }
 
-    private static async Task<ClusterFixture> StartAsync(RedisServer redis)
+    /// <summary>The default timeout is the setting's maximum. The Redis client's own timeout is longer.</summary>
+    private static async Task<ClusterFixture> StartAsync(RedisServer redis, int timeoutMs = 10_000)
     {
-        var cluster = await ClusterFixture.StartAsync($"--ConnectionStrings:Redis={redis.Address}", $"--Cache:RedisTimeoutMs={TimeoutMs}");
+        var cluster = await ClusterFixture.StartAsync(
+            $"--ConnectionStrings:Redis={redis.Address},asyncTimeout=30000", $"--Cache:RedisTimeoutMs={timeoutMs}");
         await StateAsync(cluster, "up");
         return cluster;
     }

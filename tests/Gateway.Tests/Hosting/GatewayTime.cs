@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
@@ -26,6 +27,10 @@ internal sealed class GatewayTime
 
     /// <summary>Creates a clock that skips the wait for the next refill of a request budget.</summary>
     public static FastClock WithoutBudgetWaits() => new() { LongestSkippedPause = BudgetRefill };
+
+    /// <summary>Creates the budget of a system that no gateway attaches. It has a fixture's long deadlines.</summary>
+    public static Budget CreateBudget(CancellationToken stop = default) =>
+        new(WithoutBudgetWaits(), stop) { Deadlines = new() { MinimumMs = TestTiming.MinDeadlineMs } };
 
     /// <summary>
     /// Pass this to <see cref="ClusterFixture"/>. It applies to the first region, and to the alert round of all regions.

@@ -53,8 +53,8 @@ public sealed class KafkaLedgerTests(ITestOutputHelper output)
                         Fault.LoseNamedBroker => LoseNamedBrokerAsync(kafka, ledger, workload),
                         Fault.StartWhileFrozen => StartWhileFrozenAsync(kafka, settings[0]),
                         Fault.UncleanElection => variations.ElectUncleanlyAsync(random),
-                        Fault.Backlog => variations.ConsumeBacklogAsync(random),
-                        Fault.Undo => variations.UndoAsync(random),
+                        Fault.Backlog => WithLongTimeoutsAsync(() => variations.ConsumeBacklogAsync(random)),
+                        Fault.Undo => WithLongTimeoutsAsync(() => variations.UndoAsync(random)),
                         _ => kafka.InjectAsync(fault, random),
                     });
                     await RecoverAsync($@"{running.Elapsed:hh\:mm\:ss} {fault} {what}", kafka, ledger, workload);
@@ -72,6 +72,9 @@ public sealed class KafkaLedgerTests(ITestOutputHelper output)
                 $"The quiet group received its acknowledged record again {workload.ReportedReturns} times, with a warning.");
         }
 
+        first.UseLongTimeout();
+        second.UseLongTimeout();
+
         // A new gateway has only what is in the log.
         await using var third = await ClusterFixture.StartAsync(settings[0]);
         foreach (var gateway in (ClusterFixture[])[first, second, third])
@@ -84,6 +87,16 @@ public sealed class KafkaLedgerTests(ITestOutputHelper output)
         output.WriteLine($"Seed {seed}: {ledger.Records.Count} records and {ledger.Keys.Count} keys were acknowledged.");
         Assert.True(
             ledger.Violations.IsEmpty, $"QUORATE_TEST_KAFKA_SEED={seed}\n{string.Join('\n', ledger.Violations.Distinct())}");
+
+        async Task<string> WithLongTimeoutsAsync(Func<Task<string>> stepWithoutAFault)
+        {
+            first.UseLongTimeout();
+            second.UseLongTimeout();
+            var description = await stepWithoutAFault();
+            first.UseProductionTimeout();
+            second.UseProductionTimeout();
+            return description;
+        }
     }
 
     /// <summary>

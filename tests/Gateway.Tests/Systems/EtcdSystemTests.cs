@@ -10,7 +10,8 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
     [EtcdFact]
     public async Task Etcd_ShowsLocksByLease_AMemberThatIsAway_AndOneThatIsCorrupt()
     {
-        await using var etcd = await LocalEtcd.StartAsync(3);
+        // An election after a short stall would fail a write of the setup.
+        await using var etcd = await LocalEtcd.StartAsync(3, "--election-timeout=3000");
         var holder = await etcd.LockAsync("/jobs/nightly");
         await etcd.LockAsync("/jobs/nightly");
         await etcd.SayAsync("put /jobs/no-lock 1");

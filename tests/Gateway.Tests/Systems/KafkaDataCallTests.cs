@@ -74,9 +74,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     {
         const short OffsetFetch = 9;
         using var mock = new MockKafka("orders");
-        var budget = new Budget(gateways.Time.Systems, default);
-        var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
-        using var system = backend.Open(address, budget);
+        using var system = Open($"kafka://{mock.Hosts}");
 
         // On a slow machine, the first request can use up the time for retries.
         await Eventually.HoldsAsync(async () =>
@@ -92,9 +90,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     public async Task Commit_AfterTheCoordinatorHasMoved_GoesToTheNewOne()
     {
         using var mock = new MockKafka("orders");
-        var budget = new Budget(gateways.Time.Systems, default);
-        var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
-        using var system = backend.Open(address, budget);
+        using var system = Open($"kafka://{mock.Hosts}");
         var groups = system.Get<IGroupOffsets>();
 
         foreach (var broker in (int[])[1, 2, 3])
@@ -110,9 +106,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     public async Task Topic_ThatIsCreatedAgain_HasAnotherId_AndIsWrittenAtItsNewLeader()
     {
         using var mock = new MockKafka("orders");
-        var budget = new Budget(gateways.Time.Systems, default);
-        var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
-        using var system = backend.Open(address, budget);
+        using var system = Open($"kafka://{mock.Hosts}");
         var log = system.Get<IRecordLog>();
         var ids = new List<string?>();
 
@@ -207,7 +201,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     {
         using var mock = new MockKafka("orders");
         mock.Elect("orders", 0, -1);
-        using var system = Open($"kafka://{mock.Hosts}");
+        using var system = Open($"kafka://{mock.Hosts}", new Budget(gateways.Time.Systems, default));
         var request = new FetchRequest("orders", new() { [0] = 0 }, MaxRecords: 1, MaxBytes: 1000, WaitMs: 0);
 
         var batch = await system.Get<IRecordLog>().FetchAsync(request);
@@ -246,9 +240,9 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
         Assert.Equal(JsonSerializer.Serialize(records), JsonSerializer.Serialize(PipeJson.Read<RawRecord[]>(PipeJson.Write(records))));
     }
 
-    private AttachedSystem Open(string connection)
+    private AttachedSystem Open(string connection, Budget? budget = null)
     {
         var (address, backend) = SystemWatch.Parse(connection, gateways.Plain.Service<IEnumerable<IBackend>>());
-        return backend.Open(address, new Budget(gateways.Time.Systems, default));
+        return backend.Open(address, budget ?? GatewayTime.CreateBudget());
     }
 }

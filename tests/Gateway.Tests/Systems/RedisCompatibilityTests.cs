@@ -240,9 +240,14 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
         var read = DateTimeOffset.UtcNow;
         await using var system = await Fronted.AddAsync(gateways, $"redis://{await redis.GrantAsync(Page, "Monitor")}");
 
-        var rows = await system.RowsAsync<SystemLag>(_ => system.Watch.View.ReadAt > read.AddSeconds(1));
+        await system.UntilAsync(view => view.ReadAt > read.AddSeconds(1));
+        var polledAt = system.Watch.View.ReadAt!.Value;
+        var rows = await system.RowsAsync<SystemLag>();
+
+        // The gateway subtracts the idle time from the time at which it processes the reply.
+        var longestDelay = system.Watch.Time.GetUtcNow() - polledAt;
         Assert.True(rows is [{ Behind: 3, Pending: 2, ConsumerCount: 1, Consumers: [{ Name: "worker-1", Pending: 2 }] }, { LastReadAt: null, Consumers: [] }]);
-        Assert.InRange(rows[0].LastReadAt!.Value, before, system.Watch.View.ReadAt!.Value);
+        Assert.InRange(rows[0].LastReadAt!.Value, before, read + longestDelay);
         Assert.Equal([("1-1", "worker-1", 2), ("1-2", "worker-1", 1)], rows[0].PendingEntries!.Select(entry => (entry.Id, entry.Consumer, entry.Deliveries)));
         Assert.InRange(read - rows[0].PendingEntries![0].DeliveredAt, TimeSpan.FromMinutes(26), TimeSpan.FromMinutes(28));
 

@@ -117,7 +117,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
         await redis.SayAsync("HSET fake:meta a b", "SET fake:id 7", "SET fake:7:lock worker", "RPUSH plain 1");
         var address = ConnectionString.Parse($"redis://{redis.Address}?locks=fake:");
         using var stop = new CancellationTokenSource();
-        var budget = new Budget(gateways.Time.Systems, stop.Token);
+        var budget = GatewayTime.CreateBudget(stop.Token);
         using var servers = new RedisServers(address, budget);
         var topology = new RedisTopology(address, servers);
         var tracker = new RedisKeyTracker(
@@ -196,7 +196,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
     }
 
     private SystemWatch Watch(string name, string url) =>
-        SystemWatch.Of(name, url, isKept: true, gateways.Plain.Service<IEnumerable<IBackend>>(), gateways.Time.Systems, default);
+        gateways.Plain.Service<SystemSet>().Create(name, url, isKept: true);
 
     private async Task SeenKeysAsync(string program)
     {

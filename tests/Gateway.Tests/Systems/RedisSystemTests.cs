@@ -134,16 +134,20 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"redis://{sentinel.Address}?allow=failover");
         await system.RowsAsync<SystemLeader>(rows => rows is [{ Name: "shop", Type: "sentinel", InSync.Count: 2 } row] && row.Leader == primary.Address);
 
-        using var timeouts = gateways.UseProductionTimeouts();
-        replica.Pause();
-        await primary.SayAsync($"SET a {new string('x', 10_000)}");
-        await system.RowsAsync<SystemLag>(rows => rows is [{ Unit: "bytes", Behind: > 10_000 }]);
-        replica.Continue();
+        using (gateways.UseProductionTimeouts())
+        {
+            replica.Pause();
+            await primary.SayAsync($"SET a {new string('x', 10_000)}");
+            await system.RowsAsync<SystemLag>(rows => rows is [{ Unit: "bytes", Behind: > 10_000 }]);
+            replica.Continue();
+        }
+
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok }]);
         await sentinel.AwaitReplicaAsync("shop");
 
         Assert.Equal([new("shop", primary.Address, replica.Address)], await system.ActAsync(SystemActions.Failover, "shop"));
         await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "shop", Type: "two_primaries" }]);
+        using var timeouts = gateways.UseProductionTimeouts();
         primary.Kill();
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.UnderReplicated } row] && row.Leader == replica.Address);
     }

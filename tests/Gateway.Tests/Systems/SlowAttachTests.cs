@@ -11,6 +11,8 @@ public sealed class SlowAttachTests(GuardedFixture gateways)
 {
     private static readonly TimeSpan Stall = Budget.Patience + TimeSpan.FromMilliseconds(300);
 
+    private readonly Deadlines _deadlines = new();
+
     [RedisFact]
     public async Task Redis_ThatFirstRespondsLate_IsAttached_AndAcceptsTheFirstAction()
     {
@@ -49,6 +51,7 @@ public sealed class SlowAttachTests(GuardedFixture gateways)
         kafka.Delay((int)Stall.TotalMilliseconds / 2);
         var reading = watch.ReadAsync();
         await Task.Delay(Stall);
+        _deadlines.MinimumMs = TestTiming.MinDeadlineMs;
         kafka.Delay(0);
 
         Assert.True(await reading, string.Join('\n', watch.View.Gaps));
@@ -84,11 +87,15 @@ public sealed class SlowAttachTests(GuardedFixture gateways)
         }
     }
 
-    private static async Task<T> StallAsync<T>(LocalServer server, Func<Task<T>> request)
+    private async Task<T> StallAsync<T>(LocalServer server, Func<Task<T>> request)
     {
+        _deadlines.MinimumMs = 0;
         server.Pause();
         var response = request();
         await Task.Delay(Stall);
+
+        // The stalled request already has its deadline. The following ones are not the subject of the test.
+        _deadlines.MinimumMs = TestTiming.MinDeadlineMs;
         server.Continue();
         return await response;
     }
@@ -97,6 +104,7 @@ public sealed class SlowAttachTests(GuardedFixture gateways)
 
     private SystemWatch Open(string address, Deadlines? deadlines = null)
     {
+        deadlines ??= _deadlines;
         var backends = gateways.Plain.Service<IEnumerable<IBackend>>();
         return SystemWatch.Of("s", address, true, backends, gateways.Time.Systems, default, deadlines: deadlines);
     }

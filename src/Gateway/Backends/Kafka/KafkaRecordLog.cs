@@ -195,7 +195,8 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
     private async Task<T> CallAsync<T>(string what, KafkaCall<T> call)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
-        deadline.CancelAfter(Deadline);
+        DeadlineExtension.Current = kafka.Deadlines.Of(Budget.Patience) - Budget.Patience;
+        deadline.CancelAfter(Deadline + DeadlineExtension.Current);
         try
         {
             return await kafka.CallAsync(call, deadline.Token);

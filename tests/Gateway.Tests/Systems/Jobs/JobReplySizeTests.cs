@@ -32,7 +32,8 @@ public sealed class JobReplySizeTests(GuardedFixture gateways)
         ];
         foreach (var user in new[] { "", "reader:secret@" })
         {
-            using var servers = new RedisServers(ConnectionString.Parse($"redis://{user}{redis.Address}"), new(GatewayTime.WithoutBudgetWaits(), default));
+            var address = ConnectionString.Parse($"redis://{user}{redis.Address}");
+            using var servers = new RedisServers(address, GatewayTime.CreateBudget());
             foreach (var range in ranges)
             {
                 var names = new List<string>();

@@ -110,7 +110,7 @@ public sealed class SharedSetTests
         {
             var address = ConnectionString.Parse($"redis://{redis.Address}");
             _database = database;
-            _servers = new(address, new(GatewayTime.WithoutBudgetWaits(), default));
+            _servers = new(address, GatewayTime.CreateBudget());
             Store = new JobStore(_servers, new(address, _servers), "0", new(redis.Address));
             _tally = SharedTally.Of(Store, new SidekiqLibrary(Store, ""), Schedule);
         }

@@ -45,7 +45,7 @@ internal sealed record FetchRecords(IReadOnlyList<Slice> Slices, int MaxRecords,
         using var reader = session.Kafka.CreateReader(AheadKiB, waitMs: 50);
         reader.Assign(Slices.Select(slice => new TopicPartitionOffset(slice.Partition, slice.From)));
         while (open.Count > 0 && found.Records.Count < MaxRecords && bytes < Inspection.MaxBytes
-            && RealTime.Clock.GetElapsedTime(began) < Budget.Patience)
+            && RealTime.Clock.GetElapsedTime(began) < KafkaClient.BrokerTimeout)
         {
             bytes += ReadOne(reader, open, found);
         }

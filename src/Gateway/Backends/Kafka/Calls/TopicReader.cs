@@ -48,7 +48,7 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic, string? l
         var bytes = 0;
         var began = RealTime.Clock.GetTimestamp();
         while (records.Count < request.MaxRecords && bytes < request.MaxBytes
-            && RealTime.Clock.GetElapsedTime(began) < Budget.Patience)
+            && RealTime.Clock.GetElapsedTime(began) < KafkaClient.BrokerTimeout)
         {
             var read = Poll(WaitMsOf(request, hasRecords: records.Count > 0), jumps);
             if (read is { IsPartitionEOF: false })

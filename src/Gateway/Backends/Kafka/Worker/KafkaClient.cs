@@ -41,6 +41,8 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
     /// <summary>The groups of the demo's mock brokers, which cannot list or describe them. Null for real brokers.</summary>
     public string[]? SimulatedGroups => _address.IsSimulated ? _address.List("groups") : null;
 
+    public Deadlines Deadlines => _budget.Deadlines;
+
     /// <inheritdoc cref="Budget.Time"/>
     public TimeProvider Time => _budget.Time;
 

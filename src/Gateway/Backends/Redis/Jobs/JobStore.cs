@@ -23,6 +23,9 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
     private DateTimeOffset _clientsDeniedAt;
     private (Dictionary<string, int>? Counts, DateTimeOffset Until) _clients;
 
+    /// <summary>After this time, a list returns the jobs that it has read, and a cursor.</summary>
+    public TimeSpan TimePerPage => redis.Deadlines.Of(Budget.Patience);
+
     public RedisNode Primary { get; set; } = primary;
 
     /// <inheritdoc cref="Budget.Time"/>

@@ -14,7 +14,6 @@ internal static class JobSearch
     private const int IdsPerPage = 2000;
     private const int PagesPerRequest = 20;
 
-    private static readonly TimeSpan TimePerPage = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan TimeToFind = TimeSpan.FromSeconds(15);
 
     public static async Task<JobPage> ListAsync(JobQueue queue, JobFilter filter, int limit, string? cursor)
@@ -26,7 +25,7 @@ internal static class JobSearch
         var depth = filter.Text is null ? JobDepth.Listed : JobDepth.Full;
         var batch = Math.Min(limit + 1, JobReader.FirstBatch);
         while (at.Set < sets.Length && scanned < Inspection.MaxScanned && bytes < MaxBytes
-            && RealTime.Clock.GetElapsedTime(began) < TimePerPage)
+            && RealTime.Clock.GetElapsedTime(began) < queue.Store.TimePerPage)
         {
             // The pages of a hash must have the same size each time, because a cursor can point into one.
             var (set, isHash) = (sets[at.Set], sets[at.Set].Kind == JobSetKind.Hash);

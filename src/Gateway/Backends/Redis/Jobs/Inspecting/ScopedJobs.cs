@@ -13,12 +13,13 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope,
     private const int MaxSchedules = 100;
     private const int MaxBytes = 16 << 20;
 
-    private static readonly TimeSpan TimePerPage = TimeSpan.FromSeconds(3);
-
     private readonly HashSet<string> _names = [.. queues.Select(queue => queue.Name)];
 
     /// <summary>Callers with the same identity can share a count.</summary>
     public string Identity => scope.IsWholeSystem ? "" : Job.GroupOf(string.Join('\n', _names.Order(StringComparer.Ordinal)));
+
+    /// <summary>Without a queue, the first request ends the list.</summary>
+    private TimeSpan TimePerPage => queues.Count == 0 ? TimeSpan.Zero : queues[0].Store.TimePerPage;
 
     /// <summary>Prepares a count. It reads the oldest jobs first, so that new failures do not shift the positions.</summary>
     public async Task<(FailureCount Count, long Signature)> CountAsync(string state, bool byPattern)
