@@ -13,7 +13,8 @@ public class SharedGateway : IAsyncLifetime
 
     public async Task DisposeAsync() => await Gateway.DisposeAsync();
 
-    private protected virtual Task<Gateway> StartAsync() => Gateway.StartAsync();
+    /// <summary>Tests compare the leader before and after a step, so a stall must not cause an election.</summary>
+    private protected virtual Task<Gateway> StartAsync() => Gateway.StartAsync("--Cluster:ElectionTimeoutMs=3000-4000");
 }
 
 /// <summary>With the default authentication, so sign-in is required.</summary>

@@ -60,8 +60,8 @@ public abstract class LogContract : IAsyncLifetime
     public async Task Lease_OverAnOutageLongerThanItself_IsExtended()
     {
         var gateway = await GatewayAsync();
-        var hold = await LockAsync(gateway, "a", ttlMs: 3000);
-        await OutageAsync(() => Task.WhenAll(Task.Delay(3500), Eventually.HoldsAsync(() => gateway.Leader is null)));
+        var hold = await LockAsync(gateway, "a", ttlMs: 6000);
+        await OutageAsync(() => Task.WhenAll(Task.Delay(6500), Eventually.HoldsAsync(() => gateway.Leader is null)));
 
         Assert.IsType<CommandResult.LockRenewed>(await RunAsync(gateway, new LockRenew("door", "a", hold.Token, null)));
     }

@@ -2,6 +2,7 @@ import { deepEqual, equal, fail, ok, rejects } from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { describe, it } from "node:test";
+import timers from "node:timers/promises";
 import { LeaseLostError, Quorate, type DequeueResponse } from "quorate";
 import { Line } from "./line.js";
 import { LONG_TTL_MS as ttlMs, renewEarly, waitUntil } from "./support.js";
@@ -72,7 +73,11 @@ describe("against the gateway at QUORATE_URL", { concurrency: true }, () => {
       for (let shortMs = 1_000; told === undefined; shortMs += 1_000) {
         await rejects(client[kind](name, async first => {
           [line.state, told] = ["silent", false];
-          told = await direct[kind](name, second => first.signal.aborted && second.fencingToken > first.fencingToken, { ttlMs });
+          told = await direct[kind](name, async second => {
+            // After a stall, Node handles the response before the timers that were already due.
+            await timers.setTimeout(0);
+            return first.signal.aborted && second.fencingToken > first.fencingToken;
+          }, { ttlMs });
           line.cut();
         }, { ttlMs: shortMs }), LeaseLostError);
       }

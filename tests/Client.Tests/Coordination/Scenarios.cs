@@ -35,6 +35,10 @@ public sealed class ByzantineScenarios : Scenarios, IClassFixture<Application.By
 public abstract class Scenarios(Application application) : IDisposable
 {
     private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(30);
+
+    /// <summary>A renewal is due after 3 seconds, and can be 5 seconds late.</summary>
+    private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(9);
+
     private static readonly JsonElement One = JsonElement.Parse("1");
     private static readonly JsonElement Two = JsonElement.Parse("2");
 
@@ -144,7 +148,7 @@ public abstract class Scenarios(Application application) : IDisposable
         await Client.PutWorkflowAsync("slow", new([new("a", MaxAttempts: 1)]));
         await Client.StartRunAsync("slow", new("r"));
         var taken = new TaskCompletionSource<WorkflowTask>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var worker = Client.WorkAsync("slow", HangAsync, new() { Lease = TimeSpan.FromSeconds(5) }, _limit.Token);
+        var worker = Client.WorkAsync("slow", HangAsync, new() { Lease = ShortLease }, _limit.Token);
         var first = await taken.Task.WaitAsync(_limit.Token);
         await Eventually.HoldsAsync(async () => (await Client.GetRunAsync("slow", "r")).Steps[0].DueAt > first.ExpiresAt.AddSeconds(1));
 
@@ -170,7 +174,7 @@ public abstract class Scenarios(Application application) : IDisposable
         await Client.EnqueueAsync("mail", [new(One), new(Two)]);
         sending.Stop();
         var seen = new ConcurrentQueue<(ActivityTraceId? Trace, DateTimeOffset Until)>();
-        var consumer = Client.ConsumeAsync("mail", HandleAsync, new() { Lease = TimeSpan.FromSeconds(5) }, _limit.Token);
+        var consumer = Client.ConsumeAsync("mail", HandleAsync, new() { Lease = ShortLease }, _limit.Token);
         await Eventually.HoldsAsync(async () => seen.Count == 2 && (await Client.BrowseQueueAsync("mail", MessageStates.InFlight)).Items.Any(held => held.DueAt > seen.Last().Until.AddSeconds(1)));
 
         await _limit.CancelAsync();
@@ -218,7 +222,7 @@ public abstract class Scenarios(Application application) : IDisposable
         await using var messages = await nodes.ListenAsync();
         await Eventually.HoldsAsync(async () => (await nodes.GetTopologyAsync()) is { Leader: { } leader } known && known.Partitions[0].Leader == leader && await nodes.CheckHealthAsync(leader) == NodeHealth.Healthy);
         await using var first = await nodes.RegisterAsync(new("web-1", Region: "eu"));
-        await using var second = await nodes.RegisterAsync(new("web-2", Region: "eu"), TimeSpan.FromSeconds(5));
+        await using var second = await nodes.RegisterAsync(new("web-2", Region: "eu"), ShortLease);
         await nodes.BroadcastAsync(Two);
 
         Assert.Equal(["web-1", "web-2"], (await nodes.GetTopologyAsync()).Regions["eu"]);

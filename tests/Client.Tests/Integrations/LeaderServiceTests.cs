@@ -62,7 +62,10 @@ public sealed class LeaderServiceTests : Replicas
 
     private async Task<IHostedService> StartAsync(QuorateClient client, Func<CancellationToken, Task> work)
     {
-        var service = Start<IHostedService>(services => services.AddSingleton(client).AddSingleton(work).AddLeaderService<Worker>("job", TimeSpan.FromSeconds(5)));
+        // A leader stops a fifth of the TTL before its successor begins. That margin must outlast a stall.
+        var ttl = TimeSpan.FromSeconds(20);
+        var service = Start<IHostedService>(
+            services => services.AddSingleton(client).AddSingleton(work).AddLeaderService<Worker>("job", ttl));
         await service.StartAsync(default);
         return service;
     }

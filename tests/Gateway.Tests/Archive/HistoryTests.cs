@@ -104,12 +104,17 @@ public sealed class HistoryTests(Databases databases)
             await OutlastAsync("slow", "postgresql", slow.CloseAsync);
         }
 
+        // Each gateway writes its samples from before the cutoff no later than its annotation.
+        var cutoff = DateTimeOffset.UtcNow.ToUnixTimeSeconds() - 3;
+        await cluster.Api.PostAsync(Routes.Annotations, """{"text":"first is current"}""");
         await second.Api.PostAsync(Routes.Annotations, """{"text":"caught up"}""");
+        await AwaitAsync(cluster, Routes.Annotations, "first is current");
         await AwaitAsync(cluster, Routes.Annotations, "caught up");
-        var samples = $"SELECT sum(count) FROM points WHERE step = 1 AND at < {DateTimeOffset.UtcNow.ToUnixTimeSeconds() - 3}";
+        var samples = $"SELECT sum(count) FROM points WHERE step = 1 AND at < {cutoff}";
         var before = await SqlAsync(samples);
         await SqlAsync(string.Concat(tables.Select(table => $"TRUNCATE {table}; INSERT INTO {table} TABLE saved_{table};")));
         await AwaitAsync(cluster, Routes.Annotations, "caught up");
+        await AwaitAsync(cluster, Routes.Annotations, "first is current");
         await AwaitAsync(cluster, Routes.Annotations, "slow");
 
         Assert.Equal(before, await SqlAsync(samples));

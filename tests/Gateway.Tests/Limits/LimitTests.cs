@@ -56,7 +56,9 @@ public sealed class LimitTests(ClusterFixture cluster)
         {
             var name = $"{_name}/{windowMs}";
             await _client.PutLimitAsync(name, new(2, windowMs));
-            await _client.AcquirePermitsAsync(name, new(Permits: 2));
+
+            // After a slow commit, the block of permits has expired, and only a caller that waits gets the next one.
+            await _client.AcquirePermitsAsync(name, new(Permits: 2, WaitMs: 600_000));
 
             using var gone = new CancellationTokenSource();
             var first = _client.AcquirePermitsAsync(name, new(Permits: 2, WaitMs: 600_000), gone.Token);

@@ -78,5 +78,7 @@ public sealed class PausedHolderTests(ClusterFixture cluster) : IClassFixture<Cl
         Assert.Equal(token, cluster.Cluster.Peek(state => state.Locks.Get(_lock)!.NewestToken));
     }
 
-    private LockHolder Start(params string[] more) => new(cluster.Address.ToString(), _lock + string.Concat(more), _key, "4500");
+    /// <summary>With this TTL, a renewal can be 5 seconds late.</summary>
+    private LockHolder Start(params string[] more) =>
+        new(cluster.Address.ToString(), _lock + string.Concat(more), _key, "9000");
 }

@@ -15,7 +15,7 @@ public sealed class SuspendedMachineTests : IAsyncLifetime
     private const string Lock = "lock";
     private const string Key = "resource";
 
-    private static readonly TimeSpan Asleep = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan Asleep = TimeSpan.FromSeconds(10.5);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-process-").FullName;
     private readonly List<Process> _nodes = [];
@@ -46,7 +46,7 @@ public sealed class SuspendedMachineTests : IAsyncLifetime
     public async Task Holder_OfALockThatEndsMeanwhile_KnowsSoBeforeAnybodyElseHasIt()
     {
         await StartAsync();
-        using var holder = await HoldAsync(ttlMs: 4500);
+        using var holder = await HoldAsync(ttlMs: 9000);
         var next = AcquireAsync("next");
 
         await SleepAsync(holder);

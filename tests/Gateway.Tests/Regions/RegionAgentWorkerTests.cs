@@ -107,13 +107,16 @@ public sealed class RegionAgentWorkerTests : IAsyncLifetime
     {
         var options = _regions["us"].Peek(state => state.Regions.Settings!);
         Assert.Equal(10_000, options.ClockBudgetMs);
-        _regions["us"].AheadMs = 13_000;
+        _regions["us"].AheadMs = 70_000;
         _regions["us"].Put("early", """{"n":1}""");
 
         await Eventually.HoldsAsync(() => _agents["us"].Worker.Status.Failures.GetValueOrDefault("clock_skew") > 0);
         Assert.Equal(0, _regions["ap"].Documents);
         Assert.Contains("in the future", _regions["us"].Peek(state => state.Outbox.Of(Core.StateMachine.Regions.Exchange.OutboxState.Retrying).FirstOrDefault()?.Error) ?? "in the future");
 
+        // The other clocks reach the time of the change.
+        _regions["ap"].AheadMs = 70_000;
+        _regions["eu"].AheadMs = 70_000;
         await AgreeAsync(1);
     }
 
