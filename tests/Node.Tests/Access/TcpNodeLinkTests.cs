@@ -124,15 +124,20 @@ public sealed class TcpNodeLinkTests
         await using var client = cluster.Client();
         await client.PutAsync("a", "1");
         var follower = client.Links.Except([client.AwaitLeader()]).First();
+        var candidate = cluster.Nodes.Single(node => node.Id == follower.Id).Host!;
 
-        // Whoever lacks the last entry loses: it is asked again until it has it.
+        // A candidate without the last entry loses. Each campaign also restarts the election timeouts of the other
+        // nodes, so only a pause between campaigns lets a leader send that entry.
         var start = TimeProvider.System.GetTimestamp();
         do
         {
             Assert.True(TimeProvider.System.GetElapsedTime(start) < TimeSpan.FromMinutes(1), "the follower never led");
+            Eventually.True(HasCaughtUp, "the follower has the log of a leader");
             await follower.CampaignAsync(CancellationToken.None);
         }
         while (!SpinWait.SpinUntil(() => client.Leader?.Link == follower, TimeSpan.FromSeconds(1)));
+
+        bool HasCaughtUp() => cluster.AwaitLeader().Host!.Status.LastIndex == candidate.Status.LastIndex;
     }
 
     [Fact]
