@@ -3,6 +3,8 @@ using System.Text.Json;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Client;
+using Quorate.Gateway.CollectionChanges;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Tests.Documents;
 
@@ -24,6 +26,30 @@ public sealed class DocumentChangesTests(ClusterFixture cluster) : IAsyncLifetim
         await _hub.DisposeAsync();
         _http.Dispose();
         _limit.Dispose();
+    }
+
+    [Fact]
+    public async Task Watcher_IsWokenOnlyByItsCollection_AndLeavesNothingBehind()
+    {
+        var waiting = cluster.Service<CollectionWatchers>().Waiting;
+        var pages = cluster.Service<ChangeReader>().FollowAsync(_name, since: null).GetAsyncEnumerator(_limit.Token);
+        await pages.MoveNextAsync();
+        var next = pages.MoveNextAsync();
+        var witness = new Pulse();
+        var woken = witness.Next;
+        Assert.Contains(_name, waiting.Keys());
+        waiting.Add(_name, witness);
+
+        await Client.CreateCollectionAsync($"{_name}/other");
+        await Client.PutDocumentAsync($"{_name}/other", "k", JsonElement.Parse("1"));
+        await Client.PutKeyAsync(_name, JsonElement.Parse("1"));
+        Assert.False(woken.IsCompleted);
+
+        await Client.PutDocumentAsync(_name, "k", JsonElement.Parse("1"));
+        Assert.True(await next);
+        Assert.Equal("k", Assert.Single(pages.Current.Items).Key);
+        await pages.DisposeAsync();
+        Assert.DoesNotContain(_name, waiting.Keys());
     }
 
     [Fact]

@@ -6,11 +6,12 @@ using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Regions;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.CollectionChanges;
 
 /// <summary>Reads and follows the changes of a collection, for REST, server-sent events and the hub.</summary>
-internal sealed class ChangeReader(ClusterClient cluster, ChangeFeed feed) : IDocumentChanges
+internal sealed class ChangeReader(ClusterClient cluster, CollectionWatchers watchers) : IDocumentChanges
 {
     /// <summary>A page is built while the mirror is locked.</summary>
     private const long MaxPageBytes = 1L << 20;
@@ -44,25 +45,35 @@ internal sealed class ChangeReader(ClusterClient cluster, ChangeFeed feed) : IDo
     {
         var page = await ReadAsync(collection, since, PageQuery.MaxLimit, cancel);
         yield return page;
-        while (true)
+        var pulse = new Pulse();
+        try
         {
-            var position = ChangeCursor.Parse(page.Position);
-            var hadMore = page.HasMore;
-            var changed = feed.Changed.Next;
-
-            // A mirror that replays the log shows an earlier state, so only a confirmed read may reject the position.
-            page = cluster.Peek(state => Read(state, collection, position, PageQuery.MaxLimit)).Page
-                ?? await ReadAsync(collection, position, PageQuery.MaxLimit, cancel);
-            if (page.Items.Count > 0 || hadMore)
+            while (true)
             {
-                yield return page;
-            }
+                var position = ChangeCursor.Parse(page.Position);
+                var hadMore = page.HasMore;
+                var changed = pulse.Next;
+                watchers.Waiting.Add(collection, pulse);
 
-            if (!page.HasMore)
-            {
-                await changed.WaitAsync(cancel);
-                await _coalesce.Begin();
+                // A mirror that replays the log shows an earlier state, so only a confirmed read may reject the
+                // position.
+                page = cluster.Peek(state => Read(state, collection, position, PageQuery.MaxLimit)).Page
+                    ?? await ReadAsync(collection, position, PageQuery.MaxLimit, cancel);
+                if (page.Items.Count > 0 || hadMore)
+                {
+                    yield return page;
+                }
+
+                if (!page.HasMore)
+                {
+                    await changed.WaitAsync(cancel);
+                    await _coalesce.Begin();
+                }
             }
+        }
+        finally
+        {
+            watchers.Waiting.Remove(collection, pulse);
         }
     }
 
