@@ -198,17 +198,25 @@ public sealed class UpgradeTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// Tries a behavior of today's log format: a collection lists its changes. Replace it when there is a new format.
+    /// Tries a behavior of today's log format: the log compares the revision of a queue. Replace it when there is a new
+    /// format.
     /// </summary>
     private static async Task<bool> UsesNewestFormatAsync(Gateway gateway)
     {
-        // A deletion leaves a record only in the new format. The state hashes show whether all nodes agree on that.
-        var collection = $"probe-{Guid.NewGuid():N}";
-        await gateway.Client.CreateCollectionAsync(collection);
-        await gateway.Client.PutDocumentAsync(collection, "k", JsonElement.Parse("1"));
-        await gateway.Client.DeleteDocumentAsync(collection, "k");
-        using var changes = await gateway.Http.GetAsync(Routes.DocumentChanges(collection));
-        return changes.IsSuccessStatusCode;
+        // The earlier format's comparison precedes the log, so it rejects a retry. The state hashes show whether all
+        // nodes have applied the write.
+        var queue = $"probe-{Guid.NewGuid():N}";
+        Assert.True(await CreateAsync());
+        return await CreateAsync();
+
+        async Task<bool> CreateAsync()
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Put, Routes.Queue(queue));
+            request.Headers.Add("If-None-Match", "*");
+            request.Headers.Add(Headers.IdempotencyKey, queue);
+            using var response = await gateway.Http.SendAsync(request);
+            return response.IsSuccessStatusCode;
+        }
     }
 
     /// <summary>One gateway starts a workflow run under a lock and the other finishes both, so each handles what the other wrote.</summary>

@@ -15,9 +15,9 @@ internal sealed record EarlierVersion(string Number, string Commit, int Format)
 
     /// <summary>
     /// The last release with the log format before today's. Finalizing an upgrade needs a node that lacks the newest
-    /// format. Set this to <see cref="Release"/> when format 10 is added.
+    /// format. Set this to <see cref="Release"/> when a format is added after a release.
     /// </summary>
-    public static EarlierVersion PreviousFormat => Version040;
+    public static EarlierVersion PreviousFormat => Release;
 
     /// <returns>The assembly.</returns>
     public Task<string> BuildNodeAsync() => BuildAsync("src/Cluster/Node", "quorate-node.dll");

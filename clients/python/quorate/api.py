@@ -133,6 +133,8 @@ class CollectionView(TypedDict):
     createdAt: str | None
     #: Whether this is a read-only system collection.
     readOnly: bool
+    #: The value for `If-Match` in a change or a deletion. It does not cover the documents.
+    revision: NotRequired[int | None]
 
 
 class ConflictVersionView(TypedDict):

@@ -130,6 +130,8 @@ export interface CollectionView {
   createdAt: string | null;
   /** Whether this is a read-only system collection. */
   readOnly: boolean;
+  /** The value for `If-Match` in a change or a deletion. It does not cover the documents. */
+  revision?: number | null;
 }
 
 export interface ConflictVersionView {

@@ -20,6 +20,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     private const int MaxErrorBodyChars = 512;
 
     private LockFence? _fence;
+    private long? _ifMatch;
     private Action<Exception>? _onError;
 
     /// <summary>Locks as handles that renew themselves.</summary>
@@ -36,6 +37,34 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     /// </summary>
     /// <remarks>A write that comes too late throws <see cref="QuorateException"/> with <c>stale_token</c>.</remarks>
     public QuorateClient With(LockFence fence) => Copy(copy => copy._fence = fence);
+
+    /// <summary>A client whose writes happen only if their object has this revision. 0: it must not exist.</summary>
+    /// <remarks>
+    /// Use it for one write, with the <c>Revision</c> of an account, a role, a queue or a similar object. The write
+    /// throws <see cref="QuorateException"/> with <c>revision_mismatch</c> if the object has changed.
+    /// </remarks>
+    public QuorateClient IfMatch(long revision) => Copy(copy => copy._ifMatch = revision);
+
+    /// <summary>Sends a write with <see cref="IfMatch"/>, if the gateway supports that for its object.</summary>
+    /// <param name="revision">Null if the gateway reported none. That of a new object is 0.</param>
+    internal async Task WriteIfMatchAsync(long? revision, Func<QuorateClient, Task> write)
+    {
+        if (revision is null)
+        {
+            await write(this);
+            return;
+        }
+
+        try
+        {
+            await write(IfMatch(revision.Value));
+        }
+        catch (QuorateException rejected) when (rejected.Problem is { Status: 400, Field: "If-Match" })
+        {
+            // A gateway before version 0.6.0 rejects the header on most routes, and changes nothing.
+            await write(this);
+        }
+    }
 
     /// <summary>A client that passes the errors that its renewals, consumers, workers and watches survive to a callback.</summary>
     /// <remarks>
@@ -119,6 +148,12 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
         if (_fence is { } fence && request.Method != HttpMethod.Get)
         {
             request.Headers.TryAddWithoutValidation(Headers.Fencing, fence.ToString());
+        }
+
+        if (request.Method != HttpMethod.Get && _ifMatch is not null
+            && !request.Headers.NonValidated.Contains("If-Match"))
+        {
+            AddIfMatch(request, _ifMatch);
         }
 
         if (_onReceipt is not null && request.Method != HttpMethod.Get)

@@ -1,13 +1,18 @@
 using System.Reflection;
 using Quorate.Core.Codec;
 using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
+using Quorate.Core.StateMachine.Definitions;
+using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Grants;
+using Quorate.Core.StateMachine.Limits;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Core.StateMachine.Replication;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Core.Tests.StateMachine.Formats;
@@ -23,6 +28,12 @@ internal sealed class ArbitraryCommands(Random random, ClusterState state)
     private static readonly Type[] Supported = [.. Samples.TypesOf<Command>().Where(DeclarationTests.IsSupported)];
     private static readonly Type[] Others = [.. Samples.TypesOf<Command>().Except(Supported)];
     private static readonly Type[] Operations = [.. Supported.Except([typeof(Batch), typeof(Transaction), typeof(ProcedureCommit)])];
+    private static readonly Type[] Definitions =
+    [
+        typeof(AccessPut), typeof(AccessDelete), typeof(QueueConfigure), typeof(QueueDelete), typeof(CollectionCreate),
+        typeof(CollectionDrop), typeof(LimitPut), typeof(LimitDelete), typeof(SyncRetain),
+    ];
+
     private static readonly long[] Extremes = [long.MinValue, -1, 0, int.MaxValue, int.MinValue, 1L << 47, long.MaxValue - 1, long.MaxValue];
     private static readonly string[] OddTexts = ["", ".", "a\0b", "ключ", "a::x", "_system/members/a/x", "_system/_blobs", "a@x", "*.#", new('x', 3000)];
     private static readonly string[] Values = ["1", "{\"a\":[1,2]}", "\"text\""];
@@ -39,6 +50,9 @@ internal sealed class ArbitraryCommands(Random random, ClusterState state)
     }
 
     private Command Unsupported() => (Command)Samples.Make(Pick(Others), $"{random.Next()}");
+
+    private ConditionalChange Conditional(Command change) =>
+        new(Chance(70) ? DefinitionRevision.Of(state, change) : 1, change);
 
     private bool Chance(int percent) => random.Next(100) < percent;
 
@@ -137,6 +151,7 @@ internal sealed class ArbitraryCommands(Random random, ClusterState state)
         Transaction transaction => transaction with { Compare = Chance(70) ? [] : transaction.Compare, Then = Branch(), Else = Chance(70) ? [] : Branch() },
         ProcedureCommit commit => commit with { Definition = state.Procedures.Get(commit.Name)?.Revision ?? 0, Fences = Chance(90) ? [] : commit.Fences },
         ProposalOpen open => open with { Change = Chance(30) ? default : ProposalOpen.Encode((Transaction)Make(typeof(Transaction), "")) },
+        ConditionalChange => Conditional((Command)Make(Pick(Definitions), "")),
         MotionPropose propose => MotionPropose.Of((Command)Make(Pick(Supported), ""), propose.TtlMs + 1000),
         MotionVote vote => vote with { Id = Any(state.Consortium.Motions().Where(each => each.Status == MotionStatus.Pending).Select(each => each.Id)) },
         MemberPut put => new MemberPut(put.Member with { Name = "x", Weight = 1 }),

@@ -98,9 +98,9 @@ public sealed class BadInputTests(ClusterFixture cluster)
             .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "If-None-Match");
 
     [Theory]
-    [InlineData("PUT", "/api/v1/queues/q", "If-None-Match")]
+    [InlineData("POST", "/api/v1/queues/q/purge", "If-None-Match")]
     [InlineData("DELETE", "/api/v1/blobs/b/upload", "If-Match")]
-    [InlineData("PUT", "/api/v1/queues/q", "If-Match")]
+    [InlineData("POST", "/api/v1/queues/q/purge", "If-Match")]
     [InlineData("POST", "/api/v1/txn", "If-Match")]
     public async Task Header_PreconditionOfAChangeThatTakesNone_IsRefused(string method, string path, string header) =>
         (await cluster.Api.SendAsync(new HttpMethod(method), path, method == "DELETE" ? null : ApiClient.Json("{}"), (header, "*")))

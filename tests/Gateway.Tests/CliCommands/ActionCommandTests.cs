@@ -156,7 +156,7 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
             At = at,
             Request = new AuditContext("ada", "", "", "", AccessLevels.Manage, "actOnSystem", $"systems/{Name}/actions/delete-jobs/q"),
         };
-        var put = new SharedRecords<object>("job-operation/").Put(Name, report);
+        var put = new SharedRecords<object>(RecordBudget.JobOperations).Put(Name, report);
         await Gateways.Plain.Cluster.ExecuteAsync(put, WriteOptions.None, default);
 
         Assert.Equal(JobOperation.Failed, (await Gateways.Admin.GetJobOperationAsync(Name, Name)).State);

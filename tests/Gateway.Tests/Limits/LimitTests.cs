@@ -16,8 +16,10 @@ public sealed class LimitTests(ClusterFixture cluster)
     [Fact]
     public async Task Limit_IsCreatedChangedShownAndDeleted()
     {
-        Assert.Equal(new PutLimitResponse(_name, 10, Minute, Created: true), await PutAsync(10, Minute));
-        Assert.Equal(new PutLimitResponse(_name, 20, Minute, Created: false), await PutAsync(20, Minute));
+        Assert.Equal(new PutLimitResponse(_name, 10, Minute, Created: true),
+            (await PutAsync(10, Minute)) with { Revision = null });
+        Assert.Equal(new PutLimitResponse(_name, 20, Minute, Created: false),
+            (await PutAsync(20, Minute)) with { Revision = null });
         await _client.AcquirePermitsAsync(_name, new(Permits: 3));
         await _client.AcquirePermitsAsync(_name, new(Permits: 2, Key: "ada"));
 

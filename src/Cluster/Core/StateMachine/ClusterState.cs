@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
@@ -284,7 +285,9 @@ public sealed partial class ClusterState
         }
         else if (isTold && result is not ProcedureResult.Conflict)
         {
-            context.Events.Add(new CommandAudited(context.Index, audit, envelope.Command, result, envelope.Reason) { Member = Signer });
+            var command = ConditionalChange.Unwrap(envelope.Command);
+            var audited = new CommandAudited(context.Index, audit, command, result, envelope.Reason);
+            context.Events.Add(audited with { Member = Signer });
         }
 
         return result;

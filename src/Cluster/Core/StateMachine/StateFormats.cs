@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Audit;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Transactions;
 
 namespace Quorate.Core.StateMachine;
@@ -13,6 +14,7 @@ internal static class StateFormats
     {
         TransactionFormat.Declare(Commands, Results);
         AuditFormat.Declare(Commands);
+        ConditionalChange.DeclareFormat(Commands, Results);
         foreach (var table in new ClusterState().Tables)
         {
             table.Format?.Invoke(Commands, Results);

@@ -49,10 +49,6 @@ internal sealed record OffsetChange(DateTimeOffset At, string? Log, Dictionary<i
 /// <param name="unsaved">The records that the cluster has not accepted.</param>
 internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, ConcurrentDictionary<string, OffsetChange> unsaved)
 {
-    /// <summary>
-    /// For all systems together: an eighth of the space for gateway records. The oldest records are deleted first.
-    /// </summary>
-    private const int MaxBytes = 512 << 10;
     private const int MaxUnsaved = 100;
     private const int MaxChanges = 10;
 
@@ -60,7 +56,7 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
     private const int MaxPartitions = 5000;
     private const int MaxConflicts = 5;
 
-    private static readonly SharedRecords<OffsetChange> Records = new("offset-changes/");
+    private static readonly SharedRecords<OffsetChange> Records = new(RecordBudget.OffsetChanges);
 
     /// <summary>What the preview of a change says about undoing it.</summary>
     public string Notice => cluster.IsCurrent()
@@ -72,7 +68,7 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
     {
         // Another gateway may have made a change a moment ago. Without a quorum, the result is what this gateway knows.
         await cluster.TryCatchUpAsync();
-        return Find(Records.Read(cluster), group, topic);
+        return Find(group, topic);
     }
 
     /// <summary>Selects the change that an undo reverts, and says what its preview must add.</summary>
@@ -119,13 +115,11 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
             await Task.WhenAll(effective.Select(each => RemoveAsync(group, each.Key, each.Value, each.Value with { After = [] })));
             throw;
         }
-
-        await EvictAsync();
     }
 
     /// <summary>Whether the last recorded change has set this offset.</summary>
     public bool HasSet(string group, string topic, int partition, string? offset) =>
-        offset is not null && Find(Records.Read(cluster), group, topic)?.After.GetValueOrDefault(partition) == offset;
+        offset is not null && Find(group, topic)?.After.GetValueOrDefault(partition) == offset;
 
     /// <summary>Forgets a change only after its undo has succeeded, so that a failed undo can be repeated.</summary>
     /// <param name="undone">The part of a change that is undone.</param>
@@ -157,12 +151,12 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
     /// <summary>Version 0.4.0 included the address, so an edit of the connection string lost the record.</summary>
     private string FormerNameOf(string group, string topic) => HashOf($"{system.Name} {system.Address}", group, topic);
 
-    private OffsetChange? Find(Dictionary<string, Shared<OffsetChange>> stored, string group, string topic)
+    private OffsetChange? Find(string group, string topic)
     {
         var name = NameOf(group, topic);
-        OffsetChange?[] known = [unsaved.GetValueOrDefault(name), stored.GetValueOrDefault(name)?.Value];
+        OffsetChange?[] known = [unsaved.GetValueOrDefault(name), Records.Find(cluster, name)?.Value];
         var last = known.MaxBy(change => change?.At);
-        if (stored.GetValueOrDefault(FormerNameOf(group, topic))?.Value is { } former && !(last?.At >= former.At))
+        if (Records.Find(cluster, FormerNameOf(group, topic))?.Value is { } former && !(last?.At >= former.At))
         {
             return former with { Undoable = [former, .. last?.Undoable ?? []] };
         }
@@ -185,8 +179,11 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
         for (var conflicts = 0; ; conflicts++)
         {
             await cluster.TryCatchUpAsync();
-            var stored = Records.Read(cluster);
-            var earlier = Find(stored, group, topic);
+
+            // The revisions are read first, so that a concurrent change fails the writes below.
+            var stored = Records.Find(cluster, name);
+            var former = Records.Find(cluster, FormerNameOf(group, topic));
+            var earlier = Find(group, topic);
 
             // The record keeps the offset that was last set in each partition, which distinguishes it from a consumer's commit.
             var untouched = earlier?.After.ExceptBy(last.Partitions(), each => each.Key) ?? [];
@@ -195,7 +192,7 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
                 After = last.After.Concat(untouched).ToDictionary(),
                 Undoable = Bounded(update(earlier?.Undoable ?? [])),
             };
-            var expected = conflicts < MaxConflicts ? stored.GetValueOrDefault(name)?.Revision ?? 0 : -1;
+            var expected = conflicts < MaxConflicts ? stored?.Revision ?? 0 : -1;
             var isSaved = await Records.TryPutAsync(cluster, name, record, expected, CancellationToken.None);
             if (isSaved == false)
             {
@@ -209,7 +206,7 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
             }
 
             unsaved.TryRemove(name, out _);
-            if (stored.TryGetValue(FormerNameOf(group, topic), out var former))
+            if (former is not null)
             {
                 await Records.TryPutAsync(cluster, FormerNameOf(group, topic), null, former.Revision, CancellationToken.None);
             }
@@ -224,20 +221,6 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
         if (unsaved.Count > MaxUnsaved)
         {
             unsaved.TryRemove(unsaved.MinBy(each => each.Value.At));
-        }
-    }
-
-    private async Task EvictAsync()
-    {
-        var total = 0;
-        foreach (var (name, record) in Records.Read(cluster).OrderByDescending(each => each.Value.Value.At))
-        {
-            var isNewest = total == 0;
-            total += name.Length + JsonSerializer.SerializeToUtf8Bytes(record.Value, ContractJson.Options).Length;
-            if (total > MaxBytes && !isNewest)
-            {
-                await Records.TryPutAsync(cluster, name, null, record.Revision, CancellationToken.None);
-            }
         }
     }
 }

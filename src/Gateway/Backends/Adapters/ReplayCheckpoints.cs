@@ -15,7 +15,7 @@ internal sealed record ReplayCheckpoint(int Partition, long Offset, string Hash,
 /// </summary>
 internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, TimeProvider time)
 {
-    private static readonly SharedRecords<ReplayCheckpoint[]> Records = new("replay/");
+    private static readonly SharedRecords<ReplayCheckpoint[]> Records = new(RecordBudget.ReplayCheckpoints);
 
     private readonly ConcurrentDictionary<string, ReplayCheckpoint[]> _unsaved = new();
 
@@ -67,5 +67,5 @@ internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, Ti
 
     private ReplayCheckpoint[] Known(string topic) => Latest([.. _unsaved.GetValueOrDefault(topic, []), .. Stored(topic)?.Value ?? []]);
 
-    private Shared<ReplayCheckpoint[]>? Stored(string topic) => Records.Read(cluster).GetValueOrDefault($"{system}/{topic}");
+    private Shared<ReplayCheckpoint[]>? Stored(string topic) => Records.Find(cluster, $"{system}/{topic}");
 }

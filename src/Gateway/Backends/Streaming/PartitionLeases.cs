@@ -25,11 +25,16 @@ internal sealed record LeasedBatch(Dictionary<int, long> Epochs, TimeSpan Age);
 /// <summary>The unacknowledged batches of one group and topic, in the replicated state. A partition belongs to at most one batch at a time.</summary>
 internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, string system, string topic, string group)
 {
-    private const string Prefix = "consume/";
     private const int MaxConflicts = 100;
 
-    /// <summary>Of one account. All accounts share it as in <see cref="AccountShares"/>. Alerts need the rest of the table.</summary>
-    private const long MaxBytes = GatewayRecordTable.MaxBytes * 3 / 16;
+    /// <summary>Of one account. All accounts share it as in <see cref="AccountShares"/>.</summary>
+    private static readonly long MaxBytes = RecordBudget.Leases.MaxBytes / AccountShares.CapacityFactor;
+    private static readonly string Prefix = RecordBudget.Leases.Prefix;
+
+    /// <summary>
+    /// A record of one batch. The budget is asked for it before the batch is read, and never at its release.
+    /// </summary>
+    private const int TypicalBytes = 1024;
     private const int RecordOverhead = 256;
 
     /// <summary>
@@ -219,14 +224,17 @@ internal sealed class PartitionLeases(ClusterClient cluster, TimeProvider time, 
     {
         var all = cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList());
         var used = all.Sum(SizeOf);
-        if (used < MaxBytes)
+        var fits = await RecordBudget.TryMakeRoomAsync(
+            cluster, RecordBudget.Leases, _name, TypicalBytes, CancellationToken.None);
+        if (fits && used < MaxBytes)
         {
             return;
         }
 
         var abandoned = all.FindAll(record => !LeasesOf(record).Any(IsLive));
         var held = all.Where(record => LeasesOf(record).Any(lease => lease.Owner == owner)).Sum(SizeOf);
-        if (abandoned is [] && held >= (AccountShares.CapacityFactor * MaxBytes) - used)
+        var hasUsedShare = held >= RecordBudget.Leases.MaxBytes - used;
+        if (abandoned is [] && (hasUsedShare || !fits))
         {
             throw Full();
         }

@@ -9,13 +9,15 @@ namespace Quorate.Gateway.Systems;
 /// <summary>Keeps the names of known queues and locks in the replicated state, so that they outlast a restart and all gateways share them.</summary>
 internal sealed class KeyMemoryStore(ClusterClient cluster, TimeProvider time)
 {
-    /// <summary>Together, these limits use an eighth of the space for gateway records.</summary>
+    /// <summary>
+    /// Records within these limits never evict each other, which would make the gateway rewrite them.
+    /// </summary>
     private const int MaxBytes = 8 << 10;
     private const int MaxRecords = 64;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan IntervalAfterWrite = TimeSpan.FromSeconds(20);
-    private static readonly SharedRecords<StoredKeys> Records = new("system-keys/");
+    private static readonly SharedRecords<StoredKeys> Records = new(RecordBudget.KnownKeys);
 
     private Dictionary<SystemWatch, long> _imported = [];
     private TimeSpan _dueAt;

@@ -23,7 +23,7 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(150);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-    private static readonly SharedRecords<Dictionary<string, Schedule>> Records = new("reader-schedules/");
+    private static readonly SharedRecords<Dictionary<string, Schedule>> Records = new(RecordBudget.Schedules);
 
     private TimeSpan _dueAt;
 

@@ -9,8 +9,6 @@ namespace Quorate.Gateway.Systems;
 /// <param name="audit">Null without authentication.</param>
 internal sealed class SharedOperations(ClusterClient cluster, TimeProvider time, IAuditReporter? audit = null)
 {
-    /// <summary>For all systems together. The operations that reported first are deleted first.</summary>
-    private const int MaxStored = 200;
     private const int MaxListed = 50;
 
     private const string Silent =
@@ -18,7 +16,7 @@ internal sealed class SharedOperations(ClusterClient cluster, TimeProvider time,
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(1);
-    private static readonly SharedRecords<Report> Records = new("job-operation/");
+    private static readonly SharedRecords<Report> Records = new(RecordBudget.JobOperations);
 
     /// <summary>Stores an operation that this gateway has started, and then its progress until it ends.</summary>
     public async Task ShareAsync(SystemView system, IJobCatalog jobs, JobOperation started, AuditContext? request)
@@ -37,10 +35,6 @@ internal sealed class SharedOperations(ClusterClient cluster, TimeProvider time,
             }
 
             NoteFailure(system.Name, operation, request);
-            foreach (var (name, record) in Records.Read(cluster).OrderByDescending(each => each.Value.Revision).Skip(MaxStored))
-            {
-                await Records.TryPutAsync(cluster, name, null, record.Revision, CancellationToken.None);
-            }
         });
     }
 

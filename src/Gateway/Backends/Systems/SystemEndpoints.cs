@@ -1,8 +1,7 @@
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
-using Quorate.Core.StateMachine.GatewayRecords;
-using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Cluster;
@@ -43,7 +42,7 @@ internal static class SystemEndpoints
                 SystemProblems.Unavailable, ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
             .Ignores(DryRunQuery.FormerlyIgnored)
             .WithMetadata(new HasSecrets(WithoutSecrets), ValidateOnly);
-        kept.MapCommand(HttpMethods.Delete, Routes.Systems + "/{name}", DeleteSystem);
+        kept.MapCommand(HttpMethods.Delete, Routes.Systems + "/{name}", DeleteSystem, ApiProblems.RevisionMismatch);
     }
 
     /// <summary>Tests a connection to an attached system without saving it. Reports what the gateway could read and which requests were denied.</summary>
@@ -88,16 +87,17 @@ internal static class SystemEndpoints
         var connects = QueryFilters.Word(context, ValidateOnly.Name, ["true", "false"]) != "true";
         ActionRequests.Require(connects || dryRun.Value, ValidateOnly.Name, "applies only with 'dryRun'");
         var connectionString = request.ConnectionString;
-        long? revision = null;
         if (precondition.Expected is { } expected)
         {
             var stored = await systems.ReadStoredAsync(name.Value, context.RequestAborted);
-            revision = stored?.Revision ?? 0;
-            if (expected == KvTable.AnyRevision ? stored is null : expected != revision)
+            var revision = stored?.Revision ?? 0;
+            if (!DefinitionRevision.Matches(expected, revision))
             {
-                throw Mismatch(name.Value, expected);
+                throw new RefusedRequestException(DefinitionWrites.Mismatch(revision));
             }
 
+            // The secrets come from this revision, also with If-Match: *.
+            precondition = new Precondition(revision);
             connectionString = WithSecrets(request, stored);
         }
 
@@ -125,7 +125,7 @@ internal static class SystemEndpoints
 
         return dryRun.Value
             ? Execute.Nothing(tested)
-            : Keep(name.Value, systems.Protector.Protect(connectionString), systems, tested, revision);
+            : Keep(name.Value, systems.Protector.Protect(connectionString), systems, tested, precondition);
     }
 
     /// <summary>Returns the system if it has an equivalent connection string.</summary>
@@ -143,26 +143,25 @@ internal static class SystemEndpoints
     }
 
     /// <summary>Stops monitoring an attached system that was added through the API. The attached system itself is not changed.</summary>
-    private static Execute<DeletedResponse> DeleteSystem(SegmentName name, SystemSet systems)
+    private static Execute<DeletedResponse> DeleteSystem(SegmentName name, Precondition precondition, SystemSet systems)
     {
         RequireKept(name.Value, systems);
-        return Keep(name.Value, null, systems, new DeletedResponse(name.Value, systems.Find(name.Value) is not null));
+        var response = new DeletedResponse(name.Value, systems.Find(name.Value) is not null);
+        return Keep(name.Value, null, systems, response, precondition);
     }
 
-    private static Execute<T> Keep<T>(string name, string? encrypted, SystemSet systems, T answer, long? revision = null)
+    private static Execute<T> Keep<T>(
+        string name, string? encrypted, SystemSet systems, T answer, Precondition precondition)
         where T : class => Execute.By(
             async (cluster, headers, context) =>
             {
-                var result = await cluster.ExecuteAsync(SystemSet.Kept.Put(name, encrypted, revision ?? -1), headers, context);
+                var put = SystemSet.Kept.Put(name, encrypted);
+                var result = await precondition.ExecuteAsync(put, cluster, headers, context);
                 await systems.FollowAsync();
                 await systems.RecordPoliciesAsync(CancellationToken.None);
-                return result is GatewayRecordRefused { IsFull: false } ? throw Mismatch(name, revision) : result;
+                return result;
             },
             (CommandResult.Done _, LeaseCalendar _) => answer);
-
-    private static RefusedRequestException Mismatch(string name, long? expected) => new(new ProblemResult(
-        ApiProblems.RevisionMismatch,
-        expected == 0 ? $"A system named '{name}' already exists." : $"The system '{name}' was changed or removed. Read it again."));
 
     private static string WithSecrets(PutSystemRequest request, Shared<string>? stored)
     {

@@ -24,7 +24,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         + "or lacks a file that the connection string names.";
 
     /// <summary>Connection strings, encrypted as cookies are.</summary>
-    public static readonly SharedRecords<string> Kept = new("system/");
+    public static readonly SharedRecords<string> Kept = new(RecordBudget.Systems);
 
     /// <summary>How long requests to systems may delay the gateway's shutdown.</summary>
     private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(2);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections;
 using System.Reflection;
+using Quorate.Core.StateMachine.Definitions;
 
 namespace Quorate.Gateway.Consortium;
 
@@ -17,6 +18,7 @@ internal static class CommandJson
     /// <summary>The command's type and the first name in it.</summary>
     public static string SummaryOf(Command command)
     {
+        command = ConditionalChange.Unwrap(command);
         var words = JsonNamingPolicy.SnakeCaseLower.ConvertName(command.GetType().Name).Replace('_', ' ');
         var name = FieldsOf(command.GetType()).Select(field => field.GetValue(command)).OfType<string>().FirstOrDefault();
         return $"{char.ToUpperInvariant(words[0])}{words[1..]} {name}".TrimEnd();

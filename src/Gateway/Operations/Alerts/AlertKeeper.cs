@@ -20,10 +20,10 @@ internal sealed class AlertKeeper(
 
     public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(3);
 
-    private static readonly SharedRecords<Stamp> Heartbeats = new("gateway/");
+    private static readonly SharedRecords<Stamp> Heartbeats = new(RecordBudget.Heartbeats);
 
     /// <summary>Written whenever an alert ends. Ids are made of its revision, so that gateways without a quorum give the same alert the same id, and the next another.</summary>
-    private static readonly SharedRecords<Stamp> LastResolved = new("resolved");
+    private static readonly SharedRecords<Stamp> LastResolved = new(RecordBudget.LastResolved);
 
     /// <summary>A write blocks while the quorum is being lost. The round then continues, and the writes finish later.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);

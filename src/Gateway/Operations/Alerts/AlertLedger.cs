@@ -28,8 +28,8 @@ internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDict
 /// </summary>
 internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pending, AlertFiles files)
 {
-    public static readonly SharedRecords<AlertRecord> Alerts = new("alert/");
-    public static readonly SharedRecords<SilenceView> Silences = new("silence/");
+    public static readonly SharedRecords<AlertRecord> Alerts = new(RecordBudget.Alerts);
+    public static readonly SharedRecords<SilenceView> Silences = new(RecordBudget.Silences);
 
     private readonly ConcurrentDictionary<string, Shared<AlertRecord>> _unsaved = [];
     private readonly LocalCopy<SilenceView[]> _knownSilences = files.Open<SilenceView[]>("silences", []);

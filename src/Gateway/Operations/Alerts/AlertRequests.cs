@@ -1,4 +1,3 @@
-using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Alerts;
@@ -11,13 +10,6 @@ internal static class AlertRequests
 
     public static readonly ProblemKind AlertNotFound =
         new(ErrorCodes.AlertNotFound, StatusCodes.Status404NotFound, "There is no such alert or channel");
-
-    public static Execute<DeletedResponse> Delete<T>(SharedRecords<T> records, string name, ClusterClient cluster)
-        where T : class
-    {
-        var existed = records.Read(cluster).ContainsKey(name);
-        return Execute.Command(records.Put(name, null), (CommandResult.Done _) => new DeletedResponse(name, existed));
-    }
 
     public static string NameOf(HttpContext context) => context.Caller()?.Account ?? "anonymous";
 

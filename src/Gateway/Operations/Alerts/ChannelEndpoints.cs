@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
@@ -30,12 +29,14 @@ internal static class ChannelEndpoints
             .Ignores(FormerlyIgnored)
             .WithMetadata(new HasSecrets())
             .AcceptsBack(typeof(HealthProblem));
-        stored.MapCommand(HttpMethods.Put, Routes.AlertChannels + "/{name}", PutAlertChannel, ApiProblems.LimitReached)
+        stored.MapCommand(HttpMethods.Put, Routes.AlertChannels + "/{name}", PutAlertChannel,
+                ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
             .Ignores(DryRunQuery.FormerlyIgnored)
             .Ignores(FormerlyIgnored)
             .WithMetadata(new HasSecrets())
             .AcceptsBack(typeof(HealthProblem));
-        stored.MapCommand(HttpMethods.Delete, Routes.AlertChannels + "/{name}", DeleteAlertChannel);
+        stored.MapCommand(HttpMethods.Delete, Routes.AlertChannels + "/{name}", DeleteAlertChannel,
+            ApiProblems.RevisionMismatch);
     }
 
     /// <summary>Lists the alert notification channels, with the result of this gateway's last delivery to each.</summary>
@@ -57,8 +58,8 @@ internal static class ChannelEndpoints
     /// region that the gateway serves, or only those of a saved view.
     /// </summary>
     private static async Task<Execute<AlertChannelView>> PutAlertChannel(
-        SegmentName name, PutAlertChannelRequest request, DryRunQuery dryRun, ChannelStore store, SavedViewStore views,
-        CancellationToken cancel)
+        SegmentName name, PutAlertChannelRequest request, Precondition precondition, DryRunQuery dryRun,
+        ChannelStore store, SavedViewStore views, CancellationToken cancel)
     {
         Require("name", NodeOptions.IsName(name.Value, 64), "must be 1 to 64 letters, digits, '.', '_' or '-'");
         var existing = await FindStoredAsync(name.Value, store, cancel);
@@ -74,14 +75,25 @@ internal static class ChannelEndpoints
                 new ProblemResult(ApiProblems.LimitReached, $"There are already {MaxChannels} channels. Remove one first."));
         }
 
-        return dryRun.Value
-            ? Execute.Nothing(view with { IsStored = true, MatchesStored = store.HasAddress(name.Value, request.Address) })
-            : Store(store.Put(view, request.Address), store, view with { IsStored = true });
+        var put = store.Put(view, request.Address);
+        var stored = view with { IsStored = true };
+        if (dryRun.Value)
+        {
+            var matches = store.HasAddress(name.Value, request.Address);
+            return precondition.DryRun(put, store.Cluster, stored with { MatchesStored = matches });
+        }
+
+        return precondition.Write(
+            put, (CommandResult.Done _) => stored with { Revision = put.RevisionAfter(store.Cluster) }, store.Cluster);
     }
 
     /// <summary>Removes a notification channel that was added through the API.</summary>
-    private static async Task<Execute<DeletedResponse>> DeleteAlertChannel(SegmentName name, ChannelStore store, CancellationToken cancel) =>
-        Store(ChannelStore.Delete(name.Value), store, new DeletedResponse(name.Value, await FindStoredAsync(name.Value, store, cancel) is not null));
+    private static async Task<Execute<DeletedResponse>> DeleteAlertChannel(
+        SegmentName name, Precondition precondition, ChannelStore store, CancellationToken cancel)
+    {
+        var response = new DeletedResponse(name.Value, await FindStoredAsync(name.Value, store, cancel) is not null);
+        return precondition.Write(ChannelStore.Delete(name.Value), (CommandResult.Done _) => response, store.Cluster);
+    }
 
     private static async Task<AlertChannel?> FindStoredAsync(string name, ChannelStore store, CancellationToken cancel)
     {
@@ -90,10 +102,6 @@ internal static class ChannelEndpoints
         Require("name", channel is not { View.IsStored: false }, $"belongs to a channel in {Secrets.AlertChannels}. Change it in the gateway's configuration");
         return channel;
     }
-
-    private static Execute<T> Store<T>(GatewayRecordPut command, ChannelStore store, T response)
-        where T : class => Execute.By(
-            (_, headers, context) => store.Cluster.ExecuteAsync(command, headers, context), (CommandResult.Done _, LeaseCalendar _) => response);
 
     private static AlertChannel Parse(string name, PutAlertChannelRequest request)
     {

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
@@ -23,7 +24,7 @@ internal static class OutageWrite
     /// <param name="mustQueue">Whether the write must follow a change that only this gateway has.</param>
     /// <param name="applyLocally">Adds the write to the <see cref="PendingAlertChanges"/>.</param>
     /// <param name="respond">Receives true if the write was applied locally.</param>
-    public static Execute<T> Of<T>(Command command, bool mustQueue, Action applyLocally, Func<bool, T> respond)
+    public static Execute<T> Of<T>(GatewayRecordPut command, bool mustQueue, Action applyLocally, Func<bool, T> respond)
         where T : class
     {
         var isLocal = false;
@@ -37,6 +38,11 @@ internal static class OutageWrite
             {
                 if (needsLog || (!mustQueue && cluster.IsCurrent()))
                 {
+                    if (!await RecordBudget.TryMakeRoomAsync(cluster, command, context.RequestAborted))
+                    {
+                        return new GatewayRecordRefused(IsFull: true);
+                    }
+
                     return await cluster.ExecuteAsync(command, headers, context);
                 }
             }

@@ -32,18 +32,25 @@ internal static class RuleEndpoints
         rules.MapOperation(HttpMethods.Get, Routes.AlertPreview, GetAlertPreview, ApiProblems.InvalidArgument).WithMetadata(ExpressionDoc, ForDoc);
 
         var managed = rules.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false).CatchesUp();
-        managed.MapCommand(HttpMethods.Put, Routes.AlertRules + "/{name}", PutAlertRule, ApiProblems.LimitReached)
+        managed.MapCommand(HttpMethods.Put, Routes.AlertRules + "/{name}", PutAlertRule,
+                ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
             .Ignores(DryRunQuery.FormerlyIgnored)
             .AcceptsBack(typeof(HealthProblem));
-        managed.MapCommand(HttpMethods.Delete, Routes.AlertRules + "/{name}", DeleteAlertRule);
+        managed.MapCommand(
+            HttpMethods.Delete, Routes.AlertRules + "/{name}", DeleteAlertRule, ApiProblems.RevisionMismatch);
     }
 
     /// <summary>Lists the alert rules, most severe first. Each has a status that shows whether it can fire.</summary>
     private static Ok<Page<AlertRuleView>> ListAlertRules(ClusterClient cluster, SeriesSampler sampler, AlertOrigin origin, HttpContext context)
     {
+        // The revisions are read first, so that none is newer than the rule that it is shown with.
+        var revisions = RuleBook.Written.Revisions(cluster);
         var rules = from rule in RuleBook.Read(cluster)
                     where rule.Kind != ProblemKinds.Custom || context.Rights().SeesProblem(rule.Kind, $"{rule.Name} {Threshold.Parse(rule.Expression)?.Measure}")
-                    select ViewOf(rule, sampler, origin, context);
+                    select ViewOf(rule, sampler, origin, context) with
+                    {
+                        Revision = revisions.GetValueOrDefault(rule.Name),
+                    };
         return TypedResults.Ok(new Page<AlertRuleView>([.. rules], null));
     }
 
@@ -87,8 +94,8 @@ internal static class RuleEndpoints
     /// it names. A rule with a metric or label that does not exist is rejected.
     /// </summary>
     private static Execute<AlertRuleView> PutAlertRule(
-        SegmentName name, UpdateAlertRuleRequest request, DryRunQuery dryRun, ClusterClient cluster, SeriesSampler sampler,
-        AlertOrigin origin, HttpContext context)
+        SegmentName name, UpdateAlertRuleRequest request, Precondition precondition, DryRunQuery dryRun,
+        ClusterClient cluster, SeriesSampler sampler, AlertOrigin origin, HttpContext context)
     {
         Require("name", name.Value.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'), "must be letters, digits, '_' and '-'");
         var current = RuleBook.Read(cluster).Find(rule => rule.Name == name.Value);
@@ -122,14 +129,23 @@ internal static class RuleEndpoints
 
         var rule = RuleBook.Of(name.Value, written) ?? throw new InvalidArgumentException(
             "expression", $"'expression' of this built-in rule is: {builtIn?.Expression}. Only a comparison at its end can be changed.");
-        return dryRun.Value
-            ? Execute.Nothing(ViewOf(rule, sampler, origin, context))
-            : Execute.Command(
-                RuleBook.Written.Put(name.Value, written), (CommandResult.Done _) => ViewOf(rule, sampler, origin, context));
+        var put = RuleBook.Written.Put(name.Value, written);
+        var view = ViewOf(rule, sampler, origin, context);
+        if (dryRun.Value)
+        {
+            return precondition.DryRun(put, cluster, view);
+        }
+
+        return precondition.Write(put, (CommandResult.Done _) => view with { Revision = put.RevisionAfter(cluster) });
     }
 
     /// <summary>Deletes a custom alert rule, or resets a built-in rule to its defaults.</summary>
-    private static Execute<DeletedResponse> DeleteAlertRule(SegmentName name, ClusterClient cluster) => Delete(RuleBook.Written, name.Value, cluster);
+    private static Execute<DeletedResponse> DeleteAlertRule(
+        SegmentName name, Precondition precondition, ClusterClient cluster)
+    {
+        var response = new DeletedResponse(name.Value, RuleBook.Written.Find(cluster, name.Value) is not null);
+        return precondition.Write(RuleBook.Written.Put(name.Value, null), (CommandResult.Done _) => response);
+    }
 
     /// <exception cref="InvalidArgumentException">The expression is malformed or can never match a series.</exception>
     private static (Threshold Threshold, SeriesSelector Selector) Validate(string expression, SeriesSampler sampler)

@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Health;
 /// <summary>The rules in force: those built in, as somebody tuned them, and those that somebody wrote.</summary>
 internal static class RuleBook
 {
-    public static readonly SharedRecords<PutAlertRuleRequest> Written = new("rule/");
+    public static readonly SharedRecords<PutAlertRuleRequest> Written = new(RecordBudget.Rules);
 
     /// <summary>
     /// The built-in rules of 0.1.0. Any other name was free in some release, so a custom rule can have it. Never add a name.

@@ -10,7 +10,7 @@ namespace Quorate.Gateway.Health;
 internal sealed class SystemReach(
     ClusterClient cluster, SystemSet systems, GatewayId gateway, MonitoringFaults faults, TimeProvider time) : BackgroundService
 {
-    private static readonly SharedRecords<Question> Questions = new("reach/");
+    private static readonly SharedRecords<Question> Questions = new(RecordBudget.Reach);
     private static readonly TimeSpan RepeatAnswered = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RepeatUnanswered = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan AnswerLifetime = TimeSpan.FromMinutes(1);

@@ -6,12 +6,10 @@ namespace Quorate.Gateway.Incidents;
 internal sealed partial class IncidentReplicator(
     IncidentStore store, RegionSet regions, MonitoringFaults faults, ILogger<IncidentReplicator> logger) : BackgroundService
 {
-    private const string Prefix = "incident/";
+    private static readonly string Prefix = RecordBudget.Incidents.Prefix;
 
-    /// <summary>A quarter of the gateways' records, so that incidents leave room for alerts. Beyond it, an incident stays at its gateway.</summary>
-    private const int MaxBytes = 1 << 20;
-
-    private static readonly SharedRecords<Incident> Records = new(Prefix);
+    /// <summary>An incident that does not fit stays at its gateway.</summary>
+    private static readonly SharedRecords<Incident> Records = new(RecordBudget.Incidents);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>The records that this gateway cannot parse. A later version may have written them, so it neither replaces nor deletes them.</summary>
@@ -68,22 +66,20 @@ internal sealed partial class IncidentReplicator(
 
         _merged = records.ToDictionary(each => each.Key, each => each.Value.Revision);
         records = records.Where(each => !_unreadable.Contains(each.Key)).ToDictionary();
-        var bytes = records.Values.Sum(record => record.Value.Length);
 
         // These incidents were evicted, or were merged into an incident with another id.
         foreach (var (id, record) in records.Where(each => store.Find(each.Key) is not { } kept || (kept.Incident.Id != each.Key && kept.IsReplicated)))
         {
-            bytes -= await Records.TryPutAsync(cluster, id, null, record.Revision, cancel) == true ? record.Value.Length : 0;
+            await Records.TryPutAsync(cluster, id, null, record.Revision, cancel);
         }
 
         foreach (var incident in store.All.Where(stored => !stored.IsReplicated).Select(stored => stored.Incident)
             .Where(incident => !_unreadable.Contains(incident.Id)).OrderBy(incident => incident.End() is not null))
         {
             var record = records.GetValueOrDefault(incident.Id);
-            var growth = IncidentStore.JsonOf(incident).Length - (record?.Value.Length ?? 0);
-            if (bytes + growth <= MaxBytes && await Records.TryPutAsync(cluster, incident.Id, incident, record?.Revision ?? 0, cancel) == true)
+            var isStored = await Records.TryPutAsync(cluster, incident.Id, incident, record?.Revision ?? 0, cancel);
+            if (isStored == true)
             {
-                bytes += growth;
                 store.Merge(incident, isReplicated: true);
             }
         }

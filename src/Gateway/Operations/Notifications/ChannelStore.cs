@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.DataProtection;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Hosting;
@@ -7,7 +8,12 @@ namespace Quorate.Gateway.Notifications;
 
 /// <param name="Address">Encrypted like the connection strings of systems.</param>
 internal sealed record StoredChannel(
-    string Kind, string Host, string Severity, string Address, string? View = null, bool? ErrorTexts = null);
+    string Kind, string Host, string Severity, string Address, string? View = null, bool? ErrorTexts = null)
+{
+    /// <summary>The revision of the record. Only the cache stores it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <summary>
 /// The channels that were added through the API. They are stored in the process's first region and serve all its regions. A gateway that starts without
@@ -15,7 +21,7 @@ internal sealed record StoredChannel(
 /// </summary>
 internal sealed partial class ChannelStore(AlertChannels channels, RegionSet regions, IDataProtectionProvider protection, ILogger<ChannelStore> logger)
 {
-    private static readonly SharedRecords<StoredChannel> Records = new("channel/");
+    private static readonly SharedRecords<StoredChannel> Records = new(RecordBudget.Channels);
 
     private readonly IDataProtector _protector = protection.CreateProtector("channels");
     private readonly LocalCopy<Dictionary<string, StoredChannel>> _cache =
@@ -36,7 +42,7 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
     {
         try
         {
-            return Records.Read(Cluster).TryGetValue(name, out var stored)
+            return Records.Find(Cluster, name) is { } stored
                 && _protector.Unprotect(stored.Value.Address).Trim() == address.Trim();
         }
         catch (CryptographicException)
@@ -51,7 +57,7 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
         lock (_gate)
         {
             var hasState = !Cluster.IsReplaying && Cluster.Peek(state => state.Formats.Version) > 1;
-            var stored = hasState ? Records.Read(Cluster).ToDictionary(each => each.Key, each => each.Value.Value) : _cache.Value;
+            var stored = hasState ? ReadStored() : _cache.Value;
             _cache.Update(known => stored.Count != known.Count || stored.Except(known).Any() ? stored : known);
             _open = stored.ToDictionary(
                 each => each.Key,
@@ -63,6 +69,9 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
         }
     }
 
+    private Dictionary<string, StoredChannel> ReadStored() => Records.Read(Cluster)
+        .ToDictionary(each => each.Key, each => each.Value.Value with { Revision = each.Value.Revision });
+
     /// <summary>Whether a channel that could not be opened, and was never tried, can be opened now.</summary>
     private bool IsRepaired(StoredChannel stored, AlertChannel channel) =>
         channel is { View: { Failure: not null, SentAt: null }, IsDown: false, IsViewMissing: false } && FailureOf(stored) is null;
@@ -71,6 +80,7 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
         new AlertChannelView(name, stored.Kind, stored.Host, stored.Severity, Failure: FailureOf(stored))
         {
             IsStored = true,
+            Revision = stored.Revision,
             View = stored.View,
             ErrorTexts = stored.ErrorTexts,
         },

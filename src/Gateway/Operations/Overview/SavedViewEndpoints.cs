@@ -38,24 +38,31 @@ internal static class SavedViewEndpoints
         views.MapOperation(HttpMethods.Get, Routes.SavedViews + "/{name}", GetSavedView, ApiProblems.InvalidArgument, SavedViewStore.NotFound);
 
         var managed = views.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false);
-        managed.MapCommand(HttpMethods.Put, Routes.SavedViews + "/{name}", PutSavedView, ApiProblems.LimitReached)
+        managed.MapCommand(HttpMethods.Put, Routes.SavedViews + "/{name}", PutSavedView,
+                ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
             .Ignores(DryRunQuery.FormerlyIgnored);
-        managed.MapCommand(HttpMethods.Delete, Routes.SavedViews + "/{name}", DeleteSavedView, InUse);
+        managed.MapCommand(HttpMethods.Delete, Routes.SavedViews + "/{name}", DeleteSavedView,
+            InUse, ApiProblems.RevisionMismatch);
     }
 
     /// <summary>Lists the saved views by name. Omits the systems and prefixes that the caller may not read. Works without a quorum.</summary>
     private static Ok<Page<SavedView>> ListSavedViews(SavedViewStore views, ChannelStore channels, HttpContext context) => TypedResults.Ok(new Page<SavedView>(
-        [.. views.All.Values.Select(scope => Describe(scope.Definition, channels, context.Rights())).OrderBy(view => view.Name, StringComparer.Ordinal)],
+        [.. views.Definitions.Select(view => Describe(view, channels, context.Rights()))
+            .OrderBy(view => view.Name, StringComparer.Ordinal)],
         null));
 
     /// <summary>Returns a saved view. Omits the systems and prefixes that the caller may not read. Works without a quorum.</summary>
-    private static Ok<SavedView> GetSavedView(SegmentName name, SavedViewStore views, ChannelStore channels, HttpContext context) =>
-        TypedResults.Ok(Describe(views.Get(name.Value).Definition, channels, context.Rights()));
+    private static Ok<SavedView> GetSavedView(
+        SegmentName name, SavedViewStore views, ChannelStore channels, HttpContext context)
+    {
+        var view = Array.Find(views.Definitions, each => each.Name == name.Value) ?? views.Get(name.Value).Definition;
+        return TypedResults.Ok(Describe(view, channels, context.Rights()));
+    }
 
     /// <summary>Creates or replaces a saved view. Only an administrator can write a view to which a notification channel is limited.</summary>
     private static async Task<Execute<SavedView>> PutSavedView(
-        SegmentName name, PutSavedViewRequest request, DryRunQuery dryRun, SavedViewStore views, ChannelStore channels,
-        HttpContext context)
+        SegmentName name, PutSavedViewRequest request, Precondition precondition, DryRunQuery dryRun,
+        SavedViewStore views, ChannelStore channels, HttpContext context)
     {
         var rights = context.Rights();
         Require("name", IsName(name.Value), "must be 1 to 64 letters, digits, '.', '_' or '-'");
@@ -84,16 +91,31 @@ internal static class SavedViewEndpoints
         }
 
         var response = Describe(view, channels, rights);
-        return dryRun.Value ? Execute.Nothing(response) : Store(name.Value, view, views, response);
+        var put = SavedViewStore.Put(name.Value, view);
+        if (dryRun.Value)
+        {
+            return precondition.DryRun(put, views.Cluster, response);
+        }
+
+        return precondition.Write(
+            put, (CommandResult.Done _) =>
+                response with { Revision = put.RevisionAfter(views.Cluster) }, views.Cluster);
     }
 
     /// <summary>Deletes a saved view, unless a notification channel is limited to it.</summary>
-    private static async Task<Execute<DeletedResponse>> DeleteSavedView(SegmentName name, SavedViewStore views, ChannelStore channels, HttpContext context)
+    private static async Task<Execute<DeletedResponse>> DeleteSavedView(
+        SegmentName name, Precondition precondition, SavedViewStore views, ChannelStore channels, HttpContext context)
     {
         var existing = await FindEditableAsync(name.Value, views, channels, context);
-        return existing is { Channels: [_, ..] users }
-            ? throw new RefusedRequestException(new ProblemResult(InUse, $"Change or remove the channels that use this view: {string.Join(", ", users)}."))
-            : Store(name.Value, null, views, new DeletedResponse(name.Value, existing is not null));
+        if (existing is { Channels: [_, ..] users })
+        {
+            var detail = $"Change or remove the channels that use this view: {string.Join(", ", users)}.";
+            throw new RefusedRequestException(new ProblemResult(InUse, detail));
+        }
+
+        var response = new DeletedResponse(name.Value, existing is not null);
+        return precondition.Write(
+            SavedViewStore.Put(name.Value, null), (CommandResult.Done _) => response, views.Cluster);
     }
 
     /// <summary>A caller who sees only a part of a view would overwrite the rest unknowingly.</summary>
@@ -106,17 +128,13 @@ internal static class SavedViewEndpoints
             : existing;
     }
 
-    private static Execute<T> Store<T>(string name, SavedView? view, SavedViewStore views, T response)
-        where T : class => Execute.By(
-            (_, headers, context) => views.Cluster.ExecuteAsync(SavedViewStore.Put(name, view), headers, context),
-            (CommandResult.Done _, LeaseCalendar _) => response);
-
     private static SavedView Describe(SavedView view, ChannelStore channels, Rights rights)
     {
         var systems = view.Systems.Where(system => MayRead(rights, system)).ToList();
         var prefixes = view.Prefixes.Where(prefix => MayReadPartOf(rights, prefix)).ToList();
         return new(view.Name, view.Regions, systems, prefixes)
         {
+            Revision = view.Revision,
             Channels = ChannelsOf(view.Name, channels),
             IsRestricted = systems.Count < view.Systems.Count || prefixes.Count < view.Prefixes.Count,
         };

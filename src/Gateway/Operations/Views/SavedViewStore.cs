@@ -11,7 +11,7 @@ internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedVie
 {
     public static readonly ProblemKind NotFound = new(ErrorCodes.ViewNotFound, StatusCodes.Status404NotFound, "There is no such saved view");
 
-    private static readonly SharedRecords<SavedView> Records = new("view/");
+    private static readonly SharedRecords<SavedView> Records = new(RecordBudget.Views);
 
     private readonly LocalCopy<SavedView[]> _cache = OpenCache(Path.Combine(regions.First.Options.DataDirectory, "views.json"), logger);
     private readonly Func<ClusterClient, Dictionary<string, Shared<SavedView>>?> _changed = Records.Watch();
@@ -20,6 +20,21 @@ internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedVie
 
     public ClusterClient Cluster => regions.First.Cluster;
 
+    /// <summary>
+    /// The views with their revisions. The definition of a <see cref="ViewScope"/> may have an earlier one.
+    /// </summary>
+    public SavedView[] Definitions
+    {
+        get
+        {
+            lock (_gate)
+            {
+                _cache.Update(known => _changed(Cluster) is { } stored ? WithRevisions(stored) : known);
+                return _cache.Value;
+            }
+        }
+    }
+
     /// <summary>By name. A view keeps its instance until its selection changes.</summary>
     public IReadOnlyDictionary<string, ViewScope> All
     {
@@ -27,8 +42,7 @@ internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedVie
         {
             lock (_gate)
             {
-                _cache.Update(known => _changed(Cluster) is { } stored ? [.. stored.Values.Select(view => view.Value)] : known);
-                if (_cache.Value != _loaded.Views)
+                if (Definitions != _loaded.Views)
                 {
                     _loaded = (_cache.Value, _cache.Value.DistinctBy(view => view.Name).ToDictionary(view => view.Name, ScopeOf));
                 }
@@ -45,6 +59,9 @@ internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedVie
 
     /// <exception cref="RefusedRequestException">There is no such view.</exception>
     public ViewScope Get(string name) => Find(name) ?? throw new RefusedRequestException(new ProblemResult(NotFound, $"There is no saved view '{name}'."));
+
+    private static SavedView[] WithRevisions(Dictionary<string, Shared<SavedView>> stored) =>
+        [.. stored.Values.Select(view => view.Value with { Revision = view.Revision })];
 
     private static bool IsSame(SavedView left, SavedView right) =>
         left.Regions.SequenceEqual(right.Regions) && left.Systems.SequenceEqual(right.Systems) && left.Prefixes.SequenceEqual(right.Prefixes);

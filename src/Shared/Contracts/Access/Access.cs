@@ -202,6 +202,10 @@ public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bo
         ? new(name, [new(AccessAreas.Data, AccessLevels.Write, prefix), new(AccessAreas.Keys, AccessLevels.Write, StateKeys.Prefix + prefix),
             new(AccessAreas.Cluster, AccessLevels.Read)], BuiltIn: true)
         : null;
+
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion. A built-in role has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
 }
 
 /// <param name="Grants">The role's permissions. Grants are additive; anything that no grant allows is denied.</param>
@@ -215,7 +219,12 @@ public sealed record PutRoleRequest(IReadOnlyList<AccessGrant> Grants);
 /// <param name="InvitedUntil">When the account's pending invitation expires; null if there is none.</param>
 public sealed record AccountView(
     string Name, IReadOnlyList<string> Roles, IReadOnlyList<AccessGrant> Grants, DateTimeOffset CreatedAt, IReadOnlyList<AccessTokenView> Tokens, IReadOnlyList<PasskeyView> Passkeys, bool HasPassword,
-    DateTimeOffset? InvitedUntil);
+    DateTimeOffset? InvitedUntil)
+{
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion. It covers the roles.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <param name="Id">The passkey's public identifier. The secret stays on the owner's device.</param>
 /// <param name="Label">The owner's name for the device that stores the passkey.</param>

@@ -176,6 +176,10 @@ public sealed record AlertRuleView(string Name, string Expression, long ForMs, s
     /// <summary>The values to which a deletion resets a built-in rule. Absent for a custom rule.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AlertRuleDefaults? Defaults { get; init; }
+
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion. 0 for an unchanged built-in rule.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
 }
 
 /// <summary>A built-in rule without any changes.</summary>
@@ -291,6 +295,10 @@ public sealed record AlertChannelView(string Name, string Kind, string Host, str
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? ErrorTexts { get; init; }
+
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion. Only a stored channel has one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
 }
 
 public static class AlertChannelKinds

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -24,7 +25,13 @@ public sealed record CreateCollectionRequest([property: Name] string? Name, stri
 /// <param name="CreatedAt">When the collection was created; null for system collections.</param>
 /// <param name="ReadOnly">Whether this is a read-only system collection.</param>
 public sealed record CollectionView(
-    string Name, string ConflictStrategy, long Documents, long Bytes, DateTimeOffset? CreatedAt, bool ReadOnly = false) : RegionalItem;
+    string Name, string ConflictStrategy, long Documents, long Bytes, DateTimeOffset? CreatedAt,
+    bool ReadOnly = false) : RegionalItem
+{
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion. It does not cover the documents.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <param name="Documents">The number of documents deleted.</param>
 public sealed record DropCollectionResponse(string Name, long Documents);

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -13,7 +15,12 @@ public static partial class Routes
 /// <param name="Used">The permits used in the last window, summed over all keys.</param>
 /// <param name="Held">The permits that gateways have reserved for their callers.</param>
 /// <param name="Keys">The number of keys that currently have usage counted against their own allowance.</param>
-public sealed record LimitView(string Name, int Permits, long WindowMs, long Used, long Held, int Keys) : RegionalItem;
+public sealed record LimitView(string Name, int Permits, long WindowMs, long Used, long Held, int Keys) : RegionalItem
+{
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <param name="Permits">The permits allowed in any window: 1 to 1,000,000,000.</param>
 /// <param name="WindowMs">The window length in milliseconds: 1,000 to 86,400,000.</param>
@@ -21,7 +28,12 @@ public sealed record LimitView(string Name, int Permits, long WindowMs, long Use
 public sealed record PutLimitRequest(int Permits, long WindowMs);
 
 /// <param name="Created">True if the limit is new; false if an existing limit was updated.</param>
-public sealed record PutLimitResponse(string Name, int Permits, long WindowMs, bool Created);
+public sealed record PutLimitResponse(string Name, int Permits, long WindowMs, bool Created)
+{
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 public sealed record DeleteLimitResponse(string Name);
 

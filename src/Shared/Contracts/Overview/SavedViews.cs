@@ -20,6 +20,10 @@ public sealed record SavedView(string Name, IReadOnlyList<string> Regions, IRead
 
     /// <summary>Whether the lists omit systems or prefixes that the caller may not read.</summary>
     public bool IsRestricted { get; init; }
+
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
 }
 
 /// <summary>The selection of a saved view. An omitted or empty list selects all. Each list has at most 16 entries.</summary>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -67,7 +69,12 @@ public static class MessageStates
 }
 
 /// <param name="Created">True if the queue is new; false if an existing queue was reconfigured and kept its messages.</param>
-public sealed record PutQueueResponse(string Name, bool Created, QueueConfiguration Configuration);
+public sealed record PutQueueResponse(string Name, bool Created, QueueConfiguration Configuration)
+{
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <param name="Messages">The number of messages deleted.</param>
 public sealed record DeleteQueueResponse(string Name, long Messages);
@@ -98,7 +105,12 @@ public sealed record QueueView(
     QueueCounts Counters,
     QueueRates Rates,
     IReadOnlyList<QueueConsumerView> Consumers,
-    IReadOnlyList<long>? RecentDepths) : RegionalItem;
+    IReadOnlyList<long>? RecentDepths) : RegionalItem
+{
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion. It covers the configuration.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <summary>Cumulative counters since the queue was created.</summary>
 /// <param name="Delivered">Deliveries, including redeliveries.</param>

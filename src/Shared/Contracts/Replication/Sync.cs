@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -29,7 +31,12 @@ public sealed record SyncStatus(
     long Entries,
     long Bytes,
     SyncRetentionView Retention,
-    IReadOnlyList<FollowerView> Followers);
+    IReadOnlyList<FollowerView> Followers)
+{
+    /// <summary>The value for <c>If-Match</c> in a change of the retention.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RetentionRevision { get; init; }
+}
 
 /// <summary>How much of the change log is retained for lagging read replicas.</summary>
 /// <param name="MaxEntries">The maximum number of retained changes: 1 to 10,000,000.</param>

@@ -5,9 +5,11 @@ using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Limits;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
@@ -112,6 +114,7 @@ internal static class Samples
         LockAcquireAll acquire => acquire with { Parts = [.. acquire.Parts.Select((part, place) => part with { Name = $"lock{place}" })] },
         QueueRequeue requeue => requeue with { From = Draw(path, 2) == 0 ? MessageState.Delayed : MessageState.InFlight },
         Transaction transaction => transaction with { Then = [new KvPut(path, null, null, new byte[1]), .. Allowed(path)], Else = [new KvRead("k")] },
+        ConditionalChange change => change with { Change = new LimitPut(path, 1 + Draw(path, 500), 60_000) },
         BlobArrive arrive => arrive with { First = Draw(path, 1000), Count = 2 },
         BlobUploadAdvance advance => advance with { First = Draw(path, 1000) },
         RegionResult.ConflictOpen open => open with { Id = Draw(path, int.MaxValue).ToString("x24", CultureInfo.InvariantCulture) },

@@ -1,4 +1,5 @@
 using Quorate.Client;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Redis;
 using static Quorate.Testing.ScriptedJobDriver;
 
@@ -94,7 +95,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
 
         async Task EvictAsync()
         {
-            var records = new Quorate.Gateway.Hosting.SharedRecords<byte[]>("job-preview/");
+            var records = new SharedRecords<byte[]>(RecordBudget.JobPreviews);
             foreach (var name in records.Read(gateways.Plain.Cluster).Keys)
             {
                 await records.TryPutAsync(gateways.Plain.Cluster, name, null, expected: -1, default);

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Quotas;
@@ -90,6 +91,7 @@ internal sealed class MotionTargets(ClusterState state)
 
     private IEnumerable<StateItem> ItemsOf(Command command, Footprint footprint) => command switch
     {
+        ConditionalChange conditional => ItemsOf(conditional.Change, footprint),
         MemberPut put => [Whole(Members, put.Member.Name)],
         MemberRemove remove => [Whole(Members, remove.Name)],
         PolicyPut put => [Whole(Policies, $"{put.Policy.Area}:{put.Policy.Prefix}")],

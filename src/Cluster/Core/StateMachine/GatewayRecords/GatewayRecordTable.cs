@@ -43,6 +43,12 @@ public sealed class GatewayRecordTable : StateTable
         results.Add(250, (ref reader) => new GatewayRecordRefused(reader.Bool()), (writer, refused) => writer.Bool(refused.IsFull));
     };
 
+    /// <summary>The bytes that count against <see cref="MaxBytes"/>.</summary>
+    public long Bytes => _records.Bytes;
+
+    /// <summary>What a record with a value of this length adds to <see cref="Bytes"/>.</summary>
+    public static long SizeOf(string name, int length) => StateSize.Of(name) + length;
+
     public GatewayRecord? Get(string name) => _records.TryGet(name, out var record) ? record : null;
 
     /// <summary>By name. The table must not change meanwhile.</summary>
@@ -89,5 +95,5 @@ public sealed class GatewayRecordTable : StateTable
         return new CommandResult.Done();
     }
 
-    private static long SizeOf(GatewayRecord record) => StateSize.Of(record.Name) + record.Value.Length;
+    private static long SizeOf(GatewayRecord record) => SizeOf(record.Name, record.Value.Length);
 }

@@ -105,7 +105,8 @@ internal static class TransactionFormat
     private static void WriteCommand(ByteWriter writer, Command command) => StateFormats.Commands.Write(writer, command);
 
     /// <summary>Checked before it is read: a batch in a batch in a batch must not exhaust the stack.</summary>
-    private static Command ReadCommand(ref ByteReader reader) => reader.Peek() is BatchTag or TransactionTag or ProcedureCommitTag
+    public static Command ReadCommand(ref ByteReader reader) =>
+        reader.Peek() is BatchTag or TransactionTag or ProcedureCommitTag
         ? throw new FormatException("a command that is made of commands holds another such")
         : StateFormats.Commands.Read(ref reader);
 

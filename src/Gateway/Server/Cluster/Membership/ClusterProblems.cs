@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Definitions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Quorate.Gateway.Cluster;
@@ -23,6 +24,7 @@ internal static class ClusterProblems
                 $"The replicated state uses {exceeded.Bytes} of {exceeded.Quota} bytes, and this write would exceed the quota. Nothing was changed. "
                     + $"Delete data, or give every node more memory.")
             .With("quotaBytes", exceeded.Quota),
+        RevisionDiffers differs => DefinitionWrites.Mismatch(differs.Current),
         CommandResult.FormatTooNew tooNew => new(
             ApiProblems.ClusterUpgrading,
             $"This request requires log format {tooNew.Since}, but the cluster uses {tooNew.Version}. Nothing was changed. Finalize the upgrade: "

@@ -75,7 +75,15 @@ internal static class Execute
     public static ExecuteAs<TAnswer> As<TResult, TAnswer>(Command command, Func<TResult, LeaseCalendar, TAnswer> answer)
         where TResult : CommandResult
         where TAnswer : class, IResult, IEndpointMetadataProvider =>
-        new(command.SendAsync, (result, calendar) => result is TResult done ? answer(done, calendar) : null);
+        As(command.SendAsync, answer);
+
+    /// <summary>As the other, for commands that are not sent directly.</summary>
+    public static ExecuteAs<TAnswer> As<TResult, TAnswer>(
+        Func<ClusterClient, WriteHeaders, HttpContext, Task<CommandResult>> execute,
+        Func<TResult, LeaseCalendar, TAnswer> answer)
+        where TResult : CommandResult
+        where TAnswer : class, IResult, IEndpointMetadataProvider =>
+        new(execute, (result, calendar) => result is TResult done ? answer(done, calendar) : null);
 
     /// <summary>An extension method, so that a delegate binds the command without a closure.</summary>
     private static Task<CommandResult> SendAsync(this Command command, ClusterClient cluster, WriteHeaders headers, HttpContext context) =>

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Grants;
 
 namespace Quorate.Gateway.Api;
@@ -16,7 +17,7 @@ internal static class Granting
         {
             // A request that was ended may have had its body already.
             context.RequestAborted.ThrowIfCancellationRequested();
-            admission.ChangesAccess |= command is AccessPut or AccessDelete;
+            admission.ChangesAccess |= ConditionalChange.Unwrap(command) is AccessPut or AccessDelete;
             var owned = await owner.BindAsync(command, cluster, context.RequestAborted);
             command = headers.RetriesUnowned ? command : owned;
         }

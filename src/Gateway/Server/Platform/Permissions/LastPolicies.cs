@@ -12,7 +12,7 @@ internal sealed class LastPolicies(ClusterClient cluster)
     /// <summary>Beyond this number, the oldest record of a removed system is evicted.</summary>
     private const int MaxRecords = 1000;
 
-    private static readonly SharedRecords<string> Records = new("system-payloads/");
+    private static readonly SharedRecords<string> Records = new(RecordBudget.PayloadPolicies);
 
     /// <summary>
     /// A gateway records each policy once, so that gateways with different settings do not overwrite each other forever.

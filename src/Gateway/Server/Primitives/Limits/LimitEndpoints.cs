@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Limits;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
@@ -30,8 +31,8 @@ internal static class LimitEndpoints
 
         var named = limits.MapGroup("/{name}");
         named.MapQuery("", GetLimit, LimitNotFound);
-        named.MapCommand(HttpMethods.Put, "", PutLimit);
-        named.MapCommand(HttpMethods.Delete, "", DeleteLimit, LimitNotFound);
+        named.MapCommand(HttpMethods.Put, "", PutLimit, ApiProblems.RevisionMismatch);
+        named.MapCommand(HttpMethods.Delete, "", DeleteLimit, LimitNotFound, ApiProblems.RevisionMismatch);
         named.MapOperation(
             HttpMethods.Post, "/acquire", AcquirePermits,
             ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, ApiProblems.DiskFull, ApiProblems.QuotaExceeded,
@@ -49,18 +50,22 @@ internal static class LimitEndpoints
     /// <summary>
     /// Creates or updates a rate limit. After a limit is lowered, gateways may still grant the permits they already reserved for a few seconds.
     /// </summary>
-    private static Execute<PutLimitResponse> PutLimit(SegmentName name, PutLimitRequest request)
+    private static Execute<PutLimitResponse> PutLimit(
+        SegmentName name, PutLimitRequest request, Precondition precondition)
     {
         var permits = Require(request.Permits, RateLimit.MaxPermits);
         var window = Durations.Require("windowMs", request.WindowMs, RateLimit.MinWindowMs, RateLimit.MaxWindowMs)!.Value;
-        return Execute.Command(
+        return precondition.Write(
             new LimitPut(name.Value, permits, window),
-            (LimitResult.Written written) => new PutLimitResponse(name.Value, permits, window, !written.Existed));
+            (LimitResult.Written written) => new PutLimitResponse(name.Value, permits, window, !written.Existed)
+            {
+                Revision = DefinitionRevision.Of(new RateLimit(name.Value, permits, window)),
+            });
     }
 
     /// <summary>Deletes a rate limit and its usage records.</summary>
-    private static Execute<DeleteLimitResponse> DeleteLimit(SegmentName name) =>
-        Execute.Command(new LimitDelete(name.Value), (LimitResult.Written _) => new DeleteLimitResponse(name.Value));
+    private static Execute<DeleteLimitResponse> DeleteLimit(SegmentName name, Precondition precondition) =>
+        precondition.Write(new LimitDelete(name.Value), (LimitResult.Written _) => new DeleteLimitResponse(name.Value));
 
     /// <summary>
     /// Acquires permits from a rate limit: either all requested permits or none. The limit applies to all callers together, across all gateways, in every
@@ -99,7 +104,10 @@ internal static class LimitEndpoints
             }
         }
 
-        return new LimitView(limit.Name, limit.Permits, limit.WindowMs, used, held, keys);
+        return new LimitView(limit.Name, limit.Permits, limit.WindowMs, used, held, keys)
+        {
+            Revision = DefinitionRevision.Of(limit),
+        };
     }
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Permissions;
 
@@ -19,8 +20,9 @@ internal static class QueueEndpoints
 
         var named = queues.MapGroup("/{name}").AcceptsBack(typeof(DeliveredMessage), typeof(QueueMessageView));
         named.MapQuery("", GetQueue, QueueProblems.QueueNotFound);
-        named.MapCommand(HttpMethods.Put, "", PutQueue);
-        named.MapCommand(HttpMethods.Delete, "", DeleteQueue, QueueProblems.QueueNotFound).Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
+        named.MapCommand(HttpMethods.Put, "", PutQueue, ApiProblems.RevisionMismatch);
+        named.MapCommand(HttpMethods.Delete, "", DeleteQueue, QueueProblems.QueueNotFound, ApiProblems.RevisionMismatch)
+            .Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
         named.MapQuery("/history", GetQueueHistory, QueueProblems.QueueNotFound);
         named.MapCommand(HttpMethods.Post, "/purge", PurgeQueue, QueueProblems.QueueNotFound).Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
         named.MapCommand(HttpMethods.Post, "/redrive", RedriveQueue, QueueProblems.QueueNotFound);
@@ -41,7 +43,8 @@ internal static class QueueEndpoints
         state => state.Queues.Get(name.Value), (_, _) => new QueueHistory(name.Value, sampler.History(name.Value)), new QueueResult.NotFound());
 
     /// <summary>Creates a queue or replaces its configuration. Settings omitted from the body are reset to their defaults.</summary>
-    private static Execute<PutQueueResponse> PutQueue(SegmentName name, PutQueueRequest? request)
+    private static Execute<PutQueueResponse> PutQueue(
+        SegmentName name, PutQueueRequest? request, Precondition precondition, ClusterClient cluster)
     {
         var settings = QueueRequests.ToSettings(new QueueConfiguration(
             request?.MaxDeliveries ?? request?.Configuration?.MaxDeliveries,
@@ -50,14 +53,30 @@ internal static class QueueEndpoints
             request?.MaxBytes ?? request?.Configuration?.MaxBytes,
             request?.Overflow ?? request?.Configuration?.Overflow,
             request?.DedupWindowMs ?? request?.Configuration?.DedupWindowMs));
-        return Execute.Command(
-            new QueueConfigure(name.Value, settings),
-            (QueueResult.Configured configured) => new PutQueueResponse(name.Value, configured.Created, QueueViews.Of(settings)));
+        return precondition.Write(new QueueConfigure(name.Value, settings), (QueueResult.Configured configured) =>
+            new PutQueueResponse(name.Value, configured.Created, QueueViews.Of(settings))
+            {
+                Revision = cluster.Peek(RevisionIn),
+            });
+
+        // The revision of a later write would let the caller overwrite a change that it has not seen.
+        long? RevisionIn(ClusterState state)
+        {
+            var queue = state.Queues.Get(name.Value);
+            if (queue?.Settings != settings)
+            {
+                return null;
+            }
+
+            return DefinitionRevision.Of(queue);
+        }
     }
 
     /// <summary>Deletes a queue and all its messages. Waiting consumers are notified.</summary>
-    private static Execute<DeleteQueueResponse> DeleteQueue(SegmentName name) =>
-        Execute.Command(new QueueDelete(name.Value), (QueueResult.Deleted deleted) => new DeleteQueueResponse(name.Value, deleted.Messages));
+    private static Execute<DeleteQueueResponse> DeleteQueue(SegmentName name, Precondition precondition) =>
+        precondition.Write(
+            new QueueDelete(name.Value),
+            (QueueResult.Deleted deleted) => new DeleteQueueResponse(name.Value, deleted.Messages));
 
     /// <summary>Permanently deletes some or all of a queue's messages in a given state.</summary>
     private static Execute<PurgeResponse> PurgeQueue(SegmentName name, PurgeRequest request) =>

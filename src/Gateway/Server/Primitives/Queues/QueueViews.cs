@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Queues;
 
 namespace Quorate.Gateway.Queues;
@@ -31,7 +32,10 @@ internal static class QueueViews
                 counters.DeadLettered, counters.Purged, counters.Dropped, counters.Duplicates),
             rates,
             Consumers(queue, calendar),
-            recent);
+            recent)
+        {
+            Revision = DefinitionRevision.Of(queue),
+        };
     }
 
     public static QueueConfiguration Of(QueueSettings settings) => new(

@@ -18,7 +18,7 @@ namespace Quorate.Gateway.Backups;
 internal static class Backup
 {
     /// <summary>When the last was made, at any gateway.</summary>
-    public static readonly SharedRecords<Stamp> Last = new("backup");
+    public static readonly SharedRecords<Stamp> Last = new(RecordBudget.LastBackup);
 
     /// <summary>
     /// Downloads a backup: a consistent snapshot of the entire replicated state, taken after the request arrives. With <c>blobs=true</c>, returns an archive

@@ -21,10 +21,12 @@ internal static class CollectionEndpoints
         var collections = MapReads(routes);
         collections.MapCommand(
             HttpMethods.Post, "", CreateCollection,
-            ApiProblems.OutboxFull, DocumentProblems.CollectionExists, ApiProblems.LimitReached, ApiProblems.ReadOnly).NeedsPartOf(AccessAreas.Documents);
+            ApiProblems.OutboxFull, DocumentProblems.CollectionExists, ApiProblems.LimitReached, ApiProblems.ReadOnly,
+            ApiProblems.RevisionMismatch).NeedsPartOf(AccessAreas.Documents);
         collections.MapCommand(
             HttpMethods.Delete, "/{collection}", DropCollection,
-            ApiProblems.OutboxFull, DocumentProblems.CollectionNotFound, ApiProblems.ReadOnly).Needs(AccessAreas.Documents, AccessLevels.Manage);
+            ApiProblems.OutboxFull, DocumentProblems.CollectionNotFound, ApiProblems.ReadOnly,
+            ApiProblems.RevisionMismatch).Needs(AccessAreas.Documents, AccessLevels.Manage);
     }
 
     /// <summary>Lists document collections, ordered by name. System collections are included only if the prefix begins with <c>_</c>.</summary>
@@ -50,19 +52,22 @@ internal static class CollectionEndpoints
     }
 
     /// <summary>Creates a document collection. If it already exists with the same conflict strategy, returns it unchanged.</summary>
-    private static ExecuteAs<Results<Created<CollectionView>, Ok<CollectionView>>> CreateCollection(CreateCollectionRequest request, ClusterClient cluster, HttpContext context)
+    private static ExecuteAs<Results<Created<CollectionView>, Ok<CollectionView>>> CreateCollection(
+        CreateCollectionRequest request, Precondition precondition, ClusterClient cluster, HttpContext context)
     {
         var command = DocumentRequests.ToCommand(request);
         DocumentRequests.RequireWritable(command.Collection);
         context.Rights().Require(AccessAreas.Documents, AccessLevels.Write, command.Collection);
-        return Execute.As(command, (DocumentResult.CollectionReady ready, LeaseCalendar _) => Made(command, ready.Created, cluster));
+        return Execute.As(
+            (target, headers, _) => precondition.ExecuteAsync(command, target, headers, context),
+            (DocumentResult.CollectionReady ready, LeaseCalendar _) => Made(command, ready.Created, cluster));
     }
 
     /// <summary>Permanently deletes a collection and all its documents.</summary>
-    private static Execute<DropCollectionResponse> DropCollection(SegmentName collection)
+    private static Execute<DropCollectionResponse> DropCollection(SegmentName collection, Precondition precondition)
     {
         DocumentRequests.RequireWritable(collection.Value);
-        return Execute.Command(
+        return precondition.Write(
             new CollectionDrop(collection.Value),
             (DocumentResult.CollectionDropped dropped) => new DropCollectionResponse(collection.Value, dropped.Documents));
     }

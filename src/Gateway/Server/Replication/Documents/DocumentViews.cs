@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
@@ -9,7 +10,11 @@ namespace Quorate.Gateway.Documents;
 internal static class DocumentViews
 {
     public static CollectionView Of(DocumentCollection collection) => new(
-        collection.Name, ConflictStrategyNames.Of(collection.Strategy), collection.Count, collection.Bytes, Times.Of(collection.CreatedAt));
+        collection.Name, ConflictStrategyNames.Of(collection.Strategy), collection.Count, collection.Bytes,
+        Times.Of(collection.CreatedAt))
+    {
+        Revision = DefinitionRevision.Of(collection),
+    };
 
     /// <summary>A document of a list, without a large value.</summary>
     public static DocumentView Of(ClusterState state, string collection, ListedDocument item) =>

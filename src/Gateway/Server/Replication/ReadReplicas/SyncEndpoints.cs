@@ -16,7 +16,8 @@ internal static class SyncEndpoints
         sync.MapQuery("/status", GetSyncStatus).Needs(AccessAreas.Cluster);
         sync.MapOperation(HttpMethods.Post, "/trigger", TriggerSync, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, SyncProblems.FollowerNotFound).Needs(AccessAreas.Cluster)
             .WithMetadata(new ChangesBesideTheLog());
-        sync.MapCommand(HttpMethods.Put, "/retention", SetSyncRetention).Needs(AccessAreas.Cluster, AccessLevels.Manage);
+        sync.MapCommand(HttpMethods.Put, "/retention", SetSyncRetention, ApiProblems.RevisionMismatch)
+            .Needs(AccessAreas.Cluster, AccessLevels.Manage);
         sync.MapCommand(HttpMethods.Delete, "/followers/{id}", RemoveFollower, SyncProblems.FollowerNotFound).Needs(AccessAreas.Cluster, AccessLevels.Manage);
         PullEndpoints.Map(sync);
     }
@@ -58,10 +59,11 @@ internal static class SyncEndpoints
     }
 
     /// <summary>Sets how much of the change log is retained for lagging read replicas. A replica that falls further behind receives a snapshot.</summary>
-    private static Execute<SyncRetentionView> SetSyncRetention(SyncRetentionView request)
+    private static Execute<SyncRetentionView> SetSyncRetention(SyncRetentionView request, Precondition precondition)
     {
         var command = SyncRequests.ToCommand(request);
-        return Execute.Command(command, (SyncResult.Retained _) => new SyncRetentionView(command.MaxEntries, command.MaxBytes));
+        var response = new SyncRetentionView(command.MaxEntries, command.MaxBytes);
+        return precondition.Write(command, (SyncResult.Retained _) => response);
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
@@ -70,7 +71,10 @@ public sealed class SyncMonitor
             sync.Count,
             sync.Bytes,
             new SyncRetentionView(sync.Retention.MaxEntries, sync.Retention.MaxBytes),
-            [.. sync.Followers.Select(follower => View(state, follower, now))]);
+            [.. sync.Followers.Select(follower => View(state, follower, now))])
+        {
+            RetentionRevision = DefinitionRevision.Of(sync.Retention),
+        };
     }
 
     private FollowerView View(ClusterState state, Follower follower, DateTimeOffset now)

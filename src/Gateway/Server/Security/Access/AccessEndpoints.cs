@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Gateway.Permissions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
@@ -26,6 +27,8 @@ internal static class AccessEndpoints
 
     private static readonly RevisionOf RoleRevision = new((state, name, _) => Rights.RoleOf(name, state.Access));
 
+    private static ProblemKind Mismatch => ApiProblems.RevisionMismatch;
+
     private static ProblemResult NoAccount => new(AccountNotFound, "No account has this name.");
 
     public static void Map(IEndpointRouteBuilder routes)
@@ -36,18 +39,21 @@ internal static class AccessEndpoints
         access.MapOperation(HttpMethods.Get, Routes.Identity, GetIdentity).NeedsAccount();
         access.MapQuery(Routes.Accounts, ListAccounts);
         access.MapQuery(Routes.Accounts + "/{name}", GetAccount, AccountNotFound);
-        access.MapCommand(HttpMethods.Put, Routes.Accounts + "/{name}", PutAccount).WithMetadata(AccountRevision)
+        access.MapCommand(HttpMethods.Put, Routes.Accounts + "/{name}", PutAccount, Mismatch)
+            .WithMetadata(AccountRevision)
             .Ignores(DryRunQuery.FormerlyIgnored);
-        access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}", DeleteAccount).WithMetadata(AccountRevision);
+        access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}", DeleteAccount, Mismatch)
+            .WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/tokens", IssueToken, AccountNotFound).WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/invitations", Invite, AccountNotFound).WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Delete, Routes.AccessTokens + "/{id}", RevokeToken);
         access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}/password", DeletePassword).NeedsAccount();
         access.MapCommand(HttpMethods.Delete, Routes.Passkeys + "/{id}", DeletePasskey).NeedsAccount();
         access.MapQuery(Routes.Roles, ListRoles);
-        access.MapCommand(HttpMethods.Put, Routes.Roles + "/{name}", PutRole).WithMetadata(RoleRevision)
+        access.MapCommand(HttpMethods.Put, Routes.Roles + "/{name}", PutRole, Mismatch).WithMetadata(RoleRevision)
             .Ignores(DryRunQuery.FormerlyIgnored);
-        access.MapCommand(HttpMethods.Delete, Routes.Roles + "/{name}", DeleteRole).WithMetadata(RoleRevision);
+        access.MapCommand(HttpMethods.Delete, Routes.Roles + "/{name}", DeleteRole, Mismatch)
+            .WithMetadata(RoleRevision);
     }
 
     public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result is AccessResult.NoAccount ? NoAccount : null;
@@ -87,7 +93,8 @@ internal static class AccessEndpoints
 
     /// <summary>Creates an account or replaces its roles.</summary>
     private static Execute<AccountView> PutAccount(
-        SegmentName name, PutAccountRequest request, DryRunQuery dryRun, ClusterClient cluster, HttpContext context)
+        SegmentName name, PutAccountRequest request, Precondition precondition, DryRunQuery dryRun,
+        ClusterClient cluster, HttpContext context)
     {
         var roles = request.Roles ?? [];
         if (roles.Contains(null!))
@@ -102,22 +109,25 @@ internal static class AccessEndpoints
             RequireOwn(context, granted[i]?.Grants ?? throw new InvalidArgumentException($"roles[{i}]", $"There is no role '{roles[i]}'."));
         }
 
+        var put = new AccessPut(AccessKind.Account, name.Value, [.. roles.Distinct()], null);
         if (dryRun.Value)
         {
-            return Execute.Nothing(cluster.Peek(state =>
+            var account = cluster.Peek(state =>
                 Read(new AccessEntry(AccessKind.Account, name.Value, roles, state.Time, null), state)
-                    .View(state.Calendar, context)));
+                    .View(state.Calendar, context));
+            return precondition.DryRun(put, cluster, account with { Revision = null });
         }
 
-        return Execute.Command(new AccessPut(AccessKind.Account, name.Value, [.. roles.Distinct()], null), (AccessResult.Written _) => cluster.Peek(state =>
+        return precondition.Write(put, (AccessResult.Written _) => cluster.Peek(state =>
             Read(state.Access.Get(AccessKind.Account, name.Value) ?? new AccessEntry(AccessKind.Account, name.Value, roles, state.Time, null), state).View(state.Calendar, context)));
     }
 
     /// <summary>Deletes an account and immediately revokes its tokens.</summary>
-    private static Execute<DeletedResponse> DeleteAccount(SegmentName name, ClusterClient cluster, HttpContext context)
+    private static Execute<DeletedResponse> DeleteAccount(
+        SegmentName name, Precondition precondition, ClusterClient cluster, HttpContext context)
     {
         RequireOwn(context, OfAccount(cluster, name.Value));
-        return Delete(AccessKind.Account, name);
+        return Delete(AccessKind.Account, name, precondition);
     }
 
     /// <summary>Issues an access token for an account. The token is returned only in this response.</summary>
@@ -145,30 +155,42 @@ internal static class AccessEndpoints
     private static Execute<DeletedResponse> DeletePasskey(SegmentName id, ClusterClient cluster, HttpContext context)
     {
         RequireCredentialsOf(context, cluster, cluster.Peek(state => state.Access.Get(AccessKind.Passkey, id.Value)?.Values[0]));
-        return Delete(AccessKind.Passkey, id);
+        return Delete(AccessKind.Passkey, id, Precondition.None);
     }
 
     /// <summary>Removes an account's password immediately and closes the connections opened with it. Any user may remove their own password.</summary>
     private static Execute<DeletedResponse> DeletePassword(SegmentName name, ClusterClient cluster, HttpContext context)
     {
         RequireCredentialsOf(context, cluster, name.Value);
-        return Delete(AccessKind.Password, name);
+        return Delete(AccessKind.Password, name, Precondition.None);
     }
 
     /// <summary>Revokes an access token immediately and closes the connections opened with it.</summary>
     private static Execute<DeletedResponse> RevokeToken(SegmentName id, ClusterClient cluster, HttpContext context)
     {
         RequireOwn(context, cluster.Peek(state => state.Access.Get(AccessKind.Token, id.Value)?.Values[0]) is { } account ? OfAccount(cluster, account) : []);
-        return Delete(AccessKind.Token, id);
+        return Delete(AccessKind.Token, id, Precondition.None);
     }
 
     /// <summary>Lists roles and the permissions that they grant.</summary>
     private static Query<Page<RoleView>> ListRoles(HttpContext context) => Query.Of(state => new Page<RoleView>(
-        [.. Rights.RolesOf(state.Access).Select(role => role with { Grants = PayloadAccess.InEffect(context, role.Grants) })], null));
+        [.. Rights.RolesOf(state.Access).Select(role => ViewOf(role, state, context))], null));
+
+    private static RoleView ViewOf(RoleView role, ClusterState state, HttpContext context)
+    {
+        var view = role with { Grants = PayloadAccess.InEffect(context, role.Grants) };
+        if (role.BuiltIn)
+        {
+            return view;
+        }
+
+        return view with { Revision = DefinitionRevision.Of(state.Access.Get(AccessKind.Role, role.Name)) };
+    }
 
     /// <summary>Creates a role or replaces its permissions. The change applies immediately to all accounts with the role.</summary>
     private static Execute<RoleView> PutRole(
-        SegmentName name, PutRoleRequest request, DryRunQuery dryRun, ClusterClient cluster, HttpContext context)
+        SegmentName name, PutRoleRequest request, Precondition precondition, DryRunQuery dryRun, ClusterClient cluster,
+        HttpContext context)
     {
         RequireOwnRole(name, cluster, context);
         List<AccessGrant> grants = [.. request.Grants?.Select(grant => grant?.Area == KeysByPath ? grant with { Area = AccessAreas.Keys } : grant!) ?? []];
@@ -180,18 +202,27 @@ internal static class AccessEndpoints
         RequireOwn(context, grants);
         var role = new RoleView(name.Value, grants, BuiltIn: false);
         var put = new AccessPut(AccessKind.Role, name.Value, [.. grants.Select(Rights.Text)], null);
-        return dryRun.Value ? Execute.Nothing(role) : Execute.Command(put, (AccessResult.Written _) => role);
+        if (dryRun.Value)
+        {
+            return precondition.DryRun(put, cluster, role);
+        }
+
+        var revision = DefinitionRevision.Of(new AccessEntry(put.Kind, put.Name, put.Values, default, null));
+        return precondition.Write(put, (AccessResult.Written _) => role with { Revision = revision });
     }
 
     /// <summary>Deletes a role. Accounts that had it keep the permissions of their other roles.</summary>
-    private static Execute<DeletedResponse> DeleteRole(SegmentName name, ClusterClient cluster, HttpContext context)
+    private static Execute<DeletedResponse> DeleteRole(
+        SegmentName name, Precondition precondition, ClusterClient cluster, HttpContext context)
     {
         RequireOwnRole(name, cluster, context);
-        return Delete(AccessKind.Role, name);
+        return Delete(AccessKind.Role, name, precondition);
     }
 
-    private static Execute<DeletedResponse> Delete(AccessKind kind, SegmentName name) =>
-        Execute.Command(new AccessDelete(kind, name.Value), (AccessResult.Deleted deleted) => new DeletedResponse(name.Value, deleted.Existed));
+    private static Execute<DeletedResponse> Delete(AccessKind kind, SegmentName name, Precondition precondition) =>
+        precondition.Write(
+            new AccessDelete(kind, name.Value),
+            (AccessResult.Deleted deleted) => new DeletedResponse(name.Value, deleted.Existed));
 
     private static Account Read(AccessEntry account, ClusterState state) => new(
         account,
@@ -270,7 +301,10 @@ internal static class AccessEndpoints
             [.. Of(AccessKind.Token).Select(token => ViewOf(token, calendar))],
             [.. Of(AccessKind.Passkey).Select(UserStore.ViewOf)],
             Of(AccessKind.Password).Any(),
-            Of(AccessKind.Invitation).Max(invitation => EndOf(invitation, calendar)));
+            Of(AccessKind.Invitation).Max(invitation => EndOf(invitation, calendar)))
+        {
+            Revision = DefinitionRevision.Of(Entry),
+        };
 
         private IEnumerable<AccessEntry> Of(AccessKind kind) => Owned.Where(entry => entry.Kind == kind);
     }

@@ -11,10 +11,7 @@ internal sealed class SharedStamps(ClusterClient cluster, IDataProtectionProvide
 {
     private const int MaxStamps = 10_000;
 
-    /// <summary>For all systems together. The oldest previews are deleted first.</summary>
-    private const int MaxBytes = 384 << 10;
-
-    private static readonly SharedRecords<byte[]> Records = new("job-preview/");
+    private static readonly SharedRecords<byte[]> Records = new(RecordBudget.JobPreviews);
 
     private readonly IDataProtector _protector = protection.CreateProtector("job previews");
 
@@ -27,22 +24,13 @@ internal sealed class SharedStamps(ClusterClient cluster, IDataProtectionProvide
 
         var encrypted = _protector.Protect(MemoryMarshal.AsBytes(stamps.AsSpan()).ToArray());
         await Records.TryPutAsync(cluster, NameOf(selection), encrypted, expected: -1, CancellationToken.None);
-        var total = 0;
-        foreach (var (name, record) in Records.Read(cluster).OrderByDescending(each => each.Value.Revision))
-        {
-            total += System.Buffers.Text.Base64.GetMaxEncodedToUtf8Length(record.Value.Length);
-            if (total > MaxBytes)
-            {
-                await Records.TryPutAsync(cluster, name, null, record.Revision, CancellationToken.None);
-            }
-        }
     }
 
     /// <returns>Null if they are not stored, or this gateway cannot decrypt them.</returns>
     public async Task<long[]?> FindAsync(JobSelection selection)
     {
         await cluster.TryCatchUpAsync();
-        if (!Records.Read(cluster).TryGetValue(NameOf(selection), out var record))
+        if (Records.Find(cluster, NameOf(selection)) is not { } record)
         {
             return null;
         }

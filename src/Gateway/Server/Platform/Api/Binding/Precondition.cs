@@ -12,7 +12,7 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
 {
     private const string Any = "*";
 
-    private static readonly Precondition None = new(Expected: null);
+    public static readonly Precondition None = new(Expected: null);
 
     /// <exception cref="InvalidArgumentException">A header is not valid; the field is its name.</exception>
     public static ValueTask<Precondition?> BindAsync(HttpContext context, ParameterInfo parameter)
@@ -37,9 +37,10 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
     {
         yield return new ParameterDoc(
             HeaderNames.IfMatch, ParameterLocation.Header,
-            "The revision that the key must have, such as 12 or \"12\". 0: the key must not exist. `*`: the key must exist.");
+            "The revision that the object must have, such as 12 or \"12\". 0: it must not exist. `*`: it must exist.");
         yield return new ParameterDoc(
-            HeaderNames.IfNoneMatch, ParameterLocation.Header, "`*`: the key must not exist. No other value is supported.");
+            HeaderNames.IfNoneMatch, ParameterLocation.Header,
+            "`*`: the object must not exist. No other value is supported.");
     }
 
     /// <summary>For changes that cannot be made to depend on a revision: a caller who asks for that must not be told that it was so.</summary>

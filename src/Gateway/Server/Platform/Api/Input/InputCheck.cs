@@ -48,7 +48,13 @@ internal sealed class InputCheck : IJsonBodyCheck
         _isLenient = operation == "" || LenientOperations.All.Contains(operation)
             || metadata.OfType<IExcludeFromDescriptionMetadata>().Any();
         _parameters = [.. docs[ParameterLocation.Query]];
-        _headers = [.. docs[ParameterLocation.Header].Intersect(WriteHeaderNames).Select(name => new OtherInput(name, $"the header '{name}'"))];
+        var headers = docs[ParameterLocation.Header].Intersect(WriteHeaderNames);
+        if (LenientOperations.WithLaterPrecondition.Contains(operation))
+        {
+            headers = headers.Except([HeaderNames.IfMatch, HeaderNames.IfNoneMatch]);
+        }
+
+        _headers = [.. headers.Select(name => new OtherInput(name, $"the header '{name}'"))];
         _declared = new(() => new DeclaredInput(metadata));
 
         // An operation without a body takes only the object that its path names.

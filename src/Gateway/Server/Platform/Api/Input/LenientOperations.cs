@@ -42,4 +42,14 @@ internal static class LenientOperations
         testNewAlertChannel testSystem transferLeadership transferOverClusterLink triggerSync unbondStake undoConflict verifyAudit
         voidTransfer voteOnMotion voteOnProposal watchCluster watchEvents watchKeys watchLocks withdrawProposal
         """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
+
+    /// <summary>
+    /// The operations that accept <c>If-Match</c> since 0.6.0. They ignored names such as <c>version</c> before, so
+    /// they must not reject those as mistakes for the header.
+    /// </summary>
+    public static IReadOnlySet<string> WithLaterPrecondition { get; } = """
+        createCollection deleteAccount deleteAlertChannel deleteAlertRule deleteLimit deleteQueue deleteRole
+        deleteSavedView deleteSystem dropCollection putAccount putAlertChannel putAlertRule putLimit putQueue putRole
+        putSavedView setSyncRetention
+        """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
 }

@@ -25,7 +25,8 @@ internal static class ApiProblems
         ErrorCodes.InsufficientFunds, Status409Conflict, "The ledger account has insufficient funds",
         ("account", typeof(string)), ("available", typeof(long)), ("transferId", typeof(string)));
     public static readonly ProblemKind LimitReached = new(ErrorCodes.LimitReached, Status409Conflict, "A limit has been reached");
-    public static readonly ProblemKind RevisionMismatch = new(ErrorCodes.RevisionMismatch, Status412PreconditionFailed, "The key does not have the expected revision", ("current", typeof(CurrentRevision)));
+    public static readonly ProblemKind RevisionMismatch = new(ErrorCodes.RevisionMismatch, Status412PreconditionFailed,
+        "The object does not have the expected revision", ("current", typeof(CurrentRevision)));
     public static readonly ProblemKind PayloadTooLarge = new(ErrorCodes.PayloadTooLarge, Status413PayloadTooLarge, "The body is too large");
     public static readonly ProblemKind UnsupportedMediaType = new(
         ErrorCodes.UnsupportedMediaType, Status415UnsupportedMediaType, "The media type or encoding is not supported");

@@ -1,0 +1,77 @@
+using Quorate.Core.StateMachine.Kv;
+
+namespace Quorate.Core.StateMachine.Definitions;
+
+/// <summary>
+/// Changes or deletes a definition only if it has the expected revision. See <see cref="DefinitionRevision"/>.
+/// </summary>
+/// <param name="Expected">0: it must not exist. <see cref="KvTable.AnyRevision"/>: it must exist.</param>
+/// <param name="Change">A command that <see cref="DefinitionRevision.Covers"/> accepts.</param>
+public sealed record ConditionalChange(long Expected, Command Change) : Command
+{
+    public const int FirstFormat = 10;
+
+    private const byte CommandTag = 251;
+    private const byte ResultTag = 251;
+
+    /// <summary>The command without its condition, for code that describes or classifies it.</summary>
+    public static Command Unwrap(Command command)
+    {
+        if (command is ConditionalChange conditional)
+        {
+            return conditional.Change;
+        }
+
+        return command;
+    }
+
+    internal static void DeclareFormat(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
+    {
+        commands.Add(CommandTag, Read, Write, since: FirstFormat);
+        results.Add(
+            ResultTag,
+            (ref reader) => new RevisionDiffers(reader.VarInt()),
+            (writer, differs) => writer.VarInt(differs.Current));
+    }
+
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context)
+    {
+        var current = DefinitionRevision.Of(state, Change);
+        if (!DefinitionRevision.Matches(Expected, current))
+        {
+            return new RevisionDiffers(current);
+        }
+
+        return state.Carry(Change, context);
+    }
+
+    internal override long Growth(ClusterState state, in ApplyContext context) => Change.Growth(state, context);
+
+    internal override void Declare(Footprint footprint) => Change.Declare(footprint);
+
+    private static void Write(ByteWriter writer, ConditionalChange conditional) =>
+        writer.VarInt(conditional.Expected).Item(conditional.Change, StateFormats.Commands.Write);
+
+    private static ConditionalChange Read(ref ByteReader reader)
+    {
+        var expected = reader.VarInt();
+
+        // The tag is checked first, so that nested commands cannot exhaust the stack.
+        if (reader.Peek() == CommandTag)
+        {
+            throw new FormatException("a conditional change contains another");
+        }
+
+        var change = Transactions.TransactionFormat.ReadCommand(ref reader);
+        if (!DefinitionRevision.Covers(change))
+        {
+            throw new FormatException("a conditional change contains a command without a revision");
+        }
+
+        return new ConditionalChange(expected, change);
+    }
+}
+
+/// <summary>The definition does not have the expected revision. Nothing was changed.</summary>
+/// <param name="Current">0 if it does not exist.</param>
+public sealed record RevisionDiffers(long Current) : CommandResult;

@@ -1,0 +1,130 @@
+using Quorate.Core.StateMachine.Definitions;
+using Quorate.Core.StateMachine.GatewayRecords;
+using Quorate.Core.StateMachine.Kv;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Api;
+
+/// <summary>
+/// Writes a definition, such as an account, a queue or an alert rule, under the request's <see cref="Precondition"/>.
+/// The command is a <see cref="GatewayRecordPut"/>, or one that <see cref="DefinitionRevision.Covers"/> accepts.
+/// </summary>
+internal static class DefinitionWrites
+{
+    /// <param name="target">The cluster that stores the definition; null for that of the request's region.</param>
+    public static Execute<T> Write<TResult, T>(
+        this Precondition precondition, Command command, Func<TResult, T?> view, ClusterClient? target = null)
+        where TResult : CommandResult
+        where T : class => Execute.By(
+            (cluster, headers, context) => precondition.ExecuteAsync(command, target ?? cluster, headers, context),
+            (TResult done, LeaseCalendar _) => view(done));
+
+    /// <summary>The response of a dry run, which fails as the write would. The mirror must have caught up.</summary>
+    public static Execute<T> DryRun<T>(
+        this Precondition precondition, Command command, ClusterClient cluster, T response)
+        where T : class
+    {
+        var current = cluster.Peek(state => RevisionOf(state, command));
+        if (precondition.Expected is { } expected && !DefinitionRevision.Matches(expected, current))
+        {
+            throw new RefusedRequestException(Mismatch(current));
+        }
+
+        return Execute.Nothing(response);
+    }
+
+    public static async Task<CommandResult> ExecuteAsync(
+        this Precondition precondition, Command command, ClusterClient cluster, WriteHeaders headers,
+        HttpContext context)
+    {
+        if (command is GatewayRecordPut put)
+        {
+            return await PutAsync(put, precondition.Expected, cluster, headers, context);
+        }
+
+        if (precondition.Expected is not { } expected)
+        {
+            return await cluster.ExecuteAsync(command, headers, context);
+        }
+
+        var current = await cluster.ReadAsync(state => DefinitionRevision.Of(state, command), context.RequestAborted);
+        if (cluster.Peek(state => state.Formats.Version) >= ConditionalChange.FirstFormat)
+        {
+            // The log decides, so that a retry of a write that has succeeded gets its first response.
+            return await cluster.ExecuteAsync(new ConditionalChange(expected, command), headers, context);
+        }
+
+        // Until an upgrade is finalized, the log cannot compare. Refusing the write would disable the console's
+        // dialogs.
+        if (!DefinitionRevision.Matches(expected, current))
+        {
+            return new RevisionDiffers(current);
+        }
+
+        return await cluster.ExecuteAsync(command, headers, context);
+    }
+
+    /// <summary>The revision that a write has produced; null if another write has already replaced it.</summary>
+    public static long? RevisionAfter(this GatewayRecordPut put, ClusterClient cluster)
+    {
+        var stored = cluster.Peek(state => state.GatewayRecords.Get(put.Name));
+        if (stored is null || !stored.Value.Span.SequenceEqual(put.Value.Span))
+        {
+            return null;
+        }
+
+        return stored.Revision;
+    }
+
+    /// <param name="current">0 if the definition does not exist.</param>
+    public static ProblemResult Mismatch(long current)
+    {
+        if (current == 0)
+        {
+            return new ProblemResult(ApiProblems.RevisionMismatch, "The object is not stored. Nothing was changed.")
+                .With<object?>("current", null);
+        }
+
+        var detail = $"The object already exists with revision {current}, which does not match the precondition. "
+            + "Nothing was changed. Read it again before retrying.";
+        return new ProblemResult(ApiProblems.RevisionMismatch, detail).With(
+            "current", new CurrentRevision(null, current));
+    }
+
+    private static long RevisionOf(ClusterState state, Command command)
+    {
+        if (command is GatewayRecordPut put)
+        {
+            return state.GatewayRecords.Get(put.Name)?.Revision ?? 0;
+        }
+
+        return DefinitionRevision.Of(state, command);
+    }
+
+    /// <summary>A gateway record can be compared in every log format.</summary>
+    private static async Task<CommandResult> PutAsync(
+        GatewayRecordPut put, long? expected, ClusterClient cluster, WriteHeaders headers, HttpContext context)
+    {
+        if (expected == KvTable.AnyRevision)
+        {
+            expected = await cluster.ReadAsync(state => RevisionOf(state, put), context.RequestAborted);
+            if (expected == 0)
+            {
+                return new RevisionDiffers(0);
+            }
+        }
+
+        if (!await RecordBudget.TryMakeRoomAsync(cluster, put, context.RequestAborted))
+        {
+            return new GatewayRecordRefused(IsFull: true);
+        }
+
+        var result = await cluster.ExecuteAsync(put with { Expected = expected ?? put.Expected }, headers, context);
+        if (result is GatewayRecordRefused { IsFull: false })
+        {
+            return new RevisionDiffers(cluster.Peek(state => RevisionOf(state, put)));
+        }
+
+        return result;
+    }
+}

@@ -1,0 +1,147 @@
+using Quorate.Core.StateMachine.GatewayRecords;
+
+namespace Quorate.Gateway.Hosting;
+
+/// <summary>The place of one store in the table of gateway records.</summary>
+/// <param name="MaxBytes">For all of its records, as <see cref="GatewayRecordTable.SizeOf"/> counts them.</param>
+/// <param name="Leaves">The bytes of the table that must remain free after the store has grown.</param>
+/// <param name="IsEvictable">
+/// Whether its oldest records are deleted to make room. Otherwise its write is refused.
+/// </param>
+internal sealed record RecordLimit(string Prefix, long MaxBytes, long Leaves, bool IsEvictable = false);
+
+/// <summary>
+/// Shares the table of gateway records among its stores. The ordinary stores together leave a quarter of it free for
+/// alerts, silences, systems and channels. When they compete for the rest, the oldest evictable records are deleted.
+/// </summary>
+/// <remarks>
+/// Sizes come from the mirror, so concurrent writes can exceed a limit by their own size. The table's bound is exact.
+/// </remarks>
+internal static class RecordBudget
+{
+    public const long Reserve = GatewayRecordTable.MaxBytes / 4;
+
+    private const long Unlimited = GatewayRecordTable.MaxBytes;
+    private const long KiB = 1024;
+
+    // The numbers of these records are bounded, so they need no limit.
+    public static readonly RecordLimit Systems = new("system/", Unlimited, Leaves: 0);
+    public static readonly RecordLimit Channels = new("channel/", Unlimited, Leaves: 0);
+    public static readonly RecordLimit PayloadPolicies = new("system-payloads/", Unlimited, Leaves: 0);
+    public static readonly RecordLimit Heartbeats = new("gateway/", Unlimited, Leaves: 0);
+    public static readonly RecordLimit LastResolved = new("resolved", Unlimited, Leaves: 0);
+    public static readonly RecordLimit LastBackup = new("backup", Unlimited, Leaves: 0);
+
+    // A flood of alerts leaves room for silences, and both leave room for systems and channels.
+    public static readonly RecordLimit Silences = new("silence/", 512 * KiB, Leaves: 128 * KiB);
+    public static readonly RecordLimit Alerts = new("alert/", Unlimited, Leaves: 256 * KiB);
+
+    public static readonly RecordLimit Rules = new("rule/", Unlimited, Reserve);
+    public static readonly RecordLimit Views = new("view/", Unlimited, Reserve);
+    public static readonly RecordLimit Leases = new("consume/", 1536 * KiB, Reserve);
+    public static readonly RecordLimit Incidents = new("incident/", 1024 * KiB, Reserve);
+    public static readonly RecordLimit Schedules = new("reader-schedules/", 160 * KiB, Reserve);
+    public static readonly RecordLimit Reach = new("reach/", 128 * KiB, Reserve);
+
+    // A lost checkpoint could replay a record twice, so old ones stay.
+    public static readonly RecordLimit ReplayCheckpoints = new("replay/", Unlimited, Reserve);
+
+    public static readonly RecordLimit OffsetChanges = new("offset-changes/", 768 * KiB, Reserve, IsEvictable: true);
+    public static readonly RecordLimit KnownKeys = new("system-keys/", 576 * KiB, Reserve, IsEvictable: true);
+    public static readonly RecordLimit JobPreviews = new("job-preview/", 384 * KiB, Reserve, IsEvictable: true);
+    public static readonly RecordLimit JobOperations = new("job-operation/", 192 * KiB, Reserve, IsEvictable: true);
+
+    public static readonly RecordLimit[] All =
+    [
+        Systems, Channels, PayloadPolicies, Heartbeats, LastResolved, LastBackup, Silences, Alerts, Rules, Views,
+        Leases,
+        Incidents, Schedules, Reach, ReplayCheckpoints, OffsetChanges, KnownKeys, JobPreviews, JobOperations,
+    ];
+
+    /// <summary>Evicts what a write needs.</summary>
+    /// <returns>False if the write does not fit. Nothing is evicted then.</returns>
+    public static Task<bool> TryMakeRoomAsync(ClusterClient cluster, GatewayRecordPut put, CancellationToken cancel)
+    {
+        if (put.Value.IsEmpty)
+        {
+            return Task.FromResult(true);
+        }
+
+        var limit = All.First(each => put.Name.StartsWith(each.Prefix, StringComparison.Ordinal));
+        return TryMakeRoomAsync(cluster, limit, put.Name, put.Value.Length, cancel);
+    }
+
+    /// <inheritdoc cref="TryMakeRoomAsync(ClusterClient, GatewayRecordPut, CancellationToken)"/>
+    public static async Task<bool> TryMakeRoomAsync(
+        ClusterClient cluster, RecordLimit limit, string name, int length, CancellationToken cancel)
+    {
+        var victims = cluster.Peek(state => VictimsOf(state.GatewayRecords, limit, name, length));
+        if (victims is null)
+        {
+            return false;
+        }
+
+        var deletions = victims.Select(record => new GatewayRecordPut(record.Name, default, record.Revision));
+        await Task.WhenAll(deletions.Select(deletion => cluster.ExecuteAsync(deletion, WriteOptions.None, cancel)));
+        return true;
+    }
+
+    /// <returns>The records to delete before a write; null if it cannot fit.</returns>
+    private static List<GatewayRecord>? VictimsOf(GatewayRecordTable table, RecordLimit limit, string name, int length)
+    {
+        var growth = GatewayRecordTable.SizeOf(name, length);
+        if (table.Get(name) is { } replaced)
+        {
+            growth -= SizeOf(replaced);
+        }
+
+        if (growth <= 0)
+        {
+            return [];
+        }
+
+        List<GatewayRecord> victims = [];
+        if (limit.MaxBytes < Unlimited)
+        {
+            var excess = table.Range(limit.Prefix).Sum(SizeOf) + growth - limit.MaxBytes;
+            if (excess > 0 && !limit.IsEvictable)
+            {
+                return null;
+            }
+
+            // The newest record is kept even if it alone exceeds the limit.
+            TakeOldest(table.Range(limit.Prefix), excess);
+        }
+
+        var shortage = table.Bytes - victims.Sum(SizeOf) + growth + limit.Leaves - GatewayRecordTable.MaxBytes;
+        var evictable = All.Where(each => each.IsEvictable).SelectMany(each => table.Range(each.Prefix));
+        if (!TakeOldest(evictable.Except(victims), shortage))
+        {
+            return null;
+        }
+
+        return victims;
+
+        bool TakeOldest(IEnumerable<GatewayRecord> records, long bytes)
+        {
+            if (bytes <= 0)
+            {
+                return true;
+            }
+
+            foreach (var record in records.Where(each => each.Name != name).OrderBy(each => each.Revision).ToList())
+            {
+                victims.Add(record);
+                bytes -= SizeOf(record);
+                if (bytes <= 0)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
+    private static long SizeOf(GatewayRecord record) => GatewayRecordTable.SizeOf(record.Name, record.Value.Length);
+}

@@ -1,0 +1,79 @@
+using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Definitions;
+using Quorate.Core.StateMachine.Documents;
+using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Limits;
+using Quorate.Core.StateMachine.Queues;
+using Quorate.Core.StateMachine.Replication;
+
+namespace Quorate.Core.Tests.StateMachine;
+
+public sealed class ConditionalChangeTests
+{
+    private static readonly QueueConfigure Queue = new("q", QueueSettings.Default);
+
+    private readonly Replica _replica = new();
+
+    [Fact]
+    public void BeforeItsFormat_ChangesNothing()
+    {
+        _replica.Apply(new FormatRaise(ConditionalChange.FirstFormat - 1));
+
+        Assert.IsType<CommandResult.FormatTooNew>(_replica.Apply(new ConditionalChange(0, Queue)));
+        Assert.Null(_replica.State.Queues.Get("q"));
+    }
+
+    [Fact]
+    public void Queue_ThatWasCreatedAgain_HasAnotherRevision_AlsoAfterARestart()
+    {
+        _replica.Apply(new FormatRaise(FormatTable.Newest));
+        _replica.Apply(Queue);
+        var first = DefinitionRevision.Of(_replica.State, Queue);
+        _replica.Apply(new QueueDelete("q"));
+        _replica.Advance(5);
+        _replica.Apply(Queue);
+        var second = DefinitionRevision.Of(_replica.State, Queue);
+
+        var restarted = _replica.Restarted();
+
+        Assert.Equal(new RevisionDiffers(second), restarted.Apply(new ConditionalChange(first, new QueueDelete("q"))));
+        Assert.IsType<QueueResult.Deleted>(restarted.Apply(new ConditionalChange(second, new QueueDelete("q"))));
+    }
+
+    [Fact]
+    public void OtherCommands_CannotBeConditional()
+    {
+        _replica.Apply(new FormatRaise(FormatTable.Newest));
+
+        Assert.IsType<CommandResult.Malformed>(_replica.Apply(new ConditionalChange(0, new KvDelete("k", null))));
+        Assert.IsType<CommandResult.Malformed>(
+            _replica.Apply(new ConditionalChange(0, new ConditionalChange(0, Queue))));
+    }
+
+    /// <summary>A node that computed another digest would apply a log entry differently.</summary>
+    [Fact]
+    public void Digests_NeverChange()
+    {
+        Command[] commands =
+        [
+            new AccessPut(AccessKind.Account, "a", ["viewer"], null),
+            new AccessPut(AccessKind.Role, "r", ["keys:read:"], null),
+            Queue,
+            new CollectionCreate("c", ConflictStrategy.Manual),
+            new LimitPut("l", 5, 1000),
+            new SyncRetain(10, 1 << 20),
+        ];
+        _replica.Apply(new FormatRaise(FormatTable.Newest));
+        foreach (var command in commands)
+        {
+            _replica.Apply(command);
+        }
+
+        var revisions = commands.Select(command => DefinitionRevision.Of(_replica.State, command));
+
+        Assert.Fail(string.Join(", ", revisions));
+    }
+}
