@@ -56,6 +56,13 @@ internal sealed class ConfigApplier(Call call, List<ConfigChange> changes, int u
             change.Status = ChangeStatus.AwaitingApproval;
             Call.Complain($"Awaiting approval: {change}. {error.Problem.Detail}");
         }
+        catch (QuorateException error) when (error.Code == ErrorCodes.RevisionMismatch)
+        {
+            change.Status = ChangeStatus.NotApplied;
+            Call.Complain(
+                $"The {change.Id} has changed since it was read. Run 'quorate config diff' to see the change.");
+            throw;
+        }
         catch (QuorateException error) when (error.Problem.Status < 500)
         {
             change.Status = ChangeStatus.NotApplied;

@@ -105,7 +105,10 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
 
         if (before is null || fields.Count > 0)
         {
-            Writes.Add(new(id, before is null ? "create" : "update", fields, body));
+            Writes.Add(new(id, before is null ? "create" : "update", fields, body)
+            {
+                Revision = gateway.Revisions.GetValueOrDefault(id, 0),
+            });
         }
 
         // A variable's value is never shown, even where it is not in the place of a secret.
@@ -197,7 +200,10 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
             }
             else
             {
-                Deletions.Add(new(id, gateway.Defaults.ContainsKey(id) ? "reset" : "delete", [], null));
+                Deletions.Add(new(id, gateway.Defaults.ContainsKey(id) ? "reset" : "delete", [], null)
+                {
+                    Revision = gateway.Revisions[id],
+                });
             }
         }
     }

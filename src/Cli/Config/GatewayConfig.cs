@@ -18,6 +18,9 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
     /// <summary>The objects that the API can change, with all their fields.</summary>
     public Dictionary<ObjectId, JsonObject> Objects { get; } = [];
 
+    /// <summary>The revision of each of <see cref="Objects"/>; null if the gateway reports none.</summary>
+    public Dictionary<ObjectId, long?> Revisions { get; } = [];
+
     /// <summary>The objects that a file can refer to but cannot define, each with the reason.</summary>
     public Dictionary<ObjectId, string> ReadOnly { get; } = [];
 
@@ -90,11 +93,12 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         }
     }
 
-    private void Add<T>(ObjectId id, T view, string? whyReadOnly = null)
+    private void Add<T>(ObjectId id, T view, long? revision, string? whyReadOnly = null)
     {
         if (whyReadOnly is null)
         {
             Objects[id] = FieldsOf(id.Section, view);
+            Revisions[id] = revision;
         }
         else
         {
@@ -116,7 +120,8 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
             try
             {
                 var connection = system.Name == SystemView.Own ? null : await client.GetSystemConnectionAsync(system.Name, stop);
-                Add(id, connection, connection switch { null => BuiltIn, { Setting: not null } => FromSettings, _ => null });
+                Add(id, connection, connection?.Revision,
+                    connection switch { null => BuiltIn, { Setting: not null } => FromSettings, _ => null });
             }
             catch (QuorateException error) when (error.Code == ErrorCodes.SystemNotFound)
             {
@@ -133,7 +138,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
     {
         foreach (var role in (await client.ListRolesAsync(stop)).Items)
         {
-            Add(new(Roles, role.Name), role, role.BuiltIn ? BuiltIn : null);
+            Add(new(Roles, role.Name), role, role.Revision, role.BuiltIn ? BuiltIn : null);
             Grants[role.Name] = role.Grants;
         }
 
@@ -143,7 +148,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
             var page = await client.ListAccountsAsync(cursor: cursor, cancellation: stop);
             foreach (var account in page.Items)
             {
-                Add(new(Accounts, account.Name), account);
+                Add(new(Accounts, account.Name), account, account.Revision);
             }
 
             cursor = page.NextCursor;
@@ -156,7 +161,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         foreach (var view in (await client.ListSavedViewsAsync(stop)).Items)
         {
             var id = new ObjectId(Views, view.Name);
-            Add(id, view, view.IsRestricted ? "has parts that your account may not read" : null);
+            Add(id, view, view.Revision, view.IsRestricted ? "has parts that your account may not read" : null);
             ViewChannels[id] = view.Channels;
         }
     }
@@ -172,7 +177,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         foreach (var rule in (await client.ListAlertRulesAsync(stop)).Items)
         {
             var id = new ObjectId(Rules, rule.Name);
-            Add(id, rule);
+            Add(id, rule, rule.Revision);
             if (rule.BuiltIn)
             {
                 Defaults[id] = FieldsOf(Rules, rule.Defaults ?? throw TooOld);
@@ -185,7 +190,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         foreach (var channel in (await client.ListAlertChannelsAsync(stop)).Items)
         {
             var id = new ObjectId(Channels, channel.Name);
-            Add(id, channel, channel.IsStored ? null : FromSettings);
+            Add(id, channel, channel.Revision, channel.IsStored ? null : FromSettings);
             Objects.GetValueOrDefault(id)?.Insert(1, Channels.SecretField!, SystemConnection.Mask);
         }
     }
