@@ -1,5 +1,6 @@
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Components.Workflows;
+using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Controls;
 
@@ -48,6 +49,8 @@ public class RegionChoiceTests : ConsoleContext
     public void Collection_CreatedInAChosenRegion_IsWrittenAndOpenedThere()
     {
         ShowRegions();
+        Gateway.Refuse("GET", Routes.Collection("carts") + "?region=us",
+            FakeGateway.Problem(404, ErrorCodes.NotFound));
         Gateway.Answer("POST", Routes.Collections + "?region=us", new { name = "carts" });
         var page = Open<DocumentsPage>("/documents");
 

@@ -114,7 +114,7 @@ public class AccessPageTests : ConsoleContext
 
         Submit(page, "confirm-dialog");
 
-        Eventually(page, () => Assert.Contains("already exists", Find(page, "confirm-error").TextContent));
+        Eventually(page, () => Assert.Contains("already exists", ErrorAt(page, "role-name")));
     }
 
     [Fact]

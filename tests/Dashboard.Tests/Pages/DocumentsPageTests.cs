@@ -28,6 +28,7 @@ public class DocumentsPageTests : ConsoleContext
     [Fact]
     public void Create_Confirmed_GoesToTheNewCollection()
     {
+        Gateway.Refuse("GET", Routes.Collection("d"), FakeGateway.Problem(404, ErrorCodes.NotFound));
         Gateway.Answer("POST", "/api/v1/collections", Collection with { Name = "d" });
         var page = Open<DocumentsPage>("/documents");
 

@@ -98,6 +98,7 @@ public class SystemHomeTests : ConsoleContext
     [Fact]
     public void Add_IsPresetToGranted_MasksOnlySecrets_AndReplacesNothing()
     {
+        Gateway.Refuse("GET", Routes.OfSystem("other", "connection"), FakeGateway.Problem(404, ErrorCodes.NotFound));
         Gateway.Answer("PUT", Routes.OfSystem("other"), Redis);
         var page = Open<SystemsPage>("/systems?add=true");
         Type(page, "system-name", "jobs");
@@ -127,6 +128,7 @@ public class SystemHomeTests : ConsoleContext
     [Fact]
     public void Add_CompletesABareAddress_WithTheKindThatResponds()
     {
+        Gateway.Refuse("GET", Routes.OfSystem("other", "connection"), FakeGateway.Problem(404, ErrorCodes.NotFound));
         Gateway.Answer("PUT", Routes.OfSystem("other"), Redis);
         var page = Open<SystemsPage>("/systems?add=true");
         Type(page, "system-name", "other");

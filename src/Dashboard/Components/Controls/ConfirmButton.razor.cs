@@ -19,8 +19,10 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     private static readonly DialogOptions Look = new() { NoHeader = true, CloseOnEscapeKey = true, MaxWidth = MaxWidth.Small, FullWidth = true };
 
     private readonly FormErrors _errors = new();
+    private readonly ChangeGuard _guard = new();
     private MudDialog? _dialog;
     private bool _open;
+    private bool _isFillingForm;
     private string _typed = "";
     private string _reason = "";
     private bool _working;
@@ -42,8 +44,18 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     /// <summary>Does it; gets the reason, null when none was given. What it throws is shown, and the dialog stays open.</summary>
     /// <remarks>Not an <see cref="EventCallback"/>, which would swallow the cancellation that a timeout is.</remarks>
-    [Parameter, EditorRequired]
-    public required Func<string?, Task> OnConfirm { get; set; }
+    [Parameter]
+    public Func<string?, Task>? OnConfirm { get; set; }
+
+    /// <summary>The stored object that <see cref="OnSave"/> writes, as the page shows it.</summary>
+    [Parameter]
+    public Definition? Changes { get; set; }
+
+    /// <summary>
+    /// Replaces <see cref="OnConfirm"/>. Its client writes only if the user has seen the object's revision.
+    /// </summary>
+    [Parameter]
+    public Func<QuorateClient, string?, Task>? OnSave { get; set; }
 
     /// <summary>The equivalent command, given the reason.</summary>
     [Parameter, EditorRequired]
@@ -114,8 +126,46 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         return opening;
     }
 
+    protected override void OnParametersSet()
+    {
+        if (_isFillingForm)
+        {
+            // This render follows OnOpen, so the form and the object have the same state.
+            _isFillingForm = false;
+            _guard.Begin(Changes);
+        }
+        else if (_open)
+        {
+            _guard.Follow(Changes);
+        }
+    }
+
+    private string EquivalentCommand()
+    {
+        var command = Command(Reason);
+        if (_guard.Revision is not { } revision || !command.StartsWith("curl", StringComparison.Ordinal))
+        {
+            return command;
+        }
+
+        return $"{command} -H {Curl.Quote($"If-Match: {revision}")}";
+    }
+
+    private Task WriteAsync()
+    {
+        var reason = Reason;
+        if (OnSave is not { } save)
+        {
+            return OnConfirm!(reason);
+        }
+
+        return _guard.SaveAsync(client => save(client, reason), Text);
+    }
+
     private Task OpenAsync()
     {
+        _guard.Begin(Changes);
+        _isFillingForm = OnOpen.HasDelegate;
         (_open, _typed, _reason, _failure) = (true, "", "", null);
         _errors.Clear();
         snackbar.RemoveByKey(ResultKey);
@@ -128,7 +178,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     {
         try
         {
-            await OnConfirm(Reason);
+            await WriteAsync();
         }
         catch (QuorateException rejected)
         {

@@ -39,16 +39,6 @@ public partial class QueueForm
         Set(Dedup, Digits(known?.DedupWindowMs));
     }
 
-    private async Task SaveAsync(string? reason)
-    {
-        if (View is null && await Client.GetQueueAsync(_name!).UnlessGoneAsync() is not null)
-        {
-            throw new ExplainedException(Text["CounterForm.Exists", _name], field: "name");
-        }
-
-        await Client.PutQueueAsync(_name!, Configuration, reason);
-    }
-
     private void Set(string field, string? value)
     {
         _values[field] = value?.Trim() ?? "";

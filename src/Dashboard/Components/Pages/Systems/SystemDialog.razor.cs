@@ -134,8 +134,6 @@ public partial class SystemDialog
             Text);
     }
 
-    private Task SaveAsync(string? reason) => Client.SaveSystemAsync(Name, _form.ConnectionString, _stored?.Revision ?? 0, reason);
-
     private void Leave()
     {
         if (_back is ['/', not ('/' or '\\'), ..] && !_back.Any(char.IsControl))
@@ -154,6 +152,6 @@ public partial class SystemDialog
         var masked = ConnectionText.MaskSecrets(_form.Groups.Count == 0 ? Example : _form.ConnectionString);
         return Setting is { } setting
             ? $"{VariableOf(setting)}={Curl.Quote(masked)}"
-            : Curl.Write("PUT", Routes.OfSystem(Name == "" ? "name" : Name), new PutSystemRequest(masked), reason, _stored?.Revision ?? 0);
+            : Curl.Write("PUT", Routes.OfSystem(Name == "" ? "name" : Name), new PutSystemRequest(masked), reason);
     }
 }

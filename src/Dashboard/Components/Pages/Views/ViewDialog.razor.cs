@@ -21,7 +21,7 @@ public partial class ViewDialog
     [Inject]
     private IOptions<DashboardOptions> Options { get; set; } = default!;
 
-    private string Name => _name?.Trim() ?? "";
+    private string Name => View?.Name ?? _name?.Trim() ?? "";
 
     /// <summary>Typed prefixes are trimmed. One that the view already has keeps its spaces.</summary>
     private PutSavedViewRequest Request => new(
@@ -46,15 +46,5 @@ public partial class ViewDialog
                     .Select(system => system.Name).Prepend(SystemView.Own).Distinct(),
             ],
             Text);
-    }
-
-    private async Task SaveAsync(string? reason)
-    {
-        if (View is null && await Client.GetSavedViewAsync(Name).UnlessGoneAsync() is not null)
-        {
-            throw new ExplainedException(Text["CounterForm.Exists", Name], "name");
-        }
-
-        await Client.PutSavedViewAsync(Name, Request, reason);
     }
 }

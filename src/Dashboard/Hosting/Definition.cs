@@ -1,0 +1,88 @@
+namespace Quorate.Dashboard.Hosting;
+
+/// <summary>
+/// The stored object that a dialog creates, changes or deletes. <see cref="Definitions"/> has each kind.
+/// </summary>
+/// <param name="Shown">What the user has seen of it; null if the dialog creates it.</param>
+/// <param name="ReadAsync">Returns its current state; null if it does not exist.</param>
+public sealed record Definition(
+    QuorateClient Client, string Name, DefinitionState? Shown, Func<Task<DefinitionState?>> ReadAsync)
+{
+    /// <summary>
+    /// False if its routes accept no <c>If-Match</c>. The dialog then compares just before it writes.
+    /// </summary>
+    public bool HasRevision { get; init; } = true;
+}
+
+/// <param name="Revision">Null if the gateway reports none.</param>
+/// <param name="Fields">What a dialog can overwrite, as it is shown after a conflict.</param>
+public sealed record DefinitionState(long? Revision, JsonElement Fields);
+
+/// <summary>How each kind of definition is read and compared.</summary>
+internal static class Definitions
+{
+    public static Definition Account(QuorateClient client, string name, AccountView? shown) => Of(
+        client, name, shown, () => client.GetAccountAsync(name),
+        account => State(account.Revision, new { Roles = List(account.Roles) }));
+
+    public static Definition Role(QuorateClient client, string name, RoleView? shown) => Of(
+        client, name, shown, () => FindAsync(client.ListRolesAsync(), role => role.Name == name),
+        role => State(role.Revision, new { Grants = List(role.Grants.Select(TextOf)) }));
+
+    public static Definition Queue(QuorateClient client, string name, QueueView? shown) => Of(
+        client, name, shown, () => client.GetQueueAsync(name),
+        queue => State(queue.Revision, new { queue.Configuration, queue.CreatedAt }));
+
+    public static Definition Collection(QuorateClient client, string name, CollectionView? shown) => Of(
+        client, name, shown, () => client.GetCollectionAsync(name),
+        collection => State(collection.Revision, new { collection.ConflictStrategy, collection.CreatedAt }));
+
+    public static Definition Limit(QuorateClient client, string name, LimitView? shown) => Of(
+        client, name, shown, () => client.GetLimitAsync(name),
+        limit => State(limit.Revision, new { limit.Permits, limit.WindowMs }));
+
+    /// <summary>The account's revision also changes with each transfer, so the settings are compared instead.</summary>
+    public static Definition LedgerAccount(QuorateClient client, string name, LedgerAccountView? shown) => Of(
+        client, name, shown, () => client.GetLedgerAccountAsync(name),
+        account => State(revision: null, new { account.Issuer, account.LowBalance })) with
+    {
+        HasRevision = false,
+    };
+
+    public static Definition Rule(QuorateClient client, string name, AlertRuleView? shown) => Of(
+        client, name, shown, () => FindAsync(client.ListAlertRulesAsync(), rule => rule.Name == name),
+        rule => State(rule.Revision, new { rule.Expression, rule.ForMs, rule.Severity, rule.Advice, rule.Enabled }));
+
+    public static Definition Channel(QuorateClient client, string name, AlertChannelView? shown) => Of(
+        client, name, shown, () => FindAsync(client.ListAlertChannelsAsync(), channel => channel.Name == name),
+        each => State(each.Revision, new { each.Kind, each.Host, each.Severity, each.View, each.ErrorTexts }));
+
+    public static Definition System(QuorateClient client, string name, SystemConnection? shown) => Of(
+        client, name, shown, () => client.GetSystemConnectionAsync(name),
+        system => State(system.Revision, new { system.ConnectionString }));
+
+    public static Definition View(QuorateClient client, string name, SavedView? shown) => Of(
+        client, name, shown, () => client.GetSavedViewAsync(name),
+        view => State(
+            view.Revision,
+            new { Regions = List(view.Regions), Systems = List(view.Systems), Prefixes = List(view.Prefixes) }));
+
+    private static Definition Of<T>(
+        QuorateClient client, string name, T? shown, Func<Task<T>> read, Func<T, DefinitionState> describe)
+        where T : class?
+    {
+        return new Definition(client, name, StateOf(shown), async () => StateOf(await read().UnlessGoneAsync()));
+
+        DefinitionState? StateOf(T? stored) => stored is null ? null : describe(stored);
+    }
+
+    private static async Task<T> FindAsync<T>(Task<Page<T>> list, Func<T, bool> isWanted) =>
+        (await list).Items.FirstOrDefault(isWanted)!;
+
+    private static DefinitionState State(long? revision, object fields) =>
+        new(revision, JsonSerializer.SerializeToElement(fields, ContractJson.Options));
+
+    private static string List(IEnumerable<string> items) => string.Join(", ", items);
+
+    private static string TextOf(AccessGrant grant) => $"{grant.Area}:{grant.Level}:{grant.Prefix}".TrimEnd(':');
+}
