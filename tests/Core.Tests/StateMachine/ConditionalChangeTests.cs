@@ -74,6 +74,8 @@ public sealed class ConditionalChangeTests
 
         var revisions = commands.Select(command => DefinitionRevision.Of(_replica.State, command));
 
-        Assert.Fail(string.Join(", ", revisions));
+        Assert.Equal(
+            [396024615981065, 769813811829997, 1738577644779245, 1782393256188530, 557136583300249, 7093822848024],
+            revisions);
     }
 }
