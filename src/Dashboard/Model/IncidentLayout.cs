@@ -14,7 +14,7 @@ internal static class IncidentLayout
     public static IncidentDetails InOrderOf(this IncidentDetails details, IncidentDetails? shown)
     {
         var places = (shown?.Alerts ?? []).Index().DistinctBy(each => each.Item.Id).ToDictionary(each => each.Item.Id, each => each.Index);
-        var cause = details.Incident.Group.Items[0].Kind;
+        var cause = details.Alerts is [var first, ..] ? first.Problem.Kind : null;
         var alerts = details.Alerts.OrderBy(alert =>
             (alert.Problem.Kind != cause, places.GetValueOrDefault(alert.Id, int.MaxValue), alert.State != AlertStates.Firing));
         return details with { Alerts = [.. alerts] };

@@ -10,7 +10,7 @@ internal static class IncidentTitle
     public static string Title(this Text text, IncidentDetails details)
     {
         var group = details.Incident.Group;
-        var isResolved = details.Incident.End is not null;
+        var isResolved = details.Incident.FiringCount == 0;
         var problem = details.Alerts.Count == 0 ? group.Items[0] : details.Alerts.Lead().Problem;
         var isCause = problem.Kind == group.Items[0].Kind;
         var isAlone = !isCause || group.Count == 1 || problem.Kind == ProblemKinds.SystemDegraded;
@@ -21,7 +21,7 @@ internal static class IncidentTitle
             return $"{text.Place(problem)} {text[key, target.Name ?? target.System, target.Source]}".TrimStart();
         }
 
-        var sentence = isCause ? text.Sentence(group, isResolved) : $"{text.Place(problem)} {text.Of(problem)}";
+        var sentence = isCause ? text.Sentence(details.Incident) : $"{text.Place(problem)} {text.Of(problem)}";
         return sentence.TrimStart().TrimEnd('.', '。');
     }
 

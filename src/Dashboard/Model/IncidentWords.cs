@@ -12,9 +12,22 @@ internal static class IncidentWords
         return string.Join(' ', new[] { lead, sentence, others }.OfType<string>());
     }
 
-    /// <summary>The same for an incident. The gateway describes a resolved cause in the past tense.</summary>
-    public static string Sentence(this Text text, ProblemGroupView group, bool isResolved) =>
-        isResolved && text.Language == Text.English ? Format.Name(group.Message) : text.Sentence(group);
+    /// <summary>The same for an incident. The gateway describes resolved problems in the past tense.</summary>
+    public static string Sentence(this Text text, IncidentView incident)
+    {
+        if (incident.FiringCount > 0)
+        {
+            return text.Sentence(incident.Group);
+        }
+
+        if (text.Language == Text.English)
+        {
+            return Format.Name(incident.Group.Message);
+        }
+
+        var sentence = text.Sentence(incident.Group);
+        return incident.MostAtOnce is { } most ? $"{sentence} {text["Incident.InTurn", most]}" : sentence;
+    }
 
     /// <summary>A gateway of an earlier release marks only the incident's own entries.</summary>
     public static bool IsNearby(this IncidentEntry entry) => !entry.IsRelated && entry.Relation != IncidentRelations.Incident;

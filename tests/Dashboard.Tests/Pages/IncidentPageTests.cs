@@ -45,6 +45,39 @@ public class IncidentPageTests : ConsoleContext
                 .Closest("li")!.TextContent));
     }
 
+    [Theory]
+    [InlineData("Denied", true)]
+    [InlineData(PayloadPolicies.Placeholder, false)]
+    public void Error_IsCalledTheSameInAllJobs_OnlyIfItIsShown(string error, bool isSame)
+    {
+        var failed = IncidentExamples.Alert(ProblemKinds.JobsFailed, "shop/bull:mail");
+
+        var page = OpenIncident(failed with
+        {
+            State = AlertStates.Resolved,
+            ResolvedAt = Examples.Now,
+            Errors = [new(error, 2) { Example = error, ExampleJob = "7" }],
+        });
+
+        var row = Find(page, "incident-job-error").TextContent;
+        Assert.Contains("job 7", row, StringComparison.Ordinal);
+        Assert.Equal(isSame, row.Contains("The same in all jobs", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(Text.English, "n1 and n2 were down in turn")]
+    [InlineData(Text.Chinese, "先后发生故障，同一时间最多 1 个")]
+    public void Title_OfNodesThatFailedInTurn_SaysSo(string language, string ending)
+    {
+        var risk = IncidentExamples.Alert(ProblemKinds.NoSpareVoter, null);
+        var details = IncidentExamples.Of(risk with { State = AlertStates.Resolved, ResolvedAt = Examples.Now });
+        var group =
+            details.Incident.Group with { Nodes = ["n1", "n2"], Message = "Cause: n1 and n2 were down in turn." };
+        details = details with { Incident = details.Incident with { Group = group, MostAtOnce = 1 } };
+
+        Assert.EndsWith(ending, new Text { Language = language }.Title(details), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void ResolvedIncident_ShowsItsPeakErrorsAndRepair_AndTheSilenceThatRemains()
     {

@@ -44,6 +44,23 @@ internal sealed class FaultScript(InjectedFaults faults, Random random)
         }
     }
 
+    /// <summary>Begins or ends the rejected writes of a Redis that is full and busy in turn.</summary>
+    public void ToggleWrites(DateTimeOffset now)
+    {
+        const string Subject = $"{InjectedFaults.Store}/writes";
+        if (faults.Find(SystemDegraded, Subject) is { } active)
+        {
+            active.To = now;
+            return;
+        }
+
+        Begin(SystemDegraded, Subject, now, RecentOf(SystemDegraded, Subject, now) ?? []);
+        var fault = faults.All[^1];
+        fault.Peak = 1;
+        fault.Cause = SystemCauses.OutOfMemory;
+        fault.OtherCause = SystemCauses.Busy;
+    }
+
     /// <summary>Stops one or two nodes, or starts one. At most two are down.</summary>
     public void ChangeNodes(DateTimeOffset now)
     {

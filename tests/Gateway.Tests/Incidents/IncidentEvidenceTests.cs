@@ -48,11 +48,19 @@ public sealed class IncidentEvidenceTests : IDisposable
         var seenAt = DateTimeOffset.UtcNow;
         await _time.UntilAsync(() => health.Current.At > seenAt);
         Assert.Contains(health.Current.Items, problem => problem.Subject == "shop/billing/orders");
-        await redis.SayAsync("XGROUP DESTROY orders billing");
+
+        // Another group of the stream has no part in this incident.
+        await redis.SayAsync("XGROUP CREATE orders billing2 0", "XCLAIM orders billing2 gone 0 1-0 FORCE JUSTID");
+        ack = ack with { Group = "billing2" };
+        preview = await _admin.PreviewSystemActionAsync("shop", SystemActions.AckEntries, "orders", ack);
+        await _admin.ActOnSystemAsync("shop", SystemActions.AckEntries, "orders", ack with { Preview = preview.Id });
+        await redis.SayAsync("XGROUP DESTROY orders billing", "XGROUP DESTROY orders billing2");
         var removed = await ResolvedAsync(stuck);
         Assert.Equal(AlertEndings.Removed, removed.Alerts[0].Ending!.Code);
         Assert.Equal((2, "entries"), (Assert.Single(removed.Repairs).Count, removed.Repairs[0].Unit));
-        Assert.Single((await _admin.GetIncidentTimelineAsync(stuck)).Entries, entry => entry.OperationId == "actOnSystem");
+        await Eventually.HoldsAsync(async () => (await RelationsAsync("actOnSystem")).Count > 1);
+        Assert.Equal([true, false], await RelationsAsync("actOnSystem"));
+        Assert.Equal([false, false], await RelationsAsync("putSystem"));
 
         await redis.SayAsync("CONFIG SET maxmemory 1000000");
         var full = await OpenAsync("shop/writes");
@@ -72,6 +80,12 @@ public sealed class IncidentEvidenceTests : IDisposable
             await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens", $"--Systems:shared=redis://{locked.Address}");
         await OpenAsync($"shared/{second.Service<GatewayId>().Value}");
         Assert.DoesNotContain(second.Service<HealthMonitor>().Verdicts, each => each.Rule == ProblemKinds.SystemAway);
+
+        async Task<List<bool>> RelationsAsync(string operation)
+        {
+            var timeline = await _admin.GetIncidentTimelineAsync(stuck);
+            return [.. timeline.Entries.Where(entry => entry.OperationId == operation).Select(each => each.IsRelated)];
+        }
 
         async Task<SystemLag?> GroupAsync() => (await _admin.ListSystemRowsAsync<SystemLag>("shop")).Items.SingleOrDefault();
     }

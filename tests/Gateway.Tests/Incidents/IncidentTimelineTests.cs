@@ -90,6 +90,48 @@ public sealed class IncidentTimelineTests(IncidentTimelineTests.Fixture fixture)
     }
 
     [Fact]
+    public async Task Story_OmitsOtherIncidents_AndTheirEntriesAboutTheSameObjects()
+    {
+        var start = DateTimeOffset.UtcNow.AddHours(-10);
+        var outage = Of(During("q1", ProblemKinds.NoQuorum, null, 0, 60));
+        var group = Of(During("g1", ProblemKinds.ReaderStuck, "shop/billing/orders", 0, 60));
+        AlertView[] others =
+        [
+            During("o1", ProblemKinds.NodeAway, "n3", -540, -480),
+            During("o2", ProblemKinds.ReaderStuck, "shop/audit/orders", 10, 20),
+            During("o3", ProblemKinds.DiskSlow, "n3", 100, 110),
+        ];
+        foreach (var other in others)
+        {
+            Cluster.Service<IncidentStore>().Merge(Of(other));
+        }
+
+        IncidentEntry[] actions =
+            [Act(-542, "n3/stop"), Act(-479, "n3/start"), Act(-3, "n1/stop"), Act(58, "n1/start")];
+        Cluster.Service<ArchiveIntake>().Add(
+            actions.Select(entry => RecordRow.Of(RecordKinds.Activity, Region, entry.Event.At, "ann", entry)));
+        await Eventually.HoldsAsync(async () => (await ReadAsync(outage)).Entries.Count(IsAction) == actions.Length);
+
+        Assert.Equal(["lab/nodes/n1/stop", null, "lab/nodes/n1/start", null], await StoryAsync(outage));
+        Assert.Equal(["shop/billing/orders", "shop/billing/orders"], await StoryAsync(group));
+
+        static bool IsAction(IncidentEntry entry) => entry.Actor == "ann";
+
+        async Task<IEnumerable<string?>> StoryAsync(Incident incident) =>
+            (await ReadAsync(incident)).Entries.Where(entry => entry.IsRelated).Select(entry => entry.Event.Subject);
+
+        IncidentEntry Act(int second, string path) => IncidentEntries.OfAction(
+            start.AddSeconds(second), Region, "ann", "actOnNode", $"lab/nodes/{path}", "done", null);
+
+        AlertView During(string id, string kind, string? subject, int from, int to)
+        {
+            var alert = IncidentModelTests.Alert(id, kind, subject);
+            var problem = alert.Problem with { Region = Region, Since = start.AddSeconds(from) };
+            return alert with { Problem = problem, State = AlertStates.Resolved, ResolvedAt = start.AddSeconds(to) };
+        }
+    }
+
+    [Fact]
     public async Task FurtherObject_WithAKnownKindOfProblem_GetsAnEarlySnapshotForTheScrubber()
     {
         var (intake, start) = (new ArchiveIntake(Cluster.Service<ArchiveIntake>().Options with { Interval = TimeSpan.FromSeconds(5) }), DateTimeOffset.UtcNow);

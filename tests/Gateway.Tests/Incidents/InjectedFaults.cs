@@ -16,6 +16,9 @@ internal sealed record Fault(string Rule, string? Subject, DateTimeOffset From)
 
     public string? Cause { get; set; }
 
+    /// <summary>The cause in every other second.</summary>
+    public string? OtherCause { get; set; }
+
     /// <summary>The faults that form one incident, including this one. They share the list.</summary>
     public List<Fault> Incident { get; set; } = [];
 
@@ -31,6 +34,9 @@ internal sealed record Fault(string Rule, string? Subject, DateTimeOffset From)
 /// <summary>Presents injected faults to the real rules as facts.</summary>
 internal sealed class InjectedFaults
 {
+    /// <summary>A system that has no other fault than rejected writes.</summary>
+    public const string Store = "store";
+
     public static readonly string[] Nodes = ["n1", "n2", "n3"];
     public static readonly string[] Queues = ["mail", "print"];
     public static readonly string[] Systems = ["cache", "bus"];
@@ -64,6 +70,19 @@ internal sealed class InjectedFaults
     public Fault? Find(string rule, string? subject) =>
         Active.FirstOrDefault(fault => fault.Rule == rule && fault.Subject == subject);
 
+    private static string? CauseOf(Fault fault, DateTimeOffset now) =>
+        now.Second % 2 == 0 ? fault.Cause : fault.OtherCause ?? fault.Cause;
+
+    /// <summary>A group without a backlog has a consumer.</summary>
+    private static SystemRow GroupOf(Fault fault)
+    {
+        var path = fault.Subject!.Split('/');
+        SystemPosition[] parts = [new(0, 0, fault.Value!.Value) { Lost = fault.Lost }];
+        var state = fault.Value == 0 ? SystemStates.Ok : SystemStates.Stopped;
+        var members = fault.Value == 0 ? 1 : 0;
+        return new SystemLag(path[1], "group", state, "orders", "records", members, parts) { System = path[0] };
+    }
+
     private IEnumerable<Fault> In(string system, string rule) =>
         Active.Where(fault => fault.Rule == rule && fault.Subject!.StartsWith($"{system}/", StringComparison.Ordinal));
 
@@ -79,25 +98,21 @@ internal sealed class InjectedFaults
                name, unattended?.Value ?? 0, dead?.Value ?? 0, unattended?.From, LastTakenAt: null) { Grows = false },
     ]);
 
-    private SystemFacts SystemsAt(DateTimeOffset now) => new([.. Systems.Select(system => PictureOf(system, now))]);
+    private SystemFacts SystemsAt(DateTimeOffset now) =>
+        new([.. Systems.Append(Store).Select(system => PictureOf(system, now))]);
 
     private SystemPicture PictureOf(string system, DateTimeOffset now)
     {
         var none = new Dictionary<string, int>();
         var view =
             new SystemView(system, "redis", $"{system}:6379", SystemFreshness.Connecting, now, [], [], true, none, none, 0);
-        var groups = In(system, ProblemKinds.ReaderStuck).Select(SystemRow (fault) =>
-            new SystemLag(fault.Subject!.Split('/')[1], "group", SystemStates.Stopped, "orders", "records", 0,
-                [new(0, 0, fault.Value!.Value) { Lost = fault.Lost }])
-            {
-                System = system,
-            });
+        var groups = In(system, ProblemKinds.ReaderStuck).Select(GroupOf);
         var members = In(system, ProblemKinds.SystemDegraded).Select(SystemRow (fault) =>
             new SystemMember("primary", "primary", SystemStates.Ok, $"{system}:6379")
             {
                 System = system,
-                Cause = fault.Cause,
-                RejectsWrites = fault.Cause,
+                Cause = CauseOf(fault, now),
+                RejectsWrites = CauseOf(fault, now),
             });
         return new(
             Find(ProblemKinds.SystemAway, system) is null

@@ -17,7 +17,18 @@ public sealed class RelatedEntryTests
     [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "systems/shop/actions/retry-jobs/bull%3Amail", true)]
     [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "systems/shop/actions/retry-jobs/bull%3Asms", false)]
     [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "systems/other/actions/retry-jobs/bull%3Amail", false)]
-    [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "systems/shop", true)]
+    [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "systems/shop", false)]
+    [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "systems/shop/actions/retry-jobs/bull%3Amail2", false)]
+    [InlineData(ProblemKinds.SystemAway, "shop", "systems/shop", true)]
+    [InlineData(ProblemKinds.SystemAway, "shop", "systems/shop2", false)]
+    [InlineData(ProblemKinds.GatewayPartitioned, "shop/gateway-1", "systems/shop", true)]
+    [InlineData(ProblemKinds.SystemDegraded, "cache", "systems/cache/actions/delete-key/big", false)]
+    [InlineData(ProblemKinds.SystemDegraded, "cache", "systems/cache/actions/failover/main", true)]
+    [InlineData(ProblemKinds.SystemDegraded, "cache/writes", "systems/cache/actions/ack-entries/orders", false)]
+    [InlineData(ProblemKinds.ReaderStuck, "bus/billing/orders", "systems/bus/actions/delete-group/orders", false)]
+    [InlineData(ProblemKinds.ReaderStuck, "bus/billing/orders", "systems/bus/actions/set-retention/billing", false)]
+    [InlineData(ProblemKinds.ReaderStuck, "bus/billing/orders", "systems/bus/actions/set-retention/orders", true)]
+    [InlineData(ProblemKinds.NoSpareVoter, null, "cluster/backup/confirmations", false)]
     [InlineData(ProblemKinds.ReaderStuck, "bus/billing/orders", "systems/bus/actions/reset-offsets/billing", true)]
     [InlineData(ProblemKinds.ReaderStuck, "shop/senders/mail%2Fout", "systems/shop/actions/ack-entries/mail%2Fout", true)]
     [InlineData(ProblemKinds.SystemDegraded, "cache/writes", "systems/cache/actions/delete-key/big", true)]
@@ -31,6 +42,21 @@ public sealed class RelatedEntryTests
     [InlineData(ProblemKinds.Custom, "keys quorate_keys", "alerts/channels/ops", false)]
     public void Action_IsRelated_OnlyIfItNamesAnAffectedObject(string kind, string? subject, string resource, bool isRelated) =>
         Assert.Equal(isRelated, Affected(kind, subject).AreConcernedBy(Action("change", resource)));
+
+    [Theory]
+    [InlineData("ack-entries/mail%2Fout", "streams/mail%2Fout/groups/senders/pending?count=2", true)]
+    [InlineData("ack-entries/mail%2Fout", "streams/mail%2Fout/groups/senders2/pending?count=2", false)]
+    [InlineData("reset-offsets/senders", "topics/mail%2Fout?to=latest", true)]
+    [InlineData("reset-offsets/senders", "topics/mail?to=latest", false)]
+    public void ActionOnAGroup_IsRelated_OnlyIfItNamesTheGroupAndItsSource(string action, string part, bool isRelated)
+    {
+        var audited = new AuditEntry(
+            1, Noon, "ann", "", AccessLevels.Manage, "actOnSystem", $"systems/shop/actions/{action}",
+            [$"systems/shop/{part}"], "done", 0, null, null, "", null);
+        var affected = Affected(ProblemKinds.ReaderStuck, "shop/senders/mail%2Fout");
+
+        Assert.Equal(isRelated, affected.AreConcernedBy(IncidentEntries.Of(audited, "eu")!));
+    }
 
     [Fact]
     public void Preview_AndTheSameNameInAnotherRegion_AreNotRelated()

@@ -1,18 +1,20 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Rounds;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
 /// <summary>
 /// Runs the real rules, round, stores and channels on a fake clock. Only the facts are injected, so the cluster that stores the
-/// alerts keeps its quorum.
+/// alerts keeps its quorum unless a test stops it. A second gateway shares the mirror, the channels and the archive.
 /// </summary>
 internal sealed class RoundHarness : IAsyncDisposable
 {
@@ -21,7 +23,10 @@ internal sealed class RoundHarness : IAsyncDisposable
     private readonly Receiver _receiver = new();
     private readonly StubPagerDuty _pager = new();
     private Func<IEnumerable<IRuleArea>> _areas = () => [];
-    private ServiceProvider? _process;
+
+    /// <summary>The running gateways, oldest first.</summary>
+    private readonly List<RunningGateway> _gateways = [];
+    private int _started;
 
     public ClusterFixture Cluster { get; private set; } = null!;
 
@@ -63,17 +68,21 @@ internal sealed class RoundHarness : IAsyncDisposable
         set => _receiver.Refuses = value;
     }
 
-    public T Service<T>()
-        where T : notnull => _process!.GetRequiredService<T>();
+    /// <param name="gateway">0 for the oldest.</param>
+    public T Service<T>(int gateway = 0)
+        where T : notnull => _gateways[gateway].Services.GetRequiredService<T>();
 
     /// <param name="areas">Is called for each start of the gateway.</param>
-    public async Task StartAsync(Func<IEnumerable<IRuleArea>> areas)
+    public async Task StartAsync(Func<IEnumerable<IRuleArea>> areas, params string[] settings)
     {
         Cluster = await ClusterFixture.StartAsync(
+        [
             "--Cluster:Embedded:Nodes=1",
             "--Archive:Enabled=false",
             $"--Alerts:Channels=hook webhook {_receiver.Address}hook\nchat chat {_receiver.Address}chat\n"
-            + $"pager pagerduty {_pager.Address()}");
+            + $"pager pagerduty {_pager.Address()}",
+            .. settings,
+        ]);
 
         // The test runs the rounds itself, and removes what the gateway has found on this machine.
         await IncidentTests.StopIncidentWritersAsync(Cluster);
@@ -82,22 +91,112 @@ internal sealed class RoundHarness : IAsyncDisposable
             await AlertLedger.Alerts.TryPutAsync(Cluster.Cluster, name, null, expected: -1, default);
         }
 
-        File.Delete(Path.Combine(Cluster.Service<ClusterOptions>().DataDirectory, "incidents.json"));
         _areas = areas;
-        Restart();
+        Join();
     }
 
-    /// <summary>Replaces the services that lose their memory in a restart. They share the cluster and the data directory.</summary>
+    /// <summary>Restarts the oldest gateway. It keeps only its data directory.</summary>
     public void Restart()
     {
-        _process?.Dispose();
+        _gateways[0].Services.Dispose();
+        _gateways[0] = Start(_gateways[0].Options);
+    }
+
+    /// <summary>Starts another gateway with an empty data directory.</summary>
+    public void Join()
+    {
+        var options = Cluster.Service<ClusterOptions>();
+        _started++;
+        var directory = Path.Combine(options.DataDirectory, $"gateway-{_started}");
+        _gateways.Add(Start(options with { DataDirectory = directory }));
+        _gateways[0].Replicated.Clear();
+        ReplicateIncidents();
+    }
+
+    /// <summary>Stops the oldest gateway without a handover.</summary>
+    public void Leave()
+    {
+        _gateways[0].Services.Dispose();
+        _gateways.RemoveAt(0);
+    }
+
+    public async Task StopQuorumAsync()
+    {
+        Cluster.Nodes[0].Stop();
+        await Eventually.HoldsAsync(() => !Cluster.Cluster.HasLeader);
+    }
+
+    public async Task RunAsync(int seconds)
+    {
+        for (var second = 0; second < seconds; second++)
+        {
+            for (var gateway = 0; gateway < _gateways.Count; gateway++)
+            {
+                await RunRoundAsync(gateway);
+            }
+
+            ReplicateIncidents();
+            Now += TimeSpan.FromSeconds(1);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Cluster.DisposeAsync();
+        foreach (var gateway in _gateways)
+        {
+            await gateway.Services.DisposeAsync();
+        }
+
+        _receiver.Dispose();
+        _pager.Dispose();
+    }
+
+    private async Task RunRoundAsync(int gateway)
+    {
+        await Service<AlertRound>(gateway).RunAsync(default);
+        await Service<AlertSender>(gateway).SendAsync(Service<NotificationQueue>(gateway).All, default);
+        Assert.Empty(Service<MonitoringFaults>(gateway).Current());
+        if (_gateways.Count > 1 && Now.Second % AlertKeeper.HeartbeatInterval.Seconds == 0)
+        {
+            await Service<AlertKeeper>(gateway).BeatAsync(default);
+        }
+    }
+
+    /// <summary>Replaces <see cref="IncidentReplicator"/>, which runs on the real clock.</summary>
+    private void ReplicateIncidents()
+    {
+        if (_gateways.Count < 2 || !Cluster.Cluster.HasLeader)
+        {
+            return;
+        }
+
+        foreach (var (index, gateway) in _gateways.Index())
+        {
+            foreach (var stored in Service<IncidentStore>(index).All)
+            {
+                if (gateway.Replicated.Add(stored.Incident))
+                {
+                    Service<IncidentStore>(1 - index).Merge(stored.Incident);
+                }
+            }
+        }
+    }
+
+    private RunningGateway Start(ClusterOptions options)
+    {
+        var regions = new RegionSet(
+            Cluster.Service<RegionSet>().Options, options, Cluster.Cluster, null, NullLoggerFactory.Instance);
         var services = new ServiceCollection()
             .AddSingleton<TimeProvider>(_clock).AddSingleton<MonitoringFaults>().AddSingleton<HealthMonitor>()
+            .AddSingleton(new GatewayId(options))
+            .AddSingleton(new AlertFiles(regions.First, NullLogger<AlertFiles>.Instance))
             .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>().AddSingleton<AlertSilences>()
-            .AddSingleton<AlertKeeper>()
+            .AddSingleton<AlertKeeper>().AddSingleton<AlertClaims>().AddSingleton<SystemSet>()
             .AddSingleton<MonitoredRegion>()
             .AddSingleton<IReadOnlyList<MonitoredRegion>>(process => [process.GetRequiredService<MonitoredRegion>()])
-            .AddSingleton<IncidentStore>().AddSingleton<IncidentTracker>().AddSingleton<IncidentViews>()
+            .AddSingleton(process => ActivatorUtilities.CreateInstance<IncidentStore>(process, regions))
+            .AddSingleton<IncidentRepairs>().AddSingleton<IncidentTracker>().AddSingleton<IncidentViews>()
             .AddSingleton<IIncidentLookup>(process => process.GetRequiredService<IncidentStore>())
             .AddSingleton<JobErrorRecorder>()
             .AddSingleton<NotificationQueue>().AddSingleton<AlertSender>().AddSingleton<AlertRound>();
@@ -106,25 +205,12 @@ internal sealed class RoundHarness : IAsyncDisposable
             services.AddSingleton(area);
         }
 
-        _process = RegionServiceProvider.Build(services, Cluster.Service<IServiceProvider>());
+        return new(options, RegionServiceProvider.Build(services, Cluster.Service<IServiceProvider>()));
     }
 
-    public async Task RunAsync(int seconds)
+    private sealed record RunningGateway(ClusterOptions Options, ServiceProvider Services)
     {
-        for (var second = 0; second < seconds; second++)
-        {
-            await Service<AlertRound>().RunAsync(default);
-            await Service<AlertSender>().SendAsync(Service<NotificationQueue>().All, default);
-            Assert.Empty(Service<MonitoringFaults>().Current());
-            Now += TimeSpan.FromSeconds(1);
-        }
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await Cluster.DisposeAsync();
-        _process?.Dispose();
-        _receiver.Dispose();
-        _pager.Dispose();
+        /// <summary>The versions of its incidents that the other gateway has received.</summary>
+        public HashSet<Incident> Replicated { get; } = new(ReferenceEqualityComparer.Instance);
     }
 }

@@ -7,7 +7,8 @@ using Xunit.Abstractions;
 namespace Quorate.Gateway.Tests.Incidents;
 
 /// <summary>
-/// Plays random overlapping faults, restarts and silences, and a healthy day, through a <see cref="RoundHarness"/>.
+/// Plays random overlapping faults, restarts, changes of the gateway and silences, and a healthy day, through a
+/// <see cref="RoundHarness"/>.
 /// <c>ROUND_SEEDS</c> sets the number of seeds.
 /// </summary>
 public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
@@ -19,6 +20,9 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 
     /// <summary>The seconds after which a flapping problem counts as gone.</summary>
     private const int Quiet = 320;
+
+    /// <summary>The time for which two gateways run during a day, before the older one leaves.</summary>
+    private const int OverlapSeconds = 300;
 
     /// <summary>For each fault of a day: its rule, and the most simulated seconds until its notification.</summary>
     private static readonly Dictionary<RealFault, (string Rule, int Seconds)> Promised = new()
@@ -33,12 +37,14 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         [RealFault.QuorumIsLost] = (ProblemKinds.NoQuorum, 10),
         [RealFault.RedisIsUnreachable] = (ProblemKinds.SystemAway, 45),
         [RealFault.RedisIsFull] = (ProblemKinds.SystemDegraded, 65),
+        [RealFault.RedisIsFullAndBusy] = (ProblemKinds.SystemDegraded, 65),
         [RealFault.BrokerStaysDown] = (ProblemKinds.SystemDegraded, 245),
     };
 
     private readonly InjectedFaults _faults = new();
     private readonly RoundHarness _round = new();
     private readonly List<(Fault Like, DateTimeOffset Until, bool IsOfIncident)> _silences = [];
+    private DateTimeOffset? _leavesAt;
 
     public static TheoryData<int> Seeds => SeedsOr(3);
 
@@ -60,8 +66,14 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         await _round.StartAsync(() => _faults.Areas);
         (await _round.Cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.QueueUnattended), """{"forMs":7000}""")).Ok();
         (await _round.Cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.ReaderStuck), """{"forMs":12000}""")).Ok();
+        (await _round.Cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.SystemDegraded), """{"forMs":7000}""")).Ok();
         for (var step = 0; step < Steps; step++)
         {
+            if (step % 3 == 1)
+            {
+                script.ToggleWrites(_round.Now);
+            }
+
             await PlayStepAsync(script, random);
         }
 
@@ -74,11 +86,7 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 
         var sent = _round.Posted;
         AssertSame(
-            _faults.All.Where(fault => fault.IsNotified).SelectMany(fault => new[]
-            {
-                $"firing {Name(fault.Rule, fault.Subject, fault.From)} in {Expected(fault.Incident)}",
-                $"resolved {Expected(fault)} in {Expected(fault.Incident)}",
-            }),
+            _faults.All.Where(fault => fault.IsNotified).SelectMany(MessagesOf),
             sent.Select(alert =>
                 $"{alert.State} {Described(alert)} in {Actual(recorded[Store.Find(alert.Group!.IncidentId!)!.Incident.Id])}"));
         Assert.All(sent.Where(alert => alert.ResolvedAt is not null),
@@ -91,8 +99,25 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Empty(OpenAtThePager());
         Assert.StartsWith("[resolved]", _round.Chat[^1]);
 
-        static string Described(AlertView alert) =>
-            alert.ResolvedAt is null ? Name(alert.Rule, alert.Problem.Subject, alert.Problem.Since) : Actual(alert);
+        static string Described(AlertView alert)
+        {
+            var problem = alert.Problem;
+            var cause = alert.Rule == ProblemKinds.SystemDegraded ? problem.Cause : null;
+            return alert.ResolvedAt is null
+                ? $"{Name(alert.Rule, problem.Subject, problem.Since)} {cause}"
+                : Actual(alert);
+        }
+
+        static IEnumerable<string> MessagesOf(Fault fault)
+        {
+            var name = Name(fault.Rule, fault.Subject, fault.From);
+            foreach (var cause in new[] { fault.Cause, fault.OtherCause }.Distinct())
+            {
+                yield return $"firing {name} {cause} in {Expected(fault.Incident)}";
+            }
+
+            yield return $"resolved {Expected(fault)} in {Expected(fault.Incident)}";
+        }
     }
 
     [Theory]
@@ -208,10 +233,18 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
             var isIdle = _round.Service<HealthMonitor>().Verdicts.Count + _round.Service<AlertLedger>().Read().Count == 0;
             var isNearEnd = _round.Now.AddSeconds(10) >= midnight.AddSeconds(until);
             _round.Now += TimeSpan.FromSeconds(isIdle && !isNearEnd ? 9 - (before.Second % 10) : 0);
+            if (_round.Now >= _leavesAt)
+            {
+                _round.Leave();
+                _leavesAt = null;
+            }
+
             if (Array.Exists(day.GatewayRestarts,
                 second => midnight.AddSeconds(second) is var at && at > before && at <= _round.Now))
             {
                 _round.Restart();
+                _round.Join();
+                _leavesAt = _round.Now.AddSeconds(OverlapSeconds);
             }
         }
     }
@@ -221,6 +254,12 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         var end = _round.Now.AddSeconds(StepSeconds);
         Action<DateTimeOffset> change = random.Next(3) == 0 ? script.ChangeNodes : now => script.Toggle(now);
         change(_round.Now);
+        var changesGateway = random.Next(4) == 0;
+        if (changesGateway)
+        {
+            _round.Join();
+        }
+
         for (var second = 0; second < SteadyAt; second++)
         {
             // Failed jobs fire at once, and therefore before an outage that began 2 seconds earlier.
@@ -243,7 +282,11 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         }
 
         await _round.RunAsync(RestartAt - SilenceAt);
-        if (random.Next(3) == 0)
+        if (changesGateway)
+        {
+            _round.Leave();
+        }
+        else if (random.Next(3) == 0)
         {
             _round.Now += TimeSpan.FromSeconds(random.Next(4));
             _round.Restart();

@@ -16,6 +16,7 @@ internal enum RealFault
     QuorumIsLost,
     RedisIsUnreachable,
     RedisIsFull,
+    RedisIsFullAndBusy,
     BrokerStaysDown,
 }
 
@@ -175,6 +176,13 @@ internal sealed class SimulatedDay
         // The replica restarts first. After the failover, the former primary does.
         var (leading, following) = _second < _failover[0].Start ? ("r1", "r2") : ("r2", "r1");
         var primary = new SystemMember(leading, "primary", SystemStates.Ok, leading);
+        if (Fault == RealFault.RedisIsFullAndBusy || Covers(new(BatchAt - 600, 25)))
+        {
+            // A nightly script also does this, for less than the rule's delay.
+            var cause = _second / 10 % 2 == 0 ? SystemCauses.Busy : SystemCauses.OutOfMemory;
+            primary = primary with { Cause = cause, RejectsWrites = cause };
+        }
+
         var replica = Array.Exists(_replica, Covers) ? SystemStates.Unreachable : SystemStates.Ok;
         var workers = IsDeploying || Fault == RealFault.WorkersDie ? 0 : 2;
         var reports = _second < BatchAt ? 0 : Math.Max(0, 20_000 - (10 * (_second - BatchAt)));

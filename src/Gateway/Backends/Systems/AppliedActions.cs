@@ -8,6 +8,9 @@ namespace Quorate.Gateway.Systems;
 internal sealed record AppliedAction(
     DateTimeOffset At, string? Actor, string? Reason, string System, ActionInfo Action, string Target, string? Group, string? Topic)
 {
+    /// <summary>The state of the selected jobs; null if the request names none.</summary>
+    public string? JobState { get; init; }
+
     /// <summary>What it changed, with a plural noun; null if that is not counted.</summary>
     public (long Count, string Unit)? Amount { get; init; }
 }

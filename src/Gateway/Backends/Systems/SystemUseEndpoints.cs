@@ -195,7 +195,7 @@ internal static class SystemUseEndpoints
                         WriteHeaders.AuditOf(context)?.Account,
                         ReasonHeader.Read(context.Request.Headers), watch.View.Name, action, target, request.Group, request.Topic);
                     await ApplyAsync(watch, system, action, () => plan.ApplyAs?.Invoke(caller) ?? plan.Apply());
-                    systems.Applied.Note(applied, plan);
+                    systems.Applied.Note(applied with { JobState = request.State }, plan);
                     watch.Refresh();
                 }
 

@@ -42,7 +42,8 @@ internal sealed class AlertKeeper(
     private const int PeakRounds = 10;
 
     private Dictionary<(string Gateway, long Heartbeat), int> _silent = [];
-    private Dictionary<string, (int Rounds, DateTimeOffset Since, AlertEnding Ending)> _absent = [];
+    private Dictionary<string, ProblemAbsence> _absent = [];
+    private IReadOnlyDictionary<string, (string Expression, TimeSpan After)>? _conditions;
     private Dictionary<(string Rule, string? Subject), AlertPeak?> _peaks = [];
     private Task _writing = Task.CompletedTask;
     private long _rounds;
@@ -164,11 +165,12 @@ internal sealed class AlertKeeper(
     {
         var now = time.GetUtcNow();
         _rounds++;
+        _conditions = evaluation.Conditions;
         _absent = alerts.Where(IsAbsent).DistinctBy(alert => alert.Id).ToDictionary(
             alert => alert.Id,
             alert => _absent.TryGetValue(alert.Id, out var known)
                 ? known with { Rounds = known.Rounds + 1 }
-                : (1, now, evaluation.EndingOf(alert)));
+                : ProblemAbsence.Begin(alert, evaluation, now));
         var peaks = _peaks.IntersectBy(alerts.Where(alert => alert.ResolvedAt is null).Select(KeyOf), each => each.Key)
             .ToDictionary();
         var firing = alerts.Where(alert => alert.State == AlertStates.Firing).Select(KeyOf).ToHashSet();
@@ -224,9 +226,15 @@ internal sealed class AlertKeeper(
         var now = time.GetUtcNow();
         var open = OpenOf(alerts).ToList();
         await TakeOverAsync(alerts, cancel);
-        foreach (var (name, (alert, revision)) in alerts.Where(alert => alert.Value.Value.Gateway == gateway.Value))
+        foreach (var (name, (alert, revision)) in alerts)
         {
-            var next = Next(alert, verdicts.GetValueOrDefault(KeyOf(alert.View)), now);
+            var verdict = verdicts.GetValueOrDefault(KeyOf(alert.View));
+            if (alert.Gateway != gateway.Value && !MustEscalate(alert, verdict))
+            {
+                continue;
+            }
+
+            var next = Next(alert with { Gateway = gateway.Value }, verdict, now);
             if (next != alert || (ledger.IsUnsaved(name) && Cluster.HasLeader))
             {
                 await MoveAsync(name, next, revision, cancel);
@@ -268,22 +276,32 @@ internal sealed class AlertKeeper(
             view = view with { Id = last!.Value.View.Id };
         }
 
-        if (last is not null && AlertOutcome.HasWorsened(last.Value.View.Problem, view.Problem))
+        var alert = new AlertRecord(view, gateway.Value, told) { Condition = ConditionOf(view.Rule) };
+        if (last is { Value: var earlier } && !told.IsEmpty)
         {
-            told = Raised(told);
+            alert = alert with
+            {
+                Told = earlier.IsWorsenedBy(view.Problem) ? Raised(told) : told,
+                Sent = earlier.Sent?.Where(channel => told.ContainsKey(channel.Key)).ToImmutableDictionary(),
+                EarlierGrades = earlier.Grades(),
+            };
         }
 
-        return MoveAsync(name, new AlertRecord(view, gateway.Value, told), last?.Revision ?? 0, cancel);
+        return MoveAsync(name, alert, last?.Revision ?? 0, cancel);
     }
 
     /// <returns>Null if the record can be deleted.</returns>
     private AlertRecord? Next(AlertRecord alert, Verdict? verdict, DateTimeOffset now)
     {
         var view = alert.View;
-        if (view.State == AlertStates.Firing && verdict is { Fires: true, IsUnknown: false, Problem: var current }
-            && (current.Severity != view.Problem.Severity || AlertOutcome.HasWorsened(view.Problem, current)))
+        if (verdict is { Fires: true, IsUnknown: false, Problem: var current } && view.State != AlertStates.Resolved)
         {
-            return Regraded(alert, current);
+            alert = alert with { Condition = ConditionOf(view.Rule) };
+            var isRegraded = current.Severity != view.Problem.Severity || alert.IsWorsenedBy(current);
+            if (view.State == AlertStates.Firing && isRegraded)
+            {
+                return Regraded(alert, current);
+            }
         }
 
         var absence = Cluster.HasLeader ? _absent.GetValueOrDefault(view.Id) : default;
@@ -298,7 +316,7 @@ internal sealed class AlertKeeper(
                 State = AlertStates.Resolved,
                 // A gateway that takes over an alert may never have seen its problem, so it does not know the end.
                 ResolvedAt = absence.Ending.Code == AlertEndings.Unobserved ? now : absence.Since,
-                Ending = absence.Ending,
+                Ending = absence.EndingOf(alert, ConditionOf(view.Rule), incidents.RepairsOf(view)),
             },
             (AlertStates.Firing, _) when _rounds % PeakRounds == 0 => WithPeak(view),
             (AlertStates.Resolved, >= KeepRounds) when isDelivered || now - view.ResolvedAt > TimeSpan.FromDays(1) => null,
@@ -307,15 +325,28 @@ internal sealed class AlertKeeper(
         return next is null ? null : alert with { View = next };
     }
 
-    /// <summary>A problem that has become worse is sent again, and needs a new acknowledgement.</summary>
+    /// <summary>A problem that reaches a new grade is sent again, and needs a new acknowledgement.</summary>
     private AlertRecord Regraded(AlertRecord alert, HealthProblem current)
     {
         var before = alert.View.Problem;
         var view = alert.View with { Problem = before with { Severity = current.Severity, Cause = current.Cause ?? before.Cause } };
-        return AlertOutcome.HasWorsened(before, current)
-            ? alert with { View = WithPeak(view) with { AcknowledgedBy = null }, Told = Raised(alert.Told) }
-            : alert with { View = view };
+        var regraded = alert with { View = view, EarlierGrades = alert.Grades() };
+        if (!alert.IsWorsenedBy(current))
+        {
+            return regraded;
+        }
+
+        view = WithPeak(view) with { AcknowledgedBy = null };
+        return regraded with { View = view, Told = Raised(alert.Told), RaisedAt = time.GetUtcNow() };
     }
+
+    /// <summary>Without a quorum, the owner may be down unnoticed. Claims decide which gateway sends.</summary>
+    private bool MustEscalate(AlertRecord alert, Verdict? verdict) =>
+        !Cluster.HasLeader && alert.View.State == AlertStates.Firing
+        && verdict is { Fires: true, IsUnknown: false } && alert.IsWorsenedBy(verdict.Problem);
+
+    private string? ConditionOf(string rule) =>
+        _conditions?.GetValueOrDefault(rule) is { Expression: not null } found ? RecordRow.KeyOf($"{found}") : null;
 
     /// <summary>Alertmanager is left out, because it receives each firing alert again every minute.</summary>
     private ImmutableDictionary<string, string> Raised(ImmutableDictionary<string, string> told) => told.SetItems(

@@ -1,26 +1,10 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Alerts;
-
-/// <summary>An alert as gateways share it.</summary>
-/// <param name="Gateway">Who judges it and tells of it: the one that noticed it, as long as that one lives.</param>
-/// <param name="Told">The state that each channel knows of; pending for one that could not be reached.</param>
-internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDictionary<string, string> Told)
-{
-    /// <summary>In <see cref="Told"/>: a channel that follows incidents has also received the acknowledgement.</summary>
-    public const string Acknowledged = "acknowledged";
-
-    /// <summary>In <see cref="Told"/>: people know that the alert has ended, and still await the end of its incident.</summary>
-    public const string PartlyResolved = "partly_resolved";
-
-    /// <summary>In <see cref="Told"/>: the alert has become worse since the channel received it.</summary>
-    public const string Raised = "raised";
-}
 
 /// <summary>
 /// The alerts and silences of a region, in the replicated state. Every change is a compare-and-swap, so that one gateway makes it. A change that the
@@ -58,11 +42,24 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
     }
 
     /// <summary>The names of the alerts that were detected again during a replay, after the channels had received them.</summary>
-    public HashSet<string> Repeated() => _unsaved.IsEmpty ? [] :
-    [
-        .. (Alerts.ReadCurrent(cluster) is { } stored ? Notified(stored) : _notified.Value)
-            .Where(name => _unsaved.GetValueOrDefault(name) is { Value.Told.IsEmpty: true }),
-    ];
+    public HashSet<string> Repeated()
+    {
+        if (_unsaved.IsEmpty)
+        {
+            return [];
+        }
+
+        var lines = Alerts.ReadCurrent(cluster) is { } stored ? Notified(stored) : _notified.Value;
+        var notified = lines.Select(line => line.Split(' ')).ToLookup(words => words[0], words => words[1..]);
+        return [.. _unsaved.Where(each => IsRepeated(each.Key, each.Value.Value)).Select(each => each.Key)];
+
+        bool IsRepeated(string name, AlertRecord alert)
+        {
+            var sent = notified[name].SelectMany(grades => grades).ToList();
+            var hasWorsened = sent.Count > 0 && !AlertGrades.Cover(sent, alert.View.Problem);
+            return alert.Told.IsEmpty && notified.Contains(name) && !hasWorsened;
+        }
+    }
 
     /// <summary>Whether the alert has an acknowledgement or a silence that only this gateway knows.</summary>
     public bool HasPendingChange(AlertView alert) => NameOf(alert.Rule, alert.Problem.Subject) is var name
@@ -128,19 +125,42 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
     }
 
     /// <summary>A lost quorum is always notified again, because the stored alert cannot be of the present outage.</summary>
+    /// <returns>
+    /// For each alert, its name, which release 0.5.0 also reads, and its name with each grade that was sent.
+    /// </returns>
     private static string[] Notified(Dictionary<string, Shared<AlertRecord>> alerts) =>
     [
         .. from each in alerts
            let alert = each.Value.Value
            where alert.View is { State: AlertStates.Firing, Rule: not ProblemKinds.NoQuorum }
-           where alert.Told.Values.Any(state => state is AlertStates.Firing or AlertRecord.Acknowledged)
-           select each.Key,
+           from line in NotifiedLines(each.Key, alert)
+           select line,
     ];
+
+    private static IEnumerable<string> NotifiedLines(string name, AlertRecord alert)
+    {
+        var sent = (alert.Sent?.Values ?? []).SelectMany(grades => grades).Distinct().ToList();
+        if (sent.Count == 0 && !alert.Told.Values.Any(state => state is AlertStates.Firing or AlertRecord.Acknowledged))
+        {
+            return [];
+        }
+
+        return sent.Select(grade => $"{name} {grade}").Prepend(name);
+    }
 
     private static AlertRecord Acknowledged(AlertRecord alert, string by) => alert with { View = alert.View with { AcknowledgedBy = by } };
 
     private Shared<AlertRecord> WithAcknowledgement(string name, Shared<AlertRecord> alert) =>
-        pending.Of(name, alert.Value.View, IsUnsaved(name)) is { } change ? alert with { Value = Acknowledged(alert.Value, change.By) } : alert;
+        PendingOf(name, alert.Value, IsUnsaved(name)) is { } change
+            ? alert with { Value = Acknowledged(alert.Value, change.By) }
+            : alert;
+
+    /// <summary>An acknowledgement does not apply to an alert that has since become worse.</summary>
+    private PendingAcknowledgement? PendingOf(string name, AlertRecord alert, bool isUnsaved)
+    {
+        var change = pending.Of(name, alert.View, isUnsaved);
+        return change?.At < alert.RaisedAt ? null : change;
+    }
 
     private void Cache()
     {
@@ -157,7 +177,8 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
 
     /// <returns>True if the change is stored or obsolete.</returns>
     private async Task<bool> ReplicateAsync(string name, PendingAcknowledgement change, CancellationToken cancel) =>
-        Alerts.Read(cluster).GetValueOrDefault(name) is not { } stored || pending.Of(name, stored.Value.View, isUnsaved: false) is null
+        Alerts.Read(cluster).GetValueOrDefault(name) is not { } stored
+            || PendingOf(name, stored.Value, isUnsaved: false) is null
         || stored.Value.View.AcknowledgedBy == change.By
         || await Alerts.TryPutAsync(cluster, name, Acknowledged(stored.Value, change.By), stored.Revision, cancel) == true;
 }

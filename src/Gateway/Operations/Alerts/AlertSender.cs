@@ -22,7 +22,7 @@ internal sealed class AlertSender(
     /// <summary>The time that another gateway has to send what it claimed.</summary>
     private static readonly TimeSpan ClaimTimeout = TimeSpan.FromSeconds(30);
 
-    private Dictionary<(string Id, string State, string Channel), Delivery> _deliveries = [];
+    private Dictionary<(string Id, string State, string Channel, int Grades), Delivery> _deliveries = [];
     private Dictionary<(string Channel, string Group, string State), DateTimeOffset> _summarizedAt = [];
 
     public async Task SendAsync(IReadOnlyList<QueuedNotification> queued, CancellationToken cancel)
@@ -56,8 +56,11 @@ internal sealed class AlertSender(
         }
     }
 
-    private static (string, string, string) KeyOf(DueAlert alert, AlertChannel channel) =>
-        (alert.View.Id, alert.Next, channel.View.Name);
+    /// <summary>
+    /// An escalation can be due in the round after the previous message, and is then another delivery.
+    /// </summary>
+    private static (string, string, string, int) KeyOf(DueAlert alert, AlertChannel channel) =>
+        (alert.View.Id, alert.Next, channel.View.Name, alert.Sent.Count);
 
     private static (string, string, string) KeyOf(QueuedNotification queued) =>
         (queued.Channel.View.Name, queued.Group.Key, queued.Alerts[0].Next);
@@ -65,7 +68,7 @@ internal sealed class AlertSender(
     private static async Task RecordAsync(Item item, string state, CancellationToken cancel)
     {
         while (item.Find() is var (alert, revision) && !await item.Alert.Ledger.SaveAsync(
-            item.Alert.Name, alert with { Told = alert.Told.SetItem(item.ChannelName, state) }, revision, cancel))
+            item.Alert.Name, alert.WithDelivery(item.ChannelName, state, item.Alert.View.Problem), revision, cancel))
         {
             // The record has changed, and the mirror has that change by now.
         }
@@ -73,7 +76,9 @@ internal sealed class AlertSender(
 
     private bool IsReady(QueuedNotification queued, List<Item> batch, DateTimeOffset now)
     {
-        var isSettled = (now - batch.Max(item => item.Delivery.DueAt)).Duration() >= GroupWait
+        // An escalation is due only while its cause lasts, which can be shorter than the wait.
+        var isSettled = batch.TrueForAll(item => item.Alert.IsEscalation)
+            || (now - batch.Max(item => item.Delivery.DueAt)).Duration() >= GroupWait
             || now - batch.Min(item => item.Delivery.DueAt) >= MaxGroupWait;
         return batch[0].Alert.IsRepeat || queued.IsQuiet || (isSettled && !_summarizedAt.ContainsKey(KeyOf(queued)));
     }
@@ -184,8 +189,8 @@ internal sealed class AlertSender(
     {
         public string ChannelName => Channel.View.Name;
 
-        /// <summary>An acknowledgement has a claim of its own.</summary>
-        public AlertView Claimed => Alert.View with { State = Alert.Next };
+        /// <summary>Each escalation and each acknowledgement has a claim of its own.</summary>
+        public AlertView Claimed => Alert.View with { State = Alert.Message };
 
         public Shared<AlertRecord>? Find() =>
             Alert.Ledger.Read().GetValueOrDefault(Alert.Name) is { } found && found.Value.View.Id == Alert.View.Id ? found : null;

@@ -39,7 +39,7 @@ internal static class GroupedNotification
                 .. due.SelectMany(each => each.Caveats).Distinct().Take(MaxDetails),
             ],
             IsPartial = isPartial,
-            IsRaised = due.Any(each => each is { Told: AlertRecord.Raised, Next: AlertStates.Firing }),
+            IsRaised = due.Any(each => each.IsEscalation),
             FurtherAdvice = [.. FurtherAdviceOf(group.Cause, due)],
             IsAcknowledgement = due[0].Next == AlertRecord.Acknowledged,
         };

@@ -9,6 +9,9 @@ internal interface IIncidentLookup
     /// <param name="id">The id of an incident or of one of its alerts.</param>
     IncidentScope? ScopeOf(string id);
 
+    /// <summary>The actions on the object of an alert, oldest first.</summary>
+    IEnumerable<IncidentEntry> RepairsOf(AlertView alert);
+
     void Note(string incidentId, IncidentDelivery delivery);
 }
 

@@ -10,7 +10,24 @@ internal sealed record DueAlert(AlertLedger Ledger, AlertView View, string? Told
 {
     public string Name => AlertLedger.NameOf(View.Rule, View.Problem.Subject);
 
-    public bool IsRepeat => Told == Next;
+    /// <summary>Whether the channel has the alert, but not its present severity or cause.</summary>
+    public bool IsEscalation { get; init; }
+
+    /// <summary>The <see cref="AlertGrades"/> that the channel has received.</summary>
+    public IReadOnlyList<string> Sent { get; init; } = [];
+
+    public bool IsRepeat => Told == Next && !IsEscalation;
+
+    /// <summary>
+    /// Identifies the message among those of its alert. A plain first message has the name that release 0.5.0 claims.
+    /// </summary>
+    public string Message => Next switch
+    {
+        AlertStates.Firing when IsEscalation || AlertGrades.CauseOf(View.Problem) is not null =>
+            $"{Next} {AlertGrades.LabelOf(View.Problem)}",
+        AlertRecord.Acknowledged => string.Join(' ', Sent.Order(StringComparer.Ordinal).Prepend(Next)),
+        _ => Next,
+    };
 
     /// <summary>The actions on the object of a resolved alert, without their accounts.</summary>
     public IReadOnlyList<IncidentEntry> Repairs { get; init; } = [];

@@ -38,6 +38,9 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
     /// <summary>The rules whose threshold or delay differs from that of the previous evaluation.</summary>
     public IReadOnlyList<string> Changed { get; init; } = [];
 
+    /// <summary>The expression and the delay of each enabled rule.</summary>
+    public IReadOnlyDictionary<string, (string Expression, TimeSpan After)>? Conditions { get; init; }
+
     /// <summary>Whether a problem is only absent because a worse one of the same object has replaced it.</summary>
     public bool HasWorsened(HealthProblem problem) => problem.Info.WorsensTo.Any(kind =>
         Answers.GetValueOrDefault(kind)?.Findings.Any(found => found.Target.Subject == problem.Subject) == true);
@@ -109,7 +112,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var conditions = rules.ToDictionary(rule => rule.Name, rule => (rule.Expression, rule.After));
         var changed = _conditions.Except(conditions).Select(rule => rule.Key).ToList();
         _conditions = conditions;
-        return new(view, verdicts) { Answers = answers, Changed = changed };
+        return new(view, verdicts) { Answers = answers, Changed = changed, Conditions = conditions };
     }
 
     /// <summary>Whether a problem that has outlasted its rule's delay must still wait before its alert fires.</summary>

@@ -12,24 +12,85 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
     private const string BulkResolution = "conflicts:resolve";
 
     private readonly ILookup<string, ObjectKey> _byArea = alerts
-        .SelectMany(alert =>
-            KeysOf(alert.Problem.Target, alert.Problem.Region).Append(new("rules", alert.Rule, alert.Problem.Region)))
+        .SelectMany(alert => KeysOf(alert.Problem).Append(new("rules", alert.Rule, alert.Problem.Region)))
         .Concat(alerts.SelectMany(alert => alert.Evidence?.Documents ?? []).SelectMany(KeysOf))
         .Distinct().ToLookup(key => key.Area);
 
+    /// <summary>An incident lists its own alerts. Any other alert belongs to another incident.</summary>
     public bool AreConcernedBy(IncidentEntry entry) =>
-        KeysOf(entry).Any(key => _byArea[key.Area].Any(affected => Covers(affected, key, entry.Kind)));
+        entry.Kind != IncidentEntryKinds.Alert && KeysOf(entry).Any(Includes);
 
-    /// <summary>A problem of a whole area covers the events and actions there, but not the alerts of its single objects.</summary>
-    private static bool Covers(ObjectKey affected, ObjectKey key, string kind) =>
-        (affected.Region is null || affected.Region == key.Region)
-        && (affected.Name == key.Name || key.IsWholeSystem || (affected.Name is null && kind != IncidentEntryKinds.Alert));
+    /// <summary>Whether an entry is the start or the end of an alert about one of the objects.</summary>
+    public bool AreAlertedBy(IncidentEntry entry) => entry.Event is { Kind: "alert", Who: { } kind } item
+        && KeysOf(ProblemTarget.Parse(kind, item.Subject), null) is [var key, ..]
+        && Includes(key with { Region = item.Region });
+
+    private static ObjectKey[] KeysOf(HealthProblem problem)
+    {
+        var target = problem.Target;
+        var keys = KeysOf(target, problem.Region);
+        var mayBeMemory =
+            RepairRules.IsOfMemory(problem) || problem is { Target.Aspect: ProblemTarget.Writes, Cause: null };
+        if (target is { IsAttached: true, Name: null } && mayBeMemory)
+        {
+            return [.. keys, ObjectKey.MemoryOf(target.System)];
+        }
+
+        return keys;
+    }
+
+    /// <returns>The first key is the object itself.</returns>
+    private static ObjectKey[] KeysInSystem(ProblemTarget target)
+    {
+        var system = target.System;
+        if (target.Name is null || target.Kind == ProblemKinds.GatewayPartitioned)
+        {
+            return [ObjectKey.Whole(system)];
+        }
+
+        if (target.Source is not { } source)
+        {
+            return [ObjectKey.In(system, target.Name)];
+        }
+
+        // An action on a group does not always name both the group and its source.
+        return
+        [
+            ObjectKey.Reader(system, target.Name, source),
+            ObjectKey.Reader(system, target.Name, null),
+            ObjectKey.Reader(system, null, source),
+            ObjectKey.In(system, source),
+        ];
+    }
+
+    /// <param name="part">
+    /// As in <c>systems/bus/topics/orders</c> or <c>systems/shop/streams/orders/groups/billing/pending</c>.
+    /// </param>
+    private static ObjectKey[] KeysInSystem(ActionTarget target, string? part)
+    {
+        var system = target.System;
+        if (target.Name is not { } name)
+        {
+            return [ObjectKey.Whole(system)];
+        }
+
+        var action = ActionInfo.Of(target.SystemAction);
+        var path = part?.Split('?')[0].Split('/').Select(Uri.UnescapeDataString).ToList() ?? [];
+        return action.About switch
+        {
+            ActionObject.ConsumerGroup => [ObjectKey.Reader(system, name, path.ElementAtOrDefault(3))],
+            ActionObject.PendingEntries => [ObjectKey.Reader(system, path.ElementAtOrDefault(5), name)],
+            ActionObject.Primary => [ObjectKey.In(system, name), ObjectKey.Whole(system)],
+            _ when RepairRules.FreesMemory(action) => [ObjectKey.In(system, name), ObjectKey.MemoryOf(system)],
+            _ => [ObjectKey.In(system, name)],
+        };
+    }
 
     private static ObjectKey[] KeysOf(ProblemTarget target, string? region)
     {
         if (target.IsAttached)
         {
-            return [ObjectKey.In(target.System, target.Name), ObjectKey.In(target.System, target.Source ?? target.Name)];
+            return KeysInSystem(target);
         }
 
         var kind = ProblemKindInfo.Of(target.Kind!);
@@ -47,13 +108,9 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
     private static IEnumerable<ObjectKey> KeysOf(IncidentEntry entry)
     {
         var item = entry.Event;
-        if (item is { Kind: "alert", Who: { } kind })
-        {
-            return KeysOf(ProblemTarget.Parse(kind, item.Subject), null).Select(key => key with { Region = item.Region });
-        }
 
         // An account with break-glass access is affected by what it does.
-        var keys = AuditedAction.Of(item) is { } action ? KeysOf(action) : KeysOf(item, entry.System);
+        var keys = AuditedAction.Of(item) is { } action ? KeysOf(action, entry.Part) : KeysOf(item, entry.System);
         return keys.Concat(entry.Actor is null ? [] : [new("audit", entry.Actor)])
             .Select(key => key with { Region = item.Region });
     }
@@ -61,10 +118,11 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
     private static ObjectKey[] KeysOf(AlertDocument document) =>
         [new(SystemFacets.Conflicts, document.ConflictId), new(BulkResolution, null)];
 
-    private static ObjectKey[] KeysOf(AuditedAction action) => action.Target switch
+    private static ObjectKey[] KeysOf(AuditedAction action, string? part) => action.Target switch
     {
         _ when action.Operation is "previewSystemAction" || action.Operation.StartsWith("test", StringComparison.Ordinal) => [],
-        { Area: ActionTarget.Systems } target => [ObjectKey.In(target.System, target.Name)],
+        { Area: ActionTarget.Systems } target => KeysInSystem(target, part),
+        _ when action.Resource.StartsWith("cluster/backup", StringComparison.Ordinal) => [new("backups", null)],
         { Area: "nodes" or "members" or "cluster" } target => [new(Topology, target.Name)],
         { Area: "regions" or "followers" } target =>
             [new(Replication, target.Name), new(Replication, target.Part ?? target.Name)],
@@ -76,7 +134,7 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
     private static ObjectKey[] KeysOf(EventView item, string system) => item switch
     {
         // A leader change concerns some of a system's partitions, so it matches only a problem of the whole system.
-        _ when system != SystemView.Own => [ObjectKey.In(system, "")],
+        _ when system != SystemView.Own => [ObjectKey.Whole(system)],
         { Kind: "node" or "disk" or "leader" or "membership" or "quota" } => [new(Topology, item.Subject)],
         { Kind: "region", Arguments: { } ends } when ends.TryGetValue("from", out var from) =>
             [new(Replication, from), new(Replication, ends.GetValueOrDefault("to"))],
@@ -90,16 +148,28 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
         _ => [new($"{item.Kind}s", item.Subject)],
     };
 
-    /// <param name="Area">The kind of object, named like its page in the console, or an attached system.</param>
+    /// <summary>A problem of a whole area covers all objects there.</summary>
+    private bool Includes(ObjectKey key) => _byArea[key.Area].Any(affected =>
+        (affected.Region is null || affected.Region == key.Region)
+            && (affected.Name is null || affected.Name == key.Name));
+
+    /// <param name="Area">
+    /// The kind of object, named like its page in the console, or a part of an attached system.
+    /// </param>
     /// <param name="Name">Null for all objects of the area.</param>
     /// <param name="Region">Null for an object that all regions share.</param>
     private sealed record ObjectKey(string Area, string? Name, string? Region = null)
     {
-        private const string SystemPrefix = "systems/";
+        /// <summary>The settings, servers and leaders of an attached system.</summary>
+        public static ObjectKey Whole(string system) => new($"systems/{system}", "");
 
-        /// <summary>A change of an attached system as a whole concerns each of its objects.</summary>
-        public bool IsWholeSystem => Name is null && Area.StartsWith(SystemPrefix, StringComparison.Ordinal);
+        public static ObjectKey MemoryOf(string system) => new($"systems/{system}/memory", "");
 
-        public static ObjectKey In(string system, string? name) => new(SystemPrefix + system, name);
+        /// <summary>A topic, key, job queue or lock.</summary>
+        public static ObjectKey In(string system, string name) => new($"systems/{system}/objects", name);
+
+        /// <summary>A group and its source. An unknown one is null.</summary>
+        public static ObjectKey Reader(string system, string? group, string? source) =>
+            new($"systems/{system}/readers/{Uri.EscapeDataString(group ?? "")}", source ?? "");
     }
 }

@@ -62,7 +62,7 @@ internal static class IncidentEntries
         entry is { Level: AccessLevels.Manage, Account.Length: > 0, Result: not (ErrorCodes.Forbidden or ErrorCodes.Unauthorized or ErrorCodes.Overloaded) }
             ? OfAction(
                 entry.At, entry.Region ?? firstRegion, AuditContexts.ActorOf(entry.Member, entry.Account), entry.OperationId, entry.Resource,
-                entry.Result, entry.Reason)
+                entry.Result, entry.Reason) with { Part = entry.Parts is [var first, ..] ? first : null }
             : null;
 
     public static bool IsVisible(IncidentEntry entry, Rights rights) => entry is { Kind: IncidentEntryKinds.Leader, System: not SystemView.Own }

@@ -72,6 +72,9 @@ internal sealed partial class IncidentStore : IIncidentLookup
     public IncidentScope? ScopeOf(string id) =>
         Find(id)?.Incident is { } incident ? new(incident.Id, incident.End(), incident.Views()) : null;
 
+    public IEnumerable<IncidentEntry> RepairsOf(AlertView alert) =>
+        (_index.Of(alert)?.RepairsOf([alert]) ?? []).Where(repair => repair.Event.At >= alert.Problem.Since);
+
     public void Note(string incidentId, IncidentDelivery delivery)
     {
         if (Find(incidentId)?.Incident is { } incident)

@@ -34,7 +34,9 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
 
         // Related entries have a limit of their own, so that no amount of other entries can displace them.
         var affected = new AffectedObjects(details.Alerts.Concat(details.Alerts.Select(WithAllDocuments)));
-        var merged = EntryMerging.Merge(found[false]).ToLookup(affected.AreConcernedBy);
+        var all = EntryMerging.Merge(found[false]);
+        var period = OwnPeriod(view, all.Where(affected.AreAlertedBy).Select(entry => entry.Event));
+        var merged = all.ToLookup(entry => IsOwn(entry.Event) && affected.AreConcernedBy(entry));
         var related = InTurns(merged[true], entry => entry.Kind, entry => Distance(entry.Event.At)).Take(MaxNearby);
         var distinct = merged[false].ToLookup(IncidentEntries.IsKeyWrite);
         var kept = InTurns(distinct[true], entry => entry.Actor, entry => (entry.Event.At - view.Start).Duration()).Take(MaxKeyWrites)
@@ -60,10 +62,43 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
             HidesActions: !withActions,
             failure);
 
+        // A lock's holder can have acquired it in the moment that ended the previous incident.
+        bool IsOwn(EventView item) => (item.At > period.From && item.At < period.To)
+            || (item.Code == "lock.granted" && details.Alerts.Any(alert => alert.Problem.Detail == item.Who));
+
         // An open alert lists only the documents that are still blocked.
         AlertView WithAllDocuments(AlertView alert) => alert with { Evidence = incident.EvidenceOf(alert) };
 
         TimeSpan Distance(DateTimeOffset at) => at - view.Start < to - at ? (at - view.Start).Duration() : to - at;
+    }
+
+    /// <summary>
+    /// The entries up to the end of an earlier incident of the same objects belong to that incident, and likewise for
+    /// a later one. The last entries of an incident follow its end, and the first precede its start.
+    /// </summary>
+    /// <param name="alerts">The starts and the ends of other alerts about the incident's objects.</param>
+    private static (DateTimeOffset From, DateTimeOffset To) OwnPeriod(
+        IncidentView incident, IEnumerable<EventView> alerts)
+    {
+        var from = DateTimeOffset.MinValue;
+        var to = DateTimeOffset.MaxValue;
+        foreach (var alert in alerts.OrderBy(each => each.At))
+        {
+            var isEnd = alert.Topic == "system.alert.resolved";
+            if (isEnd && alert.At <= incident.Start)
+            {
+                from = alert.At + Margin(incident.Start - alert.At);
+            }
+            else if (!isEnd && incident.End is { } end && alert.At >= end)
+            {
+                to = alert.At - Margin(alert.At - end);
+                break;
+            }
+        }
+
+        return (from, to);
+
+        static TimeSpan Margin(TimeSpan gap) => gap / 2 < Skew ? gap / 2 : Skew;
     }
 
     private static TimeSpan Gap(IncidentEntry one, IncidentEntry other) => (one.Event.At - other.Event.At).Duration();

@@ -24,7 +24,9 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
 
     /// <summary>For each firing alert: its peak, and its evidence at that time.</summary>
     private Dictionary<string, (AlertPeak? Peak, AlertEvidence Evidence)> _peaks = [];
-    private List<AppliedAction?> _applied = [];
+
+    /// <summary>For each evaluated region, the nodes that are down now.</summary>
+    private volatile Dictionary<string, HashSet<string?>> _down = [];
     private List<SilenceView> _silences = [];
     private long _rounds;
 
@@ -43,6 +45,12 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         };
     }
 
+    /// <summary>
+    /// The nodes that are down now. Their alerts do not show that, because no alert ends without a quorum.
+    /// </summary>
+    /// <returns>Null if this gateway has not evaluated the region.</returns>
+    public IReadOnlySet<string?>? DownNodesOf(string region) => _down.GetValueOrDefault(region);
+
     public IncidentIndex Update(IReadOnlyList<RegionAlerts> updated, IReadOnlyList<AlertCluster> clusters)
     {
         var alerts = updated.SelectMany(region => region.Alerts).DistinctBy(alert => alert.Current.Id).ToList();
@@ -56,13 +64,13 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         RecordEvidence(alerts);
         EndMissingAlerts(updated);
         _rounds++;
-        var applied = repairs.Latest;
-        if (_rounds % RepairRounds == 0 || !applied.SequenceEqual(_applied))
+        var applied = repairs.TakeApplied();
+        if (_rounds % RepairRounds == 0 || applied.Count > 0)
         {
-            RecordRepairs();
+            RecordRepairs(applied);
         }
 
-        _applied = applied;
+        var down = updated.ToDictionary(region => region.Region, DownIn);
         var current = alerts.Where(alert => alert.Fires).Select(alert => alert.Current)
             .DistinctBy(alert => Incident.KeyOf(alert.Problem)).ToDictionary(alert => Incident.KeyOf(alert.Problem));
         var evidence = alerts.Where(alert => alert is { Fires: true, Evidence: not null })
@@ -70,7 +78,9 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             .ToDictionary(alert => Incident.KeyOf(alert.Current.Problem), alert => alert.Evidence!);
         var silences = updated.SelectMany(region => region.Silences.Active()).ToList();
         var hasChanged = current.Count != _current.Count || current.Except(_current).Any() || !silences.SequenceEqual(_silences)
-            || evidence.Any(each => !IsSame(each.Value, _evidence.GetValueOrDefault(each.Key)));
+            || evidence.Any(each => !IsSame(each.Value, _evidence.GetValueOrDefault(each.Key)))
+            || down.Any(each => !each.Value.SetEquals(_down.GetValueOrDefault(each.Key) ?? []));
+        _down = down;
         _current = current;
         _evidence = evidence;
         _silences = silences;
@@ -83,13 +93,20 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         return store.Index;
     }
 
+    private static HashSet<string?> DownIn(RegionAlerts region)
+    {
+        // Without a quorum, a rule still finds a node that is not running. It cannot confirm any other failure.
+        var found = region.Evaluation.Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem);
+        var unconfirmed = region.Alerts.Where(alert => alert is { Fires: true, IsEnding: false })
+            .Select(alert => alert.Record.View.Problem)
+            .Where(problem => problem.Detail is not (NodeHealths.Stopped or NodeHealths.Unreachable));
+        return [.. found.Concat(unconfirmed).Where(ProblemGrouping.IsFailedNode).Select(problem => problem.Subject)];
+    }
+
     private static bool Differs(AlertView alert, AlertView other) =>
         alert.State != other.State || alert.Problem.Severity != other.Problem.Severity
-        || AlertOutcome.HasWorsened(other.Problem, alert.Problem)
+        || AlertGrades.HasWorsened(other.Problem, alert.Problem)
         || (alert.AcknowledgedBy is not null && alert.AcknowledgedBy != other.AcknowledgedBy);
-
-    private static IncidentAlert WithRepairs(IncidentAlert alert, Func<IncidentAlert, List<IncidentEntry>> read) =>
-        read(alert) is { Count: > 0 } found ? alert.Merge(alert with { Repairs = found }) : alert;
 
     private static IncidentAlert WithEvidence(IncidentAlert alert, AlertEvidence evidence)
     {
@@ -101,6 +118,13 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         other is not null && evidence.Figures.SequenceEqual(other.Figures) && evidence.Documents.SequenceEqual(other.Documents);
 
     private List<Incident> Open() => [.. store.All.Select(stored => stored.Incident).Where(incident => incident.End() is null)];
+
+    /// <summary>The previous round has the cause that the problem had before an action.</summary>
+    private IncidentAlert WithRepairs(IncidentAlert alert, Func<AlertView, List<IncidentEntry>> read)
+    {
+        var found = read(Refresh(alert.View) with { Evidence = alert.Evidence });
+        return found.Count > 0 ? alert.Merge(alert with { Repairs = found }) : alert;
+    }
 
     private void Record(IEnumerable<AlertView> changed)
     {
@@ -124,7 +148,8 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             return known with { View = view };
         }
 
-        if (AlertOutcome.HasWorsened(view.Problem, alert.Problem))
+        // An alert that returns to a grade that it has had keeps its acknowledgement.
+        if (AlertGrades.HasWorsened(view.Problem, alert.Problem) && alert.AcknowledgedBy is null)
         {
             known = known with { RaisedAt = time.GetUtcNow() };
             view = view with { AcknowledgedBy = null };
@@ -227,10 +252,10 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
     }
 
     /// <summary>An action on many jobs can end just after the alert that it has resolved.</summary>
-    private void RecordRepairs()
+    private void RecordRepairs(ILookup<string?, AppliedAction> applied)
     {
         var from = time.GetUtcNow() - RepairWindow;
-        var read = repairs.Read(from, time.GetUtcNow());
+        var read = repairs.Read(from, time.GetUtcNow(), applied);
         foreach (var incident in store.All.Select(stored => stored.Incident))
         {
             Change(incident, alert => alert.View.ResolvedAt < from ? alert : WithRepairs(alert, read));

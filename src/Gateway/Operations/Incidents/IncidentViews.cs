@@ -6,8 +6,10 @@ using Quorate.Gateway.Permissions;
 namespace Quorate.Gateway.Incidents;
 
 /// <summary>Builds the part of an incident that a caller may read. The list, the live topic, the timeline and the report all start from it.</summary>
-internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
+internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store, RegionSet regions)
 {
+    private readonly IncidentSummaries _summaries = new(tracker, store);
+
     /// <summary>The order of lists is descending. Open incidents come before all times, the most severe first.</summary>
     public static (long Rank, string Id) PositionOf(IncidentView incident) => (
         incident.End?.ToUnixTimeMilliseconds() ?? ((4L - ProblemGrouping.Order(incident.Severity)) << 50) + incident.Start.ToUnixTimeMilliseconds(),
@@ -33,15 +35,12 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
             return null;
         }
 
-        var group = Incident.GroupOf(alerts);
-        var order = group.All.Select(Incident.KeyOf).Index().ToDictionary(each => each.Item, each => each.Index);
-        group = FiringFirst(group, alerts) with
-        {
-            EarlierNodes = group.Cause.Info.About == ProblemObject.Log ? incident.Nodes : [],
-        };
+        var whole = Incident.GroupOf(alerts);
+        var order = whole.All.Select(Incident.KeyOf).Index().ToDictionary(each => each.Item, each => each.Index);
+        var group = _summaries.Of(incident, whole, alerts);
         var isRestricted = IsRestricted(incident, rights);
         var end = incident.End();
-        var isCauseOver = alerts.TrueForAll(alert => alert.ResolvedAt is not null || alert.Problem.Kind != group.Cause.Kind);
+        var isOver = alerts.TrueForAll(alert => alert.ResolvedAt is not null);
         var peak = isRestricted || !rights.SeesProblem(group.Cause.Kind, null) ? 0 : incident.Peaks.FirstOrDefault(each => each.Group == group.Key)?.Count ?? 0;
 
         // A note can name any object of the incident.
@@ -56,12 +55,13 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
             group.Severity,
             alerts.Min(alert => alert.Problem.Since),
             end,
-            ViewOf(group, Math.Max(peak, group.Members.Count), isCauseOver),
+            ViewOf(group, Math.Max(peak, group.Members.Count), isOver),
             NamesCause(group),
             alerts.Count,
             alerts.Count(alert => alert.ResolvedAt is null))
         {
-            Region = group.Cause.Region ?? regions.First.Id,
+            Region = whole.Cause.Region ?? regions.First.Id,
+            MostAtOnce = group.MostAtOnce,
             AcknowledgedBy = acknowledgement?.By,
             AcknowledgedAt = acknowledgement?.At,
             EpisodeCount = episodes.Count,
@@ -87,13 +87,6 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
             .Min(alert => (int?)ProblemGrouping.Order(alert.Problem.Severity));
         return (episodes.Count == 1 || acknowledgement.At >= episodes[^1].Start)
             && !firing.Exists(alert => ProblemGrouping.Order(alert.Problem.Severity) < worst);
-    }
-
-    /// <summary>The first member names the incident, so it must not be an object that has recovered while another has not.</summary>
-    private static ProblemGroup FiringFirst(ProblemGroup group, List<AlertView> alerts)
-    {
-        var firing = alerts.Where(alert => alert.ResolvedAt is null).Select(alert => Incident.KeyOf(alert.Problem)).ToHashSet();
-        return group with { Members = [.. group.Members.OrderBy(problem => !firing.Contains(Incident.KeyOf(problem)))] };
     }
 
     private static bool IsRestricted(Incident incident, Rights rights) => incident.Views().Any(alert => !rights.Sees(alert.Problem));

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Notifications;
@@ -48,7 +49,7 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
     private string State => this switch
     {
         { IsPartial: true } => $"partly-{Alerts[0].State}",
-        { IsRaised: true } => $"raised-{Alerts[0].Problem.Severity}",
+        { IsRaised: true } => $"raised-{AlertGrades.LabelOf(Alerts[0].Problem)}",
         _ => Alerts[0].State,
     };
 

@@ -29,12 +29,6 @@ internal static partial class AlertOutcome
         ? alert.Problem with { Value = peak.Value, Detail = peak.Detail, Message = peak.Message }
         : alert.Problem;
 
-    /// <summary>Whether a problem has become more severe, has begun to lose records, or is critical for another cause.</summary>
-    public static bool HasWorsened(HealthProblem before, HealthProblem now) =>
-        ProblemGrouping.Order(now.Severity) < ProblemGrouping.Order(before.Severity)
-        || (now is { Cause: SystemCauses.RecordsLost } or { Cause: not null, Severity: ProblemSeverities.Critical }
-            && now.Cause != before.Cause);
-
     /// <returns>Null if the problem has no value.</returns>
     public static AlertPeak? Measure(HealthProblem problem, DateTimeOffset now) =>
         problem.Value is { } value ? new(now, value, problem.Detail, problem.Message) : null;

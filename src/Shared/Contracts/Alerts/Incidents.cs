@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -30,7 +32,9 @@ public static class IncidentStates
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>: the worst of its alerts, including resolved ones.</param>
 /// <param name="Start">When its first problem began.</param>
 /// <param name="End">When its last alert was resolved; null while it is open.</param>
-/// <param name="Group">Its problems, including resolved ones, grouped as on the overview.</param>
+/// <param name="Group">
+/// Its problems, grouped as on the overview. While it is open, resolved problems count only as related.
+/// </param>
 /// <param name="IsCauseKnown">Whether the group's first problem names a cause. Otherwise it is only the worst symptom.</param>
 /// <param name="AlertCount">The number of its alerts.</param>
 /// <param name="FiringCount">The number of those that are still firing.</param>
@@ -53,6 +57,12 @@ public sealed record IncidentView(
 
     /// <summary>When the incident was last acknowledged.</summary>
     public DateTimeOffset? AcknowledgedAt { get; init; }
+
+    /// <summary>
+    /// The most of the objects in its summary that had failed at one time. Present only after they have failed in turn.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MostAtOnce { get; init; }
 
     /// <summary>The number of notes that the caller may read.</summary>
     public int NoteCount { get; init; }
@@ -145,6 +155,11 @@ public sealed record IncidentEntry(string Kind, string Relation, string System, 
 
     /// <summary>One of <c>jobs</c>, <c>entries</c>, <c>messages</c>, <c>partitions</c>: what was counted; otherwise null.</summary>
     public string? Unit { get; init; }
+
+    /// <summary>
+    /// The first of the audited request's parts. Only the gateway that has read the audit entry has it.
+    /// </summary>
+    internal string? Part { get; init; }
 }
 
 public static class IncidentEntryKinds

@@ -19,23 +19,30 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
 
     public DateTimeOffset Since => Members.Min(problem => problem.Since);
 
-    /// <summary>Failed nodes that count in <see cref="Nodes"/> although their problems belong to an older incident.</summary>
-    public IReadOnlyList<string> EarlierNodes { get; init; } = [];
+    /// <summary>
+    /// Replaces <see cref="Nodes"/> in an incident, which also has the problems of nodes that have recovered.
+    /// </summary>
+    public IReadOnlyList<string>? KnownNodes { get; init; }
+
+    /// <summary>The most of its nodes, or else of its members, that failed together; null if all did.</summary>
+    public int? MostAtOnce { get; init; }
 
     /// <summary>The failed nodes behind a lost or endangered quorum.</summary>
-    public IReadOnlyList<string> Nodes =>
-        [.. Consequences.Where(each => each.Kind is ProblemKinds.NodeAway or ProblemKinds.MemberMissingVotes)
-            .Select(each => each.Subject).OfType<string>().Union(EarlierNodes).Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Nodes => KnownNodes ??
+    [
+        .. Consequences.Where(ProblemGrouping.IsFailedNode).Select(each => each.Subject).OfType<string>()
+            .Distinct().Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>Summarizes the group in English.</summary>
     public string Message => (Cause.Kind, Members.Count, Nodes.Count) switch
     {
-        (ProblemKinds.NoQuorum, _, > 0) => $"{(Cause.Region is { } region ? $"Region {region}" : "The cluster")} has lost its quorum: {NodesDown}.",
-        (_, _, > 0) => $"{Located(Cause)} Cause: {NodesDown}.",
+        (ProblemKinds.NoQuorum, _, > 0) => $"{(Cause.Region is { } region ? $"Region {region}" : "The cluster")} has lost its quorum: {NodesDown}{InTurn}.",
+        (_, _, > 0) => $"{Located(Cause)} Cause: {NodesDown}{InTurn}.",
         (_, 1, _) => Located(Cause),
         (ProblemKinds.QueueUnattended or ProblemKinds.QueueAbandoned, var count, _) =>
-            Invariant($"{count:N0} queues have messages but no consumer. Largest: '{Cause.Subject}', {Cause.Value:N0}."),
-        var (kind, count, _) => Invariant($"{Located(Cause)} {count - 1:N0} more {(count == 2 ? "object has" : "objects have")} the same problem ({kind})."),
+            Invariant($"{count:N0} queues have messages but no consumer{InTurn}. Largest: '{Cause.Subject}', {Cause.Value:N0}."),
+        var (kind, count, _) => Invariant($"{Located(Cause)} {count - 1:N0} more {(count == 2 ? "object has" : "objects have")} the same problem{InTurn} ({kind})."),
     };
 
     /// <summary>Limits a group of related problems to some of them.</summary>
@@ -51,6 +58,13 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
         [var only] => $"{only} is down",
         { Count: <= NamedNodes } nodes => $"{string.Join(", ", nodes.SkipLast(1))} and {nodes[^1]} are down",
         var nodes => $"{string.Join(", ", nodes.Take(NamedNodes))} and {nodes.Count - NamedNodes} more nodes are down",
+    };
+
+    private string InTurn => MostAtOnce switch
+    {
+        null => "",
+        1 => " in turn",
+        var most => Invariant($" in turn, up to {most} at a time"),
     };
 
     private static string Located(HealthProblem problem) => problem.Region is { } region ? $"{region}: {problem.Message}" : problem.Message;
@@ -140,6 +154,9 @@ internal static class ProblemGrouping
 
     /// <summary>Whether the problem can explain the problems of other objects.</summary>
     public static bool IsRoot(HealthProblem problem) => problem.Info.CauseRank > 0;
+
+    public static bool IsFailedNode(HealthProblem problem) =>
+        problem.Kind is ProblemKinds.NodeAway or ProblemKinds.MemberMissingVotes;
 
     /// <summary>Whether the problem is a failed voter, or the risk that results from it.</summary>
     public static bool EndangersQuorum(HealthProblem problem) =>

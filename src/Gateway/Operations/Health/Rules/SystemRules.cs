@@ -22,9 +22,6 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     /// <summary>Returns this gateway's name, which is created on first use.</summary>
     public Func<string> Gateway { get; init; } = () => "";
 
-    /// <inheritdoc cref="AppliedActions"/>
-    public IReadOnlyList<AppliedAction> Applied { get; init; } = [];
-
     public IEnumerable<TRow> Rows<TRow>() =>
         Systems.SelectMany(system => system.Rows[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();
 
@@ -72,20 +69,10 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
                 new(AlertEndings.Cleared, $"Another gateway could read {target.System}."),
             (_, null) when target is { Row: not null, Facet: SystemFacets.Lag or SystemFacets.Queues } =>
                 new(AlertEndings.Removed, $"{target.System} no longer listed '{target.Name}'."),
-            (_, SystemLag { Behind: 0, Members: > 0 }) when WasAcknowledged(target) =>
-                new(AlertEndings.Skipped, "The group had no backlog any more, after an operator had acknowledged its entries."),
             (_, { } row) => AlertFigures.EndingOf(row),
             _ => null,
         };
     }
-
-    /// <summary>
-    /// Claiming entries makes a consumer look connected, so its presence does not show that it has processed them.
-    /// </summary>
-    private bool WasAcknowledged(ProblemTarget group) => Applied.Any(action =>
-        action.Action is { About: ActionObject.PendingEntries, IsDestructive: true } && action.System == group.System
-        && group.Source is { } stream && (action.Target == stream || action.Target == EscapedNames.Escape(stream))
-        && action.Group == group.Name && Now - action.At < TimeSpan.FromMinutes(1));
 
     private SystemPicture? SystemOf(ProblemTarget target) => Systems.FirstOrDefault(system => system.View.Name == target.System);
 
@@ -120,7 +107,6 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
             StartedAt = isNew ? _startedAt : null,
             ChangedAt = _restarts.OfSystems(pictures, now),
             ReadByOthers = reach.ReadByOthers,
-            Applied = systems.Applied.Recent,
             Gateway = () => gateway.Value,
         };
     }

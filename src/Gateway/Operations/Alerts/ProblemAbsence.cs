@@ -1,0 +1,56 @@
+using Quorate.Gateway.Health;
+
+namespace Quorate.Gateway.Alerts;
+
+/// <summary>The time for which this gateway has not found the problem of an alert.</summary>
+/// <param name="Ending">What the facts showed in the first round.</param>
+/// <param name="IsDrained">Whether the object is a reader that had no backlog in that round.</param>
+internal readonly record struct ProblemAbsence(int Rounds, DateTimeOffset Since, AlertEnding Ending, bool IsDrained)
+{
+    /// <summary>An older action does not explain why a backlog is gone.</summary>
+    private static readonly TimeSpan SkipWindow = TimeSpan.FromMinutes(1);
+
+    public static ProblemAbsence Begin(AlertView alert, HealthEvaluation evaluation, DateTimeOffset now)
+    {
+        var isDrained = evaluation.EvidenceOf(alert)?.Figures.Any(figure => figure is { Name: "behind", Value: 0 });
+        return new(1, now, evaluation.EndingOf(alert), isDrained == true);
+    }
+
+    /// <summary>
+    /// Corrects the ending by what the gateways share, because one gateway does not observe every change of a rule or
+    /// every action. It is called when the alert is resolved, so that replication has had some seconds.
+    /// </summary>
+    /// <param name="condition">The rule's present <see cref="AlertRecord.Condition"/>.</param>
+    /// <param name="repairs">The repairs of the alert, at all gateways.</param>
+    public AlertEnding EndingOf(AlertRecord alert, string? condition, IEnumerable<IncidentEntry> repairs)
+    {
+        if (Ending.Code != AlertEndings.Cleared)
+        {
+            return Ending;
+        }
+
+        if (alert.Condition is not null && condition is not null && alert.Condition != condition)
+        {
+            var rule = alert.View.Rule;
+            return new(AlertEndings.RuleChanged, $"The rule {rule} was changed. Its condition may still hold.");
+        }
+
+        // A connected consumer does not show that it has processed the backlog. Claiming entries even creates one.
+        var from = Since - SkipWindow;
+        var skip = repairs.Where(repair => repair.Event.At > from).Select(SkipOf).OfType<string>().LastOrDefault();
+        if (IsDrained && skip is not null)
+        {
+            return new(AlertEndings.Skipped, $"The group had no backlog any more, after an operator had {skip}.");
+        }
+
+        return Ending;
+    }
+
+    private static string? SkipOf(IncidentEntry repair) =>
+        ActionInfo.Of(AuditedAction.Of(repair.Event)?.Target.SystemAction) switch
+        {
+            { About: ActionObject.PendingEntries, IsDestructive: true } => "acknowledged its entries",
+            { About: ActionObject.ConsumerGroup, IsDestructive: true } => "changed its offsets",
+            _ => null,
+        };
+}

@@ -1,0 +1,176 @@
+using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Notifications;
+using static Quorate.Gateway.Rounds.ChannelDeliveries;
+
+namespace Quorate.Gateway.Rounds;
+
+/// <summary>Groups the messages that are due at one channel into notifications.</summary>
+internal sealed class ChannelPlan(
+    AlertChannel channel, ChannelDeliveries deliveries, IReadOnlyList<AlertCluster> clusters,
+    HashSet<HealthProblem> silenced, IncidentIndex incidents, IncidentRecords records)
+{
+    private static readonly string Returned = FormattableString.Invariant(
+        $"The problem is back, and may come and go. Its end is reported after {QuietMinutes} quiet minutes.");
+
+    private IReadOnlyList<ProblemGroup>? _visible;
+
+    private static int QuietMinutes => IncidentScope.ReopenWindow.Minutes;
+
+    public IEnumerable<QueuedNotification> NotificationsOf(IEnumerable<Candidate> alerts)
+    {
+        var due = alerts.Where(alert => alert.Alert.IsOwn).Select(DueOf).OfType<DueAlert>();
+
+        // A pager never combines incidents.
+        return due.GroupBy(each => (each.Next, each.IsRepeat, channel.FollowsIncidents ? each.View.IncidentId : null))
+            .SelectMany(alike => Combine([.. alike]));
+    }
+
+    private static IEnumerable<ProblemGroup> ResolvedParts(IEnumerable<DueAlert> due) =>
+        due.GroupBy(each => each.View.IncidentId)
+            .Select(incident => ProblemGrouping.OfIncident(incident.Select(each => each.View.Problem)));
+
+    /// <param name="alike">The alerts that can share a notification.</param>
+    private IEnumerable<QueuedNotification> Combine(List<DueAlert> alike)
+    {
+        var parts = alike[0].View.State == AlertStates.Resolved ? ResolvedParts(alike) : FiringParts(alike);
+        var byProblem =
+            alike.ToLookup<DueAlert, HealthProblem>(due => due.View.Problem, ReferenceEqualityComparer.Instance);
+        foreach (var group in ProblemGrouping.Combine(parts))
+        {
+            var reported = group.All.SelectMany(problem => byProblem[problem]).ToList();
+            if (reported.Count > 0)
+            {
+                var notification = new QueuedNotification(channel, group, reported);
+                yield return channel.FollowsIncidents ? WithPagerKeys(notification) : notification;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Problems without an alert count towards a notification. Unrelated alerts that were sent earlier do not.
+    /// </summary>
+    private IEnumerable<ProblemGroup> FiringParts(IEnumerable<DueAlert> due)
+    {
+        var problems =
+            new HashSet<HealthProblem>(due.Select(each => each.View.Problem), ReferenceEqualityComparer.Instance);
+        return clusters.Where(cluster => !cluster.IsCauseAlerted || cluster.Group.All.Any(problems.Contains))
+            .Select(cluster => cluster.Group.Only(problem => problems.Contains(problem) || IsVisible(problem)))
+            .OfType<ProblemGroup>();
+    }
+
+    private bool IsVisible(HealthProblem problem) => channel.Includes(problem) && !silenced.Contains(problem);
+
+    /// <returns>Null if no message is due.</returns>
+    private DueAlert? DueOf(Candidate alert)
+    {
+        var state = deliveries.StateOf(alert);
+        if (NextMessage.Of(alert.View, state) is not { } next)
+        {
+            return null;
+        }
+
+        var incident = incidents.Of(alert.View);
+        var view = alert.View with { Evidence = alert.Alert.Evidence ?? incident?.EvidenceOf(alert.View) };
+        var due = new DueAlert(alert.Region.Ledger, view, state.Told, next.State)
+        {
+            IsEscalation = next.IsEscalation,
+            Sent = state.Sent ?? [],
+            EpisodeCount = incident?.Episodes().Count ?? 1,
+        };
+        if (next.State == AlertRecord.Acknowledged)
+        {
+            return due with { View = view with { AcknowledgedBy = deliveries.AcknowledgerOf(alert) } };
+        }
+
+        if (next.State == AlertStates.Firing)
+        {
+            var hasReturned = channel.IsForPeople && incident?.FirstEndBefore(view) is not null;
+            return hasReturned ? due with { Caveats = [Returned] } : due;
+        }
+
+        return due with
+        {
+            View = AlertOutcome.Of(channel.View.ErrorTexts == false ? view : records.ForChannels(incident, view)),
+            Repairs = [.. incident?.RepairsOf([view]).Select(IncidentRecords.WithoutAccount) ?? []],
+            Caveats = [.. CaveatsOf(alert)],
+        };
+    }
+
+    private IEnumerable<string> CaveatsOf(Candidate alert)
+    {
+        var view = alert.View;
+        var remaining = alert.Region.Silences.Active()
+            .Where(each => each.IncidentId is null && AlertSilences.Matches(each, view));
+        if (remaining.MaxBy(each => each.Until) is { } silence)
+        {
+            yield return $"The rule {view.Rule} stays silenced until {GroupedNotification.Time(silence.Until)}.";
+        }
+
+        var sameIncident = deliveries.RemainingWith(alert)
+            .Where(each => !(each.Alert.Fires && each.Alert.IsEnding && each.Alert.IsOwn));
+        _visible ??= ProblemGrouping.Combine(clusters.Where(cluster => !cluster.Alerts.Any(each => each.IsEnding))
+            .Select(cluster => cluster.Group.Only(IsVisible)).OfType<ProblemGroup>());
+        var rest = _visible.FirstOrDefault(group => group.Key == ProblemGrouping.KeyOf(view.Problem))?.Message
+            ?? sameIncident.FirstOrDefault(each =>
+                each is { Alert.Fires: true, View.SilencedUntil: null })?.View.Problem.Message;
+        if (rest is not null)
+        {
+            yield return $"Still firing: {rest}";
+        }
+        else if (sameIncident.Any(each => each.Alert.Fires))
+        {
+            yield return "The other alerts of the incident are silenced.";
+        }
+        else if (sameIncident.FirstOrDefault() is { } held)
+        {
+            yield return $"This may return: {AlertOutcome.Of(held.View).Problem.Message}";
+        }
+    }
+
+    private QueuedNotification WithPagerKeys(QueuedNotification notification)
+    {
+        var due = notification.Alerts;
+        var first = due[0];
+        var order = due.Min(each => OrderOf(each.View));
+        var open = deliveries.OpenIn(first.View.IncidentId)
+            .ExceptBy(due.Select(each => each.View.Id), each => each.View.Id).ToList();
+        if (first.Next != AlertStates.Firing)
+        {
+            var staysOpen = open.Exists(each => each.Alert.Fires || deliveries.IsHeld(each));
+            return notification with
+            {
+                FormerIds = FormerKeysOf(due, order),
+                IsQuiet = first.Next == AlertStates.Resolved && staysOpen,
+            };
+        }
+
+        // PagerDuty stays silent about a trigger for a key that was acknowledged there, which Quorate cannot see.
+        var key = $"{first.View.IncidentId}-{first.View.Id}";
+        if (due.FirstOrDefault(each => each.IsEscalation) is { } escalated)
+        {
+            return notification with { Key = $"{key}-{AlertGrades.LabelOf(escalated.View.Problem)}" };
+        }
+
+        var isWorse = open.Count > 0 && open.TrueForAll(each => OrderOf(each.View) > order);
+        return isWorse ? notification with { Key = key } : notification;
+    }
+
+    /// <summary>The further keys that an acknowledgement or a resolution applies to.</summary>
+    /// <param name="order">
+    /// The worst severity of the alerts. An acknowledgement omits the keys of more severe ones.
+    /// </param>
+    private List<string> FormerKeysOf(IReadOnlyList<DueAlert> due, int order)
+    {
+        var first = due[0];
+
+        // A problem can return into another incident before the channel has received its end.
+        // The earlier key ends with it.
+        var inherited = incidents.WithSameProblems(first.View)
+            .Where(other => deliveries.UnresolvedIn(other).Any() && !deliveries.OpenIn(other.Id).Any()).ToList();
+        var keys = inherited.Append(incidents.Of(first.View)).SelectMany(deliveries.UnresolvedIn)
+            .Where(each => first.Next == AlertStates.Resolved || ProblemGrouping.Order(each.Severity) >= order)
+            .Select(each => each.Key).OfType<string>().Concat(inherited.SelectMany(other => other.Ids()));
+        return [.. due.SelectMany(each => incidents.IdsOf(each.View)).Concat(keys).Except([first.View.IncidentId!])];
+    }
+}
