@@ -53,7 +53,8 @@ public sealed class IncidentEvidenceTests : IDisposable
         await redis.SayAsync("XGROUP CREATE orders billing2 0", "XCLAIM orders billing2 gone 0 1-0 FORCE JUSTID");
         ack = ack with { Group = "billing2" };
         preview = await _admin.PreviewSystemActionAsync("shop", SystemActions.AckEntries, "orders", ack);
-        await _admin.ActOnSystemAsync("shop", SystemActions.AckEntries, "orders", ack with { Preview = preview.Id });
+        ack = ack with { Preview = preview.Id };
+        await _admin.ActOnSystemAsync("shop", SystemActions.AckEntries, "orders", ack, "poison");
         await redis.SayAsync("XGROUP DESTROY orders billing", "XGROUP DESTROY orders billing2");
         var removed = await ResolvedAsync(stuck);
         Assert.Equal(AlertEndings.Removed, removed.Alerts[0].Ending!.Code);
