@@ -106,6 +106,38 @@ public sealed class OperatorToolsTests(SignInGateway shared, Chromium browser) :
     }
 
     [BrowserFact]
+    public async Task NewAccounts_showTheirCredential_withTheirName()
+    {
+        await using var tab = await OpenAsync("/access");
+        await CreateAsync("carol", "person");
+        await Expect(tab.TestId("token-issued")).ToContainTextAsync("The invitation link for carol");
+        await Expect(tab.TestId("token-value")).ToContainTextAsync(Routes.Invitations);
+
+        await CreateAsync("deploys", "service");
+        await Expect(tab.TestId("token-issued")).ToContainTextAsync("The token for deploys");
+        using var http = new HttpClient { BaseAddress = shared.Gateway.Address };
+        var service = new QuorateClient(http, await tab.TestId("token-value").InnerTextAsync());
+        Assert.Equal("deploys", (await service.GetIdentityAsync()).Account);
+
+        // In a low window, the panel's buttons are below its first screen.
+        await tab.Page.SetViewportSizeAsync(1280, 500);
+        await tab.Row("account-row", "deploys").ClickAsync();
+        await tab.TestId("account-invite").ClickAsync();
+        await tab.ConfirmAsync();
+        await Expect(tab.TestId("account-panel").GetByTestId("token-value")).ToBeInViewportAsync();
+
+        async Task CreateAsync(string name, string kind)
+        {
+            await tab.TestId("account-add").ClickAsync();
+            await tab.TestId("account-name").FillAsync(name);
+            await tab.Row("account-role", "viewer").CheckAsync();
+            await tab.ChooseAsync("account-kind", kind);
+            await tab.ConfirmAsync();
+            await Expect(tab.TestId("token-value")).ToBeInViewportAsync();
+        }
+    }
+
+    [BrowserFact]
     public async Task CountersAndLimits_areCreatedAndEdited()
     {
         await using var tab = await OpenAsync("/counters");

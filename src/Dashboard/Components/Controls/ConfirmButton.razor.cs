@@ -216,9 +216,17 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
             browser.DropDrafts(drafts);
             Report(result?.Invoke());
             await CloseAsync();
+            await RenderOwnerAsync(OnConfirm);
             await OnDone.InvokeAsync();
         }
     }
+
+    /// <summary>
+    /// The framework renders a component after its event handlers, but not after a plain delegate. <see cref="OnDone"/> does not
+    /// replace this, because it can belong to another component, such as a table.
+    /// </summary>
+    private static Task RenderOwnerAsync(Delegate? handler) =>
+        new EventCallback(handler?.Target as IHandleEvent, () => { }).InvokeAsync();
 
     /// <summary>The result is shown outside the page, because the action often removes the button's row or leaves the page.</summary>
     private void Report(string? result)
