@@ -28,6 +28,10 @@ public partial class SystemKeyPanel
     [Parameter]
     public EventCallback<SystemKey?> OnRead { get; set; }
 
+    /// <summary>Receives the key's new name.</summary>
+    [Parameter]
+    public EventCallback<string> OnRenamed { get; set; }
+
     private SystemView? Writable => Attached?.Kind == "redis" ? Attached : null;
 
     protected override Task OnInitializedAsync() => RendererInfo.IsInteractive ? ReadAsync() : Task.CompletedTask;
