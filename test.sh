@@ -18,8 +18,8 @@ or through sudo with CI=true, and it starts no system service.
 
   --quick     Leave out the whole scenarios, e2e/ and external servers. Installs no servers or tools.
   --slow      Run the other tests marked [Trait("Category", "Slow")]. Then check that the tests executed every client
-              method, CLI command and HTTP operation. That check needs the records of ./test.sh, so this command
-              also runs the fast tests unless ./test.sh has run since the last change of the code.
+              method, CLI command, HTTP operation and console action. That check needs the records of ./test.sh, so this
+              command also runs the fast tests unless ./test.sh has run since the last change of the code.
   --extended  The release check. Build as --analyze does, and run the tests marked [Trait("Category", "Extended")]:
               packaging, images, the oldest SDK, Kubernetes, upgrades, load and the longest scenarios.
   --analyze   Build everything with the analyzers and with warnings as errors, and run ./lint.sh. Runs no test.
@@ -194,7 +194,7 @@ plan_runs() {
       if [ -n "$extended" ]; then first+=("$others"); else second+=("$others"); fi
     elif [[ $name =~ \.(Gateway\.|EndToEnd) ]]; then
       first+=("$name $project $filter")
-    elif [[ $name =~ \.(Node|Client|Core)\. ]]; then
+    elif [[ $name =~ \.(Node|Client|Core|ConsoleActions)\. ]]; then
       second+=("$name $project $filter")
     else
       rest+=("$name $project $filter")
@@ -268,7 +268,7 @@ record_reach() {
   unset QUORATE_TEST_REACH
   [ -z "$area$quick$extended" ] || return 0
   if [ -z "$has_all_servers" ]; then
-    [ -z "$slow" ] || note "Without those packages, this run cannot check that the tests execute every method, command and operation."
+    [ -z "$slow" ] || note "Without those packages, this run cannot check that the tests execute every method, command, operation and action."
     return
   fi
   if [ -n "$slow" ]; then

@@ -32,13 +32,18 @@ public static class DashboardServiceCollectionExtensions
             options.MaximumReceiveMessageSize = console.MaxMessageBytes;
         });
         services.AddAntiforgery();
+        return services.AddGatewayConnections().AddCircuitState();
+    }
 
+    /// <summary>The client and the live feeds of each circuit.</summary>
+    internal static IServiceCollection AddGatewayConnections(this IServiceCollection services)
+    {
         services.AddSingleton<GatewayHttp>();
         services.AddScoped(provider => provider.GetRequiredService<GatewayHttp>().CreateClient(provider, Region(provider)));
         services.AddScoped<Func<ILiveFeed>>(provider => () => OfTab(provider, Region(provider)));
         services.AddScoped<Func<string, ILiveFeed>>(provider => region => OfTab(provider, () => region));
         services.AddScoped(provider => provider.GetRequiredService<Func<ILiveFeed>>()());
-        return services.AddCircuitState();
+        return services;
 
         static TabFeed OfTab(IServiceProvider circuit, Func<string?> region) =>
             new(Feed(circuit, region), circuit.GetRequiredService<BrowserTab>(), circuit.GetRequiredService<TimeProvider>());

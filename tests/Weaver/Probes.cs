@@ -56,7 +56,7 @@ internal static class Probes
     }
 
     /// <summary>Adds a method that passes its arguments to the listener, if there is one.</summary>
-    private static MethodDefinition AddReport(ModuleDefinition module)
+    public static MethodDefinition AddReport(ModuleDefinition module)
     {
         var invoke = typeof(Listener).GetMethod(nameof(Listener.Invoke))!;
         var report = new MethodDefinition("Report", MethodAttributes.Assembly | MethodAttributes.Static, module.TypeSystem.Void);

@@ -14,7 +14,14 @@ foreach (var path in args[1..].Select(name => Path.Combine(args[0], name + ".dll
         continue;
     }
 
-    Probes.AddTo(module);
+    if (module.Assembly.Name.Name == CallSites.Console)
+    {
+        CallSites.AddTo(module);
+    }
+    else
+    {
+        Probes.AddTo(module);
+    }
 
     // The build may have linked this file to the original instead of copying it.
     File.Delete(path);

@@ -1,0 +1,76 @@
+using static Quorate.Contracts.SystemActions;
+
+namespace Quorate.ConsoleActions.Tests;
+
+/// <summary>The jobs are written as BullMQ stores them. <c>Gateway.Tests</c> checks the actions with the real libraries.</summary>
+[Trait("Category", "Slow")]
+public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixture<OneNode>
+{
+    [RedisFact]
+    public Task FailedJobs_AreRetried() => AssertReadyAfterAsync(JobStates.Failed, RetryJobs);
+
+    [RedisFact]
+    public Task DelayedJobs_AreRun() => AssertReadyAfterAsync(JobStates.Delayed, RunJobs);
+
+    [RedisFact]
+    public Task CompletedJobs_AreRunAgain() => AssertReadyAfterAsync(JobStates.Completed, RerunJobs);
+
+    [RedisFact]
+    public async Task FailedJob_IsCorrected()
+    {
+        var redis = await OpenQueueAsync(JobStates.Failed);
+        Click("job-row");
+
+        Act("job-edit-job", ("job-data", "\"corrected\""));
+
+        See("job-arguments", "corrected");
+        Assert.Equal("\"corrected\"", (await redis.SayAsync("HGET bull:mail:1 data")).Trim());
+    }
+
+    [RedisFact]
+    public async Task Queue_IsPaused_AndResumed_AndAJobIsAdded_AndDeleted()
+    {
+        var redis = await OpenQueueAsync(JobStates.Completed);
+        Click("jobs-view-ready");
+
+        Act("act-pause-queue");
+        SeeEnabled("act-resume-queue");
+        Assert.Equal("1", (await redis.SayAsync("HEXISTS bull:mail:meta paused")).Trim());
+
+        Act("act-resume-queue");
+        SeeEnabled("act-pause-queue");
+
+        Act("act-add-job", ("job-data-name", "welcome"));
+        See("job-row", "welcome");
+        Assert.Equal("1", (await redis.SayAsync("LLEN bull:mail:wait")).Trim());
+
+        Check("pick");
+        Act("picked-delete-jobs");
+        SeeNo("job-row");
+        Assert.Equal("0", (await redis.SayAsync("LLEN bull:mail:wait")).Trim());
+    }
+
+    private async Task AssertReadyAfterAsync(string state, string action)
+    {
+        var redis = await OpenQueueAsync(state);
+
+        Act($"jobs-{action}");
+
+        SeeExactly("jobs-ready", "1");
+        Assert.Equal("1", (await redis.SayAsync("LLEN bull:mail:wait")).Trim());
+    }
+
+    /// <summary>Shows a queue that has one job in a state.</summary>
+    private async Task<RedisServer> OpenQueueAsync(string state)
+    {
+        var redis = await StartRedisAsync();
+        await redis.SayAsync(
+            "HSET bull:mail:meta version bullmq:6.0.0", "SET bull:mail:id 1", "HSET bull:mail:1 name send data 1 opts {}",
+            $"ZADD bull:mail:{state} 1 1");
+        await AttachAsync(
+            $"redis://{redis.Address}", RetryJobs, RunJobs, RerunJobs, EditJob, AddJob, DeleteJobs, PauseQueue, ResumeQueue);
+        await OpenAsync($"/queues/jobs?system={Name}&queue=bull:mail&view={state}");
+        See("job-row");
+        return redis;
+    }
+}
