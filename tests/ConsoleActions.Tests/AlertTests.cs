@@ -104,5 +104,6 @@ public sealed class AlertTests(OneNode gateway) : ConsoleTest(gateway), IClassFi
         await OpenAsync("/alerts");
     }
 
-    private async Task<AlertView> AlertAsync() => (await Api.ListAlertsAsync()).Items.Single(alert => alert.Rule == Name);
+    private async Task<AlertView> AlertAsync() =>
+        (await Api.ListAlertsAsync()).Items.Single(alert => alert.Rule == Name);
 }

@@ -14,5 +14,6 @@ public sealed class CallSiteTests
 
     [Fact]
     public void CallThatReads_IsNotListed() =>
-        Assert.DoesNotContain(ActionProbe.CallSites, site => site.EndsWith(" GetAccountAsync", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            ActionProbe.CallSites, site => site.EndsWith(" GetAccountAsync", StringComparison.Ordinal));
 }

@@ -86,7 +86,8 @@ public sealed class ClusterTests(ThreeNodes gateway) : SystemTest(gateway), ICla
         {
             Gateway.Server.UseLongTimeout();
             await Task.WhenAll(nodes.Select(node => Api.ActOnNodeAsync(node, FaultActions.Start)));
-            await Eventually.HoldsAsync(async () => await Api.GetClusterAsync() is { HasQuorum: true, HealthyVoters: 3 });
+            await Eventually.HoldsAsync(
+                async () => await Api.GetClusterAsync() is { HasQuorum: true, HealthyVoters: 3 });
         }
     }
 }

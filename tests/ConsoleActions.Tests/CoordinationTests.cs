@@ -154,7 +154,9 @@ public sealed class CoordinationTests(OneNode gateway) : ConsoleTest(gateway), I
         var bank = await CreateLedgerAccountsAsync();
         await OpenAsync("/meters");
 
-        Act("ledger-meter-create", ("ledger-meter-prefix", Name), ("ledger-meter-account", Name), ("ledger-meter-to", bank));
+        Act(
+            "ledger-meter-create",
+            ("ledger-meter-prefix", Name), ("ledger-meter-account", Name), ("ledger-meter-to", bank));
         See("ledger-meter-row", bank, Name);
         Assert.Equal(Name, (await Api.GetLedgerMeterAsync(Name)).Account);
 

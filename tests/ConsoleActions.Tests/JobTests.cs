@@ -2,7 +2,9 @@ using static Quorate.Contracts.SystemActions;
 
 namespace Quorate.ConsoleActions.Tests;
 
-/// <summary>The jobs are written as BullMQ stores them. <c>Gateway.Tests</c> checks the actions with the real libraries.</summary>
+/// <summary>
+/// The jobs are written as BullMQ stores them. <c>Gateway.Tests</c> checks the actions with the real libraries.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixture<OneNode>
 {
@@ -65,10 +67,12 @@ public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixtu
     {
         var redis = await StartRedisAsync();
         await redis.SayAsync(
-            "HSET bull:mail:meta version bullmq:6.0.0", "SET bull:mail:id 1", "HSET bull:mail:1 name send data 1 opts {}",
+            "HSET bull:mail:meta version bullmq:6.0.0", "SET bull:mail:id 1",
+            "HSET bull:mail:1 name send data 1 opts {}",
             $"ZADD bull:mail:{state} 1 1");
         await AttachAsync(
-            $"redis://{redis.Address}", RetryJobs, RunJobs, RerunJobs, EditJob, AddJob, DeleteJobs, PauseQueue, ResumeQueue);
+            $"redis://{redis.Address}", RetryJobs, RunJobs, RerunJobs, EditJob, AddJob, DeleteJobs, PauseQueue,
+            ResumeQueue);
         await OpenAsync($"/queues/jobs?system={Name}&queue=bull:mail&view={state}");
         See("job-row");
         return redis;

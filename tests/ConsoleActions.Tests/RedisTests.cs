@@ -23,7 +23,8 @@ public sealed class RedisTests(OneNode gateway) : SystemTest(gateway), IClassFix
         Check("system-allow", ReleaseLock);
         Confirm();
         See("system-allowed", "lock");
-        Assert.Contains(ReleaseLock, (await Api.GetSystemConnectionAsync(Name)).ConnectionString, StringComparison.Ordinal);
+        Assert.Contains(
+            ReleaseLock, (await Api.GetSystemConnectionAsync(Name)).ConnectionString, StringComparison.Ordinal);
 
         Act("system-remove");
         SeeAddress("/systems");
@@ -35,7 +36,8 @@ public sealed class RedisTests(OneNode gateway) : SystemTest(gateway), IClassFix
     public async Task Key_IsCreated_Edited_Expired_Renamed_AndDeleted()
     {
         var redis = await StartRedisAsync();
-        await AttachAsync($"redis://{redis.Address}", SystemCapabilities.Keys, CreateKey, EditKey, ExpireKey, RenameKey, DeleteKey);
+        await AttachAsync(
+            $"redis://{redis.Address}", SystemCapabilities.Keys, CreateKey, EditKey, ExpireKey, RenameKey, DeleteKey);
         await OpenAsync($"/systems/keys?system={Name}");
 
         Act("act-create-key", ("act-name", "draft"), ("key-edit-value", "first"));
@@ -93,7 +95,8 @@ public sealed class RedisTests(OneNode gateway) : SystemTest(gateway), IClassFix
 
         Act("act-reset-offsets", ("act-field", "latest"));
         SeeResult("billing");
-        Assert.Contains("pending\n0\nlast-delivered-id\n2-1", await redis.SayAsync("XINFO GROUPS orders"), StringComparison.Ordinal);
+        Assert.Contains("pending\n0\nlast-delivered-id\n2-1", await redis.SayAsync("XINFO GROUPS orders"),
+            StringComparison.Ordinal);
     }
 
     [RedisFact]
@@ -118,7 +121,8 @@ public sealed class RedisTests(OneNode gateway) : SystemTest(gateway), IClassFix
         var primary = await StartRedisAsync();
         var replica = await StartRedisAsync($"replicaof 127.0.0.1 {primary.Port}");
         await Eventually.HoldsAsync(
-            async () => (await replica.SayAsync("INFO replication")).Contains("link_status:up", StringComparison.Ordinal));
+            async () => (await replica.SayAsync("INFO replication"))
+                .Contains("link_status:up", StringComparison.Ordinal));
         var sentinel = await StartRedisAsync($"sentinel monitor shop 127.0.0.1 {primary.Port} 1");
         await sentinel.AwaitReplicaAsync("shop");
         await AttachAsync($"redis://{sentinel.Address}", Failover);

@@ -43,7 +43,8 @@ internal static class CallSites
         }
     }
 
-    private static bool IsWritingCall(Instruction instruction) => ClientMethodOf(instruction) is { } callee && Writes(callee, []);
+    private static bool IsWritingCall(Instruction instruction) =>
+        ClientMethodOf(instruction) is { } callee && Writes(callee, []);
 
     private static MethodDefinition? ClientMethodOf(Instruction instruction)
     {
@@ -56,7 +57,9 @@ internal static class CallSites
         return isInClient ? method.Resolve() : null;
     }
 
-    /// <summary>Whether the method, or any client code that it reaches, names an HTTP method other than GET and HEAD.</summary>
+    /// <summary>
+    /// Whether the method, or any client code that it reaches, names an HTTP method other than GET and HEAD.
+    /// </summary>
     private static bool Writes(MethodDefinition method, HashSet<MethodDefinition> visited)
     {
         var isNew = visited.Add(method);
@@ -113,11 +116,14 @@ internal static class CallSites
         module.Assembly.CustomAttributes.Add(mark);
     }
 
-    /// <summary>A method group, or a call without an object as its result, gets no probe. The guard then lists it.</summary>
+    /// <summary>
+    /// A method group, or a call without an object as its result, gets no probe. The guard then lists it.
+    /// </summary>
     private static void ReportResult(MethodDefinition method, Instruction call, string name, MethodDefinition report)
     {
         var result = ((MethodReference)call.Operand).ReturnType;
-        if (call.OpCode.FlowControl != FlowControl.Call || result.IsValueType || result.MetadataType == MetadataType.Void)
+        if (call.OpCode.FlowControl != FlowControl.Call || result.IsValueType
+            || result.MetadataType == MetadataType.Void)
         {
             return;
         }

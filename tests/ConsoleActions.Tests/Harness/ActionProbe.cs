@@ -5,8 +5,8 @@ using Quorate.Dashboard;
 namespace Quorate.ConsoleActions.Tests.Harness;
 
 /// <summary>
-/// Records the console's actions that succeed in this process. <c>tests/Weaver</c> lists them, and makes them report here.
-/// Only this project's copy of the console has the probes, so a call to a fake gateway never counts.
+/// Records the console's actions that succeed in this process. <c>tests/Weaver</c> lists them, and makes them report
+/// here. Only this project's copy of the console has the probes, so a call to a fake gateway never counts.
 /// </summary>
 internal static class ActionProbe
 {
@@ -34,7 +34,9 @@ internal static class ActionProbe
         }
     }
 
-    /// <summary>A client method reports first. If the console has called it, the call site then reports the same result.</summary>
+    /// <summary>
+    /// A client method reports first. If the console has called it, the call site then reports the same result.
+    /// </summary>
     private static void OnReturn(object? result, MethodBase? method, object? target, object?[] arguments)
     {
         if (result is not Task call)

@@ -86,8 +86,11 @@ internal sealed class ConsoleTab : IAsyncDisposable
     private string Describe()
     {
         const string Parts = "[data-testid$='-error'], .mud-dialog, .mud-snackbar, main";
-        var texts = Query(Parts).Select(part => part.TextContent.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-        var ids = Query("main [data-testid], .mud-dialog [data-testid]").Select(each => each.GetAttribute("data-testid"));
-        return string.Join('\n', [Navigation.Uri, .. texts.Select(words => string.Join(' ', words)), string.Join(' ', ids.Distinct())]);
+        var texts = Query(Parts)
+            .Select(part => part.TextContent.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        var ids = Query("main [data-testid], .mud-dialog [data-testid]")
+            .Select(each => each.GetAttribute("data-testid"));
+        var lines = texts.Select(words => string.Join(' ', words));
+        return string.Join('\n', [Navigation.Uri, .. lines, string.Join(' ', ids.Distinct())]);
     }
 }

@@ -134,13 +134,15 @@ public abstract class ConsoleTest(TestGateway gateway) : IAsyncLifetime
     /// <summary>Waits for a table row that has a cell with exactly this text.</summary>
     protected void SeeCell(string id, string key, string text) => Tab.Until(
         $"for a cell '{text}' in {id} {key}",
-        () => All(id, key).Any(row => row.Closest("tr")?.Children.Any(cell => cell.TextContent.Trim() == text) == true));
+        () => All(id, key)
+            .Any(row => row.Closest("tr")?.Children.Any(cell => cell.TextContent.Trim() == text) == true));
 
     protected void SeeRow(string id, string key) => See(id, key: key);
 
     protected void SeeEnabled(string id) => Use(id, null, _ => { });
 
-    protected void SeeNo(string id, string? key = null) => Tab.Until($"for {id} {key} to go", () => !All(id, key).Any());
+    protected void SeeNo(string id, string? key = null) =>
+        Tab.Until($"for {id} {key} to go", () => !All(id, key).Any());
 
     /// <summary>Waits for the notification with the result of an action.</summary>
     protected void SeeResult(string text) => See("confirm-result", text);

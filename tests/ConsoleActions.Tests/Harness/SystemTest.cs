@@ -24,7 +24,8 @@ public abstract class SystemTest(TestGateway gateway) : ConsoleTest(gateway)
     {
         await Api.PutSystemAsync(Name, $"{url}?allow={string.Join(',', allowed)}");
         await Eventually.HoldsAsync(
-            async () => (await Api.ListSystemsAsync()).Items.Any(system => system.Name == Name && system.ReadAt is not null));
+            async () => (await Api.ListSystemsAsync()).Items
+                .Any(system => system.Name == Name && system.ReadAt is not null));
     }
 
     /// <summary>Starts a server that ends with the test.</summary>

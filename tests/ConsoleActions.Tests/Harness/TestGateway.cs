@@ -15,7 +15,8 @@ public abstract class TestGateway(params string[] settings) : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Server = await ClusterFixture.StartAsync(["--Auth:Mode=Tokens", $"--Cluster:DataDirectory={Folder}", .. settings]);
+        Server = await ClusterFixture.StartAsync(
+            ["--Auth:Mode=Tokens", $"--Cluster:DataDirectory={Folder}", .. settings]);
         _http.BaseAddress = Server.Address;
     }
 

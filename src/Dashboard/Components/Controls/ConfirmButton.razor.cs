@@ -222,8 +222,8 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     }
 
     /// <summary>
-    /// The framework renders a component after its event handlers, but not after a plain delegate. <see cref="OnDone"/> does not
-    /// replace this, because it can belong to another component, such as a table.
+    /// The framework renders a component after its event handlers, but not after a plain delegate. <see cref="OnDone"/>
+    /// does not replace this, because it can belong to another component, such as a table.
     /// </summary>
     private static Task RenderOwnerAsync(Delegate? handler) =>
         new EventCallback(handler?.Target as IHandleEvent, () => { }).InvokeAsync();
