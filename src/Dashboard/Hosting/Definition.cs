@@ -67,6 +67,10 @@ internal static class Definitions
             view.Revision,
             new { Regions = List(view.Regions), Systems = List(view.Systems), Prefixes = List(view.Prefixes) }));
 
+    public static Definition Routing(QuorateClient client, string name, EventRoutingView? shown) => Of(
+        client, name, shown, () => client.GetEventRoutingAsync(),
+        routing => State(routing.Version, new { routing.Rules }));
+
     private static Definition Of<T>(
         QuorateClient client, string name, T? shown, Func<Task<T>> read, Func<T, DefinitionState> describe)
         where T : class?

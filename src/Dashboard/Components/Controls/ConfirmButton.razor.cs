@@ -216,7 +216,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
             browser.DropDrafts(drafts);
             Report(result?.Invoke());
             await CloseAsync();
-            await RenderOwnerAsync(OnConfirm);
+            await RenderOwnerAsync((Delegate?)OnSave ?? OnConfirm);
             await OnDone.InvokeAsync();
         }
     }

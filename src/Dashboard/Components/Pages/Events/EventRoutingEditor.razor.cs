@@ -5,6 +5,7 @@ public partial class EventRoutingEditor
 {
     private List<Draft>? _rules;
     private IReadOnlyList<EventRule> _read = [];
+    private EventRoutingView? _stored;
     private long _version;
     private string? _failure;
 
@@ -18,14 +19,15 @@ public partial class EventRoutingEditor
 
     private async Task ReadAsync() => _failure = await Failures.OfAsync(async () => Take(await Client.GetEventRoutingAsync()), Text);
 
-    private async Task SaveAsync(string? reason)
+    private async Task SaveAsync(QuorateClient client, string? reason)
     {
-        Take(await Client.PutEventRoutingAsync(Rules, _version, reason));
+        Take(await client.PutEventRoutingAsync(Rules, reason: reason));
         StateHasChanged();
     }
 
     private void Take(EventRoutingView routing)
     {
+        _stored = routing;
         (_version, _read) = (routing.Version, routing.Rules);
         _rules = [.. routing.Rules.Select(Draft.Of)];
     }
