@@ -47,6 +47,20 @@ public sealed class KafkaCommitTests(GuardedFixture gateways) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Slow")]
+    public async Task Group_ThatOnceHadClassicMembers_IsWarnedOfTheExpiry()
+    {
+        _stub.Groups["g"] = new(0);
+        var batch = await ConsumeAsync();
+        Assert.Contains("once had members", batch.Warning);
+        await AckAsync(batch);
+        Assert.Contains("once had members", (await ConsumeAsync(waitMs: 0)).Warning);
+
+        _stub.Groups["g"] = new(0, IsNewProtocol: true);
+        Assert.Null((await ConsumeAsync(waitMs: 0)).Warning);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
     public async Task Commit_ThatHasVanishedOrMovedBack_IsReportedUntilTheNextAck()
     {
         await AckAsync(await ConsumeAsync());

@@ -39,7 +39,7 @@ internal sealed partial class StubKafka
     {
         var error = principal.OnTopic(AclOperation.Describe);
         var names = wire.Items(wire.Text) ?? [.. _topics.Keys.Where(_ => error == None)];
-        wire.Put(NoThrottle, 1, 1, "127.0.0.1", Port, NullText, "stub", 1);
+        wire.Put(NoThrottle, 1, 1, "127.0.0.1", Port, NullText, ClusterId, 1);
         wire.PutEach(names, name =>
         {
             var topic = error == None ? _topics.GetValueOrDefault(name) : null;
@@ -139,7 +139,7 @@ internal sealed partial class StubKafka
             {
                 Commits[(group, topic, partition)] = offset;
                 _commitEpochs[(group, topic, partition)] = epoch;
-                Groups.TryAdd(group, new(0));
+                Groups.TryAdd(group, new(0) { IsSimple = true });
             }
         });
     }
@@ -182,7 +182,7 @@ internal sealed partial class StubKafka
             byte[] assignment = group?.Assigned is { } topic ? [.. new object[] { (short)3, 1, topic, 1, 0, -1 }.SelectMany(KafkaWire.BytesOf)] : [];
             wire.Put(
                 principal.OnGroup(name, AclOperation.Describe), name, group is null ? "Dead" : group.Members > 0 ? "Stable" : "Empty",
-                group is null ? "" : "consumer", "range");
+                group is null or { IsSimple: true } ? "" : "consumer", "range");
             wire.PutEach([.. Enumerable.Range(0, group?.Members ?? 0)], member =>
                 wire.Put($"m{member}", "client", "/127.0.0.1", 0, assignment.Length, assignment));
             wire.Put(wire.Version == 0 ? [] : KafkaWire.BytesOf(principal.Operations(Principal.ResourceOf(name))));

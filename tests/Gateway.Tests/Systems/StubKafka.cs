@@ -31,6 +31,8 @@ internal sealed partial class StubKafka : IDisposable
 
     public string Address => $"{_listener.LocalEndpoint}";
 
+    public string ClusterId { get; init; } = "stub";
+
     public ConcurrentDictionary<string, Group> Groups { get; } = new();
 
     public ConcurrentDictionary<(string Group, string Topic, int Partition), long> Commits { get; } = new();
@@ -154,6 +156,9 @@ internal sealed partial class StubKafka : IDisposable
     {
         /// <summary>Kafka 4.3.1 lists a share group, but describes it as dead or missing.</summary>
         public bool IsShare { get; init; }
+
+        /// <summary>Whether a commit has created the group, and no member has ever joined it.</summary>
+        public bool IsSimple { get; init; }
 
         /// <summary>Whether ListGroups omits the group, as when its coordinator fails that request.</summary>
         public bool IsOmitted { get; init; }

@@ -86,7 +86,8 @@ internal abstract class TestKafka : IAsyncDisposable
 
         public override Task CommitAsync(string topic, long offset)
         {
-            (_stub.Commits[(Group, topic, 0)], _stub.Groups[Group]) = (offset, new(0));
+            _stub.Commits[(Group, topic, 0)] = offset;
+            _stub.Groups[Group] = new(0) { IsSimple = true };
             return Task.CompletedTask;
         }
 

@@ -41,8 +41,7 @@ internal interface IRecordLog
 /// <summary>The committed offsets of consumer groups.</summary>
 internal interface IGroupOffsets
 {
-    /// <summary>Whether consumers outside Quorate are members of the group.</summary>
-    Task<bool> HasMembersAsync(string group);
+    Task<GroupMembership> MembershipAsync(string group);
 
     /// <summary>Whether the name belongs to a group that accepts no commits, such as a share group.</summary>
     Task<bool> IsOtherTypeAsync(string group);
@@ -123,4 +122,17 @@ internal sealed record OffsetJump(int Partition, long From, long To)
     public bool IsRewritten { get; init; }
 
     public MissedRecords ToView() => new($"{Partition}:{From}", $"{Partition}:{To}", To > From ? "deleted" : "truncated");
+}
+
+/// <summary>Whether consumers outside Quorate are members of a group.</summary>
+internal enum GroupMembership
+{
+    /// <summary>It has none, or the system does not report them.</summary>
+    None,
+
+    /// <summary>
+    /// They have left, and the group's commits expire by the time since then, however recent they are.
+    /// </summary>
+    Former,
+    Current,
 }

@@ -119,17 +119,24 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
             ByNumber(newest.Starts), ReadWarnings.Join(newest.Skipped.Select(gap => $"{gap.Request}: {gap.Why}")), newest.Since);
     }
 
-    public async Task<bool> HasMembersAsync(string group)
+    public async Task<GroupMembership> MembershipAsync(string group)
     {
         try
         {
             var groups = await CallAsync<Dictionary<string, KafkaGroup>>("DescribeGroups", kafka.IsOld ? new ListGroups() : new DescribeGroups([group]));
-            return groups.GetValueOrDefault(group)?.Members > 0;
+            return groups.GetValueOrDefault(group) switch
+            {
+                { Members: > 0 } => GroupMembership.Current,
+
+                // Groups of the newer protocols, and those that never had members, expire each commit by its own age.
+                { Members: 0, WasJoinedClassically: true } => GroupMembership.Former,
+                _ => GroupMembership.None,
+            };
         }
         catch (SystemFailure)
         {
             // Some Kafka-compatible services cannot describe groups. The coordinator still rejects a commit for a group with members.
-            return false;
+            return GroupMembership.None;
         }
     }
 

@@ -9,6 +9,11 @@ internal static class GroupCommits
     /// <summary>A third of the lowest <c>offsets.retention.minutes</c>.</summary>
     public static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(20);
 
+    public const string FormerMembersWarning =
+        "The group once had members. Kafka deletes its commits when offsets.retention.minutes have passed since the "
+        + "last member left, even while it consumes. Records are then delivered again. "
+        + "Use a group that never had members.";
+
     /// <summary>A leased partition is not renewed, so its commit can have expired once its batch is this old.</summary>
     public static readonly TimeSpan EarliestExpiry = 2 * RenewalInterval;
 

@@ -145,18 +145,22 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
     /// </remarks>
     private async Task<Round> ReadAsync(TopicLayout layout, PartitionLeases leases, int max, int waitMs, CancellationToken cancel)
     {
-        await RequireNoMembersAsync(leases.Group);
+        var membership = await RequireNoMembersAsync(leases.Group);
+        var warning = membership == GroupMembership.Former ? GroupCommits.FormerMembersWarning : null;
         var state = await leases.ReadStateAsync(layout.LogId, cancel);
         int[] free = [.. layout.Partitions.Except(layout.Offline).Except(state.Taken)];
         if (free.Length == 0)
         {
-            return new(layout, [], new([], [], []), state);
+            return new(layout, [], new([], [], []), state) { RenewalWarning = warning };
         }
 
         var committed = await topics.Groups.CommittedAsync(leases.Group, topic, free);
-        var warning = state.NeedsRenewal
-            ? await GroupCommits.RenewAsync(topics.Groups, leases, layout.LogId, committed, _owner)
-            : null;
+        if (state.NeedsRenewal)
+        {
+            var failure = await GroupCommits.RenewAsync(topics.Groups, leases, layout.LogId, committed, _owner);
+            warning = ReadWarnings.Join(warning, failure);
+        }
+
         int[] waiting = [.. free.Except(state.Served)];
         if (waiting.Length > 0 && waiting.Length < free.Length)
         {
@@ -284,12 +288,15 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
         }
     }
 
-    private async Task RequireNoMembersAsync(string group)
+    private async Task<GroupMembership> RequireNoMembersAsync(string group)
     {
-        if (await topics.Groups.HasMembersAsync(group))
+        var membership = await topics.Groups.MembershipAsync(group);
+        if (membership == GroupMembership.Current)
         {
             throw Plan.Refuse($"The group '{group}' has other members, so its offsets were not changed. Stop those consumers, or use another group.");
         }
+
+        return membership;
     }
 
     private sealed record Round(TopicLayout Layout, Dictionary<int, long> Committed, RecordBatch Fetched, GroupState State)

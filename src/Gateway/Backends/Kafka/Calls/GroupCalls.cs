@@ -12,7 +12,11 @@ namespace Quorate.Gateway.Kafka.Calls;
 /// <param name="Topics">The topics that are assigned to its members.</param>
 /// <param name="IsConsumer">False for groups that only coordinate, such as Kafka Connect's workers.</param>
 /// <param name="Permissions">Null or empty if they are unknown.</param>
-internal sealed record KafkaGroup(int? Members, string[] Topics, bool IsConsumer = true, List<AclOperation>? Permissions = null);
+internal sealed record KafkaGroup(int? Members, string[] Topics, bool IsConsumer = true, List<AclOperation>? Permissions = null)
+{
+    /// <summary>Whether members have ever joined it with the classic protocol. False if that is unknown.</summary>
+    public bool WasJoinedClassically { get; init; }
+}
 
 /// <summary>Lists groups of all types, but has the members of classic groups only. It can omit the groups of a failing broker without an error.</summary>
 internal sealed record ListGroups : KafkaCall<Dictionary<string, KafkaGroup>>
@@ -70,7 +74,10 @@ internal sealed record DescribeGroups(IReadOnlyList<string> Groups) : KafkaCall<
         return found.ToDictionary(group => group.GroupId, group => new KafkaGroup(
             group.Error.IsError || group.State == ConsumerGroupState.Dead ? null : group.Members.Count,
             [.. group.Members.SelectMany(member => member.Assignment?.TopicPartitions ?? []).Select(partition => partition.Topic).Distinct()],
-            Permissions: group.AuthorizedOperations));
+            Permissions: group.AuthorizedOperations)
+        {
+            WasJoinedClassically = group is { IsSimpleConsumerGroup: false, GroupType: ConsumerGroupType.Classic },
+        });
 
         static bool IsDescribed(ConsumerGroupDescription group) => group.Error.Code is ErrorCode.NoError or ErrorCode.GroupIdNotFound;
     }
