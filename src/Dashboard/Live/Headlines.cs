@@ -30,10 +30,21 @@ internal static class Headlines
             ? text["Replication.Headline", followers.Count(follower => follower.State == FollowerStates.InSync), followers.Count]
             : null;
 
-    public static string? Regions(IReadOnlyList<LiveStore> regions, Text text) =>
-        regions[0].Regions?.Links.MaxBy(link => link.LagSeconds) is not { } worst ? null
-        : worst.LagSeconds >= 1 ? text["Regions.Headline", worst.To, text.Seconds(worst.LagSeconds), worst.From]
-        : text["Regions.NoLag"];
+    public static string? Regions(IReadOnlyList<LiveStore> regions, Text text)
+    {
+        var links = regions[0].Regions?.Links ?? [];
+        if (links.MaxBy(link => link.LagSeconds) is { LagSeconds: >= 1 } worst)
+        {
+            return text["Regions.Headline", worst.To, text.Lag(worst.TimeLag), worst.From];
+        }
+
+        if (links.FirstOrDefault(link => link.IsAtLeast) is { } unknown)
+        {
+            return text["Regions.LagUnknown", unknown.From, unknown.To];
+        }
+
+        return links.Count == 0 ? null : text["Regions.NoLag"];
+    }
 
     /// <summary>Every region gets every blob.</summary>
     public static string? Blobs(IReadOnlyList<LiveStore> regions, Text text) =>

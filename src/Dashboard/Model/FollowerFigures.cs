@@ -10,10 +10,10 @@ public sealed record FollowerFigures(string Id, IReadOnlyList<Sample> LagOperati
         return [.. ids.Select(id => new FollowerFigures(
             id,
             Line(samples, id, follower => follower.LagOperations),
-            Line(samples, id, follower => follower.LagSeconds)))];
+            Line(samples, id, follower => follower.TimeLag.Measured)))];
     }
 
-    private static List<Sample> Line(IReadOnlyCollection<SyncSample> samples, string id, Func<FollowerSample, double> value) =>
+    private static List<Sample> Line(IReadOnlyCollection<SyncSample> samples, string id, Func<FollowerSample, double?> value) =>
     [
         .. samples.Select(sample => new Sample(
             sample.At, sample.Followers.FirstOrDefault(each => each.Id == id) is { } follower ? value(follower) : null)),

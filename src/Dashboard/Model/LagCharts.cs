@@ -32,7 +32,7 @@ internal sealed class LagCharts(string subject, bool isStream = false) : LiveSer
             var name = subject == Source ? row.Name : row.Reads;
             Set(Reads, name, row.ReadsPerSecond);
             Set(Lag, name, row.Behind);
-            Set(TimeLag, name, row.BehindSeconds);
+            Set(TimeLag, name, row.TimeLag.Measured);
         }
     }
 

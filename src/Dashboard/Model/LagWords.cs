@@ -10,9 +10,6 @@ internal static class LagWords
     public static SystemPosition? Blocking(SystemLag row) =>
         row.Parts.Where(part => part.End > part.Position).MinBy(part => (part.NextAt ?? DateTimeOffset.MaxValue, part.Position - part.End));
 
-    public static string TimeLag(SystemLag row, Text text) =>
-        row.State == SystemStates.Unknown ? Format.Unknown : (row.IsAtLeast ? "> " : "") + text.Seconds(row.BehindSeconds);
-
     /// <summary>The time until all the rows have no lag.</summary>
     public static string Drain(IReadOnlyList<SystemLag> rows, Text text) =>
         rows.Any(row => row is { Behind: > 0, State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow }) ? text["Topic.NotDraining"]

@@ -9,6 +9,9 @@ namespace Quorate.Dashboard.Model;
 public sealed record RegionRow(
     string Id, string? Leader, DateTimeOffset? LeaderSince, long Term, int Voters, int HealthyVoters, double? WritesPerSecond, double? WriteP99Ms, double? BehindSeconds)
 {
+    /// <summary>Whether <see cref="BehindSeconds"/> is only a lower bound.</summary>
+    public bool IsAtLeast { get; init; }
+
     /// <summary>Further voters that may fail before writes stop.</summary>
     public int Survives => Leader is null ? 0 : Math.Max(0, HealthyVoters - (Voters / 2) - 1);
 
@@ -21,7 +24,13 @@ public sealed record RegionRow(
     public static IReadOnlyList<RegionRow> Of(Topology topology, RegionsView? regions, MetricsSample? sample)
     {
         var own = topology.Nodes.FirstOrDefault()?.Region ?? "";
-        return regions is null ? [Own(null)] : [.. regions.Regions.Select(region => region.Id == own ? Own(Behind(own)) : Other(region, Behind(region.Id)))];
+        return regions is null ? [Own(null)] : [.. regions.Regions.Select(RowOf)];
+
+        RegionRow RowOf(RegionView region)
+        {
+            var row = region.Id == own ? Own(Behind(own)) : Other(region, Behind(region.Id));
+            return row with { IsAtLeast = regions.Links.Any(link => link.To == region.Id && link.IsAtLeast) };
+        }
 
         double? Behind(string id) => regions.Links.Where(link => link.To == id).Max(link => (double?)link.LagSeconds);
 

@@ -10,7 +10,8 @@ internal static class RowWords
 
     /// <summary>A lag that cannot be computed is not shown as 0.</summary>
     public static string Behind(SystemLag row, Text text) =>
-        row is { Behind: 0, State: SystemStates.Unknown, Caveats: not null, Lost: null } ? Format.Unknown
+        row is { Behind: 0, Lost: null } and ({ State: SystemStates.Unknown, Caveats: not null } or { IsAtLeast: true })
+        ? Format.Unknown
         : row.Unit == "bytes" ? Format.Bytes(row.Behind)
         : (row.Caveats?.Contains(SystemCaveats.NoCommit) == true ? "≤ " : "") + Format.Number(row.Behind) + Note(row.Lost, null, text);
 

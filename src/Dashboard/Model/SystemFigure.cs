@@ -31,7 +31,9 @@ internal sealed record SystemFigure(string Id, double? Value, Func<double?, stri
         else if (jobs.Count > 0)
         {
             var age = system.ReadAt - jobs.Min(queue => queue.OldestAt);
-            var oldest = age > TimeSpan.Zero ? text["Home.Oldest", text.Duration(age)] : null;
+            var isBound = jobs.Exists(queue => queue is { OldestAt: null, Jobs.Ready: not 0 });
+            var waited = isBound ? text["Lag.MoreThan", text.Duration(age)] : text.Duration(age);
+            var oldest = age > TimeSpan.Zero ? text["Home.Oldest", waited] : null;
             yield return new("waiting", Sum(jobs, queue => queue.Jobs!.Ready), Count, SelectJobs(JobStates.Ready), oldest);
             yield return new("failed", Sum(jobs, queue => queue.Jobs!.Failed), Count, SelectJobs(JobStates.Failed));
         }

@@ -44,6 +44,21 @@ public sealed class Text
     /// <inheritdoc cref="TimeFormat.Seconds"/>
     public string Seconds(double? seconds) => Times.Seconds(seconds);
 
+    /// <summary>A lag in seconds. A lower bound is worded as such, and an unknown lag is never shown as 0.</summary>
+    internal string Lag(Estimate lag)
+    {
+        if (lag.IsUnknown)
+        {
+            return Format.Unknown;
+        }
+
+        return lag.IsAtLeast ? this["Lag.MoreThan", Seconds(lag.Value)] : Seconds(lag.Value);
+    }
+
+    /// <inheritdoc cref="Lag(Estimate)"/>
+    internal string Lag(double? seconds, bool isAtLeast) =>
+        Lag(seconds is { } known ? new(known, isAtLeast) : Estimate.Unknown);
+
     /// <inheritdoc cref="TimeFormat.Milliseconds"/>
     public string Milliseconds(double? value) => Times.Milliseconds(value);
 

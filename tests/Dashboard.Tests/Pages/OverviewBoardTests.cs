@@ -193,6 +193,19 @@ public class OverviewBoardTests : ConsoleContext
         Eventually(page, () => Assert.Empty(All(page, "wallboard-disconnected")));
     }
 
+    [Fact]
+    public void Lag_ThatIsUnknownOrABound_IsNotShownAsMeasured()
+    {
+        var link = Row("us") with { Type = "region", State = SystemStates.Stopped, Detail = "eu", Value = null };
+        var group = Row("billing") with { System = "events", Value = 30, IsAtLeast = true };
+
+        var page = Show(Healthy with { Lag = new(2, 30) { IsAtLeast = true, Rows = [link, group] } });
+
+        var values = page.FindAll("ol.lag .value").Select(value => value.TextContent);
+        Assert.Equal(["lag unknown", $"lag more than {Format.Seconds(30)}"], values);
+        Assert.Equal(2, Find(page, "overview-board").TextContent.Split("more than").Length - 1);
+    }
+
     private static OverviewRow Row(string name) => new(name, name, "leader", SystemView.Own, "eu", SystemStates.Ok, RowSeverities.Healthy, null, 0, null, null);
 
     private ProblemGroupView Group(string kind) => new(

@@ -70,7 +70,7 @@ public sealed class JobRulesTests
         var problem = Assert.Single(Poll(20, _ => Celery with { Ready = 5 }));
 
         Assert.Equal(ProblemKinds.JobsBehind, problem.Kind);
-        Assert.EndsWith("Their number has not decreased for 9 minutes. The number of workers is not available.", problem.Message);
+        Assert.EndsWith("Their number has not decreased for more than 9 minutes. The number of workers is not available.", problem.Message);
         Assert.Empty(Poll(1, _ => Celery with { Ready = 4 }));
     }
 
@@ -124,6 +124,20 @@ public sealed class JobRulesTests
 
         static SystemLag Group(long position) =>
             new("billing", "group", SystemStates.Ok, "orders", "records", 1, [new(0, position, 100, Start.AddMinutes(-4))]) { System = "shop" };
+    }
+
+    [Theory]
+    [InlineData(7L)]
+    [InlineData(null)]
+    public void JobsBehind_IsKept_WhileTheAgeOrTheCountIsUnknown(long? ready)
+    {
+        _open.Add(UnknownRuleTests.Firing(ProblemKinds.JobsBehind, "shop/bull:a/b", Start));
+        Poll(2, poll => Idle with { Ready = 9 - poll }, oldest: TimeSpan.FromHours(3));
+
+        var problems = Poll(2, _ => Idle with { Ready = ready });
+
+        Assert.Contains(problems, problem => problem.Kind == ProblemKinds.JobsBehind);
+        Assert.Empty(Poll(1, _ => Idle));
     }
 
     /// <returns>The problems after the last poll.</returns>

@@ -12,6 +12,6 @@ public sealed class ThresholdWordsTests
     {
         var threshold = Threshold.Parse(expression)!;
 
-        Assert.Equal($"mine: {expected}.", ThresholdWords.Of("mine", threshold, threshold.Series!, value));
+        Assert.Equal($"mine: {expected}.", ThresholdWords.Of("mine", threshold, threshold.Series!, new(value)));
     }
 }

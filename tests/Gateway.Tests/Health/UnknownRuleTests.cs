@@ -109,6 +109,109 @@ public sealed class UnknownRuleTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void LowerBound_DoesNotRestartTheDelay(bool hasPendingAlert)
+    {
+        var judge = new HealthJudge();
+        var first = Assert.Single(Judge(0, Slow(400), []));
+        AlertView[] open = hasPendingAlert ? [Pending(first.Problem)] : [];
+
+        var during = Judge(60, Slow(5) with { IsAtLeast = true }, open);
+        var after = Assert.Single(Judge(120, Slow(520), open));
+
+        // A pending alert without a verdict is deleted.
+        Assert.Equal(open.Length, during.Count(verdict => verdict is { Fires: false, IsUnknown: true }));
+        Assert.Equal((true, Start), (after.Fires, after.Problem.Since));
+
+        IReadOnlyList<Verdict> Judge(int second, SystemLag row, AlertView[] alerts)
+        {
+            var now = Start.AddSeconds(second);
+            return judge.Judge(new(now, new SystemFacts(Bus(now, row))) { Open = alerts }).Verdicts;
+        }
+    }
+
+    [Fact]
+    public void LowerBound_AboveTheThreshold_Fires_AndSaysMoreThan()
+    {
+        var pending = Behind with { State = AlertStates.Pending };
+        var facts = new SystemFacts(Bus(Start, Slow(587) with { IsAtLeast = true }));
+
+        var problem = Assert.Single(new HealthJudge().Judge(new(Start, facts) { Open = [pending] }).View.Items);
+
+        Assert.Equal("'billing' in bus is more than 587 seconds behind 'orders'.", problem.Message);
+    }
+
+    [Fact]
+    public void LowerBound_DoesNotReplaceTheHigherValueOfAnAlert()
+    {
+        var measured = Behind with { Problem = Behind.Problem with { Value = 10_000 } };
+        var facts = new SystemFacts(Bus(Start, Slow(587) with { IsAtLeast = true }));
+
+        var evaluation = new HealthJudge().Judge(new(Start, facts) { Open = [measured] });
+
+        Assert.Equal(measured.Problem, Assert.Single(evaluation.View.Items));
+    }
+
+    [Fact]
+    public void RowThatWasNeverKnown_KeepsItsAlert()
+    {
+        var row = Slow(0) with { State = SystemStates.Unknown, IsAtLeast = true };
+
+        Assert.True(IsKept(Behind, new(Start, new SystemFacts(Bus(Start, row)))));
+    }
+
+    [Theory]
+    [InlineData(-120, true, true)]
+    [InlineData(-120, false, false)]
+    [InlineData(0, true, false)]
+    public void Restart_DelaysAPendingAlert_OnlyUntilThePaceIsKnown(int pendingSince, bool hasPace, bool fires)
+    {
+        var now = Start.AddSeconds(130);
+        var pending = Firing(Behind.Rule, Behind.Problem.Subject, Start.AddSeconds(pendingSince));
+        var row = Slow(500) with { IsAgeUnverified = true, FirstSeenAt = Start, HasPace = hasPace };
+        var facts = new SystemFacts(Bus(now, row))
+        {
+            ChangedAt = new Dictionary<string, DateTimeOffset> { ["bus"] = Start },
+        };
+
+        var evaluation = new HealthJudge().Judge(new(now, facts) { Open = [Pending(pending.Problem)] });
+
+        Assert.Equal(fires, Assert.Single(evaluation.Verdicts).Fires);
+    }
+
+    /// <summary>The group reads at half the pace of its producer. Its timestamp is read in every other poll.</summary>
+    [Fact]
+    public void GroupThatFallsBehind_FiresAfterItsDelay_AcrossARestart()
+    {
+        const int PassedAt = 630, RestartAt = PassedAt + 60;
+        var lag = new LagJudge();
+        var judge = new HealthJudge();
+        AlertView[] open = [];
+        for (var second = 0; second <= PassedAt + 120; second += 30)
+        {
+            if (second == RestartAt)
+            {
+                lag = new();
+                judge = new();
+            }
+
+            var now = Start.AddSeconds(second);
+            DateTimeOffset? written = second % 60 == 30 ? Start.AddSeconds(second / 2) : null;
+            var read = Slow(0) with { State = SystemStates.Ok, Parts = [new(0, second, 2 * second, written)] };
+            var startedAt = Start.AddSeconds(second < RestartAt ? 0 : RestartAt);
+            var facts = new SystemFacts(Bus(now, lag.Judge([read], now)[0]))
+            {
+                ChangedAt = new Dictionary<string, DateTimeOffset> { ["bus"] = startedAt },
+            };
+            var verdicts = judge.Judge(new(now, facts) { Open = open }).Verdicts;
+            open = [.. verdicts.Select(verdict => Pending(verdict.Problem))];
+
+            Assert.Equal(second == PassedAt + 120, verdicts.Any(verdict => verdict.Fires));
+        }
+    }
+
+    [Theory]
     [InlineData(Depth, 3600, false, null, true)]
     [InlineData(Depth, 30, true, null, true)]
     [InlineData(Depth, 30, true, 0.0, false)]
@@ -125,6 +228,16 @@ public sealed class UnknownRuleTests
 
         Assert.Equal(isKept, IsKept(alert, new(Start.AddSeconds(uptime), facts) { Rules = [rule] }));
     }
+
+    private static AlertView Pending(HealthProblem problem) =>
+        Behind with { State = AlertStates.Pending, Problem = problem };
+
+    private static SystemLag Slow(double seconds) =>
+        new("billing", "group", SystemStates.Slow, "orders", "records", 1, [])
+        {
+            System = "bus",
+            BehindSeconds = seconds,
+        };
 
     private static bool IsKept(AlertView alert, HealthFacts facts)
     {

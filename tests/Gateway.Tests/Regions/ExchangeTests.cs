@@ -161,9 +161,13 @@ public sealed class ExchangeTests(RegionsFixture regions) : IDisposable
         await LinkAsync("us", "ap");
         await Client.CutLinkAsync("us", "ap");
         var cut = await LinkAsync("us", "ap");
+        var metrics = (await _http.GetStringAsync(Routes.Metrics)).Split('\n');
         await Client.HealLinkAsync("us", "ap");
 
         Assert.Equal((RegionLinkStates.Cut, true), (cut.State, cut.Cut));
+        Assert.Equal(cut.LagOperations == 0, cut.IsAtLeast);
+        Assert.Contains("sync_link_up{from=\"us\",to=\"ap\"} 0", metrics);
+        Assert.DoesNotContain("sync_link_lag_seconds{from=\"us\",to=\"ap\"} 0", metrics);
         Assert.False((await LinkAsync("us", "ap")).Cut);
     }
 

@@ -51,6 +51,7 @@ public sealed class SyncTests
         await client.CreateCollectionAsync("c", ConflictStrategies.Manual);
         var follower = Routes.Follower("far");
         (await cluster.Api.PutAsync(follower, """{"sequence":0}""")).Ok();
+        var before = await client.GetSyncStatusAsync();
         await client.SetSyncRetentionAsync(new SyncRetentionView(5, 1 << 20));
         for (var i = 0; i < 20; i++)
         {
@@ -58,11 +59,18 @@ public sealed class SyncTests
         }
 
         var refused = (await cluster.Api.GetAsync($"{Routes.SyncLog}?follower=far&after=0")).Problem(HttpStatusCode.Gone, ErrorCodes.SnapshotRequired);
-        var status = Assert.Single((await client.GetSyncStatusAsync()).Followers);
+        var after = await client.GetSyncStatusAsync();
+        var status = Assert.Single(after.Followers);
+        var restarted = cluster.Cluster.Peek(
+            state => new Gateway.Replication.ReplicaAges().Of(state.Sync, "far", 0, after.At));
         var lines = (await cluster.Api.GetAsync($"{Routes.SyncSnapshot}?follower=far")).Ok().Text.TrimEnd().Split('\n').Select(line => JsonElement.Parse(line)).ToList();
 
         Assert.Equal(21, refused["lastSequence"].GetInt32());
         Assert.Equal((FollowerStates.NeedsSnapshot, 21), (status.State, status.LagOperations));
+
+        // The oldest change is no longer retained. Only a gateway that has seen it knows its age.
+        Assert.Equal((false, true), (status.IsAtLeast, restarted.IsAtLeast));
+        Assert.True(status.LagSeconds >= Math.Max(before.Followers[0].LagSeconds, restarted.Value));
         Assert.Equal((21, 21), (lines[0].GetProperty("sequence").GetInt32(), lines[^1].GetProperty("complete").GetInt32()));
         Assert.Equal("CreateCollection", lines[1].GetProperty("operation").GetString());
         Assert.Equal(20, lines.Count(line => line.TryGetProperty("operation", out var kind) && kind.GetString() == "Insert"));

@@ -26,6 +26,8 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
         await system.RowsAsync<SystemMember>(rows => rows is [{ Name: "e1", State: SystemStates.Unreachable }, { State: SystemStates.Ok }, { State: SystemStates.Ok }]);
         etcd.Members[0].Kill();
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.UnderReplicated, InSync: ["e2", "e3"] }]);
+        await system.RowAsync<SystemLag>(
+            "e1", row => row is { State: SystemStates.Unknown, IsAtLeast: true, Parts: [] });
 
         using var connection = new EtcdConnection(ConnectionString.Parse($"etcd://{etcd.Hosts}"));
         var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = (await connection.MembersAsync(default))[2].Member.ID };

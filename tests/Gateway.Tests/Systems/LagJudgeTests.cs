@@ -25,6 +25,34 @@ public sealed class LagJudgeTests
         Assert.True(Watch(1, second => [new(0, second, second), new(1, 5, 9)]) is { State: SystemStates.Stalled, IsAtLeast: true, BehindSeconds: 600 });
 
     [Fact]
+    public void Judge_ABacklogWhoseTimestampIsRarelyRead_KeepsItsAge()
+    {
+        var rows = History(1, second =>
+        {
+            DateTimeOffset? written = second % 60 == 0 ? DateTimeOffset.UnixEpoch.AddSeconds(second - 10_000) : null;
+            return [new(0, second, 10_000 + second, written)];
+        });
+
+        Assert.All(rows, row => Assert.Equal((10_000, false), (row.BehindSeconds, row.IsAtLeast)));
+    }
+
+    [Fact]
+    public void Judge_OnePartitionWithoutATimestamp_MakesTheAgeABound()
+    {
+        var row = Watch(1, _ => [new(0, 0, 9, DateTimeOffset.UnixEpoch.AddSeconds(-100)), new(1, 0, 9)]);
+
+        Assert.Equal((700, true), (row.BehindSeconds, row.IsAtLeast));
+    }
+
+    [Fact]
+    public void Judge_ABacklogThatAwaitsItsProbe_HasAnUnknownAge()
+    {
+        var row = History(1, _ => [new(0, 1, 5000) { Caveat = SystemCaveats.MayBeMarker }])[0];
+
+        Assert.Equal((SystemStates.Unknown, true), (row.State, row.IsAtLeast));
+    }
+
+    [Fact]
     public void Judge_AnOffsetThatMayBeAMarker_IsNoStall_AndHidesNone()
     {
         var marker = new SystemPosition(0, 1, 2) { Caveat = SystemCaveats.MayBeMarker };
@@ -102,6 +130,31 @@ public sealed class LagJudgeTests
             [row with { Members = members, Parts = [new(0, 3, 60, Cursor: cursor)] }], DateTimeOffset.UnixEpoch.AddSeconds(40));
 
         Assert.Equal(state, after[0].State);
+    }
+
+    /// <summary>The consumer works for 20 seconds, and then pauses. The first poll finds it idle.</summary>
+    [Theory]
+    [InlineData(120)]
+    [InlineData(280)]
+    public void Judge_AStreamGroupThatWorksInBursts_IsNeverStuck(int interval)
+    {
+        var judge = new LagJudge();
+        for (var second = 100; second < 1500; second += 5)
+        {
+            var readAt = Math.Min(second, (second / interval * interval) + 20);
+            var position = new SystemPosition(0, readAt, second + 1, At(readAt), $"{readAt}-0, 0 pending");
+            var members = second - readAt < 60 ? 1 : 0;
+            var row = new SystemLag("g", "group", SystemStates.Ok, "t", "records", members, [position])
+            {
+                Pending = 0,
+                ConsumerCount = 1,
+                Consumers = [new("worker", 0, At(readAt))],
+            };
+
+            Assert.Equal(SystemStates.Ok, judge.Judge([row], At(second))[0].State);
+        }
+
+        static DateTimeOffset At(int second) => DateTimeOffset.UnixEpoch.AddSeconds(second);
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -37,6 +39,92 @@ public sealed class ScheduleStoreTests(GuardedFixture gateways)
         }
     }
 
-    private Task SyncAsync(LagJudge judge) =>
-        new ScheduleStore(gateways.Plain.Cluster, TimeProvider.System).SyncAsync(new() { ["events"] = judge }, default);
+    [Theory]
+    [InlineData("first", SystemStates.Ok)]
+    [InlineData(null, SystemStates.Ok)]
+    [InlineData("second", SystemStates.Stopped)]
+    public void Schedule_AppliesUnlessTheServerIsAnother(string? server, string state)
+    {
+        var edited = Trained();
+        var restarted = Restarted(Stored([], edited, 2 * Day));
+
+        Assert.Equal(state, Poll(edited, 60, server));
+        Assert.Equal(state, Poll(restarted, 60, server));
+    }
+
+    [Fact]
+    public void Schedule_OutlastsARestartBeforeEachRun()
+    {
+        var stored = Stored([], Trained(), 2 * Day);
+        for (var run = 3 * Day; run < 10 * Day; run += Day)
+        {
+            var judge = Restarted(stored);
+            for (var hour = run - 2; hour < run + 20; hour++)
+            {
+                Assert.Equal(SystemStates.Ok, Poll(judge, hour));
+                stored = Stored(stored, judge, hour);
+            }
+        }
+    }
+
+    [Fact]
+    public void Schedule_OutlastsAnIncompleteReading()
+    {
+        var judge = Trained();
+        var partial = new Reading(At(2 * Day).AddMinutes(1));
+        partial.GapIf(true, "SCAN", "The first scan has not finished.");
+
+        judge.Judge(partial);
+
+        Assert.Equal(SystemStates.Ok, Poll(judge, 60));
+    }
+
+    [Fact]
+    public void Schedules_AreBounded()
+    {
+        var server = ServerIdentity.Of([.. Enumerable.Range(0, 100).Select(id => $"{id}")]);
+        var longest = new Schedule(TimeSpan.FromDays(1000).Add(new(1)), At(0).AddTicks(1)) { Server = server };
+        var all = Enumerable.Range(0, 2000).ToDictionary(reader => $"{reader:x16}", _ => longest);
+
+        var json = JsonSerializer.SerializeToUtf8Bytes(ScheduleStore.Merge(all, [], At(0)), ContractJson.Options);
+
+        Assert.InRange(json.Length, 50 << 10, 84 << 10);
+    }
+
+    private static DateTimeOffset At(int hour) => DateTimeOffset.UnixEpoch.AddHours(hour);
+
+    /// <summary>Polls a group that commits at each midnight.</summary>
+    private static string Poll(LagJudge judge, int hour, string? server = "first")
+    {
+        var committed = hour / Day * Day;
+        var reading = new Reading(At(hour));
+        reading.ServerIds.AddRange(new[] { server }.OfType<string>());
+        var position = new SystemPosition(0, committed, hour + 1, At(committed));
+        reading.Rows.Add(new SystemLag("nightly", "group", SystemStates.Ok, "t", "records", 0, [position]));
+        return judge.Judge(reading)[0].State;
+    }
+
+    private static LagJudge Trained()
+    {
+        var judge = new LagJudge();
+        for (var hour = 0; hour <= 2 * Day; hour++)
+        {
+            Poll(judge, hour);
+        }
+
+        return judge;
+    }
+
+    private static LagJudge Restarted(Dictionary<string, Schedule> stored) =>
+        new() { Stored = reader => ScheduleStore.Find(stored, "events", reader) };
+
+    private static Dictionary<string, Schedule> Stored(Dictionary<string, Schedule> stored, LagJudge judge, int hour) =>
+        ScheduleStore.Merge(stored, new() { ["events"] = judge }, At(hour));
+
+    private Task SyncAsync(LagJudge judge)
+    {
+        var store = new ScheduleStore(gateways.Plain.Cluster, TimeProvider.System);
+        store.Connect("events", judge);
+        return store.SyncAsync(new() { ["events"] = judge }, default);
+    }
 }

@@ -31,11 +31,13 @@ public partial class RegionGraph(Browser browser)
     }
 
     private string Words(RegionLinkView link) => Text[
-        "Link.Words", link.From, link.To, Text.Word("Link", link.State), Format.Number(link.LagOperations), Text.Seconds(link.LagSeconds)];
+        link.TimeLag.IsUnknown ? "Link.WordsUnknown" : "Link.Words",
+        link.From, link.To, Text.Word("Link", link.State), Format.Number(link.LagOperations), Text.Lag(link.TimeLag)];
 
     private string Label(RegionLinkView link) =>
-        link is { State: RegionLinkStates.Up, LagOperations: 0 } ? Text.Word("Link", link.State)
-        : Text["Link.Label", Text.Word("Link", link.State), Format.Number(link.LagOperations), Text.Seconds(link.LagSeconds)];
+        link is { LagOperations: 0 } and ({ State: RegionLinkStates.Up } or { IsAtLeast: true })
+        ? Text.Word("Link", link.State)
+        : Text["Link.Label", Text.Word("Link", link.State), Format.Number(link.LagOperations), Text.Lag(link.TimeLag)];
 
     private string ShortId(RegionView region) => GraphLabels.Fit(
         region.Id, RegionDrawing.CardWidth - (region.IsCoordinator ? 52 + GraphLabels.WidthOf(Text["Region.Coordinator"]) : 28), letterWidth: 7.8);

@@ -11,6 +11,12 @@ internal sealed class Reading(DateTimeOffset at)
 
     public HashSet<SystemGap> Gaps { get; } = [];
 
+    /// <summary>
+    /// Identifies the system, most stable id first. Readings with no id in common are of different systems. Empty if
+    /// the system cannot be identified.
+    /// </summary>
+    public List<string> ServerIds { get; } = [];
+
     /// <summary>Marks a row that could not be read again. It keeps its last known values.</summary>
     public static TRow AsUnknown<TRow>(TRow row)
         where TRow : SystemRow => row.State == SystemStates.Unknown ? row : (TRow)((SystemRow)row with { State = SystemStates.Unknown, LastState = row.State });

@@ -23,6 +23,9 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         var leader = members.Where(each => each.Status?.Leader == each.Member.ID).MaxBy(each => each.Status!.RaftTerm);
         var alarms = members.SelectMany(each => each.Status?.Errors ?? []).Select(alarm => alarm.Trim()).Distinct().ToList();
 
+        var clusterIds = members.Select(each => each.Status?.Header?.ClusterId).OfType<ulong>();
+        reading.ServerIds.AddRange(clusterIds.Take(1).Select(id => $"{id:x}"));
+
         // One member without space makes the whole cluster reject writes.
         var isFull = alarms.Exists(alarm => alarm.Contains("NOSPACE"));
         foreach (var each in members)
@@ -42,6 +45,11 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             {
                 reading.Rows.Add(
                     new SystemLag(name, role, SystemStates.Ok, "log", "records", 1, [new(0, (long)status.RaftAppliedIndex, (long)ahead.RaftIndex)]));
+            }
+            else if (each != leader && !each.IsStatusDenied)
+            {
+                // Without a row, an alert on the member's lag would end.
+                reading.Rows.Add(new SystemLag(name, role, SystemStates.Unknown, "log", "records", null, []));
             }
         }
 

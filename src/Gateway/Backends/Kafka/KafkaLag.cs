@@ -21,7 +21,14 @@ internal static class KafkaLag
         var current = row with { Parts = [.. parts] };
         var hasCaughtUp = row.Behind > 0 && current is { Behind: 0, Lost: null, State: not SystemStates.Unknown };
         return hasCaughtUp
-            ? current with { State = SystemStates.Ok, Severity = RowSeverities.Of(SystemStates.Ok), BehindSeconds = 0, CaughtUpInSeconds = null }
+            ? current with
+            {
+                State = SystemStates.Ok,
+                Severity = RowSeverities.Of(SystemStates.Ok),
+                BehindSeconds = 0,
+                IsAtLeast = false,
+                CaughtUpInSeconds = null,
+            }
             : current;
 
         static SystemPosition At(SystemPosition part, long commit) =>

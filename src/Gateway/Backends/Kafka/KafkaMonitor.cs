@@ -8,10 +8,13 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
 {
     private const int TopicsPerReading = 2500;
     private const int NamedGroups = 3;
+    private const int MaxIdRequests = 3;
 
     private readonly OffsetRates _writes = new();
     private readonly OffsetRates _reads = new();
     private string _lastTopic = "";
+    private string? _clusterId;
+    private int _idRequests;
 
     /// <summary>The lag rows of the last poll, by topic.</summary>
     public ILookup<string, SystemLag> Readers { get; private set; } = Array.Empty<SystemLag>().ToLookup(row => row.Reads);
@@ -20,6 +23,7 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
     {
         var cluster = await topics.MetadataAsync(null);
         var all = cluster.Topics.ToDictionary(topic => topic.Topic);
+        await IdentifyAsync(reading, cluster);
         var leaders = await replicas.ReadAsync(reading, cluster);
         await groups.ReadAsync(reading, cluster.Topics);
 
@@ -45,6 +49,21 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
         reading.GapIf(
             reading.Gaps.Any(gap => gap.Request == SystemFacets.Lag) && queues.Exists(queue => queue.Depth > queue.Backlog),
             SystemFacets.Queues, "Backlogs may be larger, because the lag of some groups is unknown.");
+    }
+
+    /// <summary>No row depends on the id, so a failure is no gap.</summary>
+    private async Task IdentifyAsync(Reading reading, Metadata cluster)
+    {
+        if (_clusterId is null && _idRequests < MaxIdRequests)
+        {
+            _idRequests++;
+            _clusterId = await new Reading(reading.At).OrGapAsync(topics.ClusterIdAsync(cluster));
+        }
+
+        if (_clusterId is not null)
+        {
+            reading.ServerIds.Add(_clusterId);
+        }
     }
 
     /// <summary>Empty unless all partitions were read.</summary>

@@ -37,6 +37,19 @@ internal sealed class KafkaTopics(KafkaClient kafka)
     /// <param name="topic">Null for all topics.</param>
     public Task<Metadata> MetadataAsync(string? topic) => kafka.AskAsync("Metadata", new GetMetadata(topic));
 
+    /// <summary>Asks the broker that has just responded. A bootstrap connection has no broker id.</summary>
+    /// <returns>Null if the cluster has no id.</returns>
+    public async Task<string?> ClusterIdAsync(Metadata cluster)
+    {
+        if (kafka.IsOld || cluster.Brokers is [])
+        {
+            return null;
+        }
+
+        var broker = cluster.OriginatingBrokerId >= 0 ? cluster.OriginatingBrokerId : cluster.Brokers[0].BrokerId;
+        return await kafka.AskAsync("DescribeCluster", new GetClusterId(broker));
+    }
+
     /// <summary>An old broker would create a topic that is requested by name.</summary>
     public async Task<TopicMetadata?> FindAsync(string topic) => (await MetadataAsync(kafka.IsOld ? null : topic)).Topics.Find(it => it.Topic == topic) switch
     {

@@ -15,6 +15,8 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
     private const int UnmovedPerReading = 256;
     private const int ExpiredPerReading = 16;
     private const int OthersPerReading = 32;
+    private const int BacklogFetches = 3;
+    private const int BacklogsPerFetch = 64;
 
     /// <summary>Compaction removes a probed record without changing the partition's offsets.</summary>
     private static readonly TimeSpan ProbeMaxAge = TimeSpan.FromMinutes(1);
@@ -26,6 +28,9 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
     private Dictionary<(TopicPartition Partition, long Offset), Probe> _probes = [];
     private Dictionary<string, (int Count, long RetryAt)> _denials = [];
     private HashSet<(TopicPartition Partition, long Offset)> _deferred = [];
+    private Dictionary<TopicPartition, long> _previousEnds = [];
+    private Dictionary<(string Group, TopicPartition Partition), long> _backlogTurns = [];
+    private long _turn;
     private string _lastDecisive = "";
     private string _lastUnmoved = "";
     private string _lastOther = "";
@@ -53,6 +58,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
         var due = names.Where(all.ContainsKey).Select(name => all[name]).ToList();
         var existing = all.Values.SelectMany(KafkaTopics.PartitionsOf).ToHashSet();
         _ranges = _ranges.Where(range => existing.Contains(range.Key)).ToDictionary();
+        _previousEnds = _ranges.ToDictionary(range => range.Key, range => range.Value.High);
         _denials = _denials.Where(denial => all.ContainsKey(denial.Key)).ToDictionary();
         _unreadable.IntersectWith(existing);
         _unreadable.UnionWith(due.SelectMany(KafkaTopics.PartitionsOf));
@@ -87,6 +93,56 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
         var others = starts.Concat(Places(polled.SelectMany(group => group.Commits)));
         turn.AddRange(InTurn(others.Where(LacksRecord), OthersPerReading, ref _lastOther));
         (turn, _deferred) = ([.. turn.DistinctBy(slice => slice.Partition)], []);
+        var found = await FetchAsync(reading, turn);
+
+        // Where probes fail, waiting for them would hide every stall.
+        var hasTimedOut = turn.Count > 0 && found.Rest.Count == turn.Count && found.Errors.Count == 0;
+        reading.GapIf(hasTimedOut, "Fetch", Budget.TimedOut);
+        var records = _probes.Where(probe => probe.Value.IsRecord).ToLookup(probe => probe.Key.Partition, probe => probe.Value.Offset);
+        _deferred = hasTimedOut ? [] : [.. unmoved.Where(place => CanProbe(place.Partition, place.Offset)
+            && !found.Errors.ContainsKey(place.Partition) && !records[place.Partition].Any(offset => offset >= place.Offset))];
+        if (!hasTimedOut)
+        {
+            await ProbeBacklogsAsync(reading, groups, found);
+        }
+    }
+
+    /// <summary>
+    /// Only a timestamp shows the age of a backlog that predates the polls, and each commit needs a new one. Groups
+    /// on the same partition need a fetch each, so they take turns.
+    /// </summary>
+    private async Task ProbeBacklogsAsync(Reading reading, IEnumerable<PolledGroup> groups, Fetched earlier)
+    {
+        var readers = groups.SelectMany(group => group.Commits.Keys, (group, partition) => (group.Name, partition));
+        _backlogTurns = _backlogTurns.IntersectBy(readers, each => each.Key).ToDictionary();
+        var backlogs = groups.Where(group => group.Rows is null)
+            .SelectMany(group => group.Commits, (group, it) => (Reader: (group.Name, it.Key), it.Key, it.Value))
+            .Where(each => each.Value < _previousEnds.GetValueOrDefault(each.Key, long.MaxValue))
+            .Where(each => !earlier.Errors.ContainsKey(each.Key))
+            .OrderBy(each => _backlogTurns.GetValueOrDefault(each.Reader)).ToList();
+        for (var fetch = 0; fetch < BacklogFetches; fetch++)
+        {
+            var due = backlogs.Where(each => ProbeAt(each.Key, each.Value) is null && CanProbe(each.Key, each.Value))
+                .DistinctBy(each => each.Key).Take(BacklogsPerFetch).ToList();
+            _turn++;
+            foreach (var each in due)
+            {
+                _backlogTurns[each.Reader] = _turn;
+            }
+
+            var slices = due.ConvertAll(each => new Slice(each.Key, each.Value, _ranges[each.Key].Stable));
+            var found = await FetchAsync(reading, slices);
+            if (due.Count == 0 || found.Rest.Count > 0)
+            {
+                break;
+            }
+        }
+
+        _deferred.RemoveWhere(_probes.ContainsKey);
+    }
+
+    private async Task<Fetched> FetchAsync(Reading reading, List<Slice> turn)
+    {
         var found = await topics.FetchAsync(new(turn, turn.Count, AheadKiB: 1) { FirstOnly = true, OmitsData = true });
         foreach (var slice in turn.Except(found.Rest))
         {
@@ -108,12 +164,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
             }
         }
 
-        // Where probes fail, waiting for them would hide every stall.
-        var hasTimedOut = turn.Count > 0 && found.Rest.Count == turn.Count && found.Errors.Count == 0;
-        reading.GapIf(hasTimedOut, "Fetch", Budget.TimedOut);
-        var records = _probes.Where(probe => probe.Value.IsRecord).ToLookup(probe => probe.Key.Partition, probe => probe.Value.Offset);
-        _deferred = hasTimedOut ? [] : [.. unmoved.Where(place => CanProbe(place.Partition, place.Offset)
-            && !found.Errors.ContainsKey(place.Partition) && !records[place.Partition].Any(offset => offset >= place.Offset))];
+        return found;
     }
 
     private IEnumerable<(TopicPartition Partition, long Offset)> Places(IEnumerable<KeyValuePair<TopicPartition, long>> commits) =>

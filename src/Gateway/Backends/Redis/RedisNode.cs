@@ -96,5 +96,6 @@ internal sealed class RedisNode(string address)
         ? Slots.Any(own => other.Slots.Any(its => own.First <= its.Last && its.First <= own.Last))
         : (Watched is not null && Watched == other.Watched) || Streams().Intersect(other.Streams()).Any();
 
-    private IEnumerable<string?> Streams() => new[] { this["master_replid"], this["master_replid2"] }.Where(id => id?.Trim('0').Length > 0);
+    /// <summary>The current and the previous replication id.</summary>
+    public IEnumerable<string?> Streams() => new[] { this["master_replid"], this["master_replid2"] }.Where(id => id?.Trim('0').Length > 0);
 }

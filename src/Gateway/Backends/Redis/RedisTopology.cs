@@ -90,6 +90,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
 
         var led = Primaries.Select(GroupOf).ToHashSet();
         servers.ForEach(server => server.Rejection = server.Writes.Evaluate(hasPrimary: led.Contains(GroupOf(server))));
+        Identify(reading);
         reading.Rows.AddRange(servers.Select(MemberOf));
         reading.Rows.AddRange(servers.Where(server => server.Role is "primary" or "replica").GroupBy(GroupOf).SelectMany(RowsOf));
         reading.Rows.AddRange(
@@ -134,6 +135,18 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         var found => found,
     };
 
+    /// <summary>
+    /// Redis has no permanent id. The address outlasts a restart, and a replication id a new address.
+    /// </summary>
+    private void Identify(Reading reading)
+    {
+        var ids = Primaries.SelectMany(server => server.Streams()).Order(StringComparer.Ordinal).ToList();
+        if (ids.Count > 0)
+        {
+            reading.ServerIds.AddRange(ids.Prepend(address.Hosts[0]).Select(id => $"{id}/{address.Path ?? "0"}"));
+        }
+    }
+
     private static bool IsInSync(RedisNode replica) => replica.IsLinked || replica.ReportedOffset is not null;
 
     private static bool IsNetworkFailure(SystemGap gap) => gap.Why == Budget.TimedOut || gap.Why.StartsWith(Budget.Unreachable, StringComparison.Ordinal);
@@ -151,8 +164,14 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         foreach (var replica in group.Where(server => server.Role == "replica"))
         {
             var position = replica.ReportedOffset ?? replica.Number("slave_repl_offset") ?? 0;
-            yield return new SystemLag(replica.Address, "replica", SystemStates.Ok, group.Key!, "bytes", IsInSync(replica) ? 1 : 0,
-                [new(0, position, primary?.Number("master_repl_offset") ?? position)]);
+            var row = new SystemLag(
+                replica.Address, "replica", SystemStates.Unknown, group.Key!, "bytes", IsInSync(replica) ? 1 : 0, []);
+            if (primary?.Number("master_repl_offset") is { } end)
+            {
+                row = row with { State = SystemStates.Ok, Parts = [new(0, position, end)] };
+            }
+
+            yield return row;
         }
     }
 

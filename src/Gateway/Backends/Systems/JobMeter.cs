@@ -12,7 +12,9 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
     [
         Metric(MetricCatalog.Jobs, "Jobs in a job library's queue, by state.", [.. Labels, "state"], queue =>
             MetricCatalog.StatesOfJobs.SelectMany(state => queue.Measure(queue.Jobs.CountOf(state), new KeyValuePair<string, object?>("state", state)))),
-        Metric("quorate_system_job_oldest_age_seconds", "Age of the oldest ready job at the last poll.", Labels, queue => queue.Measure(queue.OldestAge)),
+        Metric(
+            "quorate_system_job_oldest_age_seconds", "Age of the oldest ready job at the last poll.", Labels,
+            queue => queue.MeasureAge()),
         Metric("quorate_system_job_workers", "Workers that serve a job queue.", Labels, queue => queue.Measure(queue.Jobs.Workers)),
         Metric("quorate_system_job_paused", "1 while a job queue is paused.", Labels, queue =>
             queue.Measure(queue.Jobs.IsPaused is { } isPaused ? Convert.ToInt32(isPaused) : null)),
@@ -52,6 +54,17 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
         public double? OldestAge => ReadAt - Row.OldestAt is { } age ? Math.Max(0, age.TotalSeconds)
             : Jobs is { Ready: 0, Library: not JobLibraries.Celery } ? 0
             : null;
+
+        /// <summary>An age is unknown only while jobs may be ready.</summary>
+        public IEnumerable<Measurement<double>> MeasureAge()
+        {
+            if (OldestAge is null && Jobs.Ready != 0)
+            {
+                return [Estimate.Unknown.ToMeasurement(new("system", Row.System), new("source", Row.Name))];
+            }
+
+            return Measure(OldestAge);
+        }
 
         public IEnumerable<Measurement<double>> Measure(double? value, params KeyValuePair<string, object?>[] labels)
         {

@@ -15,13 +15,45 @@ internal sealed class LagJudge
     /// <summary>The shortest time over which a pace is taken.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(2);
 
+    /// <summary>How long a reader is remembered while incomplete readings lack it.</summary>
+    private static readonly TimeSpan MaxAbsence = TimeSpan.FromMinutes(10);
+
+    /// <summary>After an edit, the last poll of the former connection can overlap the first of the new one.</summary>
+    private readonly Lock _gate = new();
+
     private Dictionary<string, Track> _tracks = [];
+    private string? _server;
 
     /// <summary>The longest recent pause of each reader, by its id.</summary>
     public Dictionary<string, Schedule> Observed { get; private set; } = [];
 
     /// <summary>Returns the stored schedule of a reader, by its id.</summary>
     public Func<string, Schedule?> Stored { get; set; } = _ => null;
+
+    /// <summary>Readers that a complete reading lacks are forgotten, and so are those of another server.</summary>
+    /// <param name="resets">The offsets that operators have set.</param>
+    public List<SystemLag> Judge(Reading reading, OffsetHistory? resets = null)
+    {
+        lock (_gate)
+        {
+            var server = ServerIdentity.Of(reading.ServerIds) ?? _server;
+            if (ServerIdentity.AreDifferent(server, _server))
+            {
+                _tracks = [];
+            }
+
+            _server = server;
+            var recent = _tracks.Where(each => reading.Gaps.Count > 0 && reading.At - each.Value.SeenAt < MaxAbsence)
+                .ToList();
+            var judged = Judge(reading.Rows.OfType<SystemLag>(), reading.At, resets);
+            foreach (var (id, track) in recent)
+            {
+                _tracks.TryAdd(id, track);
+            }
+
+            return judged;
+        }
+    }
 
     /// <summary>Readers that are not among these are forgotten.</summary>
     /// <param name="resets">The offsets that operators have set.</param>
@@ -34,14 +66,16 @@ internal sealed class LagJudge
         {
             var track = before.GetValueOrDefault(reader.Id) ?? new();
             _tracks[reader.Id] = track;
-            track.Stored = Stored(reader.Id);
+            var stored = Stored(reader.Id);
+            track.Stored = ServerIdentity.AreDifferent(stored?.Server, _server) ? null : stored;
+            track.SeenAt = now;
             judged.Add(track.Judge(reader, now, IsReset));
 
             bool IsReset(SystemPosition part) =>
                 resets?.HasSet(reader.Name, reader.Reads, part.Partition, PartitionProgress.DeliveredOf(part)) == true;
         }
 
-        Observed = _tracks.ToDictionary(each => each.Key, each => each.Value.Longest);
+        Observed = _tracks.ToDictionary(each => each.Key, each => each.Value.Longest with { Server = _server });
         return judged;
     }
 
@@ -60,6 +94,8 @@ internal sealed class LagJudge
 
         public Schedule? Stored { get; set; }
 
+        public DateTimeOffset SeenAt { get; set; }
+
         public Schedule Longest => _parts.Values.Select(part => part.Longest).DefaultIfEmpty().MaxBy(each => each.Length);
 
         /// <summary>A row that was not read again says nothing new.</summary>
@@ -76,11 +112,14 @@ internal sealed class LagJudge
                 return reader with { LastState = known, BehindSeconds = last?.BehindSeconds ?? 0, IsAtLeast = true };
             }
 
-            // A Kafka group shows its progress only when it commits. Members that have left commit nothing.
-            _hadMembers |= reader.Members > 0;
-            var isCommitting = reader is { Type: "group", Pending: null } && !(_hadMembers && reader.Members == 0);
+            // A group shows its progress only when it commits, reads or acknowledges. Members that have left do none of
+            // that. A consumer of a stream has no session, so one that is idle has not left.
+            var members = reader.ConsumerCount ?? reader.Members;
+            _hadMembers |= members > 0;
+            var isCommitting = reader.Type == "group" && !(_hadMembers && members == 0);
             var waits = new List<Wait>();
             var isInDoubt = false;
+            var hasUnknownAge = false;
             foreach (var position in reader.Parts)
             {
                 var part = _parts[position.Partition] = _parts.GetValueOrDefault(position.Partition) ?? new(position, now);
@@ -94,6 +133,9 @@ internal sealed class LagJudge
                 isInDoubt |= position.Caveat == SystemCaveats.MayBeTrimmed;
                 if (position.Caveat is SystemCaveats.CommitBeyondEnd or SystemCaveats.MayBeMarker)
                 {
+                    // A single offset that may be a marker is no backlog.
+                    hasUnknownAge |= position.End - position.Position != 1;
+
                     // Such a position proves neither a stall nor health. A reader that keeps moving is given the benefit of the doubt.
                     isInDoubt |= position.End <= position.Position || (reader.Members == 0 && !(now - _movedAt < Patience))
                         || now - part.StillSince >= Patience;
@@ -102,11 +144,13 @@ internal sealed class LagJudge
                 {
                     var (since, isOlder, isAtLeast) = part.ArrivalOf(position);
                     var patience = part.PatienceOf(isCommitting);
-                    waits.Add(new(part, since, isOlder, isAtLeast, patience, IsOverdue: now - part.StillSince >= patience));
+                    var isLate = now - part.StillSince >= patience || part.WasOnlyAcknowledged;
+                    waits.Add(new(part, since, isOlder, isAtLeast, patience, IsOverdue: isLate));
                 }
             }
 
             _adopted = Stored;
+            isInDoubt |= hasUnknownAge;
             var window = waits.Select(wait => wait.Patience).Append(Window).Max();
             _lately.Enqueue((now, reader.Behind));
             while (now - _lately.Peek().At > window)
@@ -116,6 +160,7 @@ internal sealed class LagJudge
 
             if (waits is [])
             {
+                reader = hasUnknownAge ? reader with { IsAtLeast = true } : reader;
                 return reader.Lost > 0 ? reader with { State = reader.Members == 0 ? SystemStates.Stopped : SystemStates.Stalled }
                     : isInDoubt ? reader with { State = SystemStates.Unknown }
                     : reader;
@@ -125,24 +170,30 @@ internal sealed class LagJudge
             var gained = first.Behind - reader.Behind;
             var isUnread = reader.Members == 0 || reader.Caveats?.Contains(SystemCaveats.NotAssigned) == true;
             var isOverdue = waits.Exists(wait => wait.IsOverdue);
-            var isStopped = isUnread && (_movedAt is null || (isOverdue && now - _movedAt >= Patience));
+            var mayBePausing = _movedAt is not null || now - PartitionProgress.LastContactOf(reader) < oldest.Patience;
+            var isStopped = isUnread && (isOverdue ? !(now - _movedAt < Patience) : !mayBePausing);
             _movedAt = isStopped ? null : _movedAt;
             foreach (var wait in waits)
             {
                 wait.Part.IsStuck |= isStopped || wait.IsOverdue;
             }
 
+            var isBound = hasUnknownAge || waits.Exists(wait => wait.IsAtLeast);
             var state = isStopped ? SystemStates.Stopped
                 : isOverdue ? SystemStates.Stalled
                 : reader.Lost > 0 ? SystemStates.Slow
-                : now - oldest.Since < oldest.Patience && !oldest.IsAtLeast ? SystemStates.Ok
+                : now - oldest.Since < oldest.Patience && !waits.Exists(wait => wait.IsAtLeast) ? SystemStates.Ok
                 : gained <= 0 && now - first.At >= Patience ? SystemStates.Slow
                 : SystemStates.CatchingUp;
             return reader with
             {
                 State = isInDoubt && state == SystemStates.Ok ? SystemStates.Unknown : state,
                 BehindSeconds = Math.Max((now - oldest.Since).TotalSeconds, 0),
-                IsAtLeast = oldest.IsAtLeast,
+                IsAtLeast = isBound,
+                UnreadSince = isBound ? null : oldest.Since,
+                FirstSeenAt = oldest.Part.FirstAt,
+                HasPace = oldest.Part.HasMovedTwice && now - first.At >= Patience,
+                StillFor = now - waits.Min(wait => wait.Part.StillSince),
                 IsUndecided = !isOverdue && (isStopped || waits.Exists(wait => wait.Part.IsUnchanged)),
                 IsAgeUnverified = oldest.IsOlder,
                 CaughtUpInSeconds = gained > 0 && SystemStates.Rank(state) == 0 ? reader.Behind * (now - first.At).TotalSeconds / gained : null,

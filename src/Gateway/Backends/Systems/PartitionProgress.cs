@@ -1,7 +1,14 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Gateway.Systems;
 
 /// <summary>How long a reader usually pauses, and when such a pause last ended.</summary>
-internal readonly record struct Schedule(TimeSpan Length, DateTimeOffset At);
+internal readonly record struct Schedule(TimeSpan Length, DateTimeOffset At)
+{
+    /// <summary>The <see cref="ServerIdentity"/> of the reader's system; null if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Server { get; init; }
+}
 
 /// <summary>Follows one reader in one partition: when it moves, how often it usually does, and when the records arrived.</summary>
 internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset firstAt)
@@ -16,26 +23,40 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
 
     private readonly Pace _commits = new(AssumedCommitInterval);
     private readonly Pace _reads = new(TimeSpan.Zero);
-    private readonly DateTimeOffset _firstAt = firstAt;
     private SystemPosition _last = first;
+    private DateTimeOffset _lastAt = firstAt;
     private bool _hasMovedWhileStuck;
     private bool _isBackdated;
+
+    /// <summary>
+    /// The arrival of a next record that predates the observations, from the last timestamp that was read.
+    /// </summary>
+    private DateTimeOffset? _arrival;
+
+    public DateTimeOffset FirstAt { get; } = firstAt;
 
     /// <summary>Since when it has been behind without progress.</summary>
     public DateTimeOffset StillSince { get; private set; } = firstAt;
 
     /// <summary>Whether it has been behind without progress for as long as this gateway has seen it.</summary>
-    public bool IsUnchanged => StillSince == _firstAt;
+    public bool IsUnchanged => StillSince == FirstAt;
+
+    public bool HasMovedTwice => _commits.Moves >= 2;
 
     /// <summary>Whether a verdict has counted it as stopped or stalled since its last progress.</summary>
     public bool IsStuck { get; set; }
 
+    /// <summary>Whether entries of a stuck stream group were acknowledged, but none was read since.</summary>
+    public bool WasOnlyAcknowledged { get; private set; }
+
     /// <summary>Its longest recent interval, and when that ended.</summary>
-    public Schedule Longest => _reads.Interval;
+    public Schedule Longest => _commits.Interval.Length > _reads.Interval.Length ? _commits.Interval : _reads.Interval;
 
     /// <summary>Takes over an interval that another gateway, or an earlier run of this one, has observed.</summary>
     public void Adopt(Schedule schedule)
     {
+        // The reader may have counted as stuck only because its schedule was not known.
+        IsStuck &= schedule.Length <= Longest.Length;
         _commits.Adopt(schedule);
         _reads.Adopt(schedule);
     }
@@ -48,20 +69,32 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     public bool Note(SystemLag reader, SystemPosition position, DateTimeOffset now, Func<SystemPosition, bool> isReset)
     {
         var hasMoved = position.Cursor is null ? position.Position != _last.Position : position.Cursor != _last.Cursor;
-        var isOwnMove = hasMoved && (!IsStuck || (!isReset(position) && Resumes(reader, position)));
+        var hasRead = reader.Pending is null || DeliveredOf(position) != DeliveredOf(_last);
+        var isOwnMove = hasMoved && (!IsStuck || (hasRead && !isReset(position) && Resumes(reader, position)));
         var isForward = isOwnMove && position.Position >= _last.Position;
         var wasCurrent = _last.End <= _last.Position;
         if (isForward)
         {
             var waited = wasCurrent ? TimeSpan.Zero : now - StillSince;
-            _commits.Note(now, waited);
-            _reads.Note(now, waited);
+
+            // A pause that began before the first observation is a lower bound. The next record's age limits it.
+            var atMost = IsUnchanged && !wasCurrent ? now - _arrival ?? TimeSpan.MaxValue : waited;
+            _commits.Note(now, waited, atMost);
+            _reads.Note(now, waited, atMost);
         }
 
         StillSince = isOwnMove || wasCurrent ? now : StillSince;
         IsStuck &= !isOwnMove && position.End > position.Position;
         _hasMovedWhileStuck = IsStuck && (_hasMovedWhileStuck || hasMoved);
+        WasOnlyAcknowledged = IsStuck && (hasMoved ? !hasRead : WasOnlyAcknowledged);
+        if (position.Position != _last.Position)
+        {
+            // Until the next timestamp is read, a reader that advances is assumed to keep its distance.
+            _arrival = position.Position > _last.Position ? _arrival + (now - _lastAt) : null;
+        }
+
         _last = position;
+        _lastAt = now;
         Sample(position, now);
         return isForward;
     }
@@ -74,10 +107,12 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     {
         if (_ends is not [var before, var after, ..] || before.End > position.Position)
         {
-            var stamp = _isBackdated || position.NextAt > _ends[0].At ? null : position.NextAt;
-            return (stamp ?? _ends[0].At, IsOlder: true, IsAtLeast: stamp is null);
+            var stamp = position.NextAt ?? _arrival;
+            _arrival = _isBackdated || stamp > _ends[0].At ? null : stamp;
+            return (_arrival ?? _ends[0].At, IsOlder: true, IsAtLeast: _arrival is null);
         }
 
+        _arrival = null;
         _isBackdated = position.NextAt is null ? _isBackdated : position.NextAt < before.At - LagJudge.Patience;
         if (position.NextAt >= before.At && position.NextAt <= after.At)
         {
@@ -91,15 +126,14 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     /// <summary>The cursor of a Redis group is its last delivered id, a comma, and its pending entries.</summary>
     public static string? DeliveredOf(SystemPosition position) => position.Cursor?.Split(',')[0];
 
+    /// <summary>When a consumer of a stream last contacted the server; null for other readers.</summary>
+    public static DateTimeOffset? LastContactOf(SystemLag reader) =>
+        reader.Consumers?.Select(consumer => consumer.LastSeenAt).Append(reader.LastReadAt).Max();
+
     /// <summary>Any tool can acknowledge entries or move an offset, so one move does not prove that a consumer is back.</summary>
     private bool Resumes(SystemLag reader, SystemPosition position)
     {
-        if (reader.Pending is not null)
-        {
-            return reader.Members != 0 && DeliveredOf(position) != DeliveredOf(_last);
-        }
-
-        return reader.Members != 0
+        return reader.Members != 0 || LastContactOf(reader) > _lastAt
             || (position.Position > _last.Position && (_hasMovedWhileStuck || position.Position >= _last.End));
     }
 
@@ -121,29 +155,57 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     {
         private const int EnoughMoves = 3;
 
-        private int _moves;
+        /// <summary>A pause of this share of the interval confirms it.</summary>
+        private const double Similar = 0.75;
+
+        /// <summary>Moves within a shorter time can be one burst of work between two pauses.</summary>
+        private static readonly TimeSpan EnoughTime = TimeSpan.FromMinutes(1);
+
+        private DateTimeOffset _firstMovedAt;
         private DateTimeOffset _movedAt;
         private DateTimeOffset _overdueUntil;
 
         public Schedule Interval { get; private set; }
 
-        public TimeSpan Patience => Max(LagJudge.Patience, 2 * Max(Interval.Length, _moves < EnoughMoves ? assumed : default));
+        /// <summary>Counts up to <see cref="EnoughMoves"/>.</summary>
+        public int Moves { get; private set; }
 
-        public void Adopt(Schedule schedule) => Interval = schedule.Length > Interval.Length ? schedule : Interval;
+        public TimeSpan Patience => Max(LagJudge.Patience, 2 * Max(Interval.Length, IsKnown ? default : assumed));
 
-        /// <param name="waited">How long the reader was behind before this move.</param>
-        public void Note(DateTimeOffset now, TimeSpan waited)
+        private bool IsKnown => Moves >= EnoughMoves && _movedAt - _firstMovedAt >= EnoughTime;
+
+        public void Adopt(Schedule schedule)
         {
-            var between = _moves == 0 ? TimeSpan.Zero : now - _movedAt;
+            if (schedule.Length > Interval.Length || (schedule.Length == Interval.Length && schedule.At > Interval.At))
+            {
+                Interval = schedule;
+            }
+        }
+
+        /// <param name="waited">How long the reader was seen to be behind before this move.</param>
+        /// <param name="atMost">How long it can have been behind.</param>
+        public void Note(DateTimeOffset now, TimeSpan waited, TimeSpan atMost)
+        {
+            var between = Moves == 0 ? TimeSpan.Zero : now - _movedAt;
             var length = Max(waited, between < assumed ? between : assumed);
 
             // An outage is no interval. Two pauses with little work between them are a schedule.
             var isOverdue = waited > Patience;
             var isOutage = isOverdue && now - waited - _overdueUntil > waited / 4;
             _overdueUntil = isOverdue ? now : _overdueUntil;
+            _firstMovedAt = Moves == 0 ? now : _firstMovedAt;
             _movedAt = now;
-            _moves = Math.Min(_moves + 1, EnoughMoves);
-            if (!isOutage && (length >= Interval.Length || now - Interval.At > 2 * Interval.Length))
+            Moves = Math.Min(Moves + 1, EnoughMoves);
+            if (isOutage)
+            {
+                return;
+            }
+
+            if (Max(length, atMost) >= Similar * Interval.Length)
+            {
+                Interval = new(Max(length, Interval.Length), now);
+            }
+            else if (now - Interval.At > 2 * Interval.Length)
             {
                 Interval = new(length, now);
             }

@@ -13,7 +13,7 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
 {
     private const string Name = "all";
 
-    /// <summary>For all systems together, about 50 KiB. The longest pauses are kept.</summary>
+    /// <summary>For all systems together, at most 84 KiB. The longest pauses are kept.</summary>
     private const int MaxReaders = 500;
 
     /// <summary>A schedule is forgotten when its reader has not confirmed it for this many cycles.</summary>
@@ -25,7 +25,43 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly SharedRecords<Dictionary<string, Schedule>> Records = new(RecordBudget.Schedules);
 
+    private volatile Dictionary<string, Schedule>? _stored;
     private TimeSpan _dueAt;
+
+    /// <summary>Returns the schedules to store: the latest of each reader, within the limits.</summary>
+    /// <param name="judges">By system.</param>
+    public static Dictionary<string, Schedule> Merge(
+        Dictionary<string, Schedule> stored, Dictionary<string, LagJudge> judges, DateTimeOffset now)
+    {
+        var all = stored.ToDictionary();
+        foreach (var (system, judge) in judges)
+        {
+            foreach (var (reader, observed) in judge.Observed.Where(each => each.Value.Length > Shortest))
+            {
+                var key = KeyOf(system, reader);
+                var known = all.GetValueOrDefault(key);
+                var hasNewIds = observed.At == known.At && ServerIdentity.AreDifferent(observed.Server, known.Server);
+                if (observed.At > known.At || hasNewIds)
+                {
+                    all[key] = observed;
+                }
+            }
+        }
+
+        return all.Where(each => now - each.Value.At < MaxCycles * each.Value.Length)
+            .OrderByDescending(each => each.Value.Length).ThenBy(each => each.Key, StringComparer.Ordinal)
+            .Take(MaxReaders).ToDictionary();
+    }
+
+    public static Schedule? Find(Dictionary<string, Schedule>? stored, string system, string reader) =>
+        stored is { Count: > 0 } && stored.TryGetValue(KeyOf(system, reader), out var found) ? found : null;
+
+    /// <summary>Gives a judge the stored schedules. Call it before the first poll, which already needs them.</summary>
+    public void Connect(string system, LagJudge judge)
+    {
+        _stored ??= Records.ReadCurrent(cluster)?.GetValueOrDefault(Name)?.Value;
+        judge.Stored = reader => Find(_stored, system, reader);
+    }
 
     /// <summary>Merges the stored schedules with the observed ones, unless it did so recently.</summary>
     /// <param name="judges">By system.</param>
@@ -39,18 +75,8 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
         _dueAt = time.GetUptime() + Interval;
         var record = records.GetValueOrDefault(Name);
         var stored = record?.Value ?? [];
-        var all = stored.ToList();
-        foreach (var (system, judge) in judges)
-        {
-            judge.Stored = reader => stored.Count > 0 && stored.TryGetValue(KeyOf(system, reader), out var found) ? found : null;
-            all.AddRange(judge.Observed.Where(each => each.Value.Length > Shortest)
-                .Select(each => KeyValuePair.Create(KeyOf(system, each.Key), each.Value)));
-        }
-
-        var latest = all.Where(each => time.GetUtcNow() - each.Value.At < MaxCycles * each.Value.Length)
-            .OrderByDescending(each => each.Value.At).DistinctBy(each => each.Key);
-        var merged = latest.OrderByDescending(each => each.Value.Length).ThenBy(each => each.Key, StringComparer.Ordinal)
-            .Take(MaxReaders).ToDictionary();
+        _stored = stored;
+        var merged = Merge(stored, judges, time.GetUtcNow());
         if (merged.Count != stored.Count || merged.Except(stored).Any())
         {
             await Records.TryPutAsync(cluster, Name, merged.Count == 0 ? null : merged, record?.Revision ?? 0, cancel);

@@ -19,8 +19,8 @@ internal sealed class ServerMeter(SystemSet systems, PinnedObjects pinned) : IOb
         Metric("quorate_system_server_clients", row => row.Statistics!.Clients, "Client connections of a Redis server."),
         Metric("quorate_system_server_evictions_per_second", row => row.Statistics!.EvictionsPerSecond, "Keys that a Redis server evicts to free memory."),
         Metric("quorate_system_server_replicas", row => row.Statistics!.Replicas, "Replicas connected to a Redis server."),
-        Metric(
-            "quorate_system_server_replication_lag_bytes", row => row.Statistics!.ReplicationLagBytes,
+        Estimated(
+            "quorate_system_server_replication_lag_bytes", ReplicationLagOf,
             "Bytes that a Redis replica has not acknowledged. For a primary, the maximum over its replicas."),
     ];
 
@@ -33,9 +33,26 @@ internal sealed class ServerMeter(SystemSet systems, PinnedObjects pinned) : IOb
     }
 
     private static IEnumerable<SystemMember> ServersOf(SystemPicture system) =>
-        system.Rows[SystemFacets.Members].OfType<SystemMember>().Where(row => row.Statistics is not null);
+        system.Rows[SystemFacets.Members].OfType<SystemMember>()
+            .Where(row => row.Statistics is not null || row is { Type: "primary" or "replica" });
 
-    private ObjectMetric Metric(string name, Func<SystemMember, double?> read, string description)
+    /// <summary>
+    /// A primary without replicas has no lag. That of any other server is unknown unless it is reported.
+    /// </summary>
+    private static Estimate? ReplicationLagOf(SystemMember row)
+    {
+        if (row is { Type: not "replica", Statistics: { ReplicationLagBytes: null, Replicas: null or 0 } })
+        {
+            return null;
+        }
+
+        return Estimate.Of(row.Statistics?.ReplicationLagBytes);
+    }
+
+    private ObjectMetric Metric(string name, Func<SystemMember, double?> read, string description) => Estimated(
+        name, row => row.Statistics is not null && read(row) is { } value ? new Estimate(value) : null, description);
+
+    private ObjectMetric Estimated(string name, Func<SystemMember, Estimate?> read, string description)
     {
         // As in SystemMeter, rules continue to see the last reading during an outage.
         return new(name, description, ["system", "server"], () => Measure(Tracked()), _ => Measure(systems.Others.SelectMany(ServersOf)));
@@ -44,7 +61,7 @@ internal sealed class ServerMeter(SystemSet systems, PinnedObjects pinned) : IOb
             from row in rows
             let value = read(row)
             where value.HasValue
-            select new Measurement<double>(value.GetValueOrDefault(), new("system", row.System), new("server", row.Name));
+            select value.GetValueOrDefault().ToMeasurement(new("system", row.System), new("server", row.Name));
     }
 
     private IEnumerable<SystemMember> Tracked() => systems.Others

@@ -17,7 +17,9 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         Metric<SystemLag>("quorate_system_read_rate", row => row.ReadsPerSecond, "Offsets that a Kafka group commits per second."),
         Metric<SystemLock>("quorate_system_lock_waiters", row => row.Waiters, "Clients waiting for a lock in a system.") with { IsExported = false },
         Metric<SystemLag>("quorate_system_lag", row => row.Behind, "Lag of a consumer group in records, or of a replica in bytes."),
-        Metric<SystemLag>("quorate_system_lag_seconds", row => row.BehindSeconds, "Age of the oldest record that a group or replica has not read."),
+        Estimated<SystemLag>(
+            "quorate_system_lag_seconds", row => row.TimeLag,
+            "Age of the oldest record that a group or replica has not read. Absent unless measured."),
         Metric<SystemLag>("quorate_system_offset", row => row.Parts.Sum(part => part.Position), "Position of a group or replica, summed over partitions."),
         Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End position of the source, summed over partitions."),
     ];
@@ -45,6 +47,10 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         system.Rows[facet].Concat(RawRowsOf(system, facet));
 
     private ObjectMetric Metric<TRow>(string name, Func<TRow, double?> read, string description)
+        where TRow : SystemRow =>
+        Estimated<TRow>(name, row => read(row) is { } value ? new Estimate(value) : null, description);
+
+    private ObjectMetric Estimated<TRow>(string name, Func<TRow, Estimate?> read, string description)
         where TRow : SystemRow
     {
         var facet = SystemFacets.Of(typeof(TRow));
@@ -59,7 +65,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
             from TRow row in rows
             let value = read(row)
             where value.HasValue && row is not SystemLag { Parts: [] }
-            select new Measurement<double>(value.GetValueOrDefault(), LabelsOf(row));
+            select value.GetValueOrDefault().ToMeasurement(LabelsOf(row));
     }
 
     /// <summary>Lock names are often unique, and each name would add a series. So a lock is tracked only if it is pinned.</summary>

@@ -39,6 +39,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     private readonly ClusterClient _cluster;
     private readonly ChangeFeed _feed;
     private readonly LastPolicies _policies;
+    private readonly ScheduleStore _schedules;
     private readonly MonitoringFaults _faults;
     private readonly IEnumerable<IBackend> _backends;
     private readonly TimeProvider _time;
@@ -52,6 +53,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         _time = time;
         _faults = faults;
         _policies = new(region.Cluster);
+        _schedules = new(region.Cluster, time);
         lifetime.ApplicationStopping.Register(() => _stopping.CancelAfter(ShutdownGrace));
         (_cluster, _feed, _backends, Protector) = (region.Cluster, feed, backends, protection.CreateProtector("systems"));
         All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => new(own), time)];
@@ -189,6 +191,11 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             var added = wanted.ExceptBy(_kept.Keys, each => each.Key).ToList().ConvertAll(each => _kept[each.Key] = (each.Value.Revision, Open(each.Key, each.Value.Value)));
             if (gone.Count + added.Count > 0)
             {
+                foreach (var (name, former) in gone.Where(each => _kept.ContainsKey(each.Key)))
+                {
+                    _kept[name].Watch.Succeed(former.Watch);
+                }
+
                 All = [.. _fixed, .. _attached, .. _kept.Values.Select(each => each.Watch)];
                 added.ForEach(each => Start(each.Watch));
                 Publish();
@@ -216,7 +223,6 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         _fixed.ForEach(Start);
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), _time.OnSharedTicks());
         var names = new KeyMemoryStore(_cluster, _time);
-        var schedules = new ScheduleStore(_cluster, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await _faults.GuardAsync("attached systems", RoundAsync, stoppingToken);
@@ -228,11 +234,15 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             await RecordPoliciesAsync(stop);
             await Task.WhenAll(_checkpoints.Values.Select(each => each.FlushAsync())).WaitAsync(stop);
             await names.SyncAsync(All.Skip(1)).WaitAsync(stop);
-            await schedules.SyncAsync(All.Skip(1).ToDictionary(watch => watch.View.Name, watch => watch.Lag), stop);
+            await _schedules.SyncAsync(All.Skip(1).ToDictionary(watch => watch.View.Name, watch => watch.Lag), stop);
         }
     }
 
-    private void Start(SystemWatch watch) => watch.Start(Publish, OffsetHistoryOf(watch.View));
+    private void Start(SystemWatch watch)
+    {
+        _schedules.Connect(watch.View.Name, watch.Lag);
+        watch.Start(Publish, OffsetHistoryOf(watch.View));
+    }
 
     /// <summary>One that this gateway cannot open is shown as down, with the reason.</summary>
     private SystemWatch Open(string name, string encrypted) => CanOpen(encrypted)

@@ -22,6 +22,9 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
     /// <inheritdoc cref="Reading.RawRows"/>
     public IReadOnlyList<SystemQueue> RawRows { get; init; } = [];
 
+    /// <summary>The first reading since the gateway started or the system was edited; null before it.</summary>
+    public DateTimeOffset? FirstReadAt { get; init; }
+
     public static IEnumerable<SystemRow> WorstFirst(IEnumerable<SystemRow> rows) =>
         rows.OrderByDescending(row => SystemStates.Rank(row.State)).ThenBy(row => row.State == SystemStates.Stopped)
             .ThenByDescending(row => (row as SystemLag)?.Behind ?? (row as SystemQueue)?.Backlog ?? (row as SystemQueue)?.Depth)
@@ -78,7 +81,7 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     public SystemPicture Picture { get; private set; }
 
-    public LagJudge Lag { get; } = new();
+    public LagJudge Lag { get; private set; } = new();
 
     /// <summary>The connection string without its secrets; null for our own cluster.</summary>
     public string? MaskedConnection { get; private set; }
@@ -156,6 +159,15 @@ internal sealed class SystemWatch : IAsyncDisposable
         return failures > 0
             ? Backoff.After(failures - 1, TimeSpan.FromSeconds(1), Unwatched)
             : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? watched : Unwatched).Ticks, Longest.Ticks));
+    }
+
+    /// <summary>Takes over what was learned about the readers before an edit. Call it before the first poll.</summary>
+    public void Succeed(SystemWatch former)
+    {
+        if (former.View.Kind == View.Kind)
+        {
+            Lag = former.Lag;
+        }
     }
 
     public void Start(Action changed, OffsetHistory? resets = null)
@@ -354,9 +366,9 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     private SystemPicture PictureOf(Reading reading)
     {
-        var readers = View.Kind == SystemView.Own ? reading.Rows.OfType<SystemLag>()
-            : Lag.Judge(reading.Rows.OfType<SystemLag>(), reading.At, _resets);
-        var all = reading.Rows.Where(row => row is not SystemLag).Concat(readers).ToLookup(row => SystemFacets.Of(row.GetType()));
+        var readers = View.Kind == SystemView.Own ? reading.Rows.OfType<SystemLag>() : Lag.Judge(reading, _resets);
+        var all = BacklogAges.AddTo(reading.Rows.Where(row => row is not SystemLag), readers).Concat(readers)
+            .ToLookup(row => SystemFacets.Of(row.GetType()));
         reading.Gaps.UnionWith(all.Where(facet => facet.Count() > MaxRows).Select(facet => new SystemGap(facet.Key, $"Only the worst {MaxRows} of {facet.Count()} are listed.")));
         var rows = all.SelectMany(facet => SystemPicture.WorstFirst(facet).Take(MaxRows).Select(row => row with { System = View.Name }).DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal));
         rows = View.Payloads is null ? rows : rows.Select(PayloadViews.Hide);
@@ -381,6 +393,7 @@ internal sealed class SystemWatch : IAsyncDisposable
 
         return new(view, rows.ToLookup(row => SystemFacets.Of(row.GetType())))
         {
+            FirstReadAt = Picture.FirstReadAt ?? reading.At,
             RawRows = [.. reading.RawRows.DistinctBy(row => row.Name).OrderByDescending(row => row.Depth).Select(row => row with { System = View.Name })],
         };
     }

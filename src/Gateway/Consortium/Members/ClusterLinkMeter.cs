@@ -21,7 +21,6 @@ internal sealed class ClusterLinkMeter(TimeProvider time, IConsortium? consortiu
 
     private IEnumerable<Measurement<double>> Read(Func<ClusterLinkView, double?> value) =>
         from link in consortium?.LinksAt(time.GetUtcNow()) ?? []
-        let known = value(link)
-        where known is not null && link.State != ClusterLinkStates.Closed
-        select new Measurement<double>(known.Value, new KeyValuePair<string, object?>("link", link.Name));
+        where link.State != ClusterLinkStates.Closed
+        select Estimate.Of(value(link)).ToMeasurement(new KeyValuePair<string, object?>("link", link.Name));
 }

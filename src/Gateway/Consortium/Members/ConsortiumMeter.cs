@@ -26,11 +26,19 @@ internal sealed class ConsortiumMeter(ITopologySource topology) : IInstruments
         Member("quorate_member_unbonding", (view, member) => StakeOf(view, member)?.Unbonding, "Unbonded credit of the member that is still locked.");
         Member("quorate_member_fees", (view, member) => StakeOf(view, member)?.Fees, "All fees that the member has earned.");
         Member("quorate_member_missed_votes", (_, member) => member.MissedVotes, "Consecutive blocks without a vote from the member.");
-        Member("quorate_member_lag_blocks", (view, member) => view.BlocksBehind(member), "Committed blocks that the member lacks.");
+        meter.CreateObservableGauge<double>(
+            "quorate_member_lag_blocks", BlocksBehind, description: "Committed blocks that the member lacks.");
         Member(
             "quorate_member_double_signed", (view, member) => view.EvidenceAgainst(member).Any() ? 1 : 0,
             "1 while there is evidence that the member's voting key signed conflicting messages.");
         Member("quorate_member_diverged", (view, member) => view.HasDiverged(member) ? 1 : 0, "1 while the member's state differs from the cluster's.");
+
+        IEnumerable<Measurement<double>> BlocksBehind()
+        {
+            var view = topology.Current.Consortium;
+            return view?.Members.Select(member => Estimate.Of(view.BlocksBehind(member))
+                .ToMeasurement(new("member", member.Name), new("organization", member.Organization))) ?? [];
+        }
 
         static MemberStakeView? StakeOf(ConsortiumView view, ConsortiumMemberView member) =>
             view.Stake?.Members.FirstOrDefault(each => each.Name == member.Name);

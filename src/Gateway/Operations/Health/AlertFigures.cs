@@ -27,7 +27,7 @@ internal static class AlertFigures
         SystemLag reader => Of(
             at,
             Value("behind", reader.Behind, reader.Unit),
-            Value("lag", Math.Round(reader.BehindSeconds), "seconds"),
+            LagOf(reader.TimeLag),
             Value("consumers", reader.Members, "consumers"),
             Value("pending", reader.Pending, reader.Unit),
             Value("lost", reader.Lost, reader.Unit),
@@ -52,6 +52,9 @@ internal static class AlertFigures
             new(AlertEndings.Cleared, $"The queue then had {Many(failed, "failed job")} and {Many(ready, "ready job")}."),
         _ => null,
     };
+
+    private static AlertFigure? LagOf(Estimate lag) =>
+        lag.IsUnknown ? null : new("lag", Math.Round(lag.Value), "seconds", null, null) { IsAtLeast = lag.IsAtLeast };
 
     /// <summary>The oldest pending entry of a stream, or the partition and the offset with the most unread records.</summary>
     private static string? PositionOf(SystemLag reader)

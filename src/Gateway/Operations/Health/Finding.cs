@@ -24,6 +24,9 @@ internal readonly record struct Finding(
     /// <summary>The true measure can be greater, so a measure below the threshold means unknown.</summary>
     public bool IsLowerBound { get; init; }
 
+    /// <summary>What the rule's threshold compares.</summary>
+    public Estimate Compared => new(Measure ?? Value ?? 0, IsLowerBound);
+
     /// <summary>
     /// Routine work explains the finding for this long, so its alert waits. This does not apply to an alert that fires, or to a
     /// rule with a shorter delay or another threshold than its default.

@@ -71,8 +71,8 @@ internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findi
     public static RuleAnswer Of(HealthRule rule, AreaFacts facts)
     {
         var threshold = Threshold.Parse(rule.Expression);
-        var meets = rule.Find(facts).ToLookup(found => threshold?.Holds(found.Measure ?? found.Value ?? 0) ?? true);
-        var undecided = meets[true].Where(found => found.IsUnknown).Concat(meets[false].Where(found => found.IsLowerBound));
+        var meets = rule.Find(facts).ToLookup(found => threshold is null ? true : threshold.Decide(found.Compared));
+        var undecided = meets[true].Where(found => found.IsUnknown).Concat(meets[null]);
         return new(facts, [.. meets[true]], [.. undecided.Select(found => found.Target.Subject)]);
     }
 
@@ -84,10 +84,13 @@ internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findi
 /// <param name="report">Receives the name and the error of a rule that fails. Without it, the error is thrown.</param>
 internal sealed class HealthJudge(Action<string, Exception>? report = null)
 {
+    /// <summary>The problems without a verdict whose start is remembered while their rule cannot tell.</summary>
+    private const int MaxUndecided = 1000;
+
     /// <summary>A round sees a reading up to this much later than it began.</summary>
     private static readonly TimeSpan ReadingDelay = TimeSpan.FromSeconds(2);
 
-    private Dictionary<(string Rule, string? Subject), DateTimeOffset> _since = [];
+    private Dictionary<(string Rule, string? Subject), HealthProblem> _undated = [];
     private Dictionary<string, (string Expression, TimeSpan After)> _conditions = [];
 
     public HealthEvaluation Judge(HealthFacts facts)
@@ -99,12 +102,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             .SelectMany(rule => VerdictsOf(rule, answers[rule.Name], open[rule.Name], facts)
                 .OrderByDescending(verdict => verdict.Problem.Value).ThenBy(verdict => verdict.Problem.Since))
             .OrderBy(verdict => ProblemGrouping.Order(verdict.Problem.Severity)).ToList();
-        _since = [];
-        foreach (var verdict in verdicts.Where(verdict => !verdict.IsDated))
-        {
-            _since[(verdict.Rule, verdict.Problem.Subject)] = verdict.Problem.Since;
-        }
-
+        RememberStarts(verdicts, answers);
         var kinds = verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem)
             .GroupBy(problem => (problem.Kind, problem.Severity)).ToList();
         var counts = kinds.ConvertAll(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Count()));
@@ -133,6 +131,13 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         return isUnconfirmed || isRoutine || mayBeOwnStall;
     }
 
+    private static Verdict Continued(HealthRule rule, AlertView alert)
+    {
+        var problem = alert.Problem with { Region = null, IncidentId = alert.IncidentId };
+        var fires = alert.State == AlertStates.Firing;
+        return new(rule.Name, problem, fires, IsDated: false) { IsUnknown = true, HasAlert = true };
+    }
+
     private static HealthProblem ProblemOf(HealthRule rule, Finding found, DateTimeOffset since)
     {
         var target = found.Target.For(rule.Kind);
@@ -145,6 +150,25 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             Facet = target.Facet,
             Target = target,
         };
+    }
+
+    /// <summary>A delay continues while its rule cannot tell whether the problem persists.</summary>
+    private void RememberStarts(List<Verdict> verdicts, Dictionary<string, RuleAnswer> answers)
+    {
+        var earlier = _undated;
+        _undated = [];
+        foreach (var verdict in verdicts.Where(verdict => !verdict.IsDated))
+        {
+            _undated[(verdict.Rule, verdict.Problem.Subject)] = verdict.Problem;
+        }
+
+        foreach (var (key, problem) in earlier.Where(each => !_undated.ContainsKey(each.Key)).Take(MaxUndecided))
+        {
+            if (answers.GetValueOrDefault(key.Rule)?.IsUnknown(problem) == true)
+            {
+                _undated[key] = problem;
+            }
+        }
     }
 
     private RuleAnswer Ask(HealthRule rule, HealthFacts facts)
@@ -166,7 +190,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         }
     }
 
-    /// <summary>Unknown neither raises an alert, nor lets a pending one fire, nor resolves one that fires.</summary>
+    /// <summary>Unknown neither raises an alert, nor lets a pending one fire, nor ends one that is open.</summary>
     private IEnumerable<Verdict> VerdictsOf(HealthRule rule, RuleAnswer answer, IEnumerable<AlertView> open, HealthFacts facts)
     {
         var now = facts.Now;
@@ -176,9 +200,18 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         {
             var subject = found.Target.Subject;
             var alert = alerts[subject].FirstOrDefault();
-            var since = found.Since ?? alert?.Problem.Since ?? _since.GetValueOrDefault((rule.Name, subject), now);
+            var earlier = alert?.Problem ?? _undated.GetValueOrDefault((rule.Name, subject));
+            var since = found.Since ?? earlier?.Since ?? now;
             var problem = ProblemOf(rule, found, since) with { IncidentId = alert?.IncidentId };
             var isFiring = alert?.State == AlertStates.Firing;
+            if (isFiring && found is { IsLowerBound: true, Measure: null } && found.Value < alert!.Problem.Value)
+            {
+                // The alert has a better estimate than this bound.
+                unconfirmed.Remove(subject);
+                yield return Continued(rule, alert);
+                continue;
+            }
+
             var fires = found.IsUnknown
                 ? isFiring
                 : now - since >= rule.After && (isFiring || !Waits(rule, found, problem, answer.Facts!, facts));
@@ -191,10 +224,9 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         }
 
         var kept = unconfirmed.Select(subject => alerts[subject].First());
-        foreach (var alert in kept.Where(alert => alert.State == AlertStates.Firing && answer.IsUnknown(alert.Problem)))
+        foreach (var alert in kept.Where(alert => answer.IsUnknown(alert.Problem)))
         {
-            var problem = alert.Problem with { Region = null, IncidentId = alert.IncidentId };
-            yield return new(rule.Name, problem, Fires: true, IsDated: false) { IsUnknown = true, HasAlert = true };
+            yield return Continued(rule, alert);
         }
     }
 }

@@ -68,6 +68,18 @@ internal sealed partial record Threshold(string Measure, string Comparison, doub
         _ => value != Limit,
     };
 
+    /// <returns>Null if the estimate cannot decide. A lower bound decides only if every greater value agrees.</returns>
+    public bool? Decide(Estimate estimate)
+    {
+        if (!estimate.IsAtLeast)
+        {
+            return Holds(estimate.Value);
+        }
+
+        var reachesLimit = estimate.Value > Limit || (estimate.Value == Limit && Comparison is ">=" or "<");
+        return reachesLimit && !estimate.IsUnknown ? Holds(estimate.Value) : null;
+    }
+
     [GeneratedRegex(@"^(.+?)([<>]=?|[=!]=)\s*(-?[0-9]+(?:\.[0-9]+)?(?:e[0-9]+)?)\s*$")]
     private static partial Regex Form();
 }

@@ -8,9 +8,10 @@ namespace Quorate.Gateway.Health;
 /// </summary>
 internal static class ThresholdWords
 {
-    public static string Of(string rule, Threshold threshold, SeriesSelector series, double value)
+    public static string Of(string rule, Threshold threshold, SeriesSelector series, Estimate estimate)
     {
-        var number = Number(Math.Abs(value) >= 1 ? Math.Round(value, 1) : value);
+        var value = estimate.Value;
+        var number = estimate.Qualifier + Number(Math.Abs(value) >= 1 ? Math.Round(value, 1) : value);
         var fact = series.Name switch
         {
             "quorate_queue_messages" => $"Queue '{Label("queue")}' has {Count($"{Label("state")} message")}",

@@ -26,7 +26,8 @@ internal static class SeriesAbsence
                 : recorded <= 0 ? SeriesAbsences.NotRecorded
                 : tracked.Count > 0 && tracked.TrueForAll(sample => sample.Value == 0 && HistoryRecorder.OmitsZeros(sample.Series)) ? SeriesAbsences.Idle
                 : tracked.Count > 0 ? SeriesAbsences.NotYetRecorded
-                : sampler.Current(selector).Any(sample => rights.Sees(sample.Series)) ? SeriesAbsences.NotTracked
+                : sampler.Current(selector).Any(sample => !sample.IsAtLeast && rights.Sees(sample.Series))
+                    ? SeriesAbsences.NotTracked
                 : SeriesAbsences.NoSeries,
         };
     }

@@ -120,7 +120,8 @@ internal static partial class IncidentReport
 
         var rows = evidence.Figures
             .Select(each => (each.Name.Replace('_', ' '),
-                each.Text ?? Time(each.Time) ?? Invariant($"{each.Value:N0} {each.Unit}")))
+                each.Text ?? Time(each.Time)
+                    ?? Invariant($"{(each.IsAtLeast ? "more than " : "")}{each.Value:N0} {each.Unit}")))
             .Concat(evidence.Prefixes.Select(each => ($"prefix {each.Name}", SizeOf(each))))
             .Concat(evidence.Documents.Select(each => ($"document {each.Key}", $"conflict {each.ConflictId}")));
         return rows.Select(row => Row(alert.Problem.Subject, Time(evidence.At), row.Item1, row.Item2));

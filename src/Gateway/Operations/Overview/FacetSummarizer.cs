@@ -28,6 +28,7 @@ internal static class FacetSummarizer
             },
             [.. worst.Select(RowOf)])
         {
+            IsAtLeast = facet == SystemFacets.Lag && IsWorstLagABound(rows, known.Max(ValueOf) ?? 0),
             DeadLetters = known.Sum(DeadLettersOf) ?? 0,
             DeadLettersUnavailable = known.Count(row => row is SystemQueue { Jobs.Failed: null }),
             Leadership = known.OfType<SystemLeader>().Aggregate(0, (hash, row) => Hash(hash, row.Leader ?? "")),
@@ -37,6 +38,10 @@ internal static class FacetSummarizer
     /// <summary>Merges the worst rows of several sources.</summary>
     public static IReadOnlyList<OverviewRow> Worst(string facet, IEnumerable<OverviewRow> rows) =>
         [.. rows.OrderByDescending(row => (Rank(facet, row.Severity), facet == SystemFacets.Leaders ? 0 : row.Value, row.Since)).Take(ListedRows)];
+
+    /// <summary>The totals omit an unknown row, but its last lag shows that the worst can be greater.</summary>
+    private static bool IsWorstLagABound(List<SystemRow> rows, double worst) => rows.OfType<SystemLag>()
+        .Any(row => row.State == SystemStates.Unknown ? row.BehindSeconds > worst : row.IsAtLeast);
 
     /// <summary>Selects the worst rows in one pass. Equal rows keep their order.</summary>
     private static IEnumerable<SystemRow> Worst(string facet, List<SystemRow> rows, int count)
@@ -66,6 +71,7 @@ internal static class FacetSummarizer
     {
         SystemLock held => held.Waiters,
         SystemQueue queue => queue.Backlog ?? queue.Depth,
+        SystemLag { IsAtLeast: true, BehindSeconds: <= 0 } => null,
         SystemLag lag => Math.Round(lag.BehindSeconds, 3),
         _ => null,
     };
@@ -97,6 +103,7 @@ internal static class FacetSummarizer
         })
     {
         DeadLetters = DeadLettersOf(row),
+        IsAtLeast = row is SystemLag { IsAtLeast: true, BehindSeconds: > 0 },
     };
 
     private static long? DeadLettersOf(SystemRow row) => row is SystemQueue queue ? queue.Queue?.Dead ?? queue.Jobs?.Failed : null;

@@ -63,7 +63,7 @@ internal static class OverviewComposer
             conflicts.Fill(
                 new OverviewConflicts(conflicts.Sum(each => each.Amount), conflicts.IsRestricted ? null : trends.AutomaticConflicts()),
                 filter.System is null or SystemView.Own ? trends.ConflictBars() : null),
-            lag.Fill(new OverviewLag(lag.Sum(each => each.Known), lag.Max()), trends.Line(each => each.Lag, Enumerable.Max)))
+            lag.Fill(lag.WorstLag(), trends.Line(each => each.Lag, Enumerable.Max, each => each.IsLagAtLeast)))
         {
             Outside = GroupProblems(selected[false]).FindAll(group => group.Severity == ProblemSeverities.Critical),
             IsNew = snapshot.IsNew,
@@ -125,7 +125,13 @@ internal static class OverviewComposer
 
         public long? Sum(Func<FacetTotals, double> read) => _counted.Exists(each => each.HasFigures()) ? (long)_counted.Sum(read) : null;
 
-        public double? Max() => _counted.Where(each => each.HasFigures()).Max(each => (double?)each.Amount);
+        public OverviewLag WorstLag()
+        {
+            var lags = _counted.Where(each => each.HasFigures()).Select(each => each.WorstLag()).ToList();
+            var worst = lags.Count == 0 ? Estimate.Unknown : Estimate.Max(lags);
+            var readers = Sum(each => each.Known);
+            return worst.IsUnknown ? new(readers, null) : new(readers, worst.Value) { IsAtLeast = worst.IsAtLeast };
+        }
 
         public T Fill<T>(T panel, OverviewTrend? trend = null)
             where T : OverviewPanel => (T)((OverviewPanel)panel with

@@ -19,8 +19,11 @@ internal sealed record SourceSample(
     /// <summary>Whether some of the source's rows were unknown, so that its figures may be too low.</summary>
     public bool IsIncomplete { get; init; }
 
+    public bool IsLagAtLeast { get; init; }
+
     public static SourceSample Of(SourceSummary source)
     {
+        var lag = source.Facets[SystemFacets.Lag].WorstLag();
         var leaders = source.Facets[SystemFacets.Leaders];
         var leader = leaders is { Known: 1, UnknownRows: 0, Rows: [var only] } ? only.Detail : null;
         return new(
@@ -29,10 +32,11 @@ internal sealed record SourceSample(
             leaders.HasFigures() ? new(leader, leaders.Known, (int)leaders.Amount, leaders.Leadership) : null,
             Amount(SystemFacets.Locks),
             Amount(SystemFacets.Queues),
-            Amount(SystemFacets.Lag),
+            lag.IsUnknown ? null : Amount(SystemFacets.Lag),
             source.Facets[SystemFacets.Conflicts].Conflicts)
         {
             IsIncomplete = source.Facets.Values.Any(totals => totals.Unknown is not null),
+            IsLagAtLeast = lag.IsAtLeast,
         };
 
         double? Amount(string facet) => source.Facets[facet].HasFigures() ? source.Facets[facet].Amount : null;

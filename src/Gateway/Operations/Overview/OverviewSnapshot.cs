@@ -109,6 +109,9 @@ internal sealed record FacetTotals(
 
     public bool IsHidden { get; init; }
 
+    /// <summary>Whether the worst lag is only a lower bound.</summary>
+    public bool IsAtLeast { get; init; }
+
     public long DeadLetters { get; init; }
 
     /// <summary>The job queues whose number of failed jobs is not available.</summary>
@@ -119,6 +122,9 @@ internal sealed record FacetTotals(
 
     /// <summary>The conflicts detected since the region began; null if this process does not serve the region.</summary>
     public ConflictCounts? Conflicts { get; init; }
+
+    /// <summary>The worst lag. It is unknown if all rows are.</summary>
+    public Estimate WorstLag() => new(Amount, IsAtLeast || (Known == 0 && UnknownRows > 0));
 
     /// <summary>Whether the totals describe at least a part of the source.</summary>
     public bool HasFigures() => !IsHidden && (Known > 0 || Unknown is null or { Reason: UnknownReasons.Partial });

@@ -37,7 +37,10 @@ internal sealed class OverviewTrends
 
     /// <summary>Returns the highest value in each interval. An observed interval without a sample of its own is interpolated.</summary>
     /// <param name="combine">Combines the values of the known sources.</param>
-    public OverviewTrend Line(Func<SourceSample, double?> read, Func<IEnumerable<double>, double> combine)
+    /// <param name="isBound">Whether a source's value is only a lower bound.</param>
+    public OverviewTrend Line(
+        Func<SourceSample, double?> read, Func<IEnumerable<double>, double> combine,
+        Func<SourceSample, bool>? isBound = null)
     {
         var line = new Intervals(_at, _window.Seconds, _window.LineStep);
         (int Index, double? Value, bool IsIncomplete) previous = default;
@@ -45,6 +48,7 @@ internal sealed class OverviewTrends
         {
             var known = sample.Sources.Select(read).OfType<double>().ToList();
             var (index, isIncomplete) = (line.IndexOf(sample.At), sample.Sources.Any(source => source.IsIncomplete || read(source) is null));
+            isIncomplete |= isBound is not null && sample.Sources.Any(isBound);
             double? value = known.Count == 0 ? null : combine(known);
             for (var between = Math.Max(previous.Index + 1, 0); sample.IsContinuous && between < index; between++)
             {

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 /// <summary>The state of an alert's object: now while the alert fires, and at its peak afterwards.</summary>
@@ -21,7 +23,12 @@ public sealed record AlertEvidence(DateTimeOffset At, IReadOnlyList<AlertFigure>
 /// One of <c>jobs</c>, <c>messages</c>, <c>records</c>, <c>documents</c>, <c>blocks</c>, <c>bytes</c>, <c>seconds</c>,
 /// <c>clients</c>, <c>consumers</c>, <c>workers</c>, <c>nodes</c>: the unit of the value; null without one.
 /// </param>
-public sealed record AlertFigure(string Name, double? Value, string? Unit, string? Text, DateTimeOffset? Time);
+public sealed record AlertFigure(string Name, double? Value, string? Unit, string? Text, DateTimeOffset? Time)
+{
+    /// <summary>Whether the value is only a lower bound.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
+}
 
 /// <summary>A document that rejects writes until its conflict is resolved.</summary>
 /// <param name="ConflictId">The id in <c>/api/v1/conflicts</c>.</param>

@@ -110,6 +110,10 @@ public sealed record OverviewRow(
     /// <summary>The dead letters of a queue, or the failed jobs of a job queue; absent if the object has no such number.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? DeadLetters { get; init; }
+
+    /// <summary>Whether a reader's <c>value</c> is only a lower bound.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
 }
 
 /// <summary>A measurement over time, in equal intervals.</summary>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 /// <summary>What the six panels of the overview have in common. Their figures omit unknown rows, and are null if no source is known.</summary>
@@ -54,4 +56,9 @@ public sealed record OverviewConflicts(long? Open, long? Automatic) : OverviewPa
 
 /// <param name="Readers">The number of consumer groups, replicas and links between regions.</param>
 /// <param name="WorstSeconds">The largest lag in seconds.</param>
-public sealed record OverviewLag(long? Readers, double? WorstSeconds) : OverviewPanel;
+public sealed record OverviewLag(long? Readers, double? WorstSeconds) : OverviewPanel
+{
+    /// <summary>Whether <c>worstSeconds</c> is only a lower bound.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
+}

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -106,7 +108,16 @@ public sealed record CatchUpView(long Operations, long Bytes, double? Seconds);
 /// <param name="Lag">The replication latency of recent changes by stage; null before the first change.</param>
 /// <param name="EventsPerSecond">The rate of applied changes over the last 10 seconds.</param>
 public sealed record RegionLinkView(
-    string From, string To, string State, bool Cut, long Position, long LagOperations, long LagBytes, double LagSeconds, LagPartsView? Lag, double EventsPerSecond);
+    string From, string To, string State, bool Cut, long Position, long LagOperations, long LagBytes, double LagSeconds, LagPartsView? Lag, double EventsPerSecond)
+{
+    /// <summary>
+    /// Whether <c>lagSeconds</c> is only a lower bound. If it is 0, the lag is unknown, as on a disconnected link.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
+
+    internal Estimate TimeLag => new(LagSeconds, IsAtLeast);
+}
 
 public static class RegionLinkStates
 {

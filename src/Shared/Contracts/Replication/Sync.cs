@@ -64,7 +64,16 @@ public sealed record FollowerView(
     DateTimeOffset? LastContact,
     bool Embedded,
     string? Error,
-    long? MissingChunks = null);
+    long? MissingChunks = null)
+{
+    /// <summary>
+    /// Whether <c>lagSeconds</c> is only a lower bound, because the oldest unapplied change is no longer retained.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
+
+    internal Estimate TimeLag => new(LagSeconds, IsAtLeast);
+}
 
 /// <param name="Chunks">The SHA-256 of each chunk to check, as 64 hexadecimal digits. At most 1,000 chunks.</param>
 /// <example>{ "chunks": ["e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"] }</example>
@@ -159,4 +168,13 @@ public static class SyncOperations
 /// <summary>Where the log and its followers were at one moment.</summary>
 public sealed record SyncSample(DateTimeOffset At, long LastSequence, IReadOnlyList<FollowerSample> Followers);
 
-public sealed record FollowerSample(string Id, long Sequence, long LagOperations, double LagSeconds);
+public sealed record FollowerSample(string Id, long Sequence, long LagOperations, double LagSeconds)
+{
+    /// <summary>
+    /// Whether <c>lagSeconds</c> is only a lower bound, because the oldest unapplied change is no longer retained.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
+
+    internal Estimate TimeLag => new(LagSeconds, IsAtLeast);
+}

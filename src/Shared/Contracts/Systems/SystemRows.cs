@@ -151,7 +151,10 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
 /// <summary>A topic, a stream, a list or a queue.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Depth">The number of retained messages; null if unknown.</param>
-/// <param name="OldestAt">The time of the oldest message; null if it is unknown or messages have no timestamps.</param>
+/// <param name="OldestAt">
+/// The time of the oldest message or, if consumer groups read the queue, of the oldest one in <c>backlog</c>. Null if
+/// there is none, or its time is unknown.
+/// </param>
 public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null)
     : SystemRow(Name, Type, State)
 {
@@ -174,6 +177,10 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// <summary>The messages that at least one consumer group has not consumed. Absent if it is unknown, or if consuming removes messages.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Backlog { get; init; }
+
+    /// <summary>The time of the first message that a topic or stream retains; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? OldestRetainedAt { get; init; }
 
     /// <summary>The offsets appended to a Kafka topic per second in the last minute; absent if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -199,9 +206,26 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     public double BehindSeconds { get; init; }
 
     /// <summary>
-    /// Whether <c>behindSeconds</c> is only a lower bound, because the oldest unread record has no timestamp and predates this gateway's observations.
+    /// Whether <c>behindSeconds</c> is only a lower bound, as when an unread record has no timestamp and predates this
+    /// gateway's observations. A lower bound of 0 means that the age is unknown.
     /// </summary>
     public bool IsAtLeast { get; init; }
+
+    internal Estimate TimeLag => State == SystemStates.Unknown ? Estimate.Unknown : new(BehindSeconds, IsAtLeast);
+
+    /// <summary>When the oldest unread record arrived; null unless that is measured.</summary>
+    internal DateTimeOffset? UnreadSince { get; init; }
+
+    /// <summary>
+    /// When this gateway began to observe a reader that is behind. An edit of its system does not change it.
+    /// </summary>
+    internal DateTimeOffset FirstSeenAt { get; init; }
+
+    /// <summary>Whether this gateway has seen enough progress to tell whether the reader is catching up.</summary>
+    internal bool HasPace { get; init; }
+
+    /// <summary>How long the reader has been behind without progress in any one partition.</summary>
+    internal TimeSpan StillFor { get; init; }
 
     /// <summary>Whether this gateway has seen neither progress nor a pause that is too long for the reader.</summary>
     internal bool IsUndecided { get; init; }

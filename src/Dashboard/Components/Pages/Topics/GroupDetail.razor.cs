@@ -41,7 +41,8 @@ public partial class GroupDetail
     private static string TotalLag(SystemGroup group) => !IsKnown(group) ? Format.Unknown
         : (group.Topics.Any(row => row.Caveats?.Contains(SystemCaveats.NoCommit) == true) ? "≤ " : "") + Format.Number(group.Topics.Sum(row => row.Behind));
 
-    private string TimeLag(SystemGroup group) => IsKnown(group) ? LagWords.TimeLag(group.Topics.MaxBy(row => row.BehindSeconds)!, Text) : Format.Unknown;
+    private string TimeLag(SystemGroup group) =>
+        IsKnown(group) ? Text.Lag(Estimate.Max(group.Topics.Select(row => row.TimeLag))) : Format.Unknown;
 
     private string Diagnosis(SystemGroup group) => IsStale ? Text["Topic.Diagnosis.Stale"]
         : LagWords.Diagnosis(group.Topics, Text) ?? (group.Topics.Count == 0 ? Text["Topic.NoTopics"] : Text["Topic.Diagnosis.GroupCaughtUp"]);

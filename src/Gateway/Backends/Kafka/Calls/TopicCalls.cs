@@ -1,5 +1,6 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
 
@@ -82,4 +83,11 @@ internal sealed record DescribeTopicPermissions(string Topic) : KafkaCall<List<A
             new() { RequestTimeout = KafkaClient.OptionalTimeout, IncludeAuthorizedOperations = true }));
         return described.TopicDescriptions[0].AuthorizedOperations;
     }
+}
+
+/// <summary>The result is null if the broker reports no id.</summary>
+internal sealed record GetClusterId(int Broker) : KafkaCall<string?>
+{
+    public override Task<string?> RunAsync(KafkaSession session, CancellationToken cancel) =>
+        KafkaConnection.Blocking(() => NativeKafka.ClusterIdOf(session.Kafka.Admin.Handle, Broker));
 }

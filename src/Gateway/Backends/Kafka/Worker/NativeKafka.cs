@@ -29,13 +29,18 @@ internal static class NativeKafka
         try
         {
             return Request(client, broker, "DescribeTopics", [names], TopicIdOf)
-                ?? Request(client, broker, "DescribeCluster", [], ClusterIdOf);
+                ?? ClusterIdOf(client, broker);
         }
         finally
         {
             Call("TopicCollection_destroy", names);
         }
     }
+
+    /// <returns>Null if the broker reports none.</returns>
+    /// <exception cref="KafkaException">The broker does not respond.</exception>
+    public static string? ClusterIdOf(Handle client, int broker) =>
+        Request(client, broker, "DescribeCluster", [], ClusterIdOf);
 
     private static string? ClusterIdOf(nint result) =>
         Marshal.PtrToStringUTF8(Call<nint>("DescribeCluster_result_cluster_id", result));

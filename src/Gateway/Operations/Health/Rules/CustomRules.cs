@@ -20,10 +20,14 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
 
     private static IEnumerable<Finding> Find(string rule, Threshold threshold, SeriesSelector series, Facts facts) =>
         from sample in facts.Samples
-        where threshold.Holds(sample.Value) && series.Matches(sample.Series)
+        let value = new Estimate(sample.Value, sample.IsAtLeast)
+        where threshold.Decide(value) != false && series.Matches(sample.Series)
         let detail = Invariant($"{sample.Value:0.###} {threshold.Comparison} {threshold.Limit}")
-        select new Finding(ProblemTarget.Of(rule, sample.Series), ThresholdWords.Of(rule, threshold, sample.Series, sample.Value),
-            sample.Value, detail);
+        let message = ThresholdWords.Of(rule, threshold, sample.Series, value)
+        select new Finding(ProblemTarget.Of(rule, sample.Series), message, sample.Value, detail)
+        {
+            IsLowerBound = sample.IsAtLeast,
+        };
 
     /// <param name="LoadedAt">When the gateway started or its last replay ended; the present during a replay.</param>
     public sealed record Facts(IReadOnlyList<SeriesSample> Samples, SystemFacts Systems, DateTimeOffset LoadedAt) : AreaFacts
@@ -37,9 +41,7 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
             var target = problem.Target;
             if (Samples.Any(sample => sample.Series.Text == target.Series?.Text))
             {
-                // The age of a record without a timestamp counts from this gateway's first poll.
-                return target.Series?.Name == "quorate_system_lag_seconds" && problem.Since < LoadedAt
-                    && Systems.Rows<SystemLag>().Any(row => row.IsAtLeast && row.Id == target.Row);
+                return false;
             }
 
             return Systems.IsUnknown(problem)

@@ -37,10 +37,12 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         let wait = queue.ReadAt - (queue.EmptyAt > queue.Row.OldestAt ? queue.EmptyAt.Value : queue.Row.OldestAt ?? queue.FellAt)
         let evidence = queue.Row.OldestAt is null ? "Their number has not decreased for" : "The oldest has waited"
         let workers = queue.Jobs.Workers is null ? " The number of workers is not available." : ""
-        let message = $"{NameOf(queue)} has {ReadyOf(queue)}. {evidence} {Many((long)wait.TotalMinutes, "minute")}.{workers}"
+        let isBound = queue.Row.OldestAt is null && (queue.IsFirstWait || queue.HadTimes)
+        let minutes = new Estimate(wait.TotalSeconds, isBound).Qualifier + Many((long)wait.TotalMinutes, "minute")
+        let message = $"{NameOf(queue)} has {ReadyOf(queue)}. {evidence} {minutes}.{workers}"
         select new Finding(Of(queue.Row), message, queue.Jobs.Ready, Measure: wait.TotalSeconds)
         {
-            IsLowerBound = queue is { Row.OldestAt: null, IsFirstWait: true },
+            IsLowerBound = isBound,
             Grace = WhileDraining(queue.Jobs.Ready, queue.Earlier),
         };
 
@@ -65,7 +67,13 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
 
     public sealed record Facts(IReadOnlyList<JobQueueFacts> Queues, SystemFacts Systems) : AreaFacts
     {
-        public override bool IsUnknown(HealthProblem problem) => Systems.IsUnknown(problem);
+        public override bool IsUnknown(HealthProblem problem)
+        {
+            var row = problem.Target.Row;
+            var jobs = Queues.FirstOrDefault(queue => queue.Row.Id == row)?.Jobs;
+            var count = problem.Kind == ProblemKinds.JobsFailed ? jobs?.Failed : jobs?.Ready;
+            return (jobs is not null && count is null) || Systems.IsUnknown(problem);
+        }
 
         public override DateTimeOffset ReadAt(HealthProblem problem) => (Systems with { Now = Now }).ReadAt(problem);
 

@@ -16,6 +16,11 @@ internal sealed record JobQueueFacts(SystemQueue Row, JobQueueView Jobs, DateTim
     public bool IsFirstWait { get; init; }
 
     /// <summary>
+    /// Whether the oldest job had a time since the queue was last empty. A wait without it is then a bound.
+    /// </summary>
+    public bool HadTimes { get; init; }
+
+    /// <summary>
     /// When no job was last ready. A job that is retried after a backoff keeps its time, but has not waited since then.
     /// </summary>
     public DateTimeOffset? EmptyAt { get; init; }
@@ -31,15 +36,20 @@ internal sealed class JobTrends
 
     private Dictionary<string, JobQueueFacts> _queues = [];
 
-    public IReadOnlyList<JobQueueFacts> Observe(IEnumerable<SystemPicture> systems)
+    public IReadOnlyList<JobQueueFacts> Observe(IReadOnlyList<SystemPicture> systems)
     {
         var queues =
             from system in systems
             from row in system.Rows[SystemFacets.Queues].Cast<SystemQueue>()
             where row.Jobs is not null
             select Advance(_queues.GetValueOrDefault(row.Id), row, row.Jobs!, row.ReadAt ?? system.View.ReadAt.GetValueOrDefault());
-        _queues = queues.DistinctBy(queue => queue.Row.Id).ToDictionary(queue => queue.Row.Id);
-        return [.. _queues.Values];
+        var current = queues.DistinctBy(queue => queue.Row.Id).ToList();
+
+        // An edited system has no rows until its next poll.
+        var unread = systems.Where(system => system.View.ReadAt is null).Select(system => system.View.Name).ToHashSet();
+        _queues = current.Concat(_queues.Values.Where(queue => unread.Contains(queue.Row.System)))
+            .DistinctBy(queue => queue.Row.Id).ToDictionary(queue => queue.Row.Id);
+        return current;
     }
 
     private static JobQueueFacts Advance(JobQueueFacts? last, SystemQueue row, JobQueueView jobs, DateTimeOffset at)
@@ -56,6 +66,7 @@ internal sealed class JobTrends
 
         var keepsWaiting = last.Jobs is { Ready: > 0, IsPaused: not true } && jobs.Ready >= last.Jobs.Ready;
         var next = last with { Row = row, Jobs = jobs, ReadAt = at, FellAt = keepsWaiting ? last.FellAt : at, IsFirstWait = last.IsFirstWait && keepsWaiting };
+        next = next with { HadTimes = last.Jobs.Ready != 0 && (last.HadTimes || last.Row.OldestAt is not null) };
         next = last.Jobs.Ready == 0 ? next with { EmptyAt = last.ReadAt } : next;
         return (at - last.Recent.At).Duration() < Step ? next : next with { Earlier = last.Recent.Ready, Recent = (jobs.Ready, at) };
     }

@@ -65,14 +65,20 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
         where replica.State == FollowerStates.Disconnected
         let message = $"Read replica {replica.Id} is disconnected and {Many(replica.LagOperations, "change")} behind."
         select new Finding(
-            Named(replica.Id), message, replica.LagOperations, Since: replica.LastContact, Measure: replica.LagSeconds);
+            Named(replica.Id), message, replica.LagOperations, Since: replica.LastContact, Measure: replica.LagSeconds)
+        {
+            IsLowerBound = replica.IsAtLeast,
+        };
 
     [Finds(ProblemKinds.FollowerBehind)]
     public static IEnumerable<Finding> ReplicasBehind(Facts facts) =>
         from replica in facts.Replicas
         where replica.State != FollowerStates.Disconnected
         let message = $"Read replica {replica.Id} is {Many(replica.LagOperations, "change")} behind."
-        select new Finding(Named(replica.Id), message, replica.LagOperations, Measure: replica.LagSeconds);
+        select new Finding(Named(replica.Id), message, replica.LagOperations, Measure: replica.LagSeconds)
+        {
+            IsLowerBound = replica.IsAtLeast,
+        };
 
     [Finds(ProblemKinds.ChunksMissing)]
     public static IEnumerable<Finding> MissingChunks(Facts facts) =>
@@ -93,5 +99,12 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
     {
         /// <summary>The regions that this process has not yet seen streaming.</summary>
         public IReadOnlyList<string> NeverConnected { get; init; } = [];
+
+        /// <summary>
+        /// A link that is down, or whose lag is unknown, does not show that its receiver has caught up.
+        /// </summary>
+        public override bool IsUnknown(HealthProblem problem) => problem.Kind == ProblemKinds.RegionBehind
+            && View.Links.Any(link => link.To == problem.Subject && link.From == problem.Detail
+                && (link.IsAtLeast || link.State is RegionLinkStates.Down or RegionLinkStates.Cut));
     }
 }

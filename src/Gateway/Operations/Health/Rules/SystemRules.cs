@@ -25,7 +25,10 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     public IEnumerable<TRow> Rows<TRow>() =>
         Systems.SelectMany(system => system.Rows[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();
 
-    /// <summary>After a start, a system is unknown until it has been read, and so is a row that a partial reading lacks.</summary>
+    /// <summary>
+    /// After a start or an edit, a system is unknown until it has been read, and so is a row that a partial reading
+    /// lacks.
+    /// </summary>
     public override bool IsUnknown(HealthProblem problem)
     {
         var target = problem.Target;
@@ -38,8 +41,8 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
                 SystemReach.IsDown(system.View) && target.Name == Gateway(),
             _ when problem.Kind == ProblemKinds.SystemAway && ReadByOthers.Contains(target.System) => false,
             { View.ReadAt: null } => true,
-            _ when RowOf(target) is SystemLag { State: SystemStates.Unknown, LastState: not null } => true,
-            var system => system.View.Gaps.Count > 0 && problem.Since < StartedAt && target.Row is not null
+            _ when IsUnread(RowOf(target)) => true,
+            var system => system.View.Gaps.Count > 0 && PrecedesDiscovery(problem, system) && target.Row is not null
                 && !system.Rows[target.Facet!].Any(row => row.Id == target.Row && row.State != SystemStates.Unknown),
         };
     }
@@ -73,6 +76,13 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
             _ => null,
         };
     }
+
+    /// <summary>A group whose only doubt is a possible transaction marker has no backlog, and does not count.</summary>
+    private static bool IsUnread(SystemRow? row) =>
+        row is { State: SystemStates.Unknown } and ({ LastState: not null } or SystemLag { IsAtLeast: true });
+
+    private bool PrecedesDiscovery(HealthProblem problem, SystemPicture system) => problem.Since < StartedAt
+        || (problem.Since < system.FirstReadAt && Now - system.FirstReadAt < HealthRules.Recently);
 
     private SystemPicture? SystemOf(ProblemTarget target) => Systems.FirstOrDefault(system => system.View.Name == target.System);
 
@@ -168,14 +178,31 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     public static IEnumerable<Finding> ReadersBehind(SystemFacts facts) =>
         from reader in facts.Rows<SystemLag>()
         where reader.State is SystemStates.Slow or SystemStates.CatchingUp
-        let message =
-            $"'{reader.Name}' in {reader.System} is {Many((long)reader.BehindSeconds, "second")} behind '{reader.Reads}'."
+        let lag = reader.TimeLag.Qualifier + Many((long)reader.BehindSeconds, "second")
+        let message = $"'{reader.Name}' in {reader.System} is {lag} behind '{reader.Reads}'."
         select new Finding(Of(reader), message, Math.Round(reader.BehindSeconds))
         {
             IsLowerBound = reader.IsAtLeast,
-            Grace = new[] { WhileDraining(reader.CaughtUpInSeconds), reader.IsAgeUnverified ? SlowConsumer : default }.Max(),
+            Grace = new[] { WhileDraining(reader.CaughtUpInSeconds), GraceOfAge(reader, facts) }.Max(),
             GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
         };
+
+    /// <summary>
+    /// Timestamps can be backdated, so a new gateway first observes the lag itself. An alert that was pending before
+    /// the gateway started waits only until it is clear whether the backlog drains.
+    /// </summary>
+    private static TimeSpan GraceOfAge(SystemLag reader, SystemFacts facts)
+    {
+        if (!reader.IsAgeUnverified || facts.Now - reader.FirstSeenAt >= SlowConsumer)
+        {
+            return default;
+        }
+
+        var subject = Of(reader).Subject;
+        var wasPending = facts.Open.Any(
+            alert => alert.Problem.Subject == subject && alert.Problem.Since < reader.FirstSeenAt);
+        return wasPending && reader.HasPace ? default : SlowConsumer;
+    }
 
     private static TimeSpan GraceOf(SystemLag reader, SystemFacts facts) => reader switch
     {
@@ -185,7 +212,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
 
         // A consumer that assigns its own partitions is no member, and one that retries an entry leaves it pending.
         { IsUndecided: true } => SlowConsumer,
-        { Members: > 0 } when reader.Pending == reader.Behind => SlowConsumer,
+        { Members: > 0 } when reader.Pending == reader.Behind && reader.StillFor < SlowConsumer => SlowConsumer,
         _ => default,
     };
 

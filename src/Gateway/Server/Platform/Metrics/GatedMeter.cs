@@ -30,7 +30,16 @@ internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet r
         where T : struct => measurement.Tags.ToArray().Any(tag => tag is { Key: "region" or "from" or "to", Value: string id } && regionIds.Contains(id));
 
     private Func<IEnumerable<Measurement<T>>> Gated<T>(string name, Func<IEnumerable<Measurement<T>>> observe)
-        where T : struct => ReplayGate.MetricNeedsMirror(name) ? () => Read(observe) : observe;
+        where T : struct
+    {
+        var read = ReplayGate.MetricNeedsMirror(name) ? () => Read(observe) : observe;
+        if (Name == SeriesSampler.MeterName)
+        {
+            return read;
+        }
+
+        return () => read().Where(each => !EstimateMeasurements.IsBound(each.Tags));
+    }
 
     private List<Measurement<T>> Read<T>(Func<IEnumerable<Measurement<T>>> observe)
         where T : struct

@@ -3,7 +3,11 @@ using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Metrics;
 
-internal readonly record struct SeriesSample(SeriesSelector Series, double Value);
+internal readonly record struct SeriesSample(SeriesSelector Series, double Value)
+{
+    /// <summary>Whether the value is only a lower bound, or unknown. See <see cref="Estimate"/>.</summary>
+    public bool IsAtLeast { get; init; }
+}
 
 /// <summary>Reads a region's instruments once a second, counters as rates, for the archive and the alert rules.</summary>
 internal sealed class SeriesSampler : BackgroundService
@@ -31,7 +35,7 @@ internal sealed class SeriesSampler : BackgroundService
     /// <summary>The series whose history is kept. Empty until the first second has passed.</summary>
     public IReadOnlyList<SeriesSample> Tracked { get; private set; } = [];
 
-    /// <summary>The tracked series, and every other series that a rule selects.</summary>
+    /// <summary>The tracked series, and every other series that a rule selects. Only these include bounds.</summary>
     public IReadOnlyList<SeriesSample> Latest { get; private set; } = [];
 
     public MetricCatalog Catalog => _instruments.Value.Catalog;
@@ -42,20 +46,30 @@ internal sealed class SeriesSampler : BackgroundService
 
     public bool IsPerObject(string metric) => _instruments.Value.PerObject.ContainsKey(metric);
 
-    /// <summary>All current series of a selector, tracked or not. A counter that is not sampled has no rate, so its value is NaN.</summary>
+    /// <summary>
+    /// All current series of a selector, tracked or not. The value of a bound is NaN, and so is that of a counter that
+    /// is not sampled, which has no rate.
+    /// </summary>
     public IEnumerable<SeriesSample> Current(SeriesSelector selector)
     {
-        var sampled = Latest.Where(sample => selector.Matches(sample.Series));
+        var sampled = Latest.Where(sample => selector.Matches(sample.Series)).Select(WithoutBound);
         if (!_instruments.Value.PerObject.TryGetValue(selector.Name, out var metric) || IsWithheld(selector))
         {
             return sampled;
         }
 
         var measured = metric.Select(selector).Where(each => selector.Matches(each.Tags))
-            .Select(each => new SeriesSample(SeriesOf(metric.Name, [.. each.Tags]), each.Value));
+            .Select(each => new SeriesSample(SeriesOf(metric.Name, each.Tags), each.Value)
+            {
+                IsAtLeast = EstimateMeasurements.IsBound(each.Tags),
+            })
+            .Select(WithoutBound);
         return ObjectMetric.IsCounter(metric.Name)
             ? sampled.UnionBy(measured.Select(sample => sample with { Value = double.NaN }), sample => sample.Series.Text)
             : measured;
+
+        static SeriesSample WithoutBound(SeriesSample sample) =>
+            sample.IsAtLeast ? sample with { Value = double.NaN } : sample;
     }
 
     public override void Dispose()
@@ -91,7 +105,7 @@ internal sealed class SeriesSampler : BackgroundService
             // As in a scrape: an instrument that fails leaves a gap, and the others have been read.
         }
 
-        List<SeriesSample> tracked = [.. _taken];
+        var tracked = _taken.FindAll(sample => !sample.IsAtLeast);
         foreach (var selector in rules.Where(each => perObject.ContainsKey(each.Name) && !IsWithheld(each))
             .DistinctBy(each => each.Text))
         {
@@ -131,22 +145,23 @@ internal sealed class SeriesSampler : BackgroundService
     private void Take(string name, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         var key = name;
-        foreach (var tag in tags)
+        foreach (var tag in EstimateMeasurements.LabelsOf(tags))
         {
             key = $"{key}\n{tag.Value}";
         }
 
         var isKnown = _before.TryGetValue(key, out var before);
-        var series = isKnown ? before.Series : SeriesOf(name, [.. tags]);
+        var series = isKnown ? before.Series : SeriesOf(name, tags);
         var sample = !ObjectMetric.IsCounter(name) ? value : isKnown ? Math.Max(0, value - before.Value) / _seconds : double.NaN;
         if (_read.TryAdd(key, new SeriesSample(series, value)) && double.IsFinite(sample))
         {
-            _taken.Add(new SeriesSample(series, sample));
+            _taken.Add(new SeriesSample(series, sample) { IsAtLeast = EstimateMeasurements.IsBound(tags) });
         }
     }
 
-    private SeriesSelector SeriesOf(string name, List<KeyValuePair<string, object?>> tags)
+    private SeriesSelector SeriesOf(string name, ReadOnlySpan<KeyValuePair<string, object?>> measured)
     {
+        List<KeyValuePair<string, object?>> tags = [.. EstimateMeasurements.LabelsOf(measured)];
         if (MetricCatalog.IsPerGateway(name))
         {
             tags.Add(new(MetricCatalog.GatewayLabel, _gateway.Value));

@@ -19,14 +19,6 @@ internal static class SyncViews
         entry.Strategy is { } strategy ? ConflictStrategyNames.Of(strategy) : null,
         entry.Blob is { } blob ? Of(blob) : null);
 
-    /// <summary>Age of the oldest change that somebody at this position lacks, in seconds; 0 when nothing is lacking.</summary>
-    /// <param name="now">By the clock of this process.</param>
-    public static double LagSeconds(ClusterState state, long sequence, DateTimeOffset now)
-    {
-        var oldest = sequence >= state.Sync.Last ? null : state.Sync.Get(sequence + 1) ?? state.Sync.Get(state.Sync.First);
-        return oldest is null ? 0 : Math.Max(0, (now.ToUnixTimeMilliseconds() - oldest.At.UnixMs) / 1000.0);
-    }
-
     private static BlobManifestView Of(BlobManifest blob) => new(
         blob.Size, blob.Sha256.ToString(), Convert.ToBase64String(blob.Chunks.Packed.Span), blob.ContentType, blob.Index, Times.Text(blob.CreatedAt));
 

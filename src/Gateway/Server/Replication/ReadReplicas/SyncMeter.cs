@@ -24,11 +24,9 @@ internal sealed class SyncMeter(SyncMonitor sync, RegionSet regions, RegionMonit
                 ? Regions(monitor, region => region.QueueSize)
                 : [new Measurement<double>(Slowest(sync, follower => follower.LagOperations), Label(sync.Region))],
             description: "Changes in a region's outbox. With one region: changes that the slowest read replica lacks.");
-        meter.CreateObservableGauge(
+        meter.CreateObservableGauge<double>(
             "sync_lag_seconds",
-            () => monitor.IsOn
-                ? Regions(monitor, region => monitor.Current.Links.Where(link => link.To == region.Id).Select(link => link.LagSeconds).DefaultIfEmpty().Max())
-                : [new Measurement<double>(Slowest(sync, follower => follower.LagSeconds), Label(sync.Region))],
+            TimeLags,
             description: "Age of the oldest change that a region lacks. With one region: that a read replica lacks.");
         meter.CreateObservableCounter(
             "sync_failures_total",
@@ -37,10 +35,11 @@ internal sealed class SyncMeter(SyncMonitor sync, RegionSet regions, RegionMonit
                 : [new Measurement<double>(sync.Failures + regions.First.Refused, Label(sync.Region))],
             description: "Failed or rejected region exchanges, changes, uploads and read-replica pulls.");
         meter.CreateObservableGauge(
-            "quorate_follower_lag_operations", () => Each(sync, follower => follower.LagOperations), description: "Changes that a read replica lacks.");
+            "quorate_follower_lag_operations", () => Each(sync, follower => new(follower.LagOperations)),
+            description: "Changes that a read replica lacks.");
         meter.CreateObservableGauge(
-            "quorate_follower_lag_seconds", () => Each(sync, follower => follower.LagSeconds),
-            description: "Age of the oldest change that a read replica lacks.");
+            "quorate_follower_lag_seconds", () => Each(sync, follower => follower.TimeLag),
+            description: "Age of the oldest change that a read replica lacks. Absent unless measured.");
         meter.CreateObservableCounter("quorate_sync_sent_total", () => sync.Sent, description: "Changes that this gateway sent to read replicas.");
     }
 
@@ -52,6 +51,21 @@ internal sealed class SyncMeter(SyncMonitor sync, RegionSet regions, RegionMonit
     private static T Slowest<T>(SyncMonitor sync, Func<FollowerView, T> value) =>
         sync.Status().Followers.Select(value).DefaultIfEmpty().Max()!;
 
-    private static IEnumerable<Measurement<double>> Each(SyncMonitor sync, Func<FollowerView, double> value) =>
-        sync.Status().Followers.Select(follower => new Measurement<double>(value(follower), new KeyValuePair<string, object?>("follower", follower.Id)));
+    private static IEnumerable<Measurement<double>> Each(SyncMonitor sync, Func<FollowerView, Estimate> value) =>
+        sync.Status().Followers.Select(
+            follower => value(follower).ToMeasurement(new KeyValuePair<string, object?>("follower", follower.Id)));
+
+    private IEnumerable<Measurement<double>> TimeLags()
+    {
+        if (!monitor.IsOn)
+        {
+            var slowest = Estimate.Max(sync.Status().Followers.Select(each => each.TimeLag));
+            return [slowest.ToMeasurement(Label(sync.Region))];
+        }
+
+        var view = monitor.Current;
+        var lags = view.Links.ToLookup(link => link.To, link => link.TimeLag);
+        return view.Regions.Where(region => region.Local)
+            .Select(region => Estimate.Max(lags[region.Id]).ToMeasurement(Label(region.Id)));
+    }
 }

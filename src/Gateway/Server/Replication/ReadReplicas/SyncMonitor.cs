@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Replication;
-using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Hosting;
 
@@ -16,6 +15,7 @@ public sealed class SyncMonitor
     private static readonly Lazy<ClusterState> Unloaded = new(() => new());
 
     private readonly ConcurrentDictionary<string, Contact> _contacts = new(StringComparer.Ordinal);
+    private readonly ReplicaAges _ages = new();
     private readonly ClusterClient _cluster;
     private readonly EmbeddedFollowers _embedded;
     private readonly TimeProvider _time;
@@ -49,7 +49,11 @@ public sealed class SyncMonitor
         return new Asking(contact, _time);
     }
 
-    public void Forget(string follower) => _contacts.TryRemove(follower, out _);
+    public void Forget(string follower)
+    {
+        _contacts.TryRemove(follower, out _);
+        _ages.Remove(follower);
+    }
 
     public void Count(int sent) => Interlocked.Add(ref _sent, sent);
 
@@ -81,18 +85,22 @@ public sealed class SyncMonitor
     {
         var contact = _contacts.GetValueOrDefault(follower.Id);
         var own = _embedded.Find(follower.Id);
+        var age = _ages.Of(state.Sync, follower.Id, follower.Sequence, now);
         return new FollowerView(
             follower.Id,
             StateOf(state.Sync, follower, contact, now),
             follower.Sequence,
             state.Sync.Last - follower.Sequence,
-            SyncViews.LagSeconds(state, follower.Sequence, now),
+            age.Value,
             Times.Of(follower.RegisteredAt),
             Times.Of(follower.ReportedAt),
             contact?.Last,
             own is not null,
             own?.Error,
-            contact?.MissingChunks);
+            contact?.MissingChunks)
+        {
+            IsAtLeast = age.IsAtLeast,
+        };
     }
 
     private static string StateOf(SyncTable sync, Follower follower, Contact? contact, DateTimeOffset now) =>

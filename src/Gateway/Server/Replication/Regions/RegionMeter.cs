@@ -17,28 +17,45 @@ internal sealed class RegionMeter(RegionMonitor regions) : IInstruments
         meter.CreateObservableGauge(
             "sync_lag_part_seconds", () => regions.Current.Links.SelectMany(Parts),
             description: "Recent replication delay between two regions, by part: queue, network or apply.");
-        Link("sync_link_lag_operations", link => link.LagOperations, "Changes of the sending region that the receiving region lacks.");
-        Link("sync_link_lag_seconds", link => link.LagSeconds, "Age of the oldest change that the receiving region lacks.");
         Link(
-            "sync_link_up", link => link.State is RegionLinkStates.Up or RegionLinkStates.Behind ? 1 : 0, "1 while changes flow from one region to the other.");
-        Link("sync_link_events_per_second", link => link.EventsPerSecond, "Rate at which the receiving region applied changes over 10 seconds.");
+            "sync_link_lag_operations", OperationsOf,
+            "Changes of the sending region that the receiving region lacks.");
+        Link(
+            "sync_link_lag_seconds", link => link.TimeLag,
+            "Age of the oldest change that the receiving region lacks. Absent unless measured.");
+        Link(
+            "sync_link_up", link => new(link.State is RegionLinkStates.Up or RegionLinkStates.Behind ? 1 : 0),
+            "1 while changes flow from one region to the other.");
+        Link(
+            "sync_link_events_per_second", link => new(link.EventsPerSecond),
+            "Rate at which the receiving region applied changes over 10 seconds.");
         Region("sync_catch_up_operations", region => region.CatchUp.Operations, "Changes that a region lacks from all other regions.");
         Region("sync_catch_up_bytes", region => region.CatchUp.Bytes, "Size of the changes that a region lacks from all other regions.");
-        Region("sync_catch_up_seconds", region => region.CatchUp.Seconds, "Estimated time to catch up at the last minute's rate. Absent without progress.");
+        meter.CreateObservableGauge(
+            "sync_catch_up_seconds",
+            () => regions.Current.Regions.Select(
+                region => Estimate.Of(region.CatchUp.Seconds).ToMeasurement(Label("region", region.Id))),
+            description: "Estimated time to catch up at the last minute's rate. Absent without progress.");
         Region("sync_conflicts_open", region => region.Local ? region.Conflicts : null, "Unresolved conflicts.");
         Region("sync_deletions_held", region => region.Local ? region.Held : null, "Deletions from other regions that the deletion guard holds.");
         Region(
             "sync_clock_offset_seconds", region => region.Local ? region.ClockOffsetMs / 1000.0 : null,
             "Offset of a region's hybrid clock from this process's clock.");
 
-        void Link(string name, Func<RegionLinkView, double> value, string description) => meter.CreateObservableGauge(
-            name, () => regions.Current.Links.Select(link => new Measurement<double>(value(link), Label("from", link.From), Label("to", link.To))), description: description);
+        void Link(string name, Func<RegionLinkView, Estimate> value, string description) => meter.CreateObservableGauge(
+            name,
+            () => regions.Current.Links.Select(
+                link => value(link).ToMeasurement(Label("from", link.From), Label("to", link.To))),
+            description: description);
 
         void Region(string name, Func<RegionView, double?> value, string description) => meter.CreateObservableGauge(
             name,
             () => regions.Current.Regions.Where(region => value(region) is not null).Select(region => new Measurement<double>(value(region)!.Value, Label("region", region.Id))),
             description: description);
     }
+
+    private static Estimate OperationsOf(RegionLinkView link) =>
+        link is { IsAtLeast: true, LagOperations: 0 } ? Estimate.Unknown : new(link.LagOperations);
 
     private static IEnumerable<Measurement<double>> Parts(RegionLinkView link) => link.Lag is { } lag
         ? [Part(link, "queue", lag.QueueMs), Part(link, "network", lag.NetworkMs), Part(link, "apply", lag.ApplyMs)]

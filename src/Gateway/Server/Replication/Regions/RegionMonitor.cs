@@ -132,6 +132,10 @@ internal sealed class RegionMonitor
         var oldest = Earlier(coordinator?.Oldest, sender?.Oldest);
         var seconds = operations == 0 || oldest is null ? 0 : Math.Max(0, (now - oldest.Value).TotalSeconds);
         var isCut = _agents.Gate.IsCut(from, to);
+
+        // Only a working link shows that nothing is missing. A sender that replays its log has an unknown outbox.
+        var isReplaying = sender is null && _regions.Find(from) is not null;
+        var isUnknown = operations > 0 ? oldest is null : isCut || IsDown(from) || IsDown(to) || isReplaying;
         return new RegionLinkView(
             From: from,
             To: to,
@@ -145,7 +149,10 @@ internal sealed class RegionMonitor
             LagBytes: bytes,
             LagSeconds: seconds,
             Lag: origin?.Lag is { } lag ? new LagPartsView(lag.QueueMs, lag.NetworkMs, lag.ApplyMs) : null,
-            EventsPerSecond: origin?.EventsPerSecond ?? 0);
+            EventsPerSecond: origin?.EventsPerSecond ?? 0)
+        {
+            IsAtLeast = isUnknown,
+        };
     }
 
     private bool IsDown(string region) => _agents.PhaseOf(region) == RegionPhases.Disconnected;
