@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Systems;
 
@@ -30,6 +31,12 @@ internal sealed class SimulatedDay
 
     private const int BatchAt = 2 * 3600;
 
+    /// <summary>The day begins amid a backlog of this many seconds.</summary>
+    private const int Backlog = 3 * 3600;
+
+    private readonly StrongBox<Dictionary<string, Schedule>> _schedules = new([]);
+    private readonly SlowStreamGroup[] _streamGroups;
+    private readonly int[] _edits;
     private readonly DateTimeOffset _midnight;
     private readonly Group[] _groups;
     private readonly Period[] _deploys, _nodes, _brokers, _replica, _failover, _retries;
@@ -55,10 +62,29 @@ internal sealed class SimulatedDay
             new("sparse", 120, IsAssigned: true, second => second / 433),
             new("backfill", 120, IsAssigned: true, second => 50 * second) { Backdated = TimeSpan.FromDays(3) },
             new("nightly", 5, IsAssigned: false, second => second < BatchAt ? 0 : 600_000) { MaxPerSecond = 300 },
+            new("resumed", 5, IsAssigned: false, second => Backlog + second)
+            {
+                MaxPerSecond = 13,
+                ProbeEvery = 3,
+                FirstWrittenAt = -Backlog,
+            },
         ];
         foreach (var group in _groups)
         {
             group.Phase = random.Next(group.Interval);
+        }
+
+        var nightly = new SlowStreamGroup("export", Seconds, random.Next(21 * 3600, 23 * 3600));
+        _streamGroups =
+            [new("digest", 120, random.Next(120)), new("batches", 90, random.Next(90), WorkSeconds: 90), nightly];
+        _edits = [random.Next(200, 800), .. Enumerable.Range(0, 6).Select(i => (i * 14_400) + random.Next(14_400))];
+
+        // An earlier gateway has seen the last nightly runs.
+        var past = -4 * Seconds;
+        var earlier = new SimulatedPoller("jobs", () => [nightly.RowAt(midnight, past)], _schedules);
+        for (; past < 0; past += 30)
+        {
+            earlier.Read(At(past));
         }
 
         // Each server goes down as soon as the one before is back.
@@ -86,7 +112,7 @@ internal sealed class SimulatedDay
     public IEnumerable<IRuleArea> Areas()
     {
         var (nodes, members, trends) = (new Restarts(), new Restarts(), new JobTrends());
-        Poller[] pollers = [new("events", KafkaRows), new("jobs", RedisRows)];
+        SimulatedPoller[] pollers = [new("events", KafkaRows, _schedules), new("jobs", RedisRows, _schedules)];
         return InjectedFaults.AreasOf(
             Cluster, Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
 
@@ -99,7 +125,7 @@ internal sealed class SimulatedDay
 
         SystemFacts Systems(DateTimeOffset now)
         {
-            var pictures = Array.ConvertAll(pollers, poller => poller.Read(now));
+            var pictures = Array.ConvertAll(pollers, poller => poller.Read(now, _edits.Count(edit => edit <= _second)));
             return new(pictures) { Now = now, ChangedAt = members.OfSystems(pictures, now) };
         }
     }
@@ -155,13 +181,13 @@ internal sealed class SimulatedDay
     {
         var hasLeft = group.IsAssigned || IsDeploying || (group.Name, Fault) == ("fast", RealFault.GroupLeaves);
         var written = _second;
-        while (written > 0 && group.End(written - 1) > group.Committed)
+        while (written > group.FirstWrittenAt && group.End(written - 1) > group.Committed)
         {
             written--;
         }
 
-        var position = new SystemPosition(
-            0, group.Committed, group.End(_second), At(written) - group.Backdated, $"{group.Committed}");
+        DateTimeOffset? nextAt = _second / 30 % group.ProbeEvery == 0 ? At(written) - group.Backdated : null;
+        var position = new SystemPosition(0, group.Committed, group.End(_second), nextAt, $"{group.Committed}");
         return new(group.Name, "group", SystemStates.Ok, "orders", "records", hasLeft ? 0 : 1, [position]);
     }
 
@@ -202,6 +228,7 @@ internal sealed class SimulatedDay
             Jobs("reports", reports, At(BatchAt), failed: 0, workers: 2),
             Jobs("hooks", pending, Now.AddHours(-1), failed: 0, workers: 2),
             new SystemLag("senders", "group", SystemStates.Ok, "outbox", "records", 1, [stream]) { Pending = pending },
+            .. _streamGroups.Select(group => group.RowAt(_midnight, _second)),
         ];
 
         static SystemQueue Jobs(string name, long ready, DateTimeOffset oldest, int failed, int workers) =>
@@ -223,44 +250,13 @@ internal sealed class SimulatedDay
 
         public long MaxPerSecond { get; init; } = 1000;
 
+        /// <summary>Only one of this many polls reads the timestamp of its next record.</summary>
+        public int ProbeEvery { get; init; } = 1;
+
+        public int FirstWrittenAt { get; init; }
+
         public int Phase { get; set; }
 
         public long Committed { get; set; }
-    }
-
-    /// <summary>Polls as an unwatched <see cref="SystemWatch"/> does.</summary>
-    private sealed class Poller(string name, Func<IEnumerable<SystemRow>?> read)
-    {
-        private readonly LagJudge _lag = new();
-        private SystemPicture? _picture;
-        private DateTimeOffset _dueAt;
-        private int _failures;
-
-        public SystemPicture Read(DateTimeOffset now)
-        {
-            if (now >= _dueAt)
-            {
-                var rows = read()?.ToList();
-                _picture = PictureOf(rows, now);
-                _failures = rows is null ? _failures + 1 : 0;
-                _dueAt = now + SystemWatch.Pause(isWatched: false, busy: default, _failures);
-            }
-
-            return _picture!;
-        }
-
-        private SystemPicture PictureOf(List<SystemRow>? read, DateTimeOffset now)
-        {
-            var rows = (read ?? []).Where(row => row is not SystemLag)
-                .Concat(read is null ? [] : _lag.Judge(read.OfType<SystemLag>(), now))
-                .ToLookup(row => SystemFacets.Of(row.GetType()), row => row with { System = name });
-            var troubled = rows.ToDictionary(
-                facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity)));
-            var view = new SystemView(name, "", name, SystemFreshness.Live, now, [], [], true, troubled, troubled, 0);
-            var last = _picture ?? new(view with { ReadAt = null }, rows);
-            return read is null
-                ? last with { View = last.View with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] } }
-                : new(view, rows);
-        }
     }
 }
