@@ -1,4 +1,5 @@
 using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Resources;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
