@@ -48,7 +48,8 @@ internal sealed partial class GatewaySearch
     {
         var alerts = LimitedAccess.ReadsAlerts(user) ? null : AccessAreas.Cluster;
         yield return ListAsync(alerts, "Search.Incident", "warning", () => own.ListIncidentsAsync(search: query, limit: Limit, cancellation: stop),
-            each => (text.Sentence(each), ShownRegion.Keep(Routes.IncidentPage(each.Id), regions.Count > 0 ? each.Region : null)));
+            each => (text.Sentence(each),
+                ShownRegion.Keep(Routes.IncidentPage(each.Id), regions.Count > 0 ? each.Region : null)));
         yield return WholeAsync(AccessAreas.Cluster, "Search.View", "now", () => own.ListSavedViewsAsync(stop),
             each => (each.Name, ViewPlaces.Overview(each.Name)));
         yield return WholeAsync(AccessAreas.Cluster, "Search.Channel", "events", () => own.ListAlertChannelsAsync(stop),

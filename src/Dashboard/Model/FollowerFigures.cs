@@ -13,7 +13,8 @@ public sealed record FollowerFigures(string Id, IReadOnlyList<Sample> LagOperati
             Line(samples, id, follower => follower.TimeLag.Measured)))];
     }
 
-    private static List<Sample> Line(IReadOnlyCollection<SyncSample> samples, string id, Func<FollowerSample, double?> value) =>
+    private static List<Sample> Line(
+        IReadOnlyCollection<SyncSample> samples, string id, Func<FollowerSample, double?> value) =>
     [
         .. samples.Select(sample => new Sample(
             sample.At, sample.Followers.FirstOrDefault(each => each.Id == id) is { } follower ? value(follower) : null)),

@@ -79,7 +79,8 @@ public sealed class SlowStreamGroupTests(GuardedFixture gateways)
         await Eventually.HoldsAsync(async () => await watch.ReadAsync() && watch.View.Gaps.Count == 0);
 
         var rows = watch.Picture.Rows[SystemFacets.Queues].Cast<SystemQueue>();
-        Assert.Equal([unread, null, first], rows.Select(row => row.OldestAt?.ToUnixTimeMilliseconds()));
+        Assert.Equal([unread, null, first], rows.Select(row => row.OldestUnreadAt?.ToUnixTimeMilliseconds()));
+        Assert.All(rows, row => Assert.Equal(first, row.OldestAt?.ToUnixTimeMilliseconds()));
     }
 
     [RedisFact]

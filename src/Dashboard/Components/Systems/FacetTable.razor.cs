@@ -110,7 +110,7 @@ public partial class FacetTable<TRow>
         order.Column switch
         {
             "id" or "role" or "address" or "ifStopped" => "name",
-            "oldestEnqueuedAt" => "oldestAt",
+            "oldestEnqueuedAt" or "oldestAt" => "oldestUnreadAt",
             "lag" when Facet == SystemFacets.Lag => "behind",
             "seconds" => "behindSeconds",
             var same => same,

@@ -98,9 +98,11 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
         // Where probes fail, waiting for them would hide every stall.
         var hasTimedOut = turn.Count > 0 && found.Rest.Count == turn.Count && found.Errors.Count == 0;
         reading.GapIf(hasTimedOut, "Fetch", Budget.TimedOut);
-        var records = _probes.Where(probe => probe.Value.IsRecord).ToLookup(probe => probe.Key.Partition, probe => probe.Value.Offset);
+        var records = _probes.Where(probe => probe.Value.IsRecord).ToLookup(
+            probe => probe.Key.Partition, probe => probe.Value.Offset);
         _deferred = hasTimedOut ? [] : [.. unmoved.Where(place => CanProbe(place.Partition, place.Offset)
-            && !found.Errors.ContainsKey(place.Partition) && !records[place.Partition].Any(offset => offset >= place.Offset))];
+            && !found.Errors.ContainsKey(place.Partition)
+                && !records[place.Partition].Any(offset => offset >= place.Offset))];
         if (!hasTimedOut)
         {
             await ProbeBacklogsAsync(reading, groups, found);

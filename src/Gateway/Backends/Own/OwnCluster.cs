@@ -93,19 +93,22 @@ internal sealed class OwnCluster(
             : isConnected ? SystemStates.CatchingUp
             : view.LagOperations > 0 ? SystemStates.Stopped
             : SystemStates.Unknown;
-        var row = Lag(view.Id, "follower", Documents, state, isConnected, view.Sequence, view.LagOperations, view.TimeLag);
+        var row = Lag(
+            view.Id, "follower", Documents, state, isConnected, view.Sequence, view.LagOperations, view.TimeLag);
         return row with { Follower = view, LastReadAt = view.LastContact };
     }
 
     private SystemLag RowOf(RegionLinkView link)
     {
         var state = link.State switch { RegionLinkStates.Up => SystemStates.Ok, RegionLinkStates.Behind => SystemStates.CatchingUp, _ => SystemStates.Stopped };
-        return Lag(link.To, Link, link.From, state, state != SystemStates.Stopped, link.Position, link.LagOperations, link.TimeLag)
+        return Lag(link.To, Link, link.From, state, state != SystemStates.Stopped, link.Position, link.LagOperations,
+            link.TimeLag)
             with { Region = link.To };
     }
 
     private SystemLag Lag(
-        string name, string type, string source, string state, bool isConnected, long position, long behind, Estimate age)
+        string name, string type, string source, string state, bool isConnected, long position, long behind,
+        Estimate age)
     {
         DateTimeOffset? nextAt = age.IsAtLeast ? null : time.GetUtcNow().AddSeconds(-age.Value);
         var part = new SystemPosition(0, position, position + behind, nextAt);

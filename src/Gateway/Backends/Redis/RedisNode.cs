@@ -97,5 +97,6 @@ internal sealed class RedisNode(string address)
         : (Watched is not null && Watched == other.Watched) || Streams().Intersect(other.Streams()).Any();
 
     /// <summary>The current and the previous replication id.</summary>
-    public IEnumerable<string?> Streams() => new[] { this["master_replid"], this["master_replid2"] }.Where(id => id?.Trim('0').Length > 0);
+    public IEnumerable<string?> Streams() =>
+        new[] { this["master_replid"], this["master_replid2"] }.Where(id => id?.Trim('0').Length > 0);
 }

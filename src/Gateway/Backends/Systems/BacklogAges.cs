@@ -15,13 +15,12 @@ internal static class BacklogAges
 
     private static SystemQueue Date(SystemQueue log, IEnumerable<SystemLag> groups)
     {
-        var dated = log with { OldestRetainedAt = log.OldestAt };
         if (log.Backlog is null || !groups.Any())
         {
-            return dated;
+            return log with { OldestUnreadAt = log.OldestAt };
         }
 
         var arrivals = groups.Where(group => group.Behind > 0).Select(group => group.UnreadSince).ToList();
-        return dated with { OldestAt = arrivals.Contains(null) ? null : arrivals.Min() };
+        return log with { OldestUnreadAt = arrivals.Contains(null) ? null : arrivals.Min() };
     }
 }

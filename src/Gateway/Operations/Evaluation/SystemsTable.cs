@@ -24,6 +24,7 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
         ("fencingToken", long? (SystemLock row) => row.Lock?.FencingToken),
         ("depth", long? (SystemQueue row) => row.Depth),
         ("oldestAt", long? (SystemQueue row) => row.OldestAt?.UtcTicks),
+        ("oldestUnreadAt", long? (SystemQueue row) => row.WaitingSince?.UtcTicks),
         ("ready", long? (SystemQueue row) => row.Queue?.Ready ?? row.Backlog ?? row.Depth),
         ("delayed", long? (SystemQueue row) => row.Queue?.Delayed ?? row.Jobs?.Delayed),
         ("inFlight", long? (SystemQueue row) => row.Queue?.InFlight ?? row.Jobs?.Active),

@@ -108,7 +108,8 @@ public sealed record CatchUpView(long Operations, long Bytes, double? Seconds);
 /// <param name="Lag">The replication latency of recent changes by stage; null before the first change.</param>
 /// <param name="EventsPerSecond">The rate of applied changes over the last 10 seconds.</param>
 public sealed record RegionLinkView(
-    string From, string To, string State, bool Cut, long Position, long LagOperations, long LagBytes, double LagSeconds, LagPartsView? Lag, double EventsPerSecond)
+    string From, string To, string State, bool Cut, long Position, long LagOperations, long LagBytes, double LagSeconds,
+    LagPartsView? Lag, double EventsPerSecond)
 {
     /// <summary>
     /// Whether <c>lagSeconds</c> is only a lower bound. If it is 0, the lag is unknown, as on a disconnected link.

@@ -151,10 +151,7 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
 /// <summary>A topic, a stream, a list or a queue.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Depth">The number of retained messages; null if unknown.</param>
-/// <param name="OldestAt">
-/// The time of the oldest message or, if consumer groups read the queue, of the oldest one in <c>backlog</c>. Null if
-/// there is none, or its time is unknown.
-/// </param>
+/// <param name="OldestAt">The time of the oldest message; null if it is unknown or messages have no timestamps.</param>
 public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null)
     : SystemRow(Name, Type, State)
 {
@@ -178,9 +175,15 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Backlog { get; init; }
 
-    /// <summary>The time of the first message that a topic or stream retains; absent if it is unknown.</summary>
+    /// <summary>
+    /// For a topic or stream, the time of the oldest message that one of its groups has not consumed, or of its oldest
+    /// message if it has no group. Absent if there is none, or its time is unknown.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public DateTimeOffset? OldestRetainedAt { get; init; }
+    public DateTimeOffset? OldestUnreadAt { get; init; }
+
+    /// <summary>The time of the oldest message that still waits, for any type of queue.</summary>
+    internal DateTimeOffset? WaitingSince => Type is "topic" or "stream" ? OldestUnreadAt : OldestAt;
 
     /// <summary>The offsets appended to a Kafka topic per second in the last minute; absent if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -12,7 +12,8 @@ namespace Quorate.Gateway.Kafka.Calls;
 /// <param name="Topics">The topics that are assigned to its members.</param>
 /// <param name="IsConsumer">False for groups that only coordinate, such as Kafka Connect's workers.</param>
 /// <param name="Permissions">Null or empty if they are unknown.</param>
-internal sealed record KafkaGroup(int? Members, string[] Topics, bool IsConsumer = true, List<AclOperation>? Permissions = null)
+internal sealed record KafkaGroup(
+    int? Members, string[] Topics, bool IsConsumer = true, List<AclOperation>? Permissions = null)
 {
     /// <summary>Whether members have ever joined it with the classic protocol. False if that is unknown.</summary>
     public bool WasJoinedClassically { get; init; }

@@ -17,7 +17,8 @@ public sealed class LagSampler(SyncMonitor sync, ChangeFeed feed, TimeProvider t
             feed.Publish(isReplaying ? Tick : new SyncSample(
                 status.At,
                 status.LastSequence,
-                [.. status.Followers.Select(each => new FollowerSample(each.Id, each.Sequence, each.LagOperations, each.LagSeconds)
+                [.. status.Followers.Select(
+                    each => new FollowerSample(each.Id, each.Sequence, each.LagOperations, each.LagSeconds)
                 {
                     IsAtLeast = each.IsAtLeast,
                 })]));
