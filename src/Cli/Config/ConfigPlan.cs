@@ -107,7 +107,7 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
         {
             Writes.Add(new(id, before is null ? "create" : "update", fields, body)
             {
-                Revision = gateway.Revisions.GetValueOrDefault(id, 0),
+                Revision = gateway.RevisionOf(id),
             });
         }
 
@@ -202,7 +202,7 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
             {
                 Deletions.Add(new(id, gateway.Defaults.ContainsKey(id) ? "reset" : "delete", [], null)
                 {
-                    Revision = gateway.Revisions[id],
+                    Revision = gateway.RevisionOf(id),
                 });
             }
         }

@@ -9,6 +9,9 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
     public const string FromSettings = "comes from the gateway's settings";
     public const string BuiltIn = "is built in";
 
+    /// <summary>For each of <see cref="Objects"/>; null if the gateway reports none.</summary>
+    private readonly Dictionary<ObjectId, long?> _revisions = [];
+
     public IdentityView Caller => caller;
 
     public bool IsAdministrator => caller.Grants.Any(grant => grant.Allows(AccessAreas.Everything, AccessLevels.Manage, null));
@@ -17,9 +20,6 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
 
     /// <summary>The objects that the API can change, with all their fields.</summary>
     public Dictionary<ObjectId, JsonObject> Objects { get; } = [];
-
-    /// <summary>The revision of each of <see cref="Objects"/>; null if the gateway reports none.</summary>
-    public Dictionary<ObjectId, long?> Revisions { get; } = [];
 
     /// <summary>The objects that a file can refer to but cannot define, each with the reason.</summary>
     public Dictionary<ObjectId, string> ReadOnly { get; } = [];
@@ -61,6 +61,20 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         .Where(id => id.Section == section && !JsonNode.DeepEquals(Objects[id], Defaults.GetValueOrDefault(id)))
         .OrderBy(id => id.Name, StringComparer.Ordinal);
 
+    /// <summary>
+    /// The value for <c>If-Match</c>, which is 0 for a new object. Null if the gateway rejects the header.
+    /// </summary>
+    public long? RevisionOf(ObjectId id)
+    {
+        if (_revisions.TryGetValue(id, out var revision))
+        {
+            return revision;
+        }
+
+        // A gateway before version 0.6.0 would use up an approval before it rejected the header.
+        return _revisions.ContainsValue(null) ? null : 0;
+    }
+
     public bool Has(ObjectId id) => Objects.ContainsKey(id) || WhyReadOnly(id) is not null;
 
     public string? WhyReadOnly(ObjectId id) =>
@@ -98,7 +112,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         if (whyReadOnly is null)
         {
             Objects[id] = FieldsOf(id.Section, view);
-            Revisions[id] = revision;
+            _revisions[id] = revision;
         }
         else
         {

@@ -49,6 +49,10 @@ internal static class Definitions
         HasRevision = false,
     };
 
+    public static Definition Counter(QuorateClient client, string name, CounterView? shown) => Of(
+        client, name, shown, () => client.GetCounterAsync(name),
+        counter => State(counter.Revision, new { counter.Value }));
+
     public static Definition Rule(QuorateClient client, string name, AlertRuleView? shown) => Of(
         client, name, shown, () => FindAsync(client.ListAlertRulesAsync(), rule => rule.Name == name),
         rule => State(rule.Revision, new { rule.Expression, rule.ForMs, rule.Severity, rule.Advice, rule.Enabled }));

@@ -143,9 +143,11 @@ public class EventsPageTests : ConsoleContext
 
         Press(page, "event-rule-remove");
         Press(page, "event-routing-save");
+        Gateway.Answer("GET", "/api/v1/events:routing", new EventRoutingView(41, [new("b.#", EventRuleActions.Drop)]));
         Submit(page, "confirm-dialog");
 
-        Assert.Contains("revision_mismatch", Find(page, "confirm-error").TextContent);
+        Assert.Contains("has changed", Find(page, "confirm-error").TextContent);
+        Assert.Contains("b.#", Find(page, "confirm-conflict").TextContent);
     }
 
     [Fact]

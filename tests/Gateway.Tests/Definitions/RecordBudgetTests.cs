@@ -1,4 +1,3 @@
-using System.Net;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
@@ -37,8 +36,8 @@ public sealed class RecordBudgetTests
         (await gateway.Api.PutAsync(Routes.AlertChannel("ops"), Channel)).Ok();
         Assert.True(
             await new SharedRecords<string>(RecordBudget.Systems).TryPutAsync(cluster, "s", "AAAA", 0, default));
-        (await gateway.Api.PutAsync(Routes.SavedView("v"), "{}")).Problem(
-            HttpStatusCode.Conflict, ErrorCodes.LimitReached);
+        (await gateway.Api.PutAsync(Routes.AlertRule(ProblemKinds.NodeAway), """{"enabled":false}""")).Ok();
+        Assert.Null(await new SharedRecords<string>(RecordBudget.Rules).TryPutAsync(cluster, "x", Filler, 0, default));
     }
 
     [Fact]

@@ -1,6 +1,3 @@
-using Quorate.Dashboard.Hosting;
-using Quorate.Dashboard.Resources;
-
 namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>

@@ -47,6 +47,7 @@ internal sealed class RedisStreams(RedisServers redis)
         var nextId = entries.FirstOrDefault()?.Id ?? unread.Rows.FirstOrDefault()?[0].ToString();
         var position = new SystemPosition(0, end - behind, end, TimeOf(nextId), $"{group.LastId}, {group.Pending} pending")
         {
+            IsCountCapped = unread.Next is not null,
             Lost = group.Lost is > 0 and var lost ? lost : null,
             Caveat = group.Lost is null ? SystemCaveats.MayBeTrimmed : null,
         };

@@ -144,7 +144,9 @@ internal sealed class LagJudge
                 {
                     var (since, isOlder, isAtLeast) = part.ArrivalOf(position);
                     var patience = part.PatienceOf(isCommitting);
-                    var isLate = now - part.StillSince >= patience || part.WasOnlyAcknowledged;
+
+                    // A group that was never seen to move keeps its grace, because it may be working on a batch.
+                    var isLate = now - part.StillSince >= patience || (part.WasOnlyAcknowledged && !part.IsUnchanged);
                     waits.Add(new(part, since, isOlder, isAtLeast, patience, IsOverdue: isLate));
                 }
             }

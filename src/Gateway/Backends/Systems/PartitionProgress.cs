@@ -15,6 +15,9 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
 {
     private const int MaxSamples = 64;
 
+    /// <summary>Acknowledgements before this many polls in a row come from a consumer, and not from a repair.</summary>
+    private const int SteadyMoves = 3;
+
     /// <summary>Half of the 5 minutes that Kafka allows a consumer between two polls.</summary>
     private static readonly TimeSpan AssumedCommitInterval = TimeSpan.FromSeconds(150);
 
@@ -25,6 +28,7 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     private readonly Pace _reads = new(TimeSpan.Zero);
     private SystemPosition _last = first;
     private DateTimeOffset _lastAt = firstAt;
+    private int _movesInARow;
     private bool _hasMovedWhileStuck;
     private bool _isBackdated;
 
@@ -55,6 +59,12 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     /// <summary>Takes over an interval that another gateway, or an earlier run of this one, has observed.</summary>
     public void Adopt(Schedule schedule)
     {
+        if (schedule.Length <= ScheduleStore.Short && schedule.At < FirstAt)
+        {
+            // A short interval is stored rarely. With its stored time, the next burst of work would replace it.
+            schedule = schedule with { At = FirstAt };
+        }
+
         // The reader may have counted as stuck only because its schedule was not known.
         IsStuck &= schedule.Length <= Longest.Length;
         _commits.Adopt(schedule);
@@ -70,7 +80,9 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     {
         var hasMoved = position.Cursor is null ? position.Position != _last.Position : position.Cursor != _last.Cursor;
         var hasRead = reader.Pending is null || DeliveredOf(position) != DeliveredOf(_last);
-        var isOwnMove = hasMoved && (!IsStuck || (hasRead && !isReset(position) && Resumes(reader, position)));
+        _movesInARow = hasMoved ? Math.Min(_movesInARow + 1, SteadyMoves) : 0;
+        var isWorking = hasRead || _movesInARow == SteadyMoves;
+        var isOwnMove = hasMoved && (!IsStuck || (isWorking && !isReset(position) && Resumes(reader, position)));
         var isForward = isOwnMove && position.Position >= _last.Position;
         var wasCurrent = _last.End <= _last.Position;
         if (isForward)
@@ -105,6 +117,13 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     /// <returns>The time, and whether the record predates this gateway's observations.</returns>
     public (DateTimeOffset At, bool IsOlder, bool IsAtLeast) ArrivalOf(SystemPosition position)
     {
+        if (position.IsCountCapped)
+        {
+            // The observed ends cannot date a position that is not known.
+            _arrival = position.NextAt;
+            return (_arrival ?? _ends[0].At, IsOlder: true, IsAtLeast: _arrival is null);
+        }
+
         if (_ends is not [var before, var after, ..] || before.End > position.Position)
         {
             var stamp = position.NextAt ?? _arrival;

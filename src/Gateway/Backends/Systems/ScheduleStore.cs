@@ -19,8 +19,11 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
     /// <summary>A schedule is forgotten when its reader has not confirmed it for this many cycles.</summary>
     private const int MaxCycles = 3;
 
-    /// <summary>A new gateway waits for two such pauses anyway.</summary>
-    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(150);
+    /// <summary>Intervals up to this length recur too often to store each confirmation.</summary>
+    public static readonly TimeSpan Short = TimeSpan.FromSeconds(150);
+
+    /// <summary>Counts as the cycle of a short interval.</summary>
+    private static readonly TimeSpan ShortCycle = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly SharedRecords<Dictionary<string, Schedule>> Records = new(RecordBudget.Schedules);
@@ -36,19 +39,21 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
         var all = stored.ToDictionary();
         foreach (var (system, judge) in judges)
         {
-            foreach (var (reader, observed) in judge.Observed.Where(each => each.Value.Length > Shortest))
+            foreach (var (reader, observed) in judge.Observed.Where(each => each.Value.Length > LagJudge.Patience))
             {
                 var key = KeyOf(system, reader);
                 var known = all.GetValueOrDefault(key);
                 var hasNewIds = observed.At == known.At && ServerIdentity.AreDifferent(observed.Server, known.Server);
-                if (observed.At > known.At || hasNewIds)
+                var isFresh = observed.Length <= Short && observed.Length <= known.Length
+                    && observed.At - known.At < ShortCycle;
+                if ((observed.At > known.At && !isFresh) || hasNewIds)
                 {
                     all[key] = observed;
                 }
             }
         }
 
-        return all.Where(each => now - each.Value.At < MaxCycles * each.Value.Length)
+        return all.Where(each => now - each.Value.At < MaxCycles * CycleOf(each.Value))
             .OrderByDescending(each => each.Value.Length).ThenBy(each => each.Key, StringComparer.Ordinal)
             .Take(MaxReaders).ToDictionary();
     }
@@ -82,6 +87,8 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
             await Records.TryPutAsync(cluster, Name, merged.Count == 0 ? null : merged, record?.Revision ?? 0, cancel);
         }
     }
+
+    private static TimeSpan CycleOf(Schedule schedule) => schedule.Length <= Short ? ShortCycle : schedule.Length;
 
     private static string KeyOf(string system, string reader) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{system}/{reader}")), 0, 8);

@@ -16,10 +16,16 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         Metric<SystemQueue>("quorate_system_write_rate", row => row.WritesPerSecond, "Offsets appended to a Kafka topic per second."),
         Metric<SystemLag>("quorate_system_read_rate", row => row.ReadsPerSecond, "Offsets that a Kafka group commits per second."),
         Metric<SystemLock>("quorate_system_lock_waiters", row => row.Waiters, "Clients waiting for a lock in a system.") with { IsExported = false },
-        Metric<SystemLag>("quorate_system_lag", row => row.Behind, "Lag of a consumer group in records, or of a replica in bytes."),
+        Estimated<SystemLag>(
+            "quorate_system_lag", row => CountOf(row), "Lag of a consumer group in records, or of a replica in bytes.",
+            exportsBound: _ => true),
+
+        // The entries of a stream with custom ids have no time, so a bound is all that can ever be known.
         Estimated<SystemLag>(
             "quorate_system_lag_seconds", row => row.TimeLag,
-            "Age of the oldest record that a group or replica has not read. Absent unless measured."),
+            "Age of the oldest record that a group or replica has not read. Absent unless measured, or a lower "
+                + "bound for a stream whose ids are not times.",
+            exportsBound: row => row.Pending is not null),
         Metric<SystemLag>("quorate_system_offset", row => row.Parts.Sum(part => part.Position), "Position of a group or replica, summed over partitions."),
         Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End position of the source, summed over partitions."),
     ];
@@ -37,6 +43,13 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
 
     public static bool Responds(SystemView view) => view.Freshness is SystemFreshness.Live or SystemFreshness.Partial;
 
+    /// <summary>An unknown row can lack the partitions that are behind.</summary>
+    private static Estimate CountOf(SystemLag row)
+    {
+        var isIncomplete = row is { State: SystemStates.Unknown, IsAtLeast: true };
+        return new(row.Behind, isIncomplete || row.Parts.Any(part => part.IsCountCapped));
+    }
+
     private static KeyValuePair<string, object?>[] LabelsOf(SystemRow row) => row is SystemLag lag
         ? [new("system", row.System), new("reader", row.Name), new("source", lag.Reads)]
         : [new("system", row.System), new("source", row.Name)];
@@ -50,7 +63,8 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         where TRow : SystemRow =>
         Estimated<TRow>(name, row => read(row) is { } value ? new Estimate(value) : null, description);
 
-    private ObjectMetric Estimated<TRow>(string name, Func<TRow, Estimate?> read, string description)
+    private ObjectMetric Estimated<TRow>(
+        string name, Func<TRow, Estimate?> read, string description, Predicate<TRow>? exportsBound = null)
         where TRow : SystemRow
     {
         var facet = SystemFacets.Of(typeof(TRow));
@@ -65,7 +79,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
             from TRow row in rows
             let value = read(row)
             where value.HasValue && row is not SystemLag { Parts: [] }
-            select value.GetValueOrDefault().ToMeasurement(LabelsOf(row));
+            select value.GetValueOrDefault().ToExportedMeasurement(exportsBound?.Invoke(row) == true, LabelsOf(row));
     }
 
     /// <summary>Lock names are often unique, and each name would add a series. So a lock is tracked only if it is pinned.</summary>

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Gateway.Permissions;
@@ -24,6 +25,16 @@ internal static class MotionWrites
         {
             var hint = $"To ask the members to override this, send the write with '{Headers.Override}: true' (quorate --override).";
             throw new RefusedRequestException(new ProblemResult(ConsortiumRoutes.MemberDenied, $"{(rejected with { Required = 1 }).Message} {hint}"));
+        }
+
+        // The members must not vote on a change that is already known to fail.
+        if (command is ConditionalChange conditional)
+        {
+            var current = cluster.Peek(state => DefinitionRevision.Of(state, conditional.Change));
+            if (!DefinitionRevision.Matches(conditional.Expected, current))
+            {
+                return new RevisionDiffers(current);
+            }
         }
 
         // A fence would not be checked when a later vote applies the command.

@@ -243,7 +243,8 @@ internal sealed class AlertKeeper(
 
         // Acknowledged and silenced alerts do not count towards the limit of their rule.
         var covering = silences.Covering();
-        var taken = open.Where(alert => alert.AcknowledgedBy is null && covering(alert) is null).ToLookup(alert => alert.Rule);
+        var taken = open.Where(alert => alert.AcknowledgedBy is null && covering(alert) is null && !IsSuspended(alert))
+            .ToLookup(alert => alert.Rule);
         var fresh = verdicts.Values.ExceptBy(open.Select(KeyOf), KeyOf)
             .Where(verdict => !verdict.IsUnknown && IsOfThisRegion(verdict))
             .Where(verdict => verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy));
@@ -255,6 +256,10 @@ internal sealed class AlertKeeper(
                 await BeginAsync(verdict, alerts, cancel);
             }
         }
+
+        // Such an alert sends nothing for as long as its system is unreadable, so it must not displace another.
+        bool IsSuspended(AlertView alert) =>
+            alert.State == AlertStates.Pending && verdicts.GetValueOrDefault(KeyOf(alert)) is { IsUnknown: true };
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Alerts;

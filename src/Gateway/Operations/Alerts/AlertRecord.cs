@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Quorate.Gateway.Notifications;
 
 namespace Quorate.Gateway.Alerts;
 

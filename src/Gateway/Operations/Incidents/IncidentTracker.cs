@@ -1,5 +1,6 @@
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Incidents;

@@ -1,4 +1,3 @@
-using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Notifications;

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Notifications;
 
 namespace Quorate.Gateway.Rounds;
 

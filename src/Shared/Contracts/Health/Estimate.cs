@@ -3,7 +3,7 @@ namespace Quorate.Contracts;
 /// <summary>An age or a lag that is measured, has only a lower bound, or is unknown.</summary>
 /// <remarks>
 /// A bound is not a measurement. It can prove that a threshold is exceeded, but not that a problem has ended. It is
-/// worded as "more than", and is neither exported nor archived as a series. An unknown value is the lower bound 0.
+/// worded as "more than", and is not archived as a series. An unknown value is the lower bound 0.
 /// </remarks>
 internal readonly record struct Estimate(double Value, bool IsAtLeast = false)
 {

@@ -301,6 +301,9 @@ public sealed record SystemPosition(int Partition, long Position, long End, Date
     /// <summary>Why the position is uncertain; otherwise absent. The current reasons are <see cref="SystemCaveats"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Caveat { get; init; }
+
+    /// <summary>Whether only some unread records were counted, so that the true position is further behind.</summary>
+    internal bool IsCountCapped { get; init; }
 }
 
 /// <summary>Competing claims to something exclusive, such as a lock or the primary role.</summary>

@@ -24,6 +24,9 @@ internal static class RecordBudget
     private const long Unlimited = GatewayRecordTable.MaxBytes;
     private const long KiB = 1024;
 
+    /// <summary>What the ordinary stores leave free when alerts have taken most of the reserve.</summary>
+    private const long LeastFree = 192 * KiB;
+
     // The numbers of these records are bounded, so they need no limit.
     public static readonly RecordLimit Systems = new("system/", Unlimited, Leaves: 0);
     public static readonly RecordLimit Channels = new("channel/", Unlimited, Leaves: 0);
@@ -113,7 +116,17 @@ internal static class RecordBudget
             TakeOldest(table.Range(limit.Prefix), excess);
         }
 
-        var shortage = table.Bytes - victims.Sum(SizeOf) + growth + limit.Leaves - GatewayRecordTable.MaxBytes;
+        var free = GatewayRecordTable.MaxBytes - table.Bytes + victims.Sum(SizeOf) - growth;
+        var shortage = limit.Leaves - free;
+        if (shortage > 0 && limit.Leaves == Reserve)
+        {
+            // The reserve includes what its stores already use. A flood of alerts must not block a change of their
+            // rule.
+            var used = All.Where(each => each.Leaves < Reserve).SelectMany(each => table.Range(each.Prefix)).Sum(
+                SizeOf);
+            shortage = Math.Max(shortage - used, LeastFree - free);
+        }
+
         var evictable = All.Where(each => each.IsEvictable).SelectMany(each => table.Range(each.Prefix));
         if (!TakeOldest(evictable.Except(victims), shortage))
         {

@@ -38,7 +38,7 @@ internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet r
             return read;
         }
 
-        return () => read().Where(each => !EstimateMeasurements.IsBound(each.Tags));
+        return () => EstimateMeasurements.Exported(read());
     }
 
     private List<Measurement<T>> Read<T>(Func<IEnumerable<Measurement<T>>> observe)

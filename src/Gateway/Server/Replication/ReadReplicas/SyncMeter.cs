@@ -27,7 +27,8 @@ internal sealed class SyncMeter(SyncMonitor sync, RegionSet regions, RegionMonit
         meter.CreateObservableGauge<double>(
             "sync_lag_seconds",
             TimeLags,
-            description: "Age of the oldest change that a region lacks. With one region: that a read replica lacks.");
+            description: "Age of the oldest change that a region lacks. With one region: that a read replica lacks. "
+                + "While one lag is unknown, it is a lower bound, or absent.");
         meter.CreateObservableCounter(
             "sync_failures_total",
             () => monitor.IsOn
@@ -60,12 +61,13 @@ internal sealed class SyncMeter(SyncMonitor sync, RegionSet regions, RegionMonit
         if (!monitor.IsOn)
         {
             var slowest = Estimate.Max(sync.Status().Followers.Select(each => each.TimeLag));
-            return [slowest.ToMeasurement(Label(sync.Region))];
+            return [slowest.ToExportedMeasurement(exportsBound: true, Label(sync.Region))];
         }
 
         var view = monitor.Current;
         var lags = view.Links.ToLookup(link => link.To, link => link.TimeLag);
         return view.Regions.Where(region => region.Local)
-            .Select(region => Estimate.Max(lags[region.Id]).ToMeasurement(Label(region.Id)));
+            .Select(
+                region => Estimate.Max(lags[region.Id]).ToExportedMeasurement(exportsBound: true, Label(region.Id)));
     }
 }

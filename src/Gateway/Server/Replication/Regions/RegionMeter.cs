@@ -29,13 +29,15 @@ internal sealed class RegionMeter(RegionMonitor regions) : IInstruments
         Link(
             "sync_link_events_per_second", link => new(link.EventsPerSecond),
             "Rate at which the receiving region applied changes over 10 seconds.");
-        Region("sync_catch_up_operations", region => region.CatchUp.Operations, "Changes that a region lacks from all other regions.");
-        Region("sync_catch_up_bytes", region => region.CatchUp.Bytes, "Size of the changes that a region lacks from all other regions.");
-        meter.CreateObservableGauge(
+        CatchUp(
+            "sync_catch_up_operations", work => work.Operations, "Changes that a region lacks from all other regions.");
+        CatchUp(
+            "sync_catch_up_bytes", work =>
+                work.Bytes, "Size of the changes that a region lacks from all other regions.");
+        CatchUp(
             "sync_catch_up_seconds",
-            () => regions.Current.Regions.Select(
-                region => Estimate.Of(region.CatchUp.Seconds).ToMeasurement(Label("region", region.Id))),
-            description: "Estimated time to catch up at the last minute's rate. Absent without progress.");
+            work => work.Seconds,
+            "Estimated time to catch up at the last minute's rate. Absent without progress.");
         Region("sync_conflicts_open", region => region.Local ? region.Conflicts : null, "Unresolved conflicts.");
         Region("sync_deletions_held", region => region.Local ? region.Held : null, "Deletions from other regions that the deletion guard holds.");
         Region(
@@ -48,10 +50,28 @@ internal sealed class RegionMeter(RegionMonitor regions) : IInstruments
                 link => value(link).ToMeasurement(Label("from", link.From), Label("to", link.To))),
             description: description);
 
+        void CatchUp(string name, Func<CatchUpView, double?> value, string description) => meter.CreateObservableGauge(
+            name, () => CatchUpOf(regions.Current, value), description: description);
+
         void Region(string name, Func<RegionView, double?> value, string description) => meter.CreateObservableGauge(
             name,
             () => regions.Current.Regions.Where(region => value(region) is not null).Select(region => new Measurement<double>(value(region)!.Value, Label("region", region.Id))),
             description: description);
+    }
+
+    /// <summary>A region with a disconnected link is not known to lack nothing.</summary>
+    private static IEnumerable<Measurement<double>> CatchUpOf(RegionsView view, Func<CatchUpView, double?> value)
+    {
+        foreach (var region in view.Regions)
+        {
+            var estimate = Estimate.Of(value(region.CatchUp));
+            if (region.CatchUp.Operations == 0 && view.Links.Any(link => link.To == region.Id && link.IsAtLeast))
+            {
+                estimate = Estimate.Unknown;
+            }
+
+            yield return estimate.ToMeasurement(Label("region", region.Id));
+        }
     }
 
     private static Estimate OperationsOf(RegionLinkView link) =>

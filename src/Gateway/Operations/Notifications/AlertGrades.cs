@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Alerts;
+namespace Quorate.Gateway.Notifications;
 
 /// <summary>
 /// The grades of a problem are what justifies another message: its severity, and its cause if the problem is critical

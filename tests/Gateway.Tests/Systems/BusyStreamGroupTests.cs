@@ -1,0 +1,82 @@
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>Working groups that a gateway meets in the middle of a backlog, a batch or a burst.</summary>
+public sealed class BusyStreamGroupTests
+{
+    private static readonly DateTimeOffset Start = new(2027, 1, 1, 12, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public void Backlog_ThatIsOnlyCountedInPart_KeepsItsAge()
+    {
+        var judge = new LagJudge();
+        for (var second = 0; second < 120; second += 5)
+        {
+            var end = 2_000_000 + (100 * second);
+            var now = Start.AddSeconds(second);
+            var position = new SystemPosition(0, end - 1000, end, now.AddHours(-3), $"{second}-0, 0 pending")
+            {
+                IsCountCapped = true,
+            };
+
+            var row = judge.Judge([Group(position, members: 1)], now)[0];
+
+            Assert.Equal(3 * 3600, row.BehindSeconds);
+        }
+    }
+
+    [Fact]
+    public void Consumer_ThatAcknowledgesALongBatch_IsNeverOverdue()
+    {
+        var judge = new LagJudge();
+        var readAt = Start.AddMinutes(-6);
+        SystemLag? row = null;
+        for (var acknowledged = 0; acknowledged < 90; acknowledged++)
+        {
+            var position = new SystemPosition(0, acknowledged, 100, readAt, $"9-0, {100 - acknowledged} pending");
+
+            // Acknowledging does not reset a consumer's idle time, so Redis reports no connected consumer.
+            row = judge.Judge(
+                [Group(position, members: 0) with { LastReadAt = readAt }], Start.AddSeconds(5 * acknowledged))[0];
+
+            Assert.True(row.IsUndecided || row.State is not (SystemStates.Stopped or SystemStates.Stalled));
+        }
+
+        Assert.Equal(SystemStates.CatchingUp, row?.State);
+    }
+
+    [Fact]
+    public void PauseOfTwoMinutes_IsKnownToAGatewayThatStartsDuringABurst()
+    {
+        var first = new LagJudge();
+        var stored = new Dictionary<string, Schedule>();
+        var writes = 0;
+        for (var second = 0; second < 2100; second += 5)
+        {
+            Poll(first, second);
+            var merged = ScheduleStore.Merge(stored, new() { ["s"] = first }, Start.AddSeconds(second));
+            writes += merged.Except(stored).Any() ? 1 : 0;
+            stored = merged;
+        }
+
+        var next = new LagJudge { Stored = reader => ScheduleStore.Find(stored, "s", reader) };
+
+        Assert.InRange(writes, 1, 5);
+        for (var second = 2100; second < 2700; second += 5)
+        {
+            Assert.NotEqual(SystemStates.Stalled, Poll(next, second));
+        }
+    }
+
+    /// <summary>The group works for 70 s, and then pauses for 140 s.</summary>
+    private static string Poll(LagJudge judge, int second)
+    {
+        var read = second - Math.Max(0, (second % 210) - 70);
+        var position = new SystemPosition(0, read, second + 1, Start.AddSeconds(read), $"{read}-0, 0 pending");
+        return judge.Judge([Group(position, members: 1)], Start.AddSeconds(second))[0].State;
+    }
+
+    private static SystemLag Group(SystemPosition position, int members) =>
+        new("g", "group", SystemStates.Ok, "s", "records", members, [position]) { Pending = 0, ConsumerCount = 1 };
+}
