@@ -41,6 +41,20 @@ public sealed class EstimateTests
     }
 
     [Theory]
+    [InlineData(RegionPhases.Unknown, true)]
+    [InlineData(RegionPhases.Streaming, false)]
+    public void RegionAway_EndsOnlyWhenTheRegionIsHeardFrom(string phase, bool isKept)
+    {
+        var now = DateTimeOffset.UnixEpoch;
+        var clock = new Dictionary<string, long>();
+        var region = new RegionView("us", false, false, phase, clock, "", 0, 0, 0, 0, 0, 0, 0, 0, null, new(0, 0, 0));
+        var area = new ReplicationRules.Facts(new(now, "eu", [region], [], 0), [], []);
+        var facts = new HealthFacts(now, area) { Open = [UnknownRuleTests.Firing(ProblemKinds.RegionAway, "us", now)] };
+
+        Assert.Equal(isKept, new HealthJudge().Judge(facts).Verdicts.Any(verdict => verdict.Fires));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void FollowerBehind_EndsOnlyOnAMeasuredLag(bool isAtLeast)

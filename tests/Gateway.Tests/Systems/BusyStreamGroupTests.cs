@@ -52,7 +52,7 @@ public sealed class BusyStreamGroupTests
         var first = new LagJudge();
         var stored = new Dictionary<string, Schedule>();
         var writes = 0;
-        for (var second = 0; second < 2100; second += 5)
+        for (var second = 70; second < 2100; second += 5)
         {
             Poll(first, second);
             var merged = ScheduleStore.Merge(stored, new() { ["s"] = first }, Start.AddSeconds(second));

@@ -107,6 +107,11 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     [CascadingParameter]
     private RegionScope Scope { get; set; } = default!;
 
+    [CascadingParameter]
+    private OpenEditors? Editors { get; set; }
+
+    internal bool IsEditing => _open && Changes is not null;
+
     private bool IsDestructive => TypeToConfirm is not null;
 
     private string DraftName => $"{Scope.Id}/{Heading}";
@@ -116,7 +121,11 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     private bool CanSubmit => !_working && Ready && !(NeedsReason && Reason is null) && (TypeToConfirm is null || _typed == TypeToConfirm || _typed == Format.Name(TypeToConfirm));
 
     /// <summary>The library draws the dialog elsewhere, and leaves it there.</summary>
-    public void Dispose() => _ = CloseAsync();
+    public void Dispose()
+    {
+        Editors?.Remove(this);
+        _ = CloseAsync();
+    }
 
     /// <summary>Opens the dialog without a click, for a link to it.</summary>
     internal Task ShowAsync()
@@ -166,6 +175,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     {
         _guard.Begin(Changes);
         _isFillingForm = OnOpen.HasDelegate;
+        Editors?.Add(this);
         (_open, _typed, _reason, _failure) = (true, "", "", null);
         _errors.Clear();
         snackbar.RemoveByKey(ResultKey);

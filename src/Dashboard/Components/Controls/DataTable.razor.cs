@@ -26,6 +26,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
     private static readonly TimeSpan LongestAge = TimeSpan.FromSeconds(2);
 
     private readonly List<Column<TRow>> _columns = [];
+    private readonly OpenEditors _editors = new();
     private readonly Dictionary<object, TRow> _picked = [];
     private Dictionary<object, Held<TRow>> _byKey = [];
     private List<Held<TRow>> _held = [];
@@ -153,7 +154,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
     private bool IsLong => Known > LongTable;
 
     /// <summary>Whether the rows are read again by themselves. A list of which more than the first page is shown would move under the reader.</summary>
-    private bool MayFollow => Read is not null ? _total is not null : _loaded && _pages == 1;
+    private bool MayFollow => !_editors.Any && (Read is not null ? _total is not null : _loaded && _pages == 1);
 
     private string CountLabel =>
         Total is { } total && total > Known && (Pages is null || _next is not null) ? Text["Table.Part", Format.Number(Known), Format.Number(total)]

@@ -42,7 +42,9 @@ public partial class RegionGraph(Browser browser)
     private string ShortId(RegionView region) => GraphLabels.Fit(
         region.Id, RegionDrawing.CardWidth - (region.IsCoordinator ? 52 + GraphLabels.WidthOf(Text["Region.Coordinator"]) : 28), letterWidth: 7.8);
 
-    private string Fact(RegionView region) =>
+    private string Fact(RegionView region) => region.HasCounts ? CountOf(region) : "";
+
+    private string CountOf(RegionView region) =>
         region.Held > 0 ? Text.Count("Region.Held", region.Held)
         : region.Conflicts > 0 ? Text.Count("Region.Conflicts", region.Conflicts)
         : region.QueueSize > 0 ? Text.Count("Region.Queued", region.QueueSize)

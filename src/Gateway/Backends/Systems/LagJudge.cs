@@ -145,8 +145,9 @@ internal sealed class LagJudge
                     var (since, isOlder, isAtLeast) = part.ArrivalOf(position);
                     var patience = part.PatienceOf(isCommitting);
 
-                    // A group that was never seen to move keeps its grace, because it may be working on a batch.
-                    var isLate = now - part.StillSince >= patience || (part.WasOnlyAcknowledged && !part.IsUnchanged);
+                    // Acknowledging leaves a consumer idle. One that was never seen to read may be working on a batch.
+                    var mayBeWorking = part.IsUnchanged && reader.Members == 0;
+                    var isLate = now - part.StillSince >= patience || (part.WasOnlyAcknowledged && !mayBeWorking);
                     waits.Add(new(part, since, isOlder, isAtLeast, patience, IsOverdue: isLate));
                 }
             }

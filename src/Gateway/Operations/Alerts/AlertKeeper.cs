@@ -210,7 +210,8 @@ internal sealed class AlertKeeper(
         }
 
         var view = WithPeak(alert);
-        var problem = verdict is { Fires: true, IsUnknown: false } ? ProblemOf(verdict) : AlertOutcome.AtPeak(view);
+        var problem = verdict is { Fires: true, IsUnknown: false } ? ProblemOf(verdict)
+            : AlertOutcome.Unmeasured(view, isUnknown: verdict is { IsUnknown: true });
         if (verdict is null && problem.Kind == ProblemKinds.NoSpareVoter && !Cluster.HasLeader)
         {
             // No alert ends without a quorum, and this one must not keep counting the voters from before the outage.

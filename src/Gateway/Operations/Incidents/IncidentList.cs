@@ -55,6 +55,9 @@ internal sealed class IncidentList(IncidentStore store, IncidentArchive archive,
             try
             {
                 string? last = null;
+
+                // An incident can be archived before it is merged into another, which ends later.
+                var listed = recent.SelectMany(stored => stored.Incident.Ids()).ToHashSet();
                 await foreach (var incident in archive.ScanAsync(after, context.RequestAborted))
                 {
                     if (items.Count == page.Limit || scanned++ == MaxScanned)
@@ -63,7 +66,9 @@ internal sealed class IncidentList(IncidentStore store, IncidentArchive archive,
                     }
 
                     last = Cursor.Of(TextOf((incident.End()!.Value.ToUnixTimeMilliseconds(), incident.Id)));
-                    if (!recent.Any(stored => stored.Incident.Id == incident.Id) && Match(new(incident, IsReplicated: true)) is { } view)
+                    var isListed = listed.Contains(incident.Id);
+                    listed.UnionWith(incident.FormerIds);
+                    if (!isListed && Match(new(incident, IsReplicated: true)) is { } view)
                     {
                         items.Add(view);
                     }

@@ -29,6 +29,21 @@ internal static partial class AlertOutcome
         ? alert.Problem with { Value = peak.Value, Detail = peak.Detail, Message = peak.Message }
         : alert.Problem;
 
+    /// <summary>The problem of a firing alert that has no present measurement.</summary>
+    /// <param name="isUnknown">Whether its rule cannot measure it, rather than has not found it.</param>
+    public static HealthProblem Unmeasured(AlertView alert, bool isUnknown)
+    {
+        var peak = AtPeak(alert);
+        var isLag = peak.Kind is ProblemKinds.ReaderBehind or ProblemKinds.RegionBehind or ProblemKinds.FollowerBehind;
+        if (isUnknown && isLag)
+        {
+            // A lag changes all the time, so its peak must not read as its present value.
+            return peak with { Message = InPastTense(peak.Message, peak) };
+        }
+
+        return peak;
+    }
+
     /// <returns>Null if the problem has no value.</returns>
     public static AlertPeak? Measure(HealthProblem problem, DateTimeOffset now) =>
         problem.Value is { } value ? new(now, value, problem.Detail, problem.Message) : null;

@@ -54,7 +54,13 @@ public sealed record RegionView(
     long Failures,
     string? Error,
     CatchUpView CatchUp,
-    RegionQuorumView? Quorum = null);
+    RegionQuorumView? Quorum = null)
+{
+    /// <summary>
+    /// Whether the gateway has read the outbox, the documents and the conflicts. Otherwise their counts are 0.
+    /// </summary>
+    internal bool HasCounts => Hlc != "";
+}
 
 /// <summary>The write availability and performance of a region's cluster.</summary>
 /// <param name="Leader">The leader's id; null while no leader has a quorum.</param>
@@ -118,6 +124,9 @@ public sealed record RegionLinkView(
     public bool IsAtLeast { get; init; }
 
     internal Estimate TimeLag => new(LagSeconds, IsAtLeast);
+
+    /// <summary>Whether the link counts as up only because the gateway knows nothing of one of its ends.</summary>
+    internal bool IsUnconfirmed => this is { State: RegionLinkStates.Up, IsAtLeast: true, LagOperations: 0 };
 }
 
 public static class RegionLinkStates

@@ -29,8 +29,9 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
     public static IEnumerable<Finding> RegionsAway(Facts facts) =>
         from region in facts.View.Regions
         where region.Phase == RegionPhases.Disconnected
-        let message = $"Region {region.Id} is disconnected and has {Many(region.QueueSize, "unsent change")}."
-        select new Finding(Named(region.Id), message, region.QueueSize, region.Error)
+        let unsent = region.Local ? region.QueueSize : default(long?)
+        let backlog = unsent is null ? "" : $" and has {Many(region.QueueSize, "unsent change")}"
+        select new Finding(Named(region.Id), $"Region {region.Id} is disconnected{backlog}.", unsent, region.Error)
         {
             Grace = facts.NeverConnected.Contains(region.Id) ? FirstConnection : default,
         };
@@ -101,10 +102,17 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
         public IReadOnlyList<string> NeverConnected { get; init; } = [];
 
         /// <summary>
-        /// A link that is down, or whose lag is unknown, does not show that its receiver has caught up.
+        /// A link that is down, or whose lag is unknown, does not show that its receiver has caught up. A region that
+        /// this gateway has not heard from since its start is not known to be back.
         /// </summary>
-        public override bool IsUnknown(HealthProblem problem) => problem.Kind == ProblemKinds.RegionBehind
-            && View.Links.Any(link => link.To == problem.Subject && link.From == problem.Detail
-                && (link.IsAtLeast || link.State is RegionLinkStates.Down or RegionLinkStates.Cut));
+        public override bool IsUnknown(HealthProblem problem) => problem.Kind switch
+        {
+            ProblemKinds.RegionBehind =>
+                View.Links.Any(link => link.To == problem.Subject && link.From == problem.Detail
+                && (link.IsAtLeast || link.State is RegionLinkStates.Down or RegionLinkStates.Cut)),
+            ProblemKinds.RegionAway => View.Regions.Any(
+                region => region is { Phase: RegionPhases.Unknown, Quorum: null } && region.Id == problem.Subject),
+            _ => false,
+        };
     }
 }

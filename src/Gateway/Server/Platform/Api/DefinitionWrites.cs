@@ -85,7 +85,7 @@ internal static class DefinitionWrites
                 .With<object?>("current", null);
         }
 
-        var detail = $"The object already exists with revision {current}, which does not match the precondition. "
+        var detail = $"The object exists with revision {current}, which does not match the precondition. "
             + "Nothing was changed. Read it again before retrying.";
         return new ProblemResult(ApiProblems.RevisionMismatch, detail).With(
             "current", new CurrentRevision(null, current));

@@ -24,7 +24,7 @@ internal sealed class RegionMeter(RegionMonitor regions) : IInstruments
             "sync_link_lag_seconds", link => link.TimeLag,
             "Age of the oldest change that the receiving region lacks. Absent unless measured.");
         Link(
-            "sync_link_up", link => new(link.State is RegionLinkStates.Up or RegionLinkStates.Behind ? 1 : 0),
+            "sync_link_up", UpOf,
             "1 while changes flow from one region to the other.");
         Link(
             "sync_link_events_per_second", link => new(link.EventsPerSecond),
@@ -72,6 +72,16 @@ internal sealed class RegionMeter(RegionMonitor regions) : IInstruments
 
             yield return estimate.ToMeasurement(Label("region", region.Id));
         }
+    }
+
+    private static Estimate UpOf(RegionLinkView link)
+    {
+        if (link.IsUnconfirmed)
+        {
+            return Estimate.Unknown;
+        }
+
+        return new(link.State is RegionLinkStates.Up or RegionLinkStates.Behind ? 1 : 0);
     }
 
     private static Estimate OperationsOf(RegionLinkView link) =>

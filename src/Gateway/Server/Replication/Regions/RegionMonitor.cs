@@ -135,7 +135,7 @@ internal sealed class RegionMonitor
 
         // Only a working link shows that nothing is missing. A sender that replays its log has an unknown outbox.
         var isReplaying = sender is null && _regions.Find(from) is not null;
-        var isUnknown = operations > 0 ? oldest is null : isCut || IsDown(from) || IsDown(to) || isReplaying;
+        var isUnknown = operations > 0 ? oldest is null : isCut || isReplaying || IsSilent(from) || IsSilent(to);
         return new RegionLinkView(
             From: from,
             To: to,
@@ -153,6 +153,15 @@ internal sealed class RegionMonitor
         {
             IsAtLeast = isUnknown,
         };
+    }
+
+    /// <summary>
+    /// A coordinator that has just started has not heard from a region that is down, so that has no phase.
+    /// </summary>
+    private bool IsSilent(string region)
+    {
+        var isCoordinator = _regions.Find(_regions.Options.Coordinator) is not null;
+        return IsDown(region) || (isCoordinator && _agents.PhaseOf(region) is null && _elsewhere.Of(region) is null);
     }
 
     private bool IsDown(string region) => _agents.PhaseOf(region) == RegionPhases.Disconnected;
