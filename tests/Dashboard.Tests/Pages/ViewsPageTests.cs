@@ -28,6 +28,26 @@ public class ViewsPageTests : ConsoleContext
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public async Task NewRowAboveAnEditedOne_AppearsOnlyAfterTheDialogHasClosed()
+    {
+        List<SavedView> views = [Orders];
+        Gateway.List(Routes.SavedViews, () => views);
+        var page = Open<ViewsPage>("/views");
+        Press(page, "view-edit");
+        var ticks = 0;
+        Services.GetRequiredService<Ticker>().Ticked += () => Interlocked.Increment(ref ticks);
+
+        views = [Orders with { Name = "billing" }, Orders];
+        Time.Now += TimeSpan.FromMinutes(1);
+        await Testing.Eventually.HoldsAsync(() => Volatile.Read(ref ticks) >= 2);
+
+        Assert.Single(All(page, "view-row"));
+        Press(page, "confirm-cancel");
+        Eventually(page, () => Assert.Equal(2, All(page, "view-row").Count));
+    }
+
+    [Fact]
     public void PagerDutyChannel_IsSavedWithItsRoutingKey_WhichTheCommandOmits()
     {
         const string Key = "0123456789abcdef0123456789abcdef";
