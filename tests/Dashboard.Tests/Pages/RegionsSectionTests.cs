@@ -41,6 +41,17 @@ public class RegionsSectionTests : ConsoleContext
     }
 
     [Fact]
+    public void Graph_LinkToAnUnheardRegion_IsDrawnAsUnknown()
+    {
+        var unheard = RegionExamples.Link("eu", "us") with { IsAtLeast = true, LagSeconds = 0 };
+
+        var page = Show(RegionExamples.Regions(RegionExamples.Three().Regions, unheard));
+
+        Assert.Contains("unknown", Find(page, "region-link-eu-us").ClassList);
+        Assert.Contains("From eu to us: unknown", Find(page, "region-graph").GetAttribute("aria-label"));
+    }
+
+    [Fact]
     public void Links_Table_ShowsWhereTheLagComesFrom()
     {
         var page = Show(RegionExamples.Three());

@@ -5,7 +5,10 @@ namespace Quorate.Dashboard.Components.Controls;
 /// <summary>The regions, and how far each is behind each other one.</summary>
 public partial class RegionGraph(Browser browser)
 {
-    private static readonly string[] States = [RegionLinkStates.Up, RegionLinkStates.Behind, RegionLinkStates.Down, RegionLinkStates.Cut];
+    private static readonly string[] States =
+    [
+        RegionLinkStates.Up, RegionLinkStates.Behind, RegionLinkStates.Down, RegionLinkStates.Cut, RegionPhases.Unknown,
+    ];
 
     private bool _narrow;
 
@@ -32,11 +35,12 @@ public partial class RegionGraph(Browser browser)
 
     private string Words(RegionLinkView link) => Text[
         link.TimeLag.IsUnknown ? "Link.WordsUnknown" : "Link.Words",
-        link.From, link.To, Text.Word("Link", link.State), Format.Number(link.LagOperations), Text.Lag(link.TimeLag)];
+        link.From, link.To, Text.Word("Link", link.ShownState), Format.Number(link.LagOperations),
+        Text.Lag(link.TimeLag)];
 
     private string Label(RegionLinkView link) =>
         link is { LagOperations: 0 } and ({ State: RegionLinkStates.Up } or { IsAtLeast: true })
-        ? Text.Word("Link", link.State)
+        ? Text.Word("Link", link.ShownState)
         : Text["Link.Label", Text.Word("Link", link.State), Format.Number(link.LagOperations), Text.Lag(link.TimeLag)];
 
     private string ShortId(RegionView region) => GraphLabels.Fit(

@@ -127,6 +127,9 @@ public sealed record RegionLinkView(
 
     /// <summary>Whether the link counts as up only because the gateway knows nothing of one of its ends.</summary>
     internal bool IsUnconfirmed => this is { State: RegionLinkStates.Up, IsAtLeast: true, LagOperations: 0 };
+
+    /// <summary>The state that the console shows.</summary>
+    internal string ShownState => IsUnconfirmed ? RegionPhases.Unknown : State;
 }
 
 public static class RegionLinkStates
