@@ -214,6 +214,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         }
 
         _working = true;
+        _failure = null;
         _errors.Clear();
         var drafts = DraftName;
 
