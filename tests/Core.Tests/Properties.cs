@@ -17,6 +17,21 @@ internal static class Properties
     public static void Hold<T>(Gen<T> values, Action<T> property, int times = 300) =>
         Check.One(Config.QuickThrowOnFailure.WithMaxTest(times * Factor), Prop.ForAll(values.ToArbitrary(), property));
 
+    /// <summary>
+    /// Runs a check on further random cases until it has seen every expected outcome, because a rare outcome can be
+    /// absent from one round. A violated property fails at once.
+    /// </summary>
+    public static void Reach<T>(ISet<T> seen, HashSet<T> expected, Action check)
+    {
+        const int MaxRounds = 10;
+        for (var round = 0; round < MaxRounds && !seen.IsSupersetOf(expected); round++)
+        {
+            check();
+        }
+
+        Assert.Superset(expected, seen.ToHashSet());
+    }
+
     public static Gen<long> Longs { get; } = Gen.OneOf(
         Gen.Choose(-3, 300).Select(value => (long)value),
         ArbMap.Default.GeneratorFor<long>(),

@@ -29,7 +29,7 @@ public sealed class LedgerTests
     public void Ledger_AnyWorkload_MovesWhatItReportsAndNothingElse()
     {
         var seen = new SortedSet<string>(StringComparer.Ordinal);
-        Properties.Hold(Scripts.Ledger, script =>
+        void Check() => Properties.Hold(Scripts.Ledger, script =>
         {
             var replica = new Replica();
             var model = new Dictionary<string, BigInteger>();
@@ -58,13 +58,14 @@ public sealed class LedgerTests
             }
         }, times: 100);
 
-        Assert.Superset(
+        Properties.Reach(
+            seen,
             new HashSet<string>
             {
                 "Transferred", "Linked", "TransactionDone", "InsufficientFunds", "Overflow", "IdReused", "NotPending", "ChargeFailed", "AccountInUse",
                 "refused InsufficientFunds", "refused AlreadyApplied", "refused ChargeFailed",
             },
-            seen.ToHashSet());
+            Check);
 
         static IReadOnlyList<CommandResult> PartsOf(CommandResult result) => result switch
         {

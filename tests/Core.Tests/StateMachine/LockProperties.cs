@@ -153,8 +153,8 @@ public sealed class LockProperties
     public void Locks_TheWorkloads_ReachWhatTheyAreFor()
     {
         var kinds = new HashSet<Type>();
-        Judge((_, _, taken) => kinds.Add(taken.Result.GetType()));
-        Assert.Superset(
+        Properties.Reach(
+            kinds,
             new HashSet<Type>
             {
                 typeof(CommandResult.LockGranted), typeof(CommandResult.LockQueued), typeof(CommandResult.LockHeld),
@@ -162,7 +162,7 @@ public sealed class LockProperties
                 typeof(CommandResult.LocksGranted), typeof(CommandResult.LocksHeld), typeof(CommandResult.LockPermitsDiffer),
                 typeof(CommandResult.LockWaitsAlready),
             },
-            kinds);
+            () => Judge((_, _, taken) => kinds.Add(taken.Result.GetType())));
     }
 
     private static void Judge(Action<Replica, Dictionary<string, LockState>, (Command? Command, CommandResult Result)> judge, Action? begin = null) =>

@@ -99,7 +99,7 @@ public sealed class QueueProperties
     public void Queues_TheWorkloads_ReachWhatTheyAreFor()
     {
         var kinds = new HashSet<string>();
-        Judge((replica, _, taken) =>
+        void Check() => Judge((replica, _, taken) =>
         {
             kinds.Add(taken.Result.GetType().Name);
             foreach (var queue in replica.State.Queues.Range(""))
@@ -116,13 +116,14 @@ public sealed class QueueProperties
                 kinds.Add("served");
             }
         });
-        Assert.Superset(
+        Properties.Reach(
+            kinds,
             new HashSet<string>
             {
                 "NotFound", "Configured", "Deleted", "Enqueued", "Full", "Delivered", "Waiting", "Settled", "Extended", "Purged", "Moved",
                 "dropped", "duplicate", "redelivered", "purged", "dead", "served",
             },
-            kinds);
+            Check);
     }
 
     private static IEnumerable<QueueMessage> Deliveries(Replica replica, (Command? Command, CommandResult Result) taken)

@@ -20,7 +20,13 @@ public sealed class TransactionProperties
     {
         var refusals = new SortedSet<string>(StringComparer.Ordinal);
         var done = 0;
-        Properties.Hold(Gen.OneOf(Scripts.Everything, Scripts.Transactions), script =>
+        HashSet<string> expected =
+        [
+            "NotFound", "Full", "Settled", "LockStale", "ElectionLost", "CandidateNotFound", "CollectionNotFound",
+            "Conflict",
+        ];
+        var scripts = Gen.OneOf(Scripts.Everything, Scripts.Transactions);
+        Properties.Reach(refusals, expected, () => Properties.Hold(scripts, script =>
         {
             var replica = new Replica();
             foreach (var step in script)
@@ -54,10 +60,8 @@ public sealed class TransactionProperties
                 Assert.All(succeeded.Results.OfType<CommandResult.KvWritten>(), written => Assert.Equal(succeeded.Index, written.Revision));
                 done++;
             }
-        }, times: 60);
+        }, times: 60));
         Assert.True(done > 100, $"only {done} transactions were done");
-        Assert.Superset(
-            new HashSet<string> { "NotFound", "Full", "Settled", "LockStale", "ElectionLost", "CandidateNotFound", "CollectionNotFound", "Conflict" }, refusals.ToHashSet());
     }
 
     private static CommandResult Single(CommandResult result) => Assert.IsType<CommandResult.Batched>(result).Results[0];
