@@ -142,6 +142,7 @@ public sealed class CoordinationTests(OneNode gateway) : ConsoleTest(gateway), I
 
         ActOn($"{Name}-posted", "ledger-post");
         SeeExactly("ledger-balance", "120");
+        SeeNo("ledger-pending-row", $"{Name}-posted");
 
         ActOn($"{Name}-voided", "ledger-void");
         SeeNo("ledger-pending-row");
