@@ -13,11 +13,20 @@ internal static class RowWords
         row is { Behind: 0, Lost: null } and ({ State: SystemStates.Unknown, Caveats: not null } or { IsAtLeast: true })
         ? Format.Unknown
         : row.Unit == "bytes" ? Format.Bytes(row.Behind)
-        : (row.Caveats?.Contains(SystemCaveats.NoCommit) == true ? "≤ " : "") + Format.Number(row.Behind) + Note(row.Lost, null, text);
+        : (row.Caveats?.Contains(SystemCaveats.NoCommit) == true ? "≤ " : "")
+            + Count(row.Behind, row.IsCountCapped, text) + Note(row.Lost, null, text);
 
     public static string Behind(SystemPosition part, Text text) =>
-        (part.Caveat == SystemCaveats.CommitBeyondEnd ? Format.Unknown : Format.Number(Math.Max(part.End - part.Position, 0)))
+        (part.Caveat == SystemCaveats.CommitBeyondEnd
+            ? Format.Unknown
+            : Count(Math.Max(part.End - part.Position, 0), part.IsCountCapped, text))
         + Note(part.Lost, part.Caveat, text);
+
+    public static string Position(SystemPosition part) =>
+        part.IsCountCapped ? Format.Unknown : Format.Number(part.Position);
+
+    private static string Count(long records, bool isCapped, Text text) =>
+        isCapped ? text["Lag.MoreThan", Format.Number(records)] : Format.Number(records);
 
     /// <summary>The number behind a queue's problem, with its label; null if the problem is about no such number.</summary>
     public static string? Failures(string? kind, long? count, Text text) => (kind, count) switch

@@ -26,6 +26,27 @@ public sealed class BusyStreamGroupTests
         }
     }
 
+    [Theory]
+    [InlineData("5-0", 15_009, 15_004)]
+    [InlineData("6-0", 15_009, 500)]
+    [InlineData("5-0", 600, 595)]
+    public void CappedCount_KeepsABetterBound_WhileTheGroupStandsStill(string lastId, long length, long behind)
+    {
+        var judge = new LagJudge();
+        var exact = new SystemPosition(0, 5, 15_000, Start, "5-0") { Retained = 15_000 };
+        var capped = new SystemPosition(0, 14_510, 15_010, Start, lastId) { Retained = length, IsCountCapped = true };
+        judge.Judge([Group(exact, members: 1)], Start);
+
+        for (var second = 20; second <= 40; second += 20)
+        {
+            var row = judge.Judge([Group(capped, members: 1)], Start.AddSeconds(second))[0];
+
+            Assert.Equal(behind, row.Behind);
+            Assert.True(row.IsCountCapped);
+            Assert.Null(row.CaughtUpInSeconds);
+        }
+    }
+
     [Fact]
     public void Consumer_ThatAcknowledgesALongBatch_IsNeverOverdue()
     {

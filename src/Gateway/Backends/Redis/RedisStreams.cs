@@ -48,6 +48,7 @@ internal sealed class RedisStreams(RedisServers redis)
         var position = new SystemPosition(0, end - behind, end, TimeOf(nextId), $"{group.LastId}, {group.Pending} pending")
         {
             IsCountCapped = unread.Next is not null,
+            Retained = group.Length,
             Lost = group.Lost is > 0 and var lost ? lost : null,
             Caveat = group.Lost is null ? SystemCaveats.MayBeTrimmed : null,
         };
@@ -66,9 +67,15 @@ internal sealed class RedisStreams(RedisServers redis)
     private static SystemQueue QueueOf(string key, Dictionary<string, RedisResult> stream, List<SystemLag>? groups)
     {
         var length = (long)stream["length"];
+        long? backlog = null;
+        if (groups is not null && !groups.Exists(group => group.IsCountCapped))
+        {
+            backlog = Math.Min(groups.Select(group => group.Behind).Append(0).Max(), length);
+        }
+
         return new(key, "stream", SystemStates.Ok, length, TimeOf(RedisStreamGroup.FirstIdOf(stream)))
         {
-            Backlog = groups is null ? null : Math.Min(groups.Select(group => group.Behind).Append(0).Max(), length),
+            Backlog = backlog,
             Caveats = groups is [] && length > 0 ? [SystemCaveats.NoGroup] : null,
         };
     }

@@ -112,6 +112,8 @@ internal sealed class LagJudge
                 return reader with { LastState = known, BehindSeconds = last?.BehindSeconds ?? 0, IsAtLeast = true };
             }
 
+            reader = CappedCounts.WithBestBound(reader, _last.Judged);
+
             // A group shows its progress only when it commits, reads or acknowledges. Members that have left do none of
             // that. A consumer of a stream has no session, so one that is idle has not left.
             var members = reader.ConsumerCount ?? reader.Members;
@@ -188,6 +190,9 @@ internal sealed class LagJudge
                 : now - oldest.Since < oldest.Patience && !waits.Exists(wait => wait.IsAtLeast) ? SystemStates.Ok
                 : gained <= 0 && now - first.At >= Patience ? SystemStates.Slow
                 : SystemStates.CatchingUp;
+
+            // The difference of two bounds is no rate.
+            var isDraining = gained > 0 && SystemStates.Rank(state) == 0 && !reader.IsCountCapped;
             return reader with
             {
                 State = isInDoubt && state == SystemStates.Ok ? SystemStates.Unknown : state,
@@ -199,7 +204,7 @@ internal sealed class LagJudge
                 StillFor = now - waits.Min(wait => wait.Part.StillSince),
                 IsUndecided = !isOverdue && (isStopped || waits.Exists(wait => wait.Part.IsUnchanged)),
                 IsAgeUnverified = oldest.IsOlder,
-                CaughtUpInSeconds = gained > 0 && SystemStates.Rank(state) == 0 ? reader.Behind * (now - first.At).TotalSeconds / gained : null,
+                CaughtUpInSeconds = isDraining ? reader.Behind * (now - first.At).TotalSeconds / gained : null,
             };
         }
     }

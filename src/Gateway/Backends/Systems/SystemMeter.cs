@@ -26,7 +26,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
             "Age of the oldest record that a group or replica has not read. Absent unless measured, or a lower "
                 + "bound for a stream whose ids are not times.",
             exportsBound: row => row.Pending is not null),
-        Metric<SystemLag>("quorate_system_offset", row => row.Parts.Sum(part => part.Position), "Position of a group or replica, summed over partitions."),
+        Metric<SystemLag>("quorate_system_offset", row => PositionOf(row), "Position of a group or replica, summed over partitions."),
         Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End position of the source, summed over partitions."),
     ];
 
@@ -47,8 +47,10 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
     private static Estimate CountOf(SystemLag row)
     {
         var isIncomplete = row is { State: SystemStates.Unknown, IsAtLeast: true };
-        return new(row.Behind, isIncomplete || row.Parts.Any(part => part.IsCountCapped));
+        return new(row.Behind, isIncomplete || row.IsCountCapped);
     }
+
+    private static long? PositionOf(SystemLag row) => row.IsCountCapped ? null : row.Parts.Sum(part => part.Position);
 
     private static KeyValuePair<string, object?>[] LabelsOf(SystemRow row) => row is SystemLag lag
         ? [new("system", row.System), new("reader", row.Name), new("source", lag.Reads)]

@@ -26,7 +26,7 @@ internal static class AlertFigures
             Time("oldest", queue.OldestAt)),
         SystemLag reader => Of(
             at,
-            Value("behind", reader.Behind, reader.Unit),
+            BehindOf(reader),
             LagOf(reader.TimeLag),
             Value("consumers", reader.Members, "consumers"),
             Value("pending", reader.Pending, reader.Unit),
@@ -52,6 +52,9 @@ internal static class AlertFigures
             new(AlertEndings.Cleared, $"The queue then had {Many(failed, "failed job")} and {Many(ready, "ready job")}."),
         _ => null,
     };
+
+    private static AlertFigure BehindOf(SystemLag reader) =>
+        new("behind", reader.Behind, reader.Unit, null, null) { IsAtLeast = reader.IsCountCapped };
 
     private static AlertFigure? LagOf(Estimate lag) =>
         lag.IsUnknown ? null : new("lag", Math.Round(lag.Value), "seconds", null, null) { IsAtLeast = lag.IsAtLeast };

@@ -201,6 +201,9 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
 
     public long Behind => Parts.Sum(part => Math.Max(part.End - part.Position, 0));
 
+    /// <summary>Whether <see cref="Behind"/> is only a lower bound.</summary>
+    internal bool IsCountCapped => Parts.Any(part => part.IsCountCapped);
+
     /// <summary>The sum of <c>lost</c> over all partitions; absent if nothing was lost.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Lost => Parts.Sum(part => part.Lost) is > 0 and var lost ? lost : null;
@@ -303,7 +306,11 @@ public sealed record SystemPosition(int Partition, long Position, long End, Date
     public string? Caveat { get; init; }
 
     /// <summary>Whether only some unread records were counted, so that the true position is further behind.</summary>
-    internal bool IsCountCapped { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsCountCapped { get; init; }
+
+    /// <summary>The length of a Redis stream.</summary>
+    internal long Retained { get; init; }
 }
 
 /// <summary>Competing claims to something exclusive, such as a lock or the primary role.</summary>

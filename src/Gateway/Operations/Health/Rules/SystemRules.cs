@@ -159,9 +159,10 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         where isStuck || reader.Lost > 0
         let verb = isStuck ? $"has {state} and is" : "is"
         let unit = reader.Unit[..^1]
+        let count = new Estimate(reader.Behind, reader.IsCountCapped).Qualifier + Many(reader.Behind, unit)
         select new Finding(
             Of(reader),
-            $"'{reader.Name}' in {reader.System} {verb} {Many(reader.Behind, unit)} behind '{reader.Reads}'."
+            $"'{reader.Name}' in {reader.System} {verb} {count} behind '{reader.Reads}'."
                 + (reader.Lost is { } lost ? $" It lost up to {Many(lost, unit)}, deleted unread." : "")
                 + (reader.Caveats?.Contains(SystemCaveats.NoCommit) == true
                     ? " Partitions without a commit count from their start." : ""),

@@ -13,6 +13,9 @@ internal sealed class QuorumsElsewhere(RegionsOptions options, RegionsElsewhere 
     /// <returns>Null while the region does not answer.</returns>
     public RegionQuorumView? Of(string region) => _known.GetValueOrDefault(region);
 
+    /// <summary>Whether the last request to the region failed. False for a region that is not asked.</summary>
+    public bool IsUnreachable(string region) => _known.TryGetValue(region, out var quorum) && quorum is null;
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(options.Peers.Keys.Select(region => FollowAsync(region, stoppingToken)));
 
     private async Task FollowAsync(string region, CancellationToken cancel)

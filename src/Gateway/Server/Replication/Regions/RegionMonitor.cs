@@ -47,6 +47,8 @@ internal sealed class RegionMonitor
     /// <summary>Whether there are several regions.</summary>
     public bool IsOn => !_regions.Options.AreOff;
 
+    private bool IsCoordinator => _regions.Find(_regions.Options.Coordinator) is not null;
+
     /// <summary>Conflicts found by a region since it began, by strategy.</summary>
     internal IEnumerable<(string Region, ConflictStrategy Strategy, long Count)> Found() =>
         from region in _regions.Served
@@ -86,7 +88,7 @@ internal sealed class RegionMonitor
             Id: id,
             Local: _regions.Find(id) is not null,
             IsCoordinator: id == _regions.Options.Coordinator,
-            Phase: _agents.PhaseOf(id) ?? RegionPhases.Unknown,
+            Phase: PhaseOf(id) ?? RegionPhases.Unknown,
             Clock: facts?.Clock ?? ClockOf(id, coordinator),
             Hlc: facts is null ? "" : Times.Text(facts.Hlc),
             ClockOffsetMs: facts is null ? 0 : Math.Max(0, facts.Hlc.UnixMs - now.ToUnixTimeMilliseconds()),
@@ -158,13 +160,22 @@ internal sealed class RegionMonitor
     /// <summary>
     /// A coordinator that has just started has not heard from a region that is down, so that has no phase.
     /// </summary>
-    private bool IsSilent(string region)
-    {
-        var isCoordinator = _regions.Find(_regions.Options.Coordinator) is not null;
-        return IsDown(region) || (isCoordinator && _agents.PhaseOf(region) is null && _elsewhere.Of(region) is null);
-    }
+    private bool IsSilent(string region) =>
+        IsDown(region) || (IsCoordinator && PhaseOf(region) is null && _elsewhere.Of(region) is null);
 
-    private bool IsDown(string region) => _agents.PhaseOf(region) == RegionPhases.Disconnected;
+    private bool IsDown(string region) => PhaseOf(region) == RegionPhases.Disconnected;
+
+    /// <summary>A region that has never connected to this coordinator is down if its gateway fails too.</summary>
+    private string? PhaseOf(string region)
+    {
+        var phase = _agents.PhaseOf(region);
+        if (phase is null && IsCoordinator && _elsewhere.IsUnreachable(region))
+        {
+            return RegionPhases.Disconnected;
+        }
+
+        return phase;
+    }
 
     /// <summary>The clock of a region in another process, as far as the coordinator knows it: what it has acknowledged, and handed over itself.</summary>
     private static Dictionary<string, long> ClockOf(string region, RegionFacts? coordinator)
