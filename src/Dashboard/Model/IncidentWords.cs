@@ -57,6 +57,7 @@ internal static class IncidentWords
         { Time: { } time } => clock.Second(time),
         { Unit: "bytes" } => Format.Bytes((long?)figure.Value),
         { Unit: "seconds" } => text.Lag(figure.Value, figure.IsAtLeast),
+        { IsAtLeast: true } => text["Lag.MoreThan", Format.Number((long?)figure.Value)],
         _ => figure.Text is null ? Format.Number((long?)figure.Value) : Format.Name(figure.Text),
     };
 

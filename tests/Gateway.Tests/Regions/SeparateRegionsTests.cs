@@ -43,6 +43,20 @@ public sealed class SeparateRegionsTests
     }
 
     [Fact]
+    public async Task Region_ThatIsDownWhenTheCoordinatorStarts_IsDisconnected()
+    {
+        await using var first = await StartAsync("eu", FreePort.Next(), "us", FreePort.Next(), "a shared secret");
+        using var http = new HttpClient { BaseAddress = first.Address };
+        var client = new QuorateClient(http);
+
+        await Eventually.HoldsAsync(async () => (await ElsewhereAsync(client)).Phase == RegionPhases.Disconnected);
+
+        var links = (await client.GetRegionsAsync()).Links;
+        Assert.NotEmpty(links);
+        Assert.All(links, link => Assert.Equal(RegionLinkStates.Down, link.State));
+    }
+
+    [Fact]
     public async Task Requests_ForTheOtherRegion_AreAnsweredByIt()
     {
         var (eu, us) = (FreePort.Next(), FreePort.Next());

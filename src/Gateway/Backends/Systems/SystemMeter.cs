@@ -26,7 +26,8 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
             "Age of the oldest record that a group or replica has not read. Absent unless measured, or a lower "
                 + "bound for a stream whose ids are not times.",
             exportsBound: row => row.Pending is not null),
-        Metric<SystemLag>("quorate_system_offset", row => PositionOf(row), "Position of a group or replica, summed over partitions."),
+        Metric<SystemLag>(
+            "quorate_system_offset", row => PositionOf(row), "Position of a group or replica, summed over partitions."),
         Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End position of the source, summed over partitions."),
     ];
 
