@@ -48,6 +48,7 @@ public sealed class ConflictingEditTests(OneNode gateway) : SystemTest(gateway),
         await Api.PutRoleAsync(Name, [new(AccessAreas.Keys, AccessLevels.Read)]);
         await OpenAsync("/roles");
         Click("role-edit", Name);
+        See("confirm-dialog");
         await Api.DeleteRoleAsync(Name);
 
         Submit(("grant-prefix", "orders/"));

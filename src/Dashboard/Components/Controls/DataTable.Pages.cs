@@ -21,7 +21,7 @@ public partial class DataTable<TRow>
         }
     }
 
-    private async Task ReadPageAsync(string? cursor)
+    private async Task ReadPageAsync(string? cursor, bool isBackground = false)
     {
         var of = _pagesOf = (Of, true);
         (_version, _readAt) = (Version, ticker.Now);
@@ -31,7 +31,12 @@ public partial class DataTable<TRow>
             {
                 var page = await Pages!(cursor);
                 missing = Failures.Missing(page, Text);
-                if (_pagesOf.Equals(of))
+                if (isBackground && _editors.Any)
+                {
+                    // The dialog was opened during this read. The table is read again after it has closed.
+                    _version = new object();
+                }
+                else if (_pagesOf.Equals(of))
                 {
                     Hold(cursor is null ? page.Items : [.. _held.Select(row => row.Value), .. page.Items]);
                     (_next, _loaded, _pages) = (page.NextCursor, true, cursor is null ? 1 : _pages + 1);
@@ -44,4 +49,6 @@ public partial class DataTable<TRow>
             StateHasChanged();
         }
     }
+
+    private Task FollowAsync() => Pages is null ? ReloadAsync() : ReadPageAsync(null, isBackground: true);
 }

@@ -176,7 +176,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
         navigation.LocationChanged += OnMoved;
         Scope.Live.Changed += OnChanged;
         ticker.Ticked += OnTicked;
-        _reading = new Throttle(time, ReadInterval, _ => ReloadAsync());
+        _reading = new Throttle(time, ReadInterval, _ => FollowAsync());
     }
 
     protected override Task OnParametersSetAsync()
