@@ -81,6 +81,18 @@ public sealed class FormatTable : StateTable
     /// </summary>
     internal const int FencesTerms = 9;
 
+    /// <summary>
+    /// From this version on, a queue rejects a message that exceeds its byte limit, and drops ready and delayed
+    /// messages in one order.
+    /// </summary>
+    internal const int DropsInOrder = 10;
+
+    /// <summary>
+    /// From this version on, an upload keeps the fences of its parts, a replaced upload keeps its owner, and an idle
+    /// upload yields its place.
+    /// </summary>
+    public const int FencesUploads = 10;
+
     /// <summary>The newest version that this program understands.</summary>
     public static int Newest => Math.Max(KeepsUnseenWrites, StateFormats.Commands.Newest);
 

@@ -1,6 +1,8 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Queues;
 
-/// <summary>How messages come in: deduplication, the limits, and what is dropped for them.</summary>
+/// <summary>How messages come in: deduplication and the limits.</summary>
 public sealed partial class MessageQueue
 {
     internal QueueResult Apply(QueueEnqueue enqueue, in ApplyContext context)
@@ -11,6 +13,7 @@ public sealed partial class MessageQueue
         }
 
         ForgetDedupIds(context);
+        var firstNewId = _sequence.Last + 1;
         var answers = new EnqueuedMessage[enqueue.Messages.Count];
         for (var i = 0; i < answers.Length; i++)
         {
@@ -18,7 +21,7 @@ public sealed partial class MessageQueue
         }
 
         ServeWaiting(context);
-        DropOverflow();
+        DropOverflow(firstNewId, context);
         return new QueueResult.Enqueued(answers);
     }
 
@@ -46,15 +49,20 @@ public sealed partial class MessageQueue
     }
 
     /// <summary>Whether the queue rejects the messages; duplicates take no room.</summary>
-    internal QueueResult.Full? Refuse(IReadOnlyList<NewMessage> messages, in ApplyContext context)
+    internal QueueResult? Refuse(IReadOnlyList<NewMessage> messages, in ApplyContext context)
     {
+        if (FindOversized(messages, context) is { } oversized)
+        {
+            return oversized;
+        }
+
         if (Settings.Overflow != QueueOverflow.Reject || (Settings.MaxLength is null && Settings.MaxBytes is null))
         {
             return null;
         }
 
         var (count, bytes) = Added(messages, context);
-        var fits = Length + count <= (Settings.MaxLength ?? long.MaxValue) && Bytes + bytes <= (Settings.MaxBytes ?? long.MaxValue);
+        var fits = Fits(Length + count, Bytes + bytes);
         return fits || count == 0 ? null : new QueueResult.Full(Length, Settings.MaxLength, Bytes, Settings.MaxBytes);
     }
 
@@ -88,28 +96,24 @@ public sealed partial class MessageQueue
         return (count, bytes);
     }
 
-    /// <summary>Drops the oldest of the lowest priority until the queue is within its limits; delayed messages when nothing else is left.</summary>
-    private void DropOverflow()
+    /// <summary>The first new message that would not fit even into the empty queue.</summary>
+    private QueueResult.Oversized? FindOversized(IReadOnlyList<NewMessage> messages, in ApplyContext context)
     {
-        if (Settings.Overflow != QueueOverflow.DropOldest)
+        if (context.Format < FormatTable.DropsInOrder || Settings.MaxBytes is not { } maxBytes)
         {
-            return;
+            return null;
         }
 
-        while (Length > 0 && (Length > Settings.MaxLength || Bytes > Settings.MaxBytes))
+        for (var i = 0; i < messages.Count; i++)
         {
-            if (Ready > 0)
+            var size = SizeOf(messages[i]);
+            if (size > maxBytes && KnownDuplicate(messages[i].DedupId, context) is null)
             {
-                var lowest = Array.FindIndex(_readyByPriority, count => count > 0);
-                Take(MessageState.Ready, _ready.From((QueueMessage.MaxPriority - lowest, long.MinValue)).First().Value);
+                return new QueueResult.Oversized(i, size, new(Length, Settings.MaxLength, Bytes, maxBytes));
             }
-            else
-            {
-                Take(MessageState.Delayed, _delayed.All().First().Value);
-            }
-
-            _counters = _counters with { Dropped = _counters.Dropped + 1 };
         }
+
+        return null;
     }
 
     private DedupEntry? KnownDuplicate(string? id, in ApplyContext context) =>

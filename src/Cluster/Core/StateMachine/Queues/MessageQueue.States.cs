@@ -15,11 +15,13 @@ public sealed partial class MessageQueue
                 _readyById?.Add(message.Id, message);
                 _readyByPriority[message.Priority]++;
                 _readyBytes += message.Size;
+                NoteIfDisplaced(message);
                 break;
             case MessageState.Delayed:
                 _delayed.Set(message.Id, message);
                 _delayDue.Add(message.Due, message.Id);
                 _delayedBytes += message.Size;
+                NoteIfDisplaced(message);
                 break;
             case MessageState.InFlight:
                 _inFlight.Set(message.Id, message);
@@ -42,11 +44,13 @@ public sealed partial class MessageQueue
                 _readyById?.Remove(message.Id);
                 _readyByPriority[message.Priority]--;
                 _readyBytes -= message.Size;
+                _displaced?.Remove((message.Priority, message.Id));
                 break;
             case MessageState.Delayed:
                 _delayed.Remove(message.Id);
                 _delayDue.Remove(message.Due, message.Id);
                 _delayedBytes -= message.Size;
+                _displaced?.Remove((message.Priority, message.Id));
                 break;
             case MessageState.InFlight:
                 _inFlight.Remove(message.Id);
@@ -63,6 +67,7 @@ public sealed partial class MessageQueue
     /// <summary>Empties a state at once, however much is in it.</summary>
     private void Clear(MessageState state)
     {
+        _displaced = null;
         switch (state)
         {
             case MessageState.Ready:

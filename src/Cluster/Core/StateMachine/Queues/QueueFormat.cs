@@ -45,10 +45,11 @@ internal static class QueueFormat
                 63,
                 (ref reader) => new QueueResult.Enqueued(reader.List((ref reader) => new EnqueuedMessage(reader.VarInt(), reader.Bool()))),
                 (writer, enqueued) => writer.List(enqueued.Messages, (each, message) => each.VarInt(message.Id).Bool(message.Duplicate)))
+            .Add(64, ReadFull, WriteFull)
             .Add(
-                64,
-                (ref reader) => new QueueResult.Full(reader.VarInt(), reader.OptionalInt64(), reader.VarInt(), reader.OptionalInt64()),
-                (writer, full) => writer.VarInt(full.Length).OptionalInt64(full.MaxLength).VarInt(full.Bytes).OptionalInt64(full.MaxBytes))
+                252,
+                (ref reader) => new QueueResult.Oversized((int)reader.VarInt(), reader.VarInt(), ReadFull(ref reader)),
+                (writer, large) => writer.VarInt(large.Message).VarInt(large.Size).Item(large.Limits, WriteFull))
             .Add(65, (ref reader) => new QueueResult.Delivered(reader.List(ReadMessage)), (writer, delivered) => writer.List(delivered.Messages, Write))
             .Add(66, (ref reader) => new QueueResult.Waiting(reader.VarInt()), (writer, waiting) => writer.VarInt(waiting.Ticket))
             .Add(67, (ref reader) => new QueueResult.TooManyWaiters((int)reader.VarInt()), (writer, many) => writer.VarInt(many.Limit))
@@ -113,6 +114,12 @@ internal static class QueueFormat
 
     public static NewMessage ReadNewMessage(ref ByteReader reader) =>
         new(reader.OwnedBytes(), ReadPriority(ref reader), reader.VarInt(), reader.OptionalString(), reader.List(ReadHeader));
+
+    private static QueueResult.Full ReadFull(ref ByteReader reader) =>
+        new(reader.VarInt(), reader.OptionalInt64(), reader.VarInt(), reader.OptionalInt64());
+
+    private static void WriteFull(ByteWriter writer, QueueResult.Full full) =>
+        writer.VarInt(full.Length).OptionalInt64(full.MaxLength).VarInt(full.Bytes).OptionalInt64(full.MaxBytes);
 
     private static void Write(ByteWriter writer, Receipt receipt) => writer.VarInt(receipt.Message).VarInt(receipt.Delivery);
 

@@ -18,6 +18,10 @@ public abstract record QueueResult : CommandResult
     /// <param name="Bytes">Bytes that count now.</param>
     public sealed record Full(long Length, long? MaxLength, long Bytes, long? MaxBytes) : QueueResult;
 
+    /// <summary>A message is larger than the queue's byte limit. None was enqueued, and none was dropped.</summary>
+    /// <param name="Message">Its position in the request, from 0.</param>
+    public sealed record Oversized(int Message, long Size, Full Limits) : QueueResult;
+
     /// <summary>In the order of delivery; none when there are none, or the waiting ended without one.</summary>
     public sealed record Delivered(IReadOnlyList<QueueMessage> Messages) : QueueResult;
 
