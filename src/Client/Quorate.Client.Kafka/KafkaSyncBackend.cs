@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Core.StateMachine;
@@ -44,7 +45,7 @@ public sealed class KafkaSyncBackend : ISyncBackend
     public Task<long?> CompareAndSetAsync(string key, long expected, JsonElement value, CancellationToken cancellation = default) => PutAsync(key, expected, value, cancellation);
 
     public Task PublishAsync(string topic, JsonElement message, CancellationToken cancellation = default) =>
-        ExecuteAsync(new EventPublish(ClusterSubscription.EventTopic(topic), JsonSerializer.SerializeToUtf8Bytes(message)), cancellation);
+        ExecuteAsync(new EventPublish(ClusterSubscription.EventTopic(topic), BytesOf(message)), cancellation);
 
     public async Task<ISyncSubscription> SubscribeAsync(string topic, CancellationToken cancellation = default)
     {
@@ -71,8 +72,10 @@ public sealed class KafkaSyncBackend : ISyncBackend
 
     private static long Milliseconds(TimeSpan ttl) => Math.Max(1, (long)ttl.TotalMilliseconds);
 
+    private static byte[] BytesOf(JsonElement value) => JsonMarshal.GetRawUtf8Value(value).ToArray();
+
     private async Task<long?> PutAsync(string key, long? expected, JsonElement value, CancellationToken cancellation) =>
-        (await ExecuteAsync(new KvPut(Prefix + key, TtlMs: null, expected, JsonSerializer.SerializeToUtf8Bytes(value)), cancellation) as CommandResult.KvWritten)?.Revision;
+        (await ExecuteAsync(new KvPut(Prefix + key, TtlMs: null, expected, BytesOf(value)), cancellation) as CommandResult.KvWritten)?.Revision;
 
     private async Task<CommandResult> ExecuteAsync(Command command, CancellationToken cancellation) =>
         await AskAsync(_link.Cluster.ExecuteAsync(command, WriteOptions.None, cancellation)) is not CommandResult.QuotaExceeded and var result

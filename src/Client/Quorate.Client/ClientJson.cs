@@ -104,7 +104,8 @@ internal sealed partial class ClientJson : JsonSerializerContext
 {
     private static readonly ClientJson Resolver = new();
 
-    public static readonly JsonSerializerOptions Contract = ContractJson.Configure(new() { TypeInfoResolver = Resolver, Converters = { new CompactValues() } });
+    public static readonly JsonSerializerOptions Contract =
+        ContractJson.ConfigureUnescaped(new() { TypeInfoResolver = Resolver });
 
     public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Contract.GetTypeInfo(typeof(T));
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Quorate.Gateway.Api.Input;
+using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Http;
@@ -10,7 +11,7 @@ using Quorate.Node.Replication;
 
 namespace Quorate.Gateway.Replication;
 
-/// <summary>A follower as a process of its own: pulls from a gateway, and answers reads of documents from its copy. Writes belong to the gateway.</summary>
+/// <summary>A follower as a process of its own: pulls from a gateway, and serves documents and blobs from its copy. Writes belong to the gateway.</summary>
 internal static class FollowerProcess
 {
     private const string FollowKey = "Replication:Follow";
@@ -55,12 +56,14 @@ internal static class FollowerProcess
         var (source, id) = Read(builder.Configuration);
         var directory = GatewayConfiguration.DataDirectory(builder.Configuration);
         var services = builder.Services;
-        services.ConfigureHttpJsonOptions(json => ContractJson.Configure(json.SerializerOptions));
+        services.ConfigureHttpJsonOptions(json => ContractJson.ConfigureUnescaped(json.SerializerOptions));
         services.Configure<RouteHandlerOptions>(handlers => handlers.ThrowOnBadRequest = true);
         services.AddHttp();
         services.AddSingleton(provider => Create(id, source, directory, builder.Configuration[TokenKey], provider.GetRequiredService<ILoggerFactory>()));
         services.Configure<GatewayOptions>(options => options.AllowedOrigins = AllowedOrigins.Read(builder.Configuration, []));
         services.AddSingleton<IDocumentReader, FollowerDocuments>();
+        services.AddSingleton<BlobSource>(
+            provider => new ReplicaBlobSource(provider.GetRequiredService<FollowerWorker>().Blobs!.Chunks));
         services.AddHostedService<FollowerService>();
 
         var app = builder.Build();
@@ -80,6 +83,7 @@ internal static class FollowerProcess
         InputCheck.ApplyTo(reads);
         CollectionEndpoints.MapReads(reads);
         DocumentEndpoints.MapReads(reads);
+        BlobReadEndpoints.Map(reads);
         reads.MapGet(Routes.SyncStatus, (FollowerWorker worker) => TypedResults.Ok(new { worker.Id, Sequence = worker.Store.Position, Source = source, worker.Snapshots, worker.Error }));
         reads.MapGet(Routes.Live, (FollowerWorker worker) => TypedResults.Ok(Health(worker, HealthStatuses.Live, detail: null)));
         reads.MapGet(Routes.Ready, (FollowerWorker worker) => worker.HasCopy
@@ -87,7 +91,9 @@ internal static class FollowerProcess
             : TypedResults.Json(Health(worker,
                 HealthStatuses.NotReady, worker.Error ?? "The initial snapshot is being loaded."), statusCode: StatusCodes.Status503ServiceUnavailable));
         app.MapFallback("/api/{**path}", () => new ProblemResult(
-            ApiProblems.ReadOnly, $"This read replica of {source} serves only document reads. Send other requests to the source."));
+            ApiProblems.ReadOnly,
+            $"This read replica of {source} serves only reads of collections, documents and blobs. "
+            + "Send other requests to the source, including those for a collection's changes."));
         return app;
     }
 

@@ -30,7 +30,7 @@ internal static class QuorateApi
     /// <summary>What handlers need, with or without a network before them.</summary>
     public static IServiceCollection AddHandlers(this IServiceCollection services)
     {
-        services.ConfigureHttpJsonOptions(json => ContractJson.Configure(json.SerializerOptions));
+        services.ConfigureHttpJsonOptions(json => ContractJson.ConfigureUnescaped(json.SerializerOptions));
 
         // Bad requests reach the table of problems as exceptions, in every environment.
         services.Configure<RouteHandlerOptions>(handlers => handlers.ThrowOnBadRequest = true);

@@ -93,6 +93,10 @@ internal static class ServerFeatures
         services.AddSingleton(region.Options);
         services.AddSingleton(region.Cluster);
         services.AddSingleton(first.GetRequiredService<BlobRegions>().Of(region));
+        services.AddSingleton<BlobSource>(provider => new ClusterBlobSource(
+            provider.GetRequiredService<RegionBlobs>(),
+            first.GetRequiredService<ChunkBuffers>(),
+            first.GetRequiredService<BlobTransfers>()));
         services.AddBlobTopic();
         services.AddSingleton(new CacheOptions());
         if (region.Embedded is { } nodes)

@@ -17,4 +17,15 @@ public static class ContractJson
         options.NumberHandling = JsonNumberHandling.Strict;
         return options;
     }
+
+    /// <summary>
+    /// As <see cref="Configure"/>, but text keeps its size: a <see cref="JsonElement"/> is written with its own bytes,
+    /// and characters beyond ASCII are not escaped. Do not embed such JSON in HTML.
+    /// </summary>
+    public static JsonSerializerOptions ConfigureUnescaped(JsonSerializerOptions options)
+    {
+        options.Encoder = MinimalEscaping.Instance;
+        options.Converters.Add(new CompactValues());
+        return Configure(options);
+    }
 }

@@ -97,11 +97,22 @@ public sealed class OwnershipTests : IAsyncLifetime
         AssertForbidden(await PartAsync(_alice, 0), allowed: true);
 
         AssertForbidden(await PartAsync(_bob, 1));
-        AssertForbidden(await PartAsync(_bob, 0));
         AssertForbidden(await _bob.DeleteAsync(Routes.BlobUpload("b")));
 
         AssertForbidden(await PartAsync(_alice, 1), allowed: true);
         AssertForbidden(await _operator.DeleteAsync(Routes.BlobUpload("b")), allowed: true);
+    }
+
+    [Fact]
+    public async Task AbandonedUpload_IsReplacedByAnotherAccount_AndItsOwnerLearnsThat()
+    {
+        (await PartAsync(_alice, 0)).Ok(HttpStatusCode.Accepted);
+
+        (await PartAsync(_bob, 0)).Ok(HttpStatusCode.Accepted);
+
+        (await PartAsync(_alice, 1)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        (await PartAsync(_bob, 1)).Ok(HttpStatusCode.Accepted);
+        (await _bob.DeleteAsync(Routes.BlobUpload("b"))).Ok(HttpStatusCode.NoContent);
     }
 
     [Fact]

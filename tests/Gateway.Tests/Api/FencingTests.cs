@@ -44,6 +44,17 @@ public sealed class FencingTests(ClusterFixture cluster)
     }
 
     [Fact]
+    public async Task LocalEvent_NeedsAValidFence()
+    {
+        const string Event = """{"payload":1,"scope":"local"}""";
+        var token = await AcquireAsync("me");
+
+        (await cluster.Api.PostAsync($"{Routes.Events}/fenced", Event, Fence(token))).Ok();
+        (await cluster.Api.PostAsync($"{Routes.Events}/fenced", Event, Fence(token + 1)))
+            .Problem(HttpStatusCode.Conflict, ErrorCodes.StaleToken);
+    }
+
+    [Fact]
     public async Task Member_RemovedWithAStaleToken_Stays()
     {
         (await cluster.Api.DeleteAsync($"{Routes.Members}/n3", Fence(1))).Problem(HttpStatusCode.Conflict, ErrorCodes.StaleToken);

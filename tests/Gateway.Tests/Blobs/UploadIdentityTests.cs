@@ -1,6 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using Quorate.Client;
+using Quorate.Gateway.Blobs;
+using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Blobs;
 
@@ -161,6 +163,66 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
         (await PartAsync(_a, 2)).Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.BlobChanged);
 
         (await cluster.Api.GetAsync(Routes.Blob(_id))).Problem(HttpStatusCode.NotFound, ErrorCodes.BlobNotFound);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Fence_OnAnyPart_HoldsForTheWholeUpload(int fencedPart)
+    {
+        var fence = await AcquireAsync();
+        (await PartAsync(_a, 0, fencedPart == 0 ? [fence] : [])).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(_a, 1, fencedPart == 1 ? [fence] : [])).Ok(HttpStatusCode.Accepted);
+        (await cluster.Api.DeleteAsync(Routes.Lock(_id))).Ok();
+
+        (await PartAsync(_a, 2)).Problem(HttpStatusCode.Conflict, ErrorCodes.StaleToken);
+        (await PartAsync(_a, 2, await AcquireAsync())).Problem(HttpStatusCode.Conflict, ErrorCodes.StaleToken);
+
+        (await cluster.Api.GetAsync(Routes.Blob(_id))).Problem(HttpStatusCode.NotFound, ErrorCodes.BlobNotFound);
+    }
+
+    [Fact]
+    public async Task StaleFence_ReplacesNoUpload_AndAddsNoPart()
+    {
+        var stale = await AcquireAsync();
+        (await cluster.Api.DeleteAsync(Routes.Lock(_id))).Ok();
+        var fence = await AcquireAsync();
+        var upload = NameOf(await PartAsync(_a, 0, fence));
+
+        (await PartAsync(_b, 0, stale)).Problem(HttpStatusCode.Conflict, ErrorCodes.StaleToken);
+        (await PutAsync(_b, stale)).Problem(HttpStatusCode.Conflict, ErrorCodes.StaleToken);
+        (await PartAsync(_b, 1, stale)).Problem(HttpStatusCode.Conflict, ErrorCodes.StaleToken);
+
+        (await PartAsync(_a, 1, upload)).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(_a, 2, upload, fence)).Ok(HttpStatusCode.Created);
+        Assert.Equal(_a, await ReadAsync());
+    }
+
+    [Fact]
+    public void StalledDownload_YieldsItsPlace_OnlyWhenAnotherNeedsIt()
+    {
+        var clock = new ManualClock();
+        var transfers = new BlobTransfers(clock);
+        var aborted = new List<int>();
+        var active = Enumerable.Range(0, ChunkBuffers.MaxTransfers).Select(Begin).ToList();
+        Assert.Throws<OverloadedException>(() => Begin(-1));
+
+        clock.Advance(BlobTransfers.StalledAfter);
+        active.Where((_, number) => number != 7).ToList().ForEach(transfer => transfer.Move(1));
+        Assert.Empty(aborted);
+        Begin(-1);
+
+        Assert.Equal([7], aborted);
+        Assert.Throws<OverloadedException>(() => Begin(-1));
+
+        BlobTransfers.Transfer Begin(int number) =>
+            transfers.Begin("eu", "blob", BlobTransferKinds.Download, 1, () => aborted.Add(number));
+    }
+
+    private async Task<(string, string)> AcquireAsync()
+    {
+        var grant = await cluster.Api.PostAsync($"{Routes.Lock(_id)}/acquire", """{"owner":"a","ttlMs":600000}""");
+        return (Headers.Fencing, $"{Uri.EscapeDataString(_id)}:{grant.Ok()["fencingToken"]}");
     }
 
     private static string Hex(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));

@@ -59,10 +59,10 @@ public sealed class PushTests(PermissionCluster cluster) : IDisposable
         var value = JsonElement.Parse("""{ "text": "<锁> \"é\" + \u001e\n 😀", "numbers": [1.50, 1e3] }""");
         var payload = new { Value = value, At = DateTimeOffset.UnixEpoch, Name = "<锁> \"é\" + \u001e\n 😀" };
         var plain = new JsonHubProtocolOptions();
-        ContractJson.Configure(plain.PayloadSerializerOptions);
+        ContractJson.ConfigureUnescaped(plain.PayloadSerializerOptions);
         var own = cluster.Gateway.Service<IOptions<JsonHubProtocolOptions>>();
 
-        Assert.Equal(Text(Options.Create(plain), ContractJson.Options), Text(own, StreamJson.HubPayloads));
+        Assert.Equal(Text(Options.Create(plain), ApiJson.Options), Text(own, ApiJson.Options));
 
         string Text(IOptions<JsonHubProtocolOptions> hub, JsonSerializerOptions json) => Encoding.UTF8.GetString(new JsonHubProtocol(hub).GetMessageBytes(
             new StreamItemMessage("1", new LiveMessage("t", 1, LiveKinds.Delta, default, JsonSerializer.SerializeToElement(payload, json)))).Span);
@@ -71,12 +71,12 @@ public sealed class PushTests(PermissionCluster cluster) : IDisposable
     [Fact]
     public void TailBatch_IsSerializedOnce_ToTheBytesOfAPlainList()
     {
-        var record = JsonSerializer.Deserialize<SystemRecord>("""{"partition":1,"offset":7,"value":{"text":"<锁>"}}""", ContractJson.Options)!;
+        var record = JsonSerializer.Deserialize<SystemRecord>("""{"partition":1,"offset":7,"value":{"text":"<锁>"}}""", ApiJson.Options)!;
         var shared = new SharedRecords([record, record]);
 
         Assert.Same(shared.ToJson(StreamJson.Events), shared.ToJson(StreamJson.Events));
         Assert.Equal(
-            JsonSerializer.Serialize(new TailMessage([record, record], "1:8", [], null), ContractJson.Options),
+            JsonSerializer.Serialize(new TailMessage([record, record], "1:8", [], null), ApiJson.Options),
             JsonSerializer.Serialize(new TailMessage(shared, "1:8", [], null), StreamJson.Events));
     }
 

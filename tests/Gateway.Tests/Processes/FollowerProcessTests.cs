@@ -47,6 +47,21 @@ public sealed class FollowerProcessTests : IDisposable
         // The log no longer has what it had before: it went on from there.
         Assert.Equal(0, (await second.Api.GetAsync(Routes.SyncStatus)).Ok()["snapshots"].GetInt32());
         (await second.Api.PutAsync(Routes.Document("c", "key1"), """{"value":1}""")).Problem(HttpStatusCode.Forbidden, ErrorCodes.ReadOnly);
+        await ServesBlobsAsync(client, second);
+    }
+
+    private static async Task ServesBlobsAsync(QuorateClient source, FollowerProcess replica)
+    {
+        var content = System.Security.Cryptography.RandomNumberGenerator.GetBytes((1 << 20) + 5);
+        await source.PutBlobAsync("logo", new MemoryStream(content));
+        using var http = new HttpClient { BaseAddress = replica.Address };
+        await Eventually.HoldsAsync(
+            async () => (await replica.Api.SendAsync(HttpMethod.Head, Routes.Blob("logo"))).Status == HttpStatusCode.OK);
+
+        Assert.Equal(content, await http.GetByteArrayAsync(Routes.Blob("logo")));
+        Assert.Equal("logo", Assert.Single((await new QuorateClient(http).ListBlobsAsync()).Items).Id);
+        (await replica.Api.GetAsync(Routes.Blob("other"))).Problem(HttpStatusCode.NotFound, ErrorCodes.BlobNotFound);
+        (await replica.Api.DeleteAsync(Routes.Blob("logo"))).Problem(HttpStatusCode.Forbidden, ErrorCodes.ReadOnly);
     }
 
     [Fact]

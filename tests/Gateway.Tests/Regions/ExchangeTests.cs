@@ -70,6 +70,9 @@ public sealed class ExchangeTests(RegionsFixture regions) : IDisposable
         Assert.All(seen, conflict => Assert.Equal(["eu", "us"], conflict.Regions));
         Assert.Equal([mine.Rev, yours.Rev], seen[0].Versions.Select(version => version.Rev));
         Assert.Equal(seen[0].Id, (await Client.In("ap").GetDocumentAsync(_name, "a")).Conflict);
+        var known = ("If-None-Match", $"\"{await RevAsync("eu", "a")}\"");
+        var reread = await regions.Api.SendAsync(HttpMethod.Get, Routes.Document(_name, "a"), null, known);
+        Assert.Equal(seen[0].Id, reread.Ok()["conflict"].GetString());
         var refused = await Assert.ThrowsAsync<QuorateException>(() => Client.In("ap").PutDocumentAsync(_name, "a", Json("3")));
         Assert.Equal((ErrorCodes.ConflictOpen, seen[0].Id), (refused.Problem.Code, refused.Problem.Extensions!["conflict"].GetString()));
 

@@ -15,6 +15,8 @@ namespace Quorate.Client;
 [RequiresUnreferencedCode(SyncMessage.ByReflection), RequiresDynamicCode(SyncMessage.ByReflection)]
 public sealed class SyncService(ISyncBackend backend, SyncOptions? options = null, TimeProvider? time = null)
 {
+    private static readonly JsonSerializerOptions Unescaped = ContractJson.ConfigureUnescaped(new());
+
     private readonly SyncOptions _options = options ?? new SyncOptions();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
@@ -49,7 +51,7 @@ public sealed class SyncService(ISyncBackend backend, SyncOptions? options = nul
     /// <summary>Writes a value whatever the topic holds.</summary>
     public async Task<SyncState<T>> SetAsync<T>(string topic, T value, CancellationToken cancellation = default)
     {
-        var json = JsonSerializer.SerializeToElement(value, ContractJson.Options);
+        var json = JsonSerializer.SerializeToElement(value, Unescaped);
         var version = await backend.SetAsync(KeyOf(topic), json, cancellation);
         await TellAsync(KeyOf(topic), json, version, cancellation);
         return new SyncState<T>(value, version);
@@ -68,7 +70,7 @@ public sealed class SyncService(ISyncBackend backend, SyncOptions? options = nul
         {
             var before = Read<T>(await backend.GetAsync(key, cancellation));
             var value = change(before is null ? default : before.Value);
-            var json = JsonSerializer.SerializeToElement(value, ContractJson.Options);
+            var json = JsonSerializer.SerializeToElement(value, Unescaped);
             if (await backend.CompareAndSetAsync(key, before?.Version ?? 0, json, cancellation) is { } version)
             {
                 await TellAsync(key, json, version, cancellation);
@@ -96,7 +98,7 @@ public sealed class SyncService(ISyncBackend backend, SyncOptions? options = nul
     {
         try
         {
-            var message = JsonSerializer.SerializeToElement(new SyncMessage(version, value), ContractJson.Options);
+            var message = JsonSerializer.SerializeToElement(new SyncMessage(version, value), Unescaped);
             await backend.PublishAsync(key, message, cancellation);
         }
         catch (Exception error) when (error is SyncBackendException or OperationCanceledException)

@@ -232,14 +232,25 @@ public sealed partial class ClusterState
     /// </summary>
     internal CommandResult.FenceStale? Check(Fence fence, in ApplyContext context)
     {
+        var stale = WouldRefuse(fence);
+        if (stale is not null)
+        {
+            Locks.RecordStale(fence, context);
+        }
+
+        return stale;
+    }
+
+    /// <summary>As <see cref="Check"/>, for a reader: the lock's history does not record a stale fence.</summary>
+    public CommandResult.FenceStale? WouldRefuse(Fence fence)
+    {
         var term = TermTokenOf(fence.Lock);
-        if (term == fence.Token)
+        if (term == fence.Token || Locks.Get(fence.Lock)?.IsHeldWith(fence.Token) == true)
         {
             return null;
         }
 
-        var stale = Locks.Check(fence, context);
-        return stale is { Newest: null } ? stale with { Newest = term } : stale;
+        return new CommandResult.FenceStale(fence.Lock, fence.Token, Locks.NotHeld(fence.Lock).Newest ?? term);
     }
 
     /// <summary>

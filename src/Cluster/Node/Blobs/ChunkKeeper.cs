@@ -36,6 +36,8 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
     private long _lookedAt;
     private long _fetched;
 
+    public ChunkStore Store => store;
+
     public long Fetched => Interlocked.Read(ref _fetched);
 
     public int Missing

@@ -10,6 +10,8 @@ public sealed class FollowerBlobs(string id, string directory, ReplicaStore stor
     private readonly ChunkKeeper _keeper = new(
         id, new ChunkStore(new DataLayout(directory).Chunks), store, new BlobOptions(), () => [source], logger);
 
+    internal ChunkStore Chunks => _keeper.Store;
+
     /// <summary>Chunks that it is still to fetch.</summary>
     public long Missing => _keeper.Missing;
 

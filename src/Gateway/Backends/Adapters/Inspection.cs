@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Adapters;
 
@@ -90,18 +91,18 @@ internal sealed record Inspection(string What, string Target, string? Position, 
             || Utf8.ToUtf16(value, text, out _, out var length, replaceInvalidSequences: false, isFinalBlock: value.Length < ShownBytes)
                 == OperationStatus.InvalidData)
         {
-            return (JsonSerializer.SerializeToElement(Convert.ToBase64String(value)), "base64");
+            return (ApiJson.ElementOf(Convert.ToBase64String(value)), "base64");
         }
 
         try
         {
             // Written once here: half of a surrogate pair is parsed, but cannot be written.
-            return wanted == RecordEncodings.Text ? (JsonSerializer.SerializeToElement(new string(text, 0, length)), "text")
-                : (JsonSerializer.SerializeToElement(JsonElement.Parse(value, Shallow)), "json");
+            return wanted == RecordEncodings.Text ? (ApiJson.ElementOf(new string(text, 0, length)), "text")
+                : (ApiJson.ElementOf(JsonElement.Parse(value, Shallow)), "json");
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            return (JsonSerializer.SerializeToElement(new string(text, 0, length)), "text");
+            return (ApiJson.ElementOf(new string(text, 0, length)), "text");
         }
     }
 }

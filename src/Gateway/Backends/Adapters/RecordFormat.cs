@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Adapters;
 
@@ -58,9 +59,9 @@ internal static class RecordFormat
     }
 
     public static (JsonElement Json, string Encoding)? ViewOf(byte[]? bytes, string wanted) => bytes is null ? null
-        : wanted == RecordEncodings.Base64 || !IsText(bytes) ? (JsonSerializer.SerializeToElement(bytes), RecordEncodings.Base64)
+        : wanted == RecordEncodings.Base64 || !IsText(bytes) ? (ApiJson.ElementOf(bytes), RecordEncodings.Base64)
         : wanted == RecordEncodings.Json && AsJson(bytes) is { } json ? (json, RecordEncodings.Json)
-        : (JsonSerializer.SerializeToElement(Encoding.UTF8.GetString(bytes)), RecordEncodings.Text);
+        : (ApiJson.ElementOf(Encoding.UTF8.GetString(bytes)), RecordEncodings.Text);
 
     public static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
 
@@ -71,7 +72,7 @@ internal static class RecordFormat
         {
             // Half of a surrogate pair can be parsed, but not written.
             var isNested = bytes.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..];
-            return isNested ? JsonSerializer.SerializeToElement(JsonElement.Parse(bytes, Embeddable)) : null;
+            return isNested ? ApiJson.ElementOf(JsonElement.Parse(bytes, Embeddable)) : null;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {

@@ -51,6 +51,7 @@ internal static class DataEndpoints
             .WithMetadata(EncodingDoc, ResumedDoc, new ActsOnRead()).NeedsObject("channel");
 
         var writes = system.MapGroup("").WithMetadata(WriteHeaders.IdempotencyKeyDoc, ReasonHeader.Doc, new ChangesBesideTheLog())
+            .WithMetadata(new RejectsFences())
             .NeedsObject("key").Rejects(RouteInput.Behaviors);
         writes.MapOperation(HttpMethods.Put, "/values/{key}", SetSystemValue, WriteProblems)
             .Rejects(ValueConditions, ValueOptions, RouteInput.Lifetimes).AcceptsBack(Values);

@@ -47,7 +47,8 @@ internal static class RecordEndpoints
     {
         var topic = routes.MapGroup(Routes.Systems + "/{name}/records/{topic}").WithTags("Systems").NeedsObject("topic");
         topic.MapOperation(HttpMethods.Post, "", ProduceRecords, [.. Problems, .. IdempotentWrite.Problems])
-            .WithMetadata(WriteHeaders.IdempotencyKeyDoc, ReasonHeader.Doc, new ChangesBesideTheLog());
+            .WithMetadata(WriteHeaders.IdempotencyKeyDoc, ReasonHeader.Doc, new ChangesBesideTheLog())
+            .WithMetadata(new RejectsFences());
         topic.MapOperation(HttpMethods.Post, "/consume", ConsumeRecords, GroupProblems);
         topic.MapOperation(HttpMethods.Post, "/ack", AckRecords, [.. GroupProblems, QueueProblems.StaleReceipt]).WithMetadata(new ChangesBesideTheLog());
         topic.MapOperation(HttpMethods.Get, "/tail", TailRecords, Problems).WithMetadata(TailDocs);

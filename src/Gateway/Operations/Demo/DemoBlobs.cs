@@ -62,7 +62,7 @@ internal sealed class DemoBlobs(BlobReceiver receiver)
         await using (content)
         {
             var request = new UploadRequest(0, size, size, IsPart: false, contentType);
-            await receiver.ReceiveAsync(id, request, content, WriteOptions.None, cancel);
+            await receiver.ReceiveAsync(id, request, content, WriteOptions.None, owner: null, cancel);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -23,7 +24,12 @@ public sealed record TakeTaskResponse(WorkflowTask? Task);
 /// <param name="TimeoutMs">The attempt's time limit in milliseconds from when it was leased. The lease cannot be renewed beyond it. Null: no limit.</param>
 public sealed record WorkflowTask(
     string Queue, string Workflow, string Run, string Step, bool Compensates, int Attempt, string IdempotencyKey, long FencingToken, DateTimeOffset ExpiresAt,
-    JsonElement? Input, IReadOnlyDictionary<string, JsonElement> Outputs, long? TimeoutMs);
+    JsonElement? Input, IReadOnlyDictionary<string, JsonElement> Outputs, long? TimeoutMs)
+{
+    /// <summary>The version of the workflow's definition that the run uses.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Version { get; init; }
+}
 
 /// <param name="FencingToken">The fencing token of the leased task.</param>
 /// <param name="Output">The output passed to the step's direct successors. At most 65,536 bytes.</param>

@@ -94,9 +94,20 @@ public sealed class FormatTests
         $"command AccessPut passkey {Convert.ToHexStringLower(Bytes(new AccessPut(AccessKind.Passkey, "a", ["b", "c"], null)))}",
         $"command AccessDelete invitation {Convert.ToHexStringLower(Bytes(new AccessDelete(AccessKind.Invitation, "a")))}",
         .. ConditionalBlobWrites(),
+        FencedBlobCommit(),
         .. Of<CommandResult>("result", Replica.Bytes),
         .. Of<Condition>("condition", condition => Bytes(condition)),
     ];
+
+    private static string FencedBlobCommit()
+    {
+        var commit = new BlobUploadCommit("a", 7, 5, BlobSteps.Digest(1))
+        {
+            Conditions = [new(MustMatch: true, [])],
+            Fences = [new("lock", 3), new("ключ", 300)],
+        };
+        return $"command {nameof(BlobUploadCommit)} fenced {Convert.ToHexStringLower(Bytes(commit))}";
+    }
 
     private static IEnumerable<string> ConditionalBlobWrites()
     {

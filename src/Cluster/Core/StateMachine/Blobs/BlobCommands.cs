@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
+using Quorate.Core.StateMachine.Locks;
 
 namespace Quorate.Core.StateMachine.Blobs;
 
@@ -43,7 +44,7 @@ public sealed record BlobUploadStart(string Id, long? Size, string ContentType) 
 /// <param name="Owner">As gateways write it.</param>
 public sealed record BlobUploadStartOwned(BlobUploadStart Start, string Owner) : BlobCommand(Start.Id);
 
-/// <summary>Stores checksums and conditions with an upload. The gateway that receives the last part enforces them.</summary>
+/// <summary>Stores checksums, conditions and fences with an upload. The last part's gateway enforces them.</summary>
 /// <param name="Headers">Each has the form <c>Name: value</c>. The state machine does not interpret them.</param>
 public sealed record BlobUploadRequire(string Id, long Number, IReadOnlyList<string> Headers) : BlobCommand(Id);
 
@@ -54,7 +55,24 @@ public sealed record BlobUploadAdvance(string Id, long Number, int First, ChunkL
 
 /// <summary>Makes a complete upload the blob.</summary>
 /// <param name="Size">Bytes; the chunks of the upload must be as many as that asks for.</param>
-public sealed record BlobUploadCommit(string Id, long Number, long Size, Digest Sha256) : BlobWrite(Id);
+public sealed record BlobUploadCommit(string Id, long Number, long Size, Digest Sha256) : BlobWrite(Id)
+{
+    /// <summary>The fences of the upload's parts. The command fails unless all of them hold.</summary>
+    public IReadOnlyList<Fence> Fences { get; init; } = [];
+
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context)
+    {
+        foreach (var fence in Fences)
+        {
+            if (state.Check(fence, context) is { } stale)
+            {
+                return stale;
+            }
+        }
+
+        return base.Apply(state, context);
+    }
+}
 
 /// <summary>More chunks of a blob that another region wrote are durable on a majority of the nodes here. With the last one it becomes visible.</summary>
 /// <param name="Number">The arrival; see <see cref="BlobArrival.Number"/>.</param>

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Locks;
 
 namespace Quorate.Core.StateMachine.Blobs;
 
@@ -13,6 +14,7 @@ internal static class BlobFormat
     public const byte BlobUploadOwnerTag = 102;
     public const byte BlobUploadHeadersTag = 166;
     public const byte ReplacedUploadTag = 167;
+    public const byte ReplacedUploadOwnerTag = 169;
 
     private const int ConditionsSince = FormatTable.KeepsUnseenWrites;
 
@@ -43,6 +45,8 @@ internal static class BlobFormat
         AddConditional(commands, 214, ReadCommit, WriteCommit);
         AddConditional(
             commands, 215, (ref reader) => new BlobDelete(reader.String()), (writer, delete) => writer.String(delete.Id));
+        commands.Add(
+            252, ReadFenced, WriteFenced, when: commit => commit.Fences.Count > 0, since: FormatTable.FencesUploads);
         results
             .Add(200, (ref reader) => new BlobResult.Written(reader.VarInt(), reader.Bool()), (writer, written) => writer.VarInt(written.Index).Bool(written.Created))
             .Add(201, (ref reader) => new BlobResult.Deleted(reader.VarInt()), (writer, deleted) => writer.VarInt(deleted.Size))
@@ -97,6 +101,17 @@ internal static class BlobFormat
 
     private static void WriteCommit(ByteWriter writer, BlobUploadCommit commit) =>
         writer.String(commit.Id).VarInt(commit.Number).VarInt(commit.Size).Item(commit.Sha256, ManifestFormat.Write);
+
+    private static BlobUploadCommit ReadFenced(ref ByteReader reader) => ReadCommit(ref reader) with
+    {
+        Conditions = reader.List(ReadCondition),
+        Fences = reader.List((ref reader) => new Fence(reader.String(), reader.VarInt())),
+    };
+
+    private static void WriteFenced(ByteWriter writer, BlobUploadCommit commit) => writer
+        .Item(commit, WriteCommit)
+        .List(commit.Conditions, WriteCondition)
+        .List(commit.Fences, (each, fence) => each.String(fence.Lock).VarInt(fence.Token));
 
     private static BlobPut Complete(BlobPut put) => put.Chunks.Count == BlobLimits.ChunksOf(put.Size)
         ? put

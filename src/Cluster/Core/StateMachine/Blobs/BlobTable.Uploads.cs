@@ -43,6 +43,18 @@ public sealed partial class BlobTable
         return new BlobResult.UploadAt(upload.Chunks.Count);
     }
 
+    /// <summary>The upload that has been idle longest, provided that it can be considered abandoned.</summary>
+    private BlobUpload? FindAbandoned(in ApplyContext context)
+    {
+        if (context.Format < FormatTable.FencesUploads)
+        {
+            return null;
+        }
+
+        var oldest = Uploads.MinBy(upload => upload.MovedAt.Value)!;
+        return oldest.MovedAt.AddMs(BlobLimits.IdleUploadMs) <= context.Lease ? oldest : null;
+    }
+
     private void RememberReplaced(BlobUpload upload, in ApplyContext context)
     {
         if (context.Format < FormatTable.KeepsUnseenWrites)
@@ -50,7 +62,8 @@ public sealed partial class BlobTable
             return;
         }
 
-        _replaced.Set(context.Index, upload with { MovedAt = context.Lease, Owner = null, Headers = [] });
+        var owner = context.Format >= FormatTable.FencesUploads ? upload.Owner : null;
+        _replaced.Set(context.Index, upload with { MovedAt = context.Lease, Owner = owner, Headers = [] });
         if (_replaced.Count > BlobLimits.MaxUploads)
         {
             _replaced.Remove(_replaced.First.Key);
@@ -81,7 +94,10 @@ public sealed partial class BlobTable
         var replaced = _replaced.Freeze().All().Select(
             pair => new SnapshotRecord(
                 BlobFormat.ReplacedUploadTag, writer => writer.VarInt(pair.Key).Item(pair.Value, ManifestFormat.Write)));
-        return headers.Concat(replaced);
+        var owners = _replaced.Freeze().All().Where(pair => pair.Value.Owner is not null).Select(
+            pair => new SnapshotRecord(
+                BlobFormat.ReplacedUploadOwnerTag, writer => writer.VarInt(pair.Key).String(pair.Value.Owner!)));
+        return headers.Concat(replaced).Concat(owners);
     }
 
     private bool RestoreUploadChecks(byte tag, ref ByteReader reader)
@@ -95,6 +111,15 @@ public sealed partial class BlobTable
                 return true;
             case BlobFormat.ReplacedUploadTag:
                 _replaced.Set(reader.VarInt(), ManifestFormat.ReadUpload(ref reader));
+                return true;
+            case BlobFormat.ReplacedUploadOwnerTag:
+                var index = reader.VarInt();
+                if (!_replaced.TryGet(index, out var replaced))
+                {
+                    throw new FormatException("the owner of a replaced upload comes before the upload");
+                }
+
+                _replaced.Set(index, replaced with { Owner = reader.String() });
                 return true;
             default:
                 return false;

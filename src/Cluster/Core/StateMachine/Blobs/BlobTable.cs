@@ -248,7 +248,12 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
         }
         else if (_uploads.Count >= BlobLimits.MaxUploads)
         {
-            return new BlobResult.LimitReached("uploads", BlobLimits.MaxUploads);
+            if (FindAbandoned(context) is not { } abandoned)
+            {
+                return new BlobResult.LimitReached("uploads", BlobLimits.MaxUploads);
+            }
+
+            Forget(abandoned, context);
         }
 
         Store(new BlobUpload(start.Id, context.Index, start.Size, ChunkList.Empty, start.ContentType, context.Time, context.Lease) { Owner = owner });

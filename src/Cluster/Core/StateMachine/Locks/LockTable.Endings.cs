@@ -94,18 +94,8 @@ public sealed partial class LockTable
     private static LockHold Restored(LockHold before, LockHold hold, in ApplyContext context) =>
         before.Token == hold.Token && before.Session is null ? before with { ExpiresAt = Due(before.TtlMs, context) } : before;
 
-    /// <summary>What a write is answered whose fence does not hold; null when the lock is held with the token.</summary>
-    internal CommandResult.FenceStale? Check(Fence fence, in ApplyContext context)
-    {
-        var state = Get(fence.Lock);
-        if (state?.IsHeldWith(fence.Token) == true)
-        {
-            return null;
-        }
-
-        RecordStale(fence.Lock, "", fence.Token, context);
-        return new CommandResult.FenceStale(fence.Lock, fence.Token, Newest(state));
-    }
+    /// <summary>Notes in the lock's history that a write with this fence was rejected.</summary>
+    internal void RecordStale(Fence fence, in ApplyContext context) => RecordStale(fence.Lock, "", fence.Token, context);
 
     internal override void ExpireDue(in ApplyContext context)
     {

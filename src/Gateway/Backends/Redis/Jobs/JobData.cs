@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using Quorate.Gateway.Http;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
@@ -39,7 +40,7 @@ internal static class JobData
             {
                 if (!names.Contains(member.Name))
                 {
-                    members[member.Name] = JsonSerializer.SerializeToElement(member.Value);
+                    members[member.Name] = ApiJson.ElementOf(member.Value);
                 }
             }
         }

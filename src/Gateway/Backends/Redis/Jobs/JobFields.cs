@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Gateway.Http;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
@@ -35,7 +36,7 @@ internal sealed class JobFields(string[] names, RedisResult reply)
     /// <summary>The fields that have a value, as JSON strings.</summary>
     public Dictionary<string, JsonElement> Select(Func<string, bool> isWanted) =>
         names.Where(name => isWanted(name) && this[name] is not null)
-        .Distinct().ToDictionary(name => name, name => JsonSerializer.SerializeToElement(this[name]));
+        .Distinct().ToDictionary(name => name, name => ApiJson.ElementOf(this[name]));
 
     public long? CutBytes(string name) => Cuts?.GetValueOrDefault(name)?.Bytes;
 

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Api;
 
@@ -20,8 +21,8 @@ internal sealed class Answer<T>(T value, string? etag = null) : IResult, IEndpoi
             context.Response.Headers.ETag = etag;
         }
 
-        using var writer = new Utf8JsonWriter(context.Response.BodyWriter);
-        JsonSerializer.Serialize(writer, value, ContractJson.Options);
+        using var writer = ApiJson.WriterOn(context.Response.BodyWriter);
+        JsonSerializer.Serialize(writer, value, ApiJson.Options);
         return Task.CompletedTask;
     }
 }

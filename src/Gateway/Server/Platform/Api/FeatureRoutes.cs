@@ -1,5 +1,6 @@
 using Microsoft.Net.Http.Headers;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Api;
 
@@ -50,6 +51,12 @@ internal static class FeatureRoutesExtensions
             if (!isRead && !builder.Metadata.OfType<ParameterDoc>().Any(parameter => parameter.Name == HeaderNames.IfMatch))
             {
                 builder.RequestDelegate = Precondition.Refused(builder.RequestDelegate!);
+            }
+
+            if (!isRead)
+            {
+                FenceCheck.ApplyTo(builder);
+                OptionalBody.ApplyTo(builder);
             }
         });
         return endpoint;

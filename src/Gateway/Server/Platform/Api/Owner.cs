@@ -49,10 +49,10 @@ internal sealed class Owner(string account, string? provider, Action<string, str
     /// <exception cref="RefusedRequestException">The session is somebody else's.</exception>
     public ValueTask RequireSessionAsync(long session, ClusterClient cluster, CancellationToken cancel) => RequireAsync([Session(session)], cluster, cancel);
 
-    /// <param name="isNew">Whether the upload is begun: then there may be none.</param>
-    /// <exception cref="RefusedRequestException">Somebody else uploads this blob.</exception>
-    public ValueTask RequireUploadAsync(string id, bool isNew, ClusterClient cluster, CancellationToken cancel) =>
-        RequireAsync([isNew ? Upload(id) with { Holder = state => Upload(id).Holder(state) ?? "" } : Upload(id)], cluster, cancel);
+    /// <summary>For a request that continues an upload. Any account that may write the blob can replace one.</summary>
+    /// <exception cref="RefusedRequestException">The upload belongs to another account.</exception>
+    public ValueTask RequireUploadAsync(string id, ClusterClient cluster, CancellationToken cancel) =>
+        RequireAsync([Upload(id)], cluster, cancel);
 
     private static string Escape(string name) => name.Replace("%", "%25", StringComparison.Ordinal).Replace("@", "%40", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal);
 

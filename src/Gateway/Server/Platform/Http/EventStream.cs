@@ -87,7 +87,7 @@ internal sealed class EventStream<T>(IAsyncEnumerable<StreamEvent<T>> events) : 
         }
 
         body.Write("data: "u8);
-        using (var writer = new Utf8JsonWriter(body))
+        using (var writer = ApiJson.WriterOn(body))
         {
             JsonSerializer.Serialize(writer, item.Data, StreamJson.Events);
         }

@@ -24,6 +24,7 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
     {
         var endpoint = context.GetEndpoint()?.Metadata;
         var check = endpoint?.GetMetadata<IJsonBodyCheck>();
+        endpoint?.GetMetadata<OptionalBody>()?.Supply(context);
         if (endpoint?.GetMetadata<IAcceptsMetadata>() is { } accepts)
         {
             return accepts.ContentTypes.Contains(Json) && JsonBody.IsJson(context.Request) ? CheckAsync(context, check, rejectsRepeats) : next(context);

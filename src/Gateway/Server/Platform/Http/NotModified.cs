@@ -21,6 +21,13 @@ internal sealed class NotModified(RequestDelegate next)
                 : next(context);
     }
 
+    /// <summary>Sends this response in full, and keeps it out of caches: its ETag does not cover all of it.</summary>
+    public static void Bypass(HttpResponse response)
+    {
+        response.Headers.CacheControl = "no-store";
+        response.HttpContext.Items[typeof(NotModified)] = true;
+    }
+
     private async Task CompareAsync(HttpContext context)
     {
         var (response, body) = (context.Response, context.Features.GetRequiredFeature<IHttpResponseBodyFeature>());
@@ -35,7 +42,8 @@ internal sealed class NotModified(RequestDelegate next)
             context.Features.Set(body);
         }
 
-        if (response.StatusCode == StatusCodes.Status200OK && IsKnown(context.Request, response))
+        var isBypassed = context.Items.ContainsKey(typeof(NotModified));
+        if (response.StatusCode == StatusCodes.Status200OK && !isBypassed && IsKnown(context.Request, response))
         {
             response.StatusCode = StatusCodes.Status304NotModified;
             response.ContentType = null;

@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using System.Runtime.InteropServices;
-using System.Text.Encodings.Web;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -13,12 +12,9 @@ internal static class StreamJson
     /// <summary>For the events of a stream.</summary>
     public static readonly JsonSerializerOptions Events = Configure(new());
 
-    /// <summary>For payloads that are sent through the hub. Its protocol does not escape HTML or non-ASCII characters.</summary>
-    public static readonly JsonSerializerOptions HubPayloads = ContractJson.Configure(new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
-
     public static JsonSerializerOptions Configure(JsonSerializerOptions options)
     {
-        ContractJson.Configure(options);
+        ContractJson.ConfigureUnescaped(options);
         options.TypeInfoResolver = (options.TypeInfoResolver ?? new DefaultJsonTypeInfoResolver()).WithAddedModifier(CopySharedParts);
         return options;
     }

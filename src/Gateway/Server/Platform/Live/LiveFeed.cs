@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Quorate.Gateway.Http;
 using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
 
@@ -30,7 +31,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
         {
             foreach (var name in names)
             {
-                cursors.Add(new TopicCursor(feed, all, Reads, name, rights, format ?? new(ContractJson.Options, ListLimits.None), changed)
+                cursors.Add(new TopicCursor(feed, all, Reads, name, rights, format ?? new(ApiJson.Options, ListLimits.None), changed)
                 {
                     Version = resumeFrom.TryGetValue(name, out var version) ? version : null,
                     Cluster = resumeFrom.TryGetValue(Topics.ClusterOf(name), out var cluster) ? cluster : null,
@@ -53,7 +54,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
 
                     if (read.Missed is { } missed)
                     {
-                        var payload = JsonSerializer.SerializeToElement(new Missed(missed, read.Reason), ContractJson.Options);
+                        var payload = JsonSerializer.SerializeToElement(new Missed(missed, read.Reason), ApiJson.Options);
                         yield return new LiveMessage(cursor.Topic.Name, read.Version, LiveKinds.Missed, DateTimeOffset.UtcNow, payload);
                     }
 

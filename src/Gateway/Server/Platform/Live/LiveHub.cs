@@ -55,7 +55,7 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
             throw Refusal(caller!, ErrorCodes.Forbidden, string.Join(',', topics), "Your account has no permission to read any of these topics.");
         }
 
-        var format = new FeedFormat(StreamJson.HubPayloads, ReadLimits());
+        var format = new FeedFormat(ApiJson.Options, ReadLimits());
         var messages = own.GetRequiredService<LiveFeed>().FollowAsync(names, resumeFrom ?? new Dictionary<string, long>(), rights, format, cancel);
         return FollowAsync(messages, caller, gateway.GetRequiredService<AccessDirectory>());
     }

@@ -45,7 +45,7 @@ internal static class WatchEndpoints
 
     /// <summary>Watches all locks. Streams the current holders and waiters, then each lock that changes, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchLocks(ResumePoint after, LiveFeed feed, HttpContext context) =>
-        Follow(context, feed, Topics.Locks, after, new FeedFormat(ContractJson.Options, ListLimits.Of(context)));
+        Follow(context, feed, Topics.Locks, after, new FeedFormat(ApiJson.Options, ListLimits.Of(context)));
 
     /// <summary>Watches the cluster's nodes and leader. Streams the complete topology with each update, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchCluster(ResumePoint after, LiveFeed feed, HttpContext context) => Follow(context, feed, Topics.Topology, after);

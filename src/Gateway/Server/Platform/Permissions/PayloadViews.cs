@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Gateway.Http;
 using static Quorate.Contracts.PayloadPolicies;
 
 namespace Quorate.Gateway.Permissions;
@@ -117,7 +118,7 @@ internal static class PayloadViews
     private static SystemEntry HideArguments(SystemEntry command)
     {
         var name = command.Encoding == RecordEncodings.Text ? command.Value.GetString()!.Split(' ')[0] : Placeholder;
-        return Hide(command) with { Key = command.Key, Value = JsonSerializer.SerializeToElement(name), Encoding = RecordEncodings.Text };
+        return Hide(command) with { Key = command.Key, Value = ApiJson.ElementOf(name), Encoding = RecordEncodings.Text };
     }
 
     private static SystemKeyContent Hide(SystemKeyContent content, string policy) =>

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Records;
 
@@ -15,7 +16,7 @@ internal static class Export
         .Produces<Stream>(StatusCodes.Status200OK, "application/jsonl", "text/csv");
 
     public static IResult Of<T>(HttpContext context, string name, IAsyncEnumerable<T> rows) =>
-        Of(context, name, typeof(T), rows.Select(row => JsonSerializer.SerializeToElement(row, ContractJson.Options)));
+        Of(context, name, typeof(T), rows.Select(row => JsonSerializer.SerializeToElement(row, ApiJson.Options)));
 
     /// <param name="type">What the rows were serialized from. A single row may omit members.</param>
     /// <exception cref="InvalidArgumentException">The request names no format that there is.</exception>

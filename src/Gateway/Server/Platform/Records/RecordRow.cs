@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Records;
 
@@ -54,5 +55,14 @@ internal sealed record RecordRow(string Kind, string Region, long At, string Key
 
     public static long HashOf(string text) => BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    public T Read<T>() => JsonSerializer.Deserialize<T>(Body, ContractJson.Options)!;
+    public T Read<T>()
+    {
+        // The archive escapes text beyond ASCII, and a response would repeat a value's escapes.
+        if (Body.Contains("\\u", StringComparison.Ordinal))
+        {
+            return ApiJson.ElementOf(JsonElement.Parse(Body)).Deserialize<T>(ContractJson.Options)!;
+        }
+
+        return JsonSerializer.Deserialize<T>(Body, ContractJson.Options)!;
+    }
 }

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
+using Quorate.Gateway.Http;
 using Quorate.Gateway.Kv;
 
 namespace Quorate.Gateway.Cache;
@@ -15,7 +16,7 @@ internal sealed class CacheResult(CacheHit hit, LeaseCalendar calendar) : IResul
         response.StatusCode = StatusCodes.Status200OK;
         response.ContentType = Answer.Json;
         response.Headers.ETag = KeyResult.ETag(hit.Item.Revision);
-        using (var writer = new Utf8JsonWriter(response.BodyWriter))
+        using (var writer = ApiJson.WriterOn(response.BodyWriter))
         {
             Write(writer);
         }

@@ -56,7 +56,9 @@ internal static class EventEndpoints
                     ? Answer.Of(new PublishEventResponse(name, EventScopes.Cluster, published.Sequence, published.Sequence is null, published.Forwarded))
                     : new Refusal(result);
             case EventScopes.Local:
-                var targets = bus.PublishLocal(name, EventRequests.RequirePayload(request), headers.Options.Reason);
+                var payload = EventRequests.RequirePayload(request);
+                await FenceCheck.RequireAsync(headers.Options.Fence, context);
+                var targets = bus.PublishLocal(name, payload, headers.Options.Reason);
                 var dropped = !targets.Contains(name);
                 return Answer.Of(new PublishEventResponse(name, EventScopes.Local, Id: null, dropped, targets.Count - (dropped ? 0 : 1)));
             default:

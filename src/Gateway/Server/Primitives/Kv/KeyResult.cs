@@ -1,6 +1,7 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Kv;
 
@@ -17,7 +18,7 @@ internal sealed class KeyResult(KvItem item, LeaseCalendar calendar, LeaseTime n
         response.StatusCode = StatusCodes.Status200OK;
         response.ContentType = Answer.Json;
         response.Headers.ETag = ETag(item.Revision);
-        using (var writer = new Utf8JsonWriter(response.BodyWriter))
+        using (var writer = ApiJson.WriterOn(response.BodyWriter))
         {
             Write(writer, context);
         }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Approvals;
+using Quorate.Gateway.Http;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Transactions;
 
@@ -17,7 +18,7 @@ internal sealed record ProposalBody(ProposalOpen Command) : IBindableFromHttpCon
     private const string Anonymous = "anonymous";
 
     /// <summary>With a member twice, a voter might read the one and the gateway the other.</summary>
-    private static readonly JsonSerializerOptions Strict = new(ContractJson.Options) { AllowDuplicateProperties = false };
+    private static readonly JsonSerializerOptions Strict = new(ApiJson.Options) { AllowDuplicateProperties = false };
 
     public static async ValueTask<ProposalBody?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
@@ -29,7 +30,7 @@ internal sealed record ProposalBody(ProposalOpen Command) : IBindableFromHttpCon
         return new(new ProposalOpen(
             context.Caller()?.Person ?? Anonymous,
             subject,
-            JsonSerializer.SerializeToUtf8Bytes(new ProposalContent(request.Change, request.Payload, context.Caller()?.Via is not null), ContractJson.Options),
+            JsonSerializer.SerializeToUtf8Bytes(new ProposalContent(request.Change, request.Payload, context.Caller()?.Via is not null), ApiJson.Options),
             change,
             request.Voters!,
             Ballots.QuorumOf("", request.Voters, request.Quorum, leastVoters: 0),

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Queues;
 
@@ -12,7 +13,7 @@ internal sealed class DeliveredResult(IReadOnlyList<QueueMessage> messages, Leas
     public Task ExecuteAsync(HttpContext context)
     {
         context.Response.ContentType = Answer.Json;
-        using (var writer = new Utf8JsonWriter(context.Response.BodyWriter))
+        using (var writer = ApiJson.WriterOn(context.Response.BodyWriter))
         {
             writer.WriteStartObject();
             WriteAll(writer, "messages"u8, messages, calendar);

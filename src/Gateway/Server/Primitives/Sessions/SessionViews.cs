@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorate.Core.StateMachine.Sessions;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Sessions;
 
@@ -24,11 +25,11 @@ internal static class SessionViews
     private static JsonElement Json(Outcome outcome)
     {
         var result = new JsonObject { ["kind"] = outcome.Kind };
-        foreach (var (name, value) in JsonSerializer.SerializeToNode(outcome.Members, outcome.Members.GetType(), ContractJson.Options)!.AsObject().ToList())
+        foreach (var (name, value) in JsonSerializer.SerializeToNode(outcome.Members, outcome.Members.GetType(), ApiJson.Options)!.AsObject().ToList())
         {
             result[name] = value?.DeepClone();
         }
 
-        return JsonSerializer.SerializeToElement(result);
+        return JsonSerializer.SerializeToElement(result, ApiJson.Options);
     }
 }

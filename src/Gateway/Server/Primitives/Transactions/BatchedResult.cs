@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Transactions;
 
@@ -14,7 +15,7 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
     {
         var views = context.RequestServices.GetRequiredService<ResultViews>();
         context.Response.ContentType = Answer.Json;
-        using (var writer = new Utf8JsonWriter(context.Response.BodyWriter))
+        using (var writer = ApiJson.WriterOn(context.Response.BodyWriter))
         {
             writer.WriteStartObject();
             writer.WriteStartArray("results"u8);
@@ -35,7 +36,7 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
     {
         if (feature.ViewOf(Ok, result, calendar) is { } done)
         {
-            JsonSerializer.Serialize(writer, (BatchResult)done, ContractJson.Options);
+            JsonSerializer.Serialize(writer, (BatchResult)done, ApiJson.Options);
             return;
         }
 
@@ -56,7 +57,7 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
         foreach (var (name, value) in problem.Extensions)
         {
             writer.WritePropertyName(name);
-            value.WriteTo(writer);
+            JsonSerializer.Serialize(writer, value, ApiJson.Options);
         }
     }
 }

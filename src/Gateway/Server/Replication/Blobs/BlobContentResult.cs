@@ -7,7 +7,7 @@ using Quorate.Gateway.Api.OpenApi;
 namespace Quorate.Gateway.Blobs;
 
 /// <summary>Answers the content of a blob, or a range of it; each chunk is checked before a byte of it is sent.</summary>
-internal sealed class BlobContentResult(BlobManifest blob, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers) : IResult, IEndpointMetadataProvider
+internal sealed class BlobContentResult(BlobManifest blob, BlobSource source) : IResult, IEndpointMetadataProvider
 {
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder)
     {
@@ -48,7 +48,7 @@ internal sealed class BlobContentResult(BlobManifest blob, RegionBlobs blobs, Ch
         response.ContentLength = length;
         if (!HttpMethods.IsHead(request.Method) && length > 0)
         {
-            using var transfer = transfers.Begin(blobs.Id, blob.Id, BlobTransferKinds.Download, length);
+            using var transfer = source.BeginDownload(blob.Id, length, context.Abort);
             await SendAsync(context, from, length, transfer);
         }
     }
@@ -103,7 +103,7 @@ internal sealed class BlobContentResult(BlobManifest blob, RegionBlobs blobs, Ch
             var content = buffer.Content[skip..];
             content = content[..(int)Math.Min(content.Length, left)];
             (chunk, skip, left) = (chunk + 1, 0, left - content.Length);
-            var ahead = left > 0 && buffers.TryTakeExtra();
+            var ahead = left > 0 && source.Buffers.TryTakeExtra();
             next = ahead ? FetchAsync(chunk, cancel) : Nothing;
             try
             {
@@ -120,7 +120,7 @@ internal sealed class BlobContentResult(BlobManifest blob, RegionBlobs blobs, Ch
                 buffer.Release();
                 if (ahead)
                 {
-                    buffers.ReturnExtra();
+                    source.Buffers.ReturnExtra();
                 }
             }
 
@@ -132,10 +132,10 @@ internal sealed class BlobContentResult(BlobManifest blob, RegionBlobs blobs, Ch
 
     private async Task<ChunkBuffer?> FetchAsync(int chunk, CancellationToken cancel)
     {
-        var buffer = buffers.Rent();
+        var buffer = source.Buffers.Rent();
         try
         {
-            if (await blobs.Replicas.FetchAsync(blob.Chunks[chunk], buffer.Whole, cancel) is { } length)
+            if (await source.FetchAsync(blob.Chunks[chunk], buffer.Whole, cancel) is { } length)
             {
                 buffer.Length = length;
                 return buffer;

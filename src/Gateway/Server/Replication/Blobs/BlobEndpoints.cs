@@ -14,10 +14,7 @@ namespace Quorate.Gateway.Blobs;
 
 internal static class BlobEndpoints
 {
-    private static readonly ResponseHeaderDoc ETagDoc = new(HeaderNames.ETag, "The SHA-256 of the content in quotes.");
-
-    private static readonly ParameterDoc RangeDoc = new(HeaderNames.Range, ParameterLocation.Header,
-        "A single byte range, such as `bytes=0-1023`. The response status is then 206.");
+    public const string IgnoredConditions = "cas etag expectedRev prevIndex version";
 
     private static readonly ParameterDoc UploadIdDoc = new(Headers.UploadId, ParameterLocation.Header,
         "The `upload` that the first part returned. The request fails if another upload has replaced that one.") { Type =
@@ -44,18 +41,10 @@ internal static class BlobEndpoints
             .WithTag("Blobs", "Large binary objects, with resumable uploads and range downloads.")
             .Needs(AccessAreas.Blobs);
         blobs.MapOperation(HttpMethods.Get, Routes.BlobTransfers, GetBlobTransfers).NeedsPartOf(AccessAreas.Blobs);
-        blobs.MapQuery(Routes.Blobs, ListBlobs);
+        BlobReadEndpoints.Map(blobs);
 
         var blob = blobs.MapGroup(Routes.Blobs + "/{id}");
-        blob.Operations("getBlob", "headBlob", "putBlob", "deleteBlob").Ignores("cas etag expectedRev prevIndex version");
-        blob.Operations("putBlob", "deleteBlob").Ignores("createOnly nx prevExist");
-        ProblemKind[] reading = [ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, BlobProblems.BlobNotFound, BlobProblems.BlobNotHereYet];
-        reading = [.. reading, BlobProblems.BlobChanged];
-        blob.MapOperation(HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable])
-            .WithMetadata(ETagDoc, RangeDoc, BlobTerms.IfMatchDoc);
-
-        // Before the HEAD that comes with every GET: clients know this one by its name.
-        blob.MapOperation(HttpMethods.Head, "", HeadBlob, reading).WithMetadata(ETagDoc, BlobTerms.IfMatchDoc).WithOrder(-1);
+        blob.Operations("putBlob", "deleteBlob").Ignores(IgnoredConditions, "createOnly nx prevExist");
         blob.MapOperation(
                 HttpMethods.Put, "", PutBlob,
                 ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded,
@@ -78,34 +67,6 @@ internal static class BlobEndpoints
     /// </summary>
     private static Ok<BlobStatus> GetBlobTransfers(RegionBlobs blobs, BlobMonitor monitor, HttpContext context) => TypedResults.Ok(context.Rights().Narrow(monitor.Current(blobs)));
 
-    /// <summary>Lists blobs, ordered by id.</summary>
-    private static Query<Page<BlobView>> ListBlobs(TableQuery<BlobManifest, BlobsTable> query) =>
-        query.Answer((state, prefix, after) => state.Blobs.Range(prefix, after), (item, _) => BlobViews.Of(item));
-
-    /// <summary>
-    /// Downloads a blob, or a byte range of it, with its stored media type. Each chunk is verified before it is sent; a corrupt chunk is read from another
-    /// node.
-    /// </summary>
-    private static async Task<Results<BlobContentResult, Refusal>> GetBlob(
-        SegmentName id, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers, HttpRequest request, CancellationToken cancel)
-    {
-        var conditions = BlobTerms.Read(request.Headers, HeaderNames.IfMatch).Conditions;
-        var (blob, arrival) = await blobs.Region.Cluster.ReadAsync(state => (state.Blobs.Get(id.Value), state.Blobs.GetArrival(id.Value)), cancel);
-        if (blob is not null && conditions.Exists(condition => !condition.HoldsFor(blob.Sha256)))
-        {
-            return new Refusal(BlobProblems.Changed(blob.Sha256));
-        }
-
-        return blob is not null ? new BlobContentResult(blob, blobs, buffers, transfers)
-            : arrival is not null ? new Refusal(BlobProblems.NotHereYet(arrival))
-            : new Refusal(new BlobResult.NotFound());
-    }
-
-    /// <summary>Returns a blob's size, media type and SHA-256 in the response headers, without the content.</summary>
-    private static Task<Results<BlobContentResult, Refusal>> HeadBlob(
-        SegmentName id, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers, HttpRequest request, CancellationToken cancel) =>
-        GetBlob(id, blobs, buffers, transfers, request, cancel);
-
     /// <summary>
     /// Uploads a blob in one request or in parts. The blob becomes visible atomically once all its content is durable on a majority of nodes. An interrupted
     /// upload can be resumed from the bytes received.
@@ -120,14 +81,10 @@ internal static class BlobEndpoints
             rate.MinDataRate = new MinDataRate(CountedBody.MinBytesPerSecond, CountedBody.Grace);
         }
 
-        var upload = UploadRequest.Read(request);
-        if (Owner.Of(request.HttpContext) is { } owner)
-        {
-            await owner.RequireUploadAsync(id.Value, isNew: upload.Offset == 0, blobs.Region.Cluster, cancel);
-            upload = upload with { Owner = owner.Suffix, Start = options with { Fence = null } };
-        }
-
-        var outcome = await blobs.Receiver.ReceiveAsync(id.Value, upload, request.Body, options, cancel);
+        var owner = Owner.Of(request.HttpContext);
+        var start = owner is null ? new WriteOptions(Fence: options.Fence) : options;
+        var upload = UploadRequest.Read(request) with { Owner = owner?.Suffix, Start = start };
+        var outcome = await blobs.Receiver.ReceiveAsync(id.Value, upload, request.Body, options, owner, cancel);
         if (outcome.Refusal is { } refusal)
         {
             return refusal;

@@ -13,6 +13,7 @@ internal static class BlobFeature
         .AddSingleton<BlobTransfers>()
         .AddSingleton<BlobRegions>()
         .AddSingleton(provider => provider.GetRequiredService<BlobRegions>().First)
+        .AddSingleton<BlobSource, ClusterBlobSource>()
         .AddSingleton<IRegionChunks>(provider => new LocalRegionChunks(
             provider.GetRequiredService<BlobRegions>().First,
             provider.GetRequiredService<RegionsOptions>(),

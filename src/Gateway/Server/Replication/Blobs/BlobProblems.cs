@@ -33,9 +33,11 @@ internal static class BlobProblems
 
     private const int ArrivalRetryMs = 1000;
 
+    public static ProblemResult NoBlob => new(BlobNotFound, "There is no blob with this id.");
+
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        BlobResult.NotFound => new(BlobNotFound, "There is no blob with this id."),
+        BlobResult.NotFound => NoBlob,
         BlobResult.UploadUnknown => new(
             UploadNotFound,
                 "This upload is not in progress: it was never started, or it was completed, aborted or replaced by another upload of the same blob."),
@@ -54,6 +56,13 @@ internal static class BlobProblems
         .With("received", arrival.Received)
         .With("size", arrival.Content.Size)
         .With("region", arrival.Region);
+
+    public static ProblemResult NotCopiedYet(long received, long size)
+    {
+        const string Detail = "This read replica is still copying the blob. Read it at the source, or retry later.";
+        var problem = new ProblemResult(BlobNotHereYet, Detail) { RetryAfterMs = ArrivalRetryMs };
+        return problem.With("received", received).With("size", size);
+    }
 
     /// <param name="received">Where the upload goes on.</param>
     public static ProblemResult Mismatch(long received) => new ProblemResult(

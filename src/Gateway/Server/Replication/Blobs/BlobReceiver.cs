@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Replication;
 
@@ -14,7 +15,9 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
 {
     private readonly ClusterClient _cluster = region.Cluster;
 
-    public async Task<UploadOutcome> ReceiveAsync(string id, UploadRequest request, Stream body, WriteOptions options, CancellationToken cancel)
+    /// <param name="owner">The calling account; null without authentication.</param>
+    public async Task<UploadOutcome> ReceiveAsync(
+        string id, UploadRequest request, Stream body, WriteOptions options, Owner? owner, CancellationToken cancel)
     {
         var match = request.IsFirst ? null : await _cluster.ReadAsync(state => UploadMatch.Of(state, id), cancel);
         if (match?.Refuse(request) is { } problem)
@@ -22,9 +25,19 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
             return Refused(problem);
         }
 
-        // The commit checks the conditions again. Failing here saves the transfer, and replaces no other upload.
+        if (match is not null && owner is not null)
+        {
+            await owner.RequireUploadAsync(id, _cluster, cancel);
+        }
+
+        if (options.Fence is { } fence && await KeepsFencesAsync(cancel))
+        {
+            request = request with { Terms = request.Terms.With(fence) };
+        }
+
+        // The commit checks these again. Failing here saves the transfer, and replaces no other upload.
         var terms = request.Terms.With(match?.Current);
-        if (terms.Conditions.Count > 0 && await _cluster.ReadAsync(state => Check(state, id, terms), cancel) is { } failed)
+        if (await CheckAsync(id, terms, options.Fence, cancel) is { } failed)
         {
             return new(null, null, new Refusal(failed));
         }
@@ -55,8 +68,35 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         }
     }
 
+    private Task<bool> KeepsFencesAsync(CancellationToken cancel) =>
+        _cluster.ReadAsync(state => state.Formats.Version >= FormatTable.FencesUploads, cancel);
+
+    private async Task<CommandResult?> CheckAsync(string id, BlobTerms terms, Fence? own, CancellationToken cancel)
+    {
+        var fences = terms.Fences.ToList();
+        if (own is { } fence)
+        {
+            fences.Add(fence);
+        }
+
+        if (fences.Count == 0 && terms.Conditions.Count == 0)
+        {
+            return null;
+        }
+
+        return await _cluster.ReadAsync(state => FirstStale(state, fences) ?? Check(state, id, terms), cancel);
+    }
+
+    private static CommandResult.FenceStale? FirstStale(ClusterState state, List<Fence> fences) =>
+        fences.Select(state.WouldRefuse).FirstOrDefault(stale => stale is not null);
+
     private static CommandResult? Check(ClusterState state, string id, BlobTerms terms)
     {
+        if (terms.Conditions.Count == 0)
+        {
+            return null;
+        }
+
         if (state.Formats.Version < FormatTable.KeepsUnseenWrites)
         {
             return new CommandResult.FormatTooNew(FormatTable.KeepsUnseenWrites, state.Formats.Version);
@@ -103,7 +143,7 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
 
         var sha256 = uploader.Whole.Sha256;
         var result = await _cluster.ExecuteAsync(
-            await CommitOfAsync(id, request, uploader) with { Conditions = terms.Conditions }, options, cancel);
+            await CommitOfAsync(id, request, terms, uploader) with { Conditions = terms.Conditions }, options, cancel);
         if (result is BlobResult.Written written)
         {
             var chunks = BlobLimits.ChunksOf(uploader.Size);
@@ -111,7 +151,7 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
                 new PutBlobResponse(id, uploader.Size, sha256.ToString(), chunks, written.Index, written.Created), null, null);
         }
 
-        if (result is BlobResult.Changed)
+        if (result is BlobResult.Changed or CommandResult.FenceStale)
         {
             await AbortAsync(id, uploader);
         }
@@ -119,7 +159,8 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         return new(null, null, RefusalOf(result, id, request));
     }
 
-    private static async Task<BlobWrite> CommitOfAsync(string id, UploadRequest request, BlobUploader uploader)
+    private static async Task<BlobWrite> CommitOfAsync(
+        string id, UploadRequest request, BlobTerms terms, BlobUploader uploader)
     {
         if (uploader.Number is not { } number)
         {
@@ -127,7 +168,7 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         }
 
         await uploader.RecordAsync();
-        return new BlobUploadCommit(id, number, uploader.Size, uploader.Whole.Sha256);
+        return new BlobUploadCommit(id, number, uploader.Size, uploader.Whole.Sha256) { Fences = terms.Fences };
     }
 
     private async Task AbortAsync(string id, BlobUploader uploader)

@@ -2,11 +2,12 @@ using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
+using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Api.OpenApi;
 
 namespace Quorate.Gateway.Blobs;
 
-/// <summary>The checksums and conditions that a request carries. An upload collects those of all its parts.</summary>
+/// <summary>The checksums, conditions and fence of a request. An upload collects those of all its parts.</summary>
 internal sealed class BlobTerms
 {
     public static readonly string[] ConditionHeaders = [HeaderNames.IfMatch, HeaderNames.IfNoneMatch];
@@ -35,6 +36,10 @@ internal sealed class BlobTerms
             {
                 Conditions.Add(ParseCondition(parts[0], parts[1]));
             }
+            else if (parts[0] == Headers.Fencing)
+            {
+                Fences.Add(FencingHeader.Parse(parts[1]));
+            }
             else
             {
                 Checksums.AddRange(Checksum.Parse(parts[0], parts[1]));
@@ -48,6 +53,8 @@ internal sealed class BlobTerms
     public List<Checksum> Checksums { get; } = [];
 
     public List<BlobCondition> Conditions { get; } = [];
+
+    public List<Fence> Fences { get; } = [];
 
     /// <exception cref="InvalidArgumentException">A header is not valid. The field is its name.</exception>
     public static BlobTerms Read(IHeaderDictionary headers, params IEnumerable<string> names)
@@ -75,6 +82,9 @@ internal sealed class BlobTerms
     public static BlobTerms Of(BlobUpload upload) => new(upload.Headers);
 
     public BlobTerms With(BlobUpload? upload) => upload is null ? this : new BlobTerms(upload.Headers.Concat(Lines));
+
+    public BlobTerms With(Fence fence) =>
+        new([.. Lines, $"{Headers.Fencing}{Separator}{Uri.EscapeDataString(fence.Lock)}:{fence.Token}"]);
 
     private static BlobCondition ParseCondition(string header, string value)
     {

@@ -6,6 +6,9 @@ namespace Quorate.Gateway.Blobs;
 /// <summary>Transfers under way at this gateway, and what has gone through since it started.</summary>
 internal sealed class BlobTransfers(TimeProvider time)
 {
+    /// <summary>The server's own minimum rate would keep a client that has stopped reading for over an hour.</summary>
+    public static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<Transfer, byte> _active = new();
     private long _received;
     private long _sent;
@@ -23,23 +26,36 @@ internal sealed class BlobTransfers(TimeProvider time)
     public IEnumerable<Transfer> Active => _active.Keys;
 
     /// <summary>Begins a transfer of a region's blob, which ends when it is disposed of.</summary>
+    /// <param name="abort">Ends the transfer if it has stalled and another one needs its place.</param>
     /// <exception cref="OverloadedException">Too many are under way.</exception>
-    public Transfer Begin(string region, string id, string kind, long? size)
+    public Transfer Begin(string region, string id, string kind, long? size, Action? abort = null)
     {
-        var transfer = new Transfer(this, region, id, kind, size, time);
+        var transfer = new Transfer(this, region, id, kind, size, time, abort);
         _active.TryAdd(transfer, 0);
-        if (_active.Keys.Count(other => other.Kind == kind) > ChunkBuffers.MaxTransfers)
+        var active = _active.Keys.Where(other => other.Kind == kind).ToList();
+        if (active.Count <= ChunkBuffers.MaxTransfers)
+        {
+            return transfer;
+        }
+
+        var idlest = active.MaxBy(other => other.Idle)!;
+        if (abort is null || idlest.Idle < StalledAfter)
         {
             transfer.Dispose();
             throw new OverloadedException();
         }
 
+        idlest.Abort();
         return transfer;
     }
 
-    internal sealed class Transfer(BlobTransfers owner, string region, string id, string kind, long? size, TimeProvider time) : IDisposable
+    internal sealed class Transfer(
+        BlobTransfers owner, string region, string id, string kind, long? size, TimeProvider time, Action? abort)
+        : IDisposable
     {
         private readonly long _begun = time.GetTimestamp();
+        private readonly Lock _gate = new();
+        private long _movedAt = time.GetTimestamp();
         private long _done;
         private long _moved;
 
@@ -58,17 +74,39 @@ internal sealed class BlobTransfers(TimeProvider time)
 
         public double BytesPerSecond => Interlocked.Read(ref _moved) / Math.Max(0.001, time.GetElapsedTime(_begun).TotalSeconds);
 
+        public TimeSpan Idle => time.GetElapsedTime(Interlocked.Read(ref _movedAt));
+
         /// <summary>Bytes that had been transferred before.</summary>
         public void Resume(long bytes) => Interlocked.Exchange(ref _done, bytes);
 
         public void Move(long bytes)
         {
+            Interlocked.Exchange(ref _movedAt, time.GetTimestamp());
             Interlocked.Add(ref _done, bytes);
             Interlocked.Add(ref _moved, bytes);
             Interlocked.Add(
                 ref kind == BlobTransferKinds.Upload ? ref owner._received : ref kind == BlobTransferKinds.Download ? ref owner._sent : ref owner._arrived, bytes);
         }
 
-        public void Dispose() => owner._active.TryRemove(this, out _);
+        /// <summary>The lock keeps the request from ending meanwhile: its connection could then serve another.</summary>
+        public void Abort()
+        {
+            lock (_gate)
+            {
+                var wasActive = owner._active.TryRemove(this, out _);
+                if (wasActive)
+                {
+                    abort?.Invoke();
+                }
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (_gate)
+            {
+                owner._active.TryRemove(this, out _);
+            }
+        }
     }
 }

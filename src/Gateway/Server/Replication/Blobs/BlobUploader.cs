@@ -64,17 +64,24 @@ internal sealed class BlobUploader(
     public async Task CatchUpAsync(CancellationToken cancel)
     {
         var buffer = buffers.Rent();
+        var size = 0L;
         try
         {
             foreach (var chunk in upload?.Chunks.All() ?? [])
             {
                 var length = await replicas.FetchAsync(chunk, buffer.Whole, cancel) ?? throw new NoQuorumException(mayHaveHappened: false);
                 Whole.Append(buffer.Whole.Span[..length]);
+                size += length;
             }
         }
         finally
         {
             buffer.Release();
+        }
+
+        if (size != request.Offset)
+        {
+            throw new RefusedRequestException(BlobProblems.Mismatch(size));
         }
     }
 
@@ -335,7 +342,7 @@ internal sealed class BlobUploader(
             if (result is CommandResult.FormatTooNew)
             {
                 // In an upgrade, until the last node has it, uploads are nobody's.
-                result = await cluster.ExecuteAsync(start, WriteOptions.None, CancellationToken.None);
+                result = await cluster.ExecuteAsync(start, new WriteOptions(Fence: request.Start.Fence), CancellationToken.None);
             }
 
             Number = result is BlobResult.UploadStarted started ? started.Number : throw new UploadRefusedException(result);
@@ -343,7 +350,7 @@ internal sealed class BlobUploader(
         }
     }
 
-    /// <summary>Another request may complete the upload, and must then enforce this request's checksums and conditions.</summary>
+    /// <summary>Another request may complete the upload, and must then enforce this request's terms.</summary>
     private async Task StoreTermsAsync()
     {
         if (terms.Lines.Count == (upload?.Headers.Count ?? 0))

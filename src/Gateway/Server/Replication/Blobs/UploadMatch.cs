@@ -22,10 +22,10 @@ internal sealed record UploadMatch(BlobUpload? Current, IReadOnlyList<BlobUpload
 
         if (part.Number is null && Replaced.Any(replaced => MayBelongTo(replaced, part, Current)))
         {
-            return BlobProblems.AmbiguousPart;
+            return IsOtherAccount(Current, part) ? BlobProblems.ReplacedUpload : BlobProblems.AmbiguousPart;
         }
 
-        return Current.Received == part.Offset && Fits(part, Current) ? null : new Refusal(BlobProblems.Mismatch(Current.Received));
+        return Continues(part, Current) && Fits(part, Current) ? null : new Refusal(BlobProblems.Mismatch(Current.Received));
     }
 
     /// <summary>The error for a request whose upload is no longer in progress.</summary>
@@ -35,12 +35,33 @@ internal sealed record UploadMatch(BlobUpload? Current, IReadOnlyList<BlobUpload
         return wasReplaced ? new Refusal(BlobProblems.ReplacedUpload) : new Refusal(new BlobResult.UploadUnknown());
     }
 
+    /// <summary>
+    /// An upload of unknown size counts its last chunk as a whole one. The empty request that completes it has the true
+    /// size, which <see cref="BlobUploader.CatchUpAsync"/> verifies.
+    /// </summary>
+    private static bool Continues(UploadRequest part, BlobUpload upload) =>
+        upload.Received == part.Offset || (part.Length == 0 && upload.Chunks.Count == BlobLimits.ChunksOf(part.Offset));
+
+    private static bool IsOtherAccount(BlobUpload upload, UploadRequest part) =>
+        upload.Owner is not null && part.Owner is not null && upload.Owner != part.Owner;
+
     private static bool Fits(UploadRequest part, BlobUpload upload) =>
         part.Total is null || upload.Size is null || part.Total == upload.Size;
 
     /// <summary>Whether a part that names no upload could continue a replaced one, and so mix two contents unnoticed.</summary>
     private static bool MayBelongTo(BlobUpload replaced, UploadRequest part, BlobUpload current)
     {
+        if (IsOtherAccount(replaced, part))
+        {
+            return false;
+        }
+
+        // This account's own upload was replaced, so the part is not meant for that of the other account.
+        if (replaced.Owner is not null && IsOtherAccount(current, part))
+        {
+            return true;
+        }
+
         if (!Fits(part, replaced) || (part.ContentType == current.ContentType && part.ContentType != replaced.ContentType))
         {
             return false;

@@ -16,14 +16,14 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
     /// <summary>See <see cref="BlobUploadStartOwned"/>.</summary>
     public string? Owner { get; init; }
 
-    /// <summary>Who begins it, and why.</summary>
+    /// <summary>The account, reason and fence with which the request starts an upload.</summary>
     public WriteOptions Start { get; init; } = WriteOptions.None;
 
     /// <summary>The upload that the request continues; null if it names none.</summary>
     public long? Number { get; private init; }
 
-    /// <summary>The checksums and conditions that apply to the whole blob.</summary>
-    public BlobTerms Terms { get; private init; } = BlobTerms.None;
+    /// <summary>The checksums, conditions and fence that apply to the whole blob.</summary>
+    public BlobTerms Terms { get; init; } = BlobTerms.None;
 
     /// <summary>The checksums of this part alone.</summary>
     public IReadOnlyList<Checksum> PartChecksums { get; private init; } = [];

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Http;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Documents;
@@ -55,7 +56,8 @@ internal static class DocumentEndpoints
 
     /// <summary>Returns a document. Its revision is also sent as the ETag.</summary>
     private static async Task<Results<Answer<DocumentView>, ProblemResult>> GetDocument(
-        SegmentName collection, SegmentName key, IDocumentReader documents, CancellationToken cancel)
+        SegmentName collection, SegmentName key, IDocumentReader documents, HttpResponse response,
+        CancellationToken cancel)
     {
         var name = collection.Value;
         var (exists, view) = await documents.ReadAsync(
@@ -65,6 +67,12 @@ internal static class DocumentEndpoints
                     ? (true, found.Get(key.Value) is { } document ? DocumentViews.Of(state.Documents, found, document) : null)
                     : (false, null),
             cancel);
+        if (view?.Conflict is not null)
+        {
+            // A conflict can begin without a new revision.
+            NotModified.Bypass(response);
+        }
+
         return view is not null ? new Answer<DocumentView>(view, ETag(view.Rev)) : exists ? DocumentProblems.NoDocument : DocumentProblems.NoCollection;
     }
 

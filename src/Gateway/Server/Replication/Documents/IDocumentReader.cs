@@ -1,6 +1,6 @@
 namespace Quorate.Gateway.Documents;
 
-/// <summary>Where documents are read: the cluster, or what a follower has of it.</summary>
+/// <summary>Where documents and the manifests of blobs are read: the cluster, or what a follower has of it.</summary>
 internal interface IDocumentReader
 {
     /// <summary>The follower whose copy is read; null: the cluster itself.</summary>

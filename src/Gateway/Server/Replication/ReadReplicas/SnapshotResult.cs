@@ -2,6 +2,7 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Gateway.Documents;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Replication;
 
@@ -38,9 +39,9 @@ internal sealed class SnapshotResult(SyncSnapshotHeader header, IEnumerable<Sync
 
             void Write<T>(T line)
             {
-                using (var writer = new Utf8JsonWriter(body))
+                using (var writer = ApiJson.WriterOn(body))
                 {
-                    JsonSerializer.Serialize(writer, line, ContractJson.Options);
+                    JsonSerializer.Serialize(writer, line, ApiJson.Options);
                 }
 
                 body.GetSpan(1)[0] = (byte)'\n';

@@ -62,6 +62,7 @@ internal static class ConflictEndpoints
         var commands = steps.Select(step => step.Command).OfType<Command>().ToList();
         if (dryRun.Value || commands.Count == 0)
         {
+            await FenceCheck.RequireAsync(headers.Options.Fence, context);
             return TypedResults.Ok(new ResolveConflictsResponse(dryRun.Value, steps.Count, 0, found.Count > max, [.. steps.Select(step => step.Plan)]));
         }
 

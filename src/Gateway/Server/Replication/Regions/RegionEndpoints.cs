@@ -82,7 +82,7 @@ internal static class RegionEndpoints
                     continue;
                 }
             }
-            else if (affected == 0)
+            else if (affected == 0 || result is CommandResult.FenceStale)
             {
                 return new Refusal(result);
             }

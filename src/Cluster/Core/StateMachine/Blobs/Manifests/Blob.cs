@@ -20,6 +20,9 @@ public static class BlobLimits
     /// <summary>An upload that goes on no more for so long is given up: a day.</summary>
     public const long UploadPatienceMs = 24L * 60 * 60 * 1000;
 
+    /// <summary>At <see cref="MaxUploads"/>, an upload that has been idle for this long yields its place.</summary>
+    public const long IdleUploadMs = 60 * 1000;
+
     /// <summary>How long the caller of a replaced upload is assumed to send further parts: 10 minutes.</summary>
     public const long ReplacedUploadMs = 10L * 60 * 1000;
 

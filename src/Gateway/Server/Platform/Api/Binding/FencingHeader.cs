@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Primitives;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Api.OpenApi;
@@ -24,6 +25,12 @@ internal static class FencingHeader
             return null;
         }
 
+        return Parse(values);
+    }
+
+    /// <exception cref="InvalidArgumentException">The value is not a lock and a token.</exception>
+    public static Fence Parse(StringValues values)
+    {
         var text = values.ToString();
         var colon = text.LastIndexOf(':');
         if (values.Count > 1 || colon < 0

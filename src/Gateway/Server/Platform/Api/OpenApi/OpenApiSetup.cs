@@ -75,6 +75,7 @@ internal static class OpenApiSetup
         options.MapType<JsonElement>(NullableSchemas.AnyValue);
         options.CustomSchemaIds(SchemaId);
         options.OperationFilter<AnyContentFilter>();
+        options.OperationFilter<OptionalBodyFilter>();
         options.OperationFilter<ParameterFilter>();
         options.OperationFilter<ResponseHeaderFilter>();
         options.OperationFilter<ProblemFilter>();

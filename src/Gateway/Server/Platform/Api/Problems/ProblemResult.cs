@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using System.Text.Encodings.Web;
 using System.Text.Json.Serialization;
 using Microsoft.Net.Http.Headers;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Api.Problems;
 
@@ -12,11 +12,9 @@ internal sealed class ProblemResult(ProblemKind kind, string detail) : IResult, 
 {
     public const string ContentType = "application/problem+json";
 
-    // Problems are read by people too, and never inside of HTML: quotes stay quotes.
-    private static readonly JsonSerializerOptions Json = new(ContractJson.Options)
+    private static readonly JsonSerializerOptions Json = new(ApiJson.Options)
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
     public ProblemKind Kind { get; } = kind;
@@ -36,7 +34,7 @@ internal sealed class ProblemResult(ProblemKind kind, string detail) : IResult, 
     /// <summary>Adds a member of its own to the problem.</summary>
     public ProblemResult With<T>(string name, T value)
     {
-        Extensions[name] = JsonSerializer.SerializeToElement(value, ContractJson.Options);
+        Extensions[name] = JsonSerializer.SerializeToElement(value, ApiJson.Options);
         return this;
     }
 

@@ -1,0 +1,44 @@
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Http.Metadata;
+
+namespace Quorate.Gateway.Http;
+
+/// <summary>Marks an operation whose JSON body has no required member. An absent body is read as <c>{}</c>.</summary>
+internal sealed class OptionalBody : IHttpRequestBodyDetectionFeature
+{
+    private const string Json = "application/json";
+
+    private static readonly byte[] EmptyObject = "{}"u8.ToArray();
+
+    bool IHttpRequestBodyDetectionFeature.CanHaveBody => true;
+
+    public static void ApplyTo(EndpointBuilder endpoint)
+    {
+        var body = endpoint.Metadata.OfType<IAcceptsMetadata>().LastOrDefault();
+        if (body is not { IsOptional: false, RequestType: { } type } || !body.ContentTypes.Contains(Json))
+        {
+            return;
+        }
+
+        if (type.GetConstructors() is [var only] && only.GetParameters().All(member => member.HasDefaultValue))
+        {
+            endpoint.Metadata.Add(new OptionalBody());
+        }
+    }
+
+    /// <summary>Gives the request an empty object as its body, if it has none.</summary>
+    public void Supply(HttpContext context)
+    {
+        if (context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false)
+        {
+            return;
+        }
+
+        var request = context.Request;
+        request.Body = new MemoryStream(EmptyObject, writable: false);
+        request.ContentType = Json;
+        request.ContentLength = EmptyObject.Length;
+        context.Features.Set<IRequestBodyPipeFeature>(new RequestBodyPipeFeature(context));
+        context.Features.Set<IHttpRequestBodyDetectionFeature>(this);
+    }
+}

@@ -1,0 +1,85 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Quorate.Gateway.Tests.Api.OpenApi;
+
+/// <summary>Rules that hold for each write in the OpenAPI document. The writes use the document's examples.</summary>
+[Trait("Category", "Slow")]
+public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : IClassFixture<ExampleTests.Cluster>
+{
+    private static readonly ApiDescription Api = ApiDescription.Committed;
+
+    private static IEnumerable<DescribedOperation> Writes =>
+        Api.Operations.Where(operation => operation.Method is not ("GET" or "HEAD"));
+
+    [Fact]
+    public async Task Write_FailsWithAStaleFence_AndAcceptsAValidOne()
+    {
+        var grant = await cluster.Gateway.Api.PostAsync($"{Routes.Lock("fence")}/acquire", """{"owner":"a","ttlMs":600000}""");
+        var token = grant.Ok()["fencingToken"].GetInt64();
+        var staleCount = 0;
+
+        // An election interrupts the writes that follow it.
+        foreach (var write in Writes.OrderBy(write => write.Path is Routes.Cluster + "/election"))
+        {
+            var stale = await SendAsync(write, ExampleOf(write), (Headers.Fencing, $"fence:{token - 1}"));
+            var valid = await SendAsync(write, ExampleOf(write), (Headers.Fencing, $"fence:{token}"));
+
+            // A write that rejects the stale fence for another reason must reject the valid one for that reason too.
+            Assert.True(stale.Status >= HttpStatusCode.BadRequest, $"{write.Name} ignores a stale fence.");
+            Assert.True(CodeOf(valid) != ErrorCodes.StaleToken || write.Path.Contains("/locks/") || write.Path.Contains("/elections/"), write.Name);
+            Assert.True(CodeOf(stale) == ErrorCodes.StaleToken || CodeOf(stale) == CodeOf(valid), $"{write.Name}: {stale.Text}");
+            staleCount += CodeOf(stale) == ErrorCodes.StaleToken ? 1 : 0;
+        }
+
+        Assert.InRange(staleCount, Writes.Count() * 2 / 3, Writes.Count());
+    }
+
+    [Fact]
+    public async Task Write_WithoutRequiredMembers_NeedsNoBody()
+    {
+        var optional = Writes.Where(write => SchemaOf(write) is { } schema && !schema.TryGetProperty("required", out _)).ToList();
+        Assert.Contains(optional, write => write.Path.EndsWith("/signals/{step}", StringComparison.Ordinal));
+        foreach (var write in optional)
+        {
+            Assert.True(Api.Part(Api.Part(write.Json, "requestBody")!.Value, "required")?.GetBoolean() != true, write.Name);
+
+            var empty = await SendAsync(write, "{}");
+            var absent = await SendAsync(write, null);
+
+            Assert.True(RejectionOf(empty) == RejectionOf(absent), $"{write.Name}: {absent.Text}");
+        }
+    }
+
+    private static string? CodeOf(Answer answer) =>
+        answer.Status >= HttpStatusCode.BadRequest ? answer["code"].GetString() : null;
+
+    private static string? RejectionOf(Answer answer) =>
+        answer.Status is HttpStatusCode.BadRequest or HttpStatusCode.UnsupportedMediaType ? answer["detail"].GetString() : null;
+
+    private static JsonElement? BodyOf(DescribedOperation write)
+    {
+        if (Api.Part(write.Json, "requestBody") is not { } body)
+        {
+            return null;
+        }
+
+        return Api.Part(body.GetProperty("content"), "application/json");
+    }
+
+    private static JsonElement? SchemaOf(DescribedOperation write) => BodyOf(write) is { } body ? Api.Part(body, "schema") : null;
+
+    private static string? ExampleOf(DescribedOperation write) => BodyOf(write)?.GetProperty("example").GetRawText();
+
+    [GeneratedRegex(@"\{\w+\}")]
+    private static partial Regex Placeholder();
+
+    private Task<Answer> SendAsync(DescribedOperation write, string? json, params (string, string)[] headers)
+    {
+        var region = cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id;
+        var path = Placeholder().Replace(write.Path.Replace("{region}", region), "1");
+        var body = json is null ? null : ApiClient.Json(json.Replace("https://pager.example.org/", cluster.Pager.Address));
+        return cluster.Gateway.Api.SendAsync(new HttpMethod(write.Method), path, body, headers);
+    }
+}
