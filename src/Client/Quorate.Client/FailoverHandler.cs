@@ -87,6 +87,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
 
             await Task.Delay(Random.Shared.Next(Math.Min(1000, 100 * (attempt / gateways.Count))), cancellation);
             QuorateTelemetry.Retries.Add(1);
+            Repetition.NoteRepeated(request);
 
             bool MovesOn()
             {

@@ -8,34 +8,19 @@ public sealed partial class QuorateClient
     /// <summary>Bytes of one request of <see cref="UploadBlobAsync"/>, and the memory that it takes.</summary>
     public const int BlobPartBytes = 8 << 20;
 
-    /// <summary>Writes a blob with the checksum of its content.</summary>
+    /// <summary>Writes the rest of a stream as a blob, in parts, and disposes of the stream.</summary>
     /// <param name="sha256">
-    /// The content's SHA-256 as 64 hexadecimal digits. The stream is then read once, and sent with one request. Null: the client computes
-    /// it. It then reads a seekable stream twice, and sends any other stream in parts.
+    /// The SHA-256 that the content must have, as 64 hexadecimal digits. Null: the client computes it.
     /// </param>
     /// <exception cref="QuorateException"><c>wrong_checksum</c> or <c>upload_replaced</c>.</exception>
     public async Task<PutBlobResponse> PutBlobAsync(
         string id, Stream content, string? contentType = null, string? sha256 = null, string? reason = null, CancellationToken cancellation = default)
     {
-        var target = new BlobTarget(id, contentType, reason);
-        if (sha256 is null && !content.CanSeek)
+        await using (content)
         {
-            await using (content)
-            {
-                return await UploadPartsAsync(target, content, size: null, progress: null, cancellation);
-            }
+            var target = new BlobTarget(id, contentType, reason) { Sha256 = sha256 };
+            return await UploadPartsAsync(target, content, RemainingOf(content), progress: null, cancellation);
         }
-
-        if (sha256 is null)
-        {
-            var start = content.Position;
-            sha256 = Convert.ToHexString(await SHA256.HashDataAsync(content, cancellation));
-            content.Position = start;
-        }
-
-        var request = BlobRequest(target, new StreamContent(content));
-        request.Headers.Add(Headers.ContentSha256, sha256);
-        return await SendAsync<PutBlobResponse>(request, cancellation);
     }
 
     /// <summary>Writes a blob in parts of <see cref="BlobPartBytes"/>, with the checksums of each part and of the whole.</summary>
@@ -65,8 +50,22 @@ public sealed partial class QuorateClient
         CancellationToken cancellation = default)
     {
         var condition = expectedSha256 is null ? ("If-None-Match", "*") : ("If-Match", $"\"{expectedSha256}\"");
-        long? size = content.CanSeek ? content.Length - content.Position : null;
-        return UploadPartsAsync(new BlobTarget(id, contentType, reason, condition), content, size, progress, cancellation);
+        var target = new BlobTarget(id, contentType, reason, condition);
+        return UploadPartsAsync(target, content, RemainingOf(content), progress, cancellation);
+    }
+
+    private static long? RemainingOf(Stream content) =>
+        content.CanSeek ? Math.Max(0, content.Length - content.Position) : null;
+
+    /// <summary>Whether an attempt whose response was lost has already delivered the bytes up to an offset.</summary>
+    private static bool HasReceived(QuorateException error, long end)
+    {
+        if (error.Code != ErrorCodes.UploadMismatch || error.Problem.Extensions is not { } members)
+        {
+            return false;
+        }
+
+        return members.TryGetValue("received", out var received) && received.GetInt64() >= end;
     }
 
     private static HttpRequestMessage BlobRequest(BlobTarget target, HttpContent content)
@@ -103,41 +102,111 @@ public sealed partial class QuorateClient
     {
         using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[Math.Min(size ?? BlobPartBytes, BlobPartBytes)];
-        BlobUploadView? upload = null;
         for (var from = 0L; ; from += buffer.Length)
         {
             var wanted = (int)Math.Min(buffer.Length, (size ?? long.MaxValue) - from);
             var length = await content.ReadAtLeastAsync(
                 buffer.AsMemory(0, wanted), wanted, throwOnEndOfStream: size is not null, cancellation);
             var total = length < wanted ? from + length : size;
-            var isLast = from + length == total;
+            var part = new BlobPart(buffer, length, from, total);
             whole.AppendData(buffer, 0, length);
-            var request = BlobRequest(target, new ByteArrayContent(buffer, 0, length));
-            if (upload is not null || !isLast)
+            if (part.End == total)
             {
-                var digest = Convert.ToBase64String(SHA256.HashData(buffer.AsSpan(0, length)));
-                request.Content!.Headers.ContentRange = RangeOf(from, length, total);
-                request.Content.Headers.TryAddWithoutValidation(Headers.ContentDigest, $"sha-256=:{digest}:");
-            }
-
-            if (upload is not null)
-            {
-                request.Headers.Add(Headers.UploadId, Text(upload.Upload));
-            }
-
-            if (isLast)
-            {
-                request.Headers.Add(Headers.ContentSha256, Convert.ToHexString(whole.GetCurrentHash()));
-                var committed = await SendAsync<PutBlobResponse>(request, cancellation);
+                var sha256 = target.Sha256 ?? Convert.ToHexString(whole.GetCurrentHash());
+                var committed = await SendLastPartAsync(target, part, sha256, cancellation);
                 progress?.Report(committed.Size);
                 return committed;
             }
 
-            upload = await SendAsync<BlobUploadView>(request, cancellation);
-            progress?.Report(upload.Received);
+            target = await SendPartAsync(target, part, cancellation);
+            progress?.Report(part.End);
         }
     }
 
+    /// <returns>The target with the upload that the following parts continue.</returns>
+    private async Task<BlobTarget> SendPartAsync(BlobTarget target, BlobPart part, CancellationToken cancellation)
+    {
+        try
+        {
+            var upload = await SendAsync<BlobUploadView>(PartRequest(target, part), cancellation);
+            return target with { Upload = upload.Upload };
+        }
+        catch (QuorateException error) when (HasReceived(error, part.End))
+        {
+            return target;
+        }
+    }
+
+    private async Task<PutBlobResponse> SendLastPartAsync(
+        BlobTarget target, BlobPart part, string sha256, CancellationToken cancellation)
+    {
+        var request = PartRequest(target, part);
+        request.Headers.Add(Headers.ContentSha256, sha256);
+        try
+        {
+            return await SendAsync<PutBlobResponse>(request, cancellation);
+        }
+        catch (QuorateException error) when (part.Length > 0 && HasReceived(error, part.End))
+        {
+            return await SendLastPartAsync(target, part with { From = part.End, Length = 0 }, sha256, cancellation);
+        }
+        catch (QuorateException error) when (Repetition.WasRepeated(request) && error.Problem.Status is 404 or 409 or 412)
+        {
+            // The earlier attempt may have stored the blob. Its upload has then ended, and its condition is outdated.
+            var stored = await FindStoredAsync(target.Id, sha256, cancellation);
+            if (stored is null || error.Code == ErrorCodes.StaleToken)
+            {
+                throw;
+            }
+
+            return stored;
+        }
+    }
+
+    private async Task<PutBlobResponse?> FindStoredAsync(string id, string sha256, CancellationToken cancellation)
+    {
+        var page = await ListBlobsAsync(id, limit: 1, cancellation: cancellation);
+        if (page.Items is not [var blob] || blob.Id != id || !blob.Sha256.Equals(sha256, StringComparison.OrdinalIgnoreCase))
+        {
+            return null;
+        }
+
+        return new PutBlobResponse(id, blob.Size, blob.Sha256, blob.Chunks, blob.Index, blob.CreatedAt == blob.ModifiedAt);
+    }
+
+    private static HttpRequestMessage PartRequest(BlobTarget target, BlobPart part)
+    {
+        var content = new ByteArrayContent(part.Buffer, 0, part.Length);
+        var request = BlobRequest(target, content);
+        Repetition.MarkAsBlobPart(request);
+        if (target.Upload is not null || part.End != part.Total)
+        {
+            var digest = Convert.ToBase64String(SHA256.HashData(part.Buffer.AsSpan(0, part.Length)));
+            content.Headers.ContentRange = RangeOf(part.From, part.Length, part.Total);
+            content.Headers.TryAddWithoutValidation(Headers.ContentDigest, $"sha-256=:{digest}:");
+        }
+
+        if (target.Upload is not null)
+        {
+            request.Headers.Add(Headers.UploadId, Text(target.Upload));
+        }
+
+        return request;
+    }
+
     private sealed record BlobTarget(
-        string Id, string? ContentType, string? Reason, (string Header, string Value)? Condition = null);
+        string Id, string? ContentType, string? Reason, (string Header, string Value)? Condition = null)
+    {
+        /// <summary>The checksum that the caller expects.</summary>
+        public string? Sha256 { get; init; }
+
+        /// <summary>The upload that the first part started.</summary>
+        public long? Upload { get; init; }
+    }
+
+    /// <param name="Total">Null while the size of the blob is unknown.</param>
+    private sealed record BlobPart(byte[] Buffer, int Length, long From, long? Total)
+    {
+        public long End => From + Length;
+    }
 }

@@ -12,11 +12,23 @@ public sealed partial class QuorateClient
     public Task<BlobStatus> GetBlobStatusAsync(CancellationToken cancellation = default) => GetAsync<BlobStatus>(Routes.BlobTransfers, cancellation);
 
     /// <summary>Reads the content of a blob. Dispose of the stream.</summary>
+    /// <remarks>
+    /// If the connection is lost, the stream continues with a new request. It throws <see cref="IOException"/> if that
+    /// fails, as when the blob has been deleted or replaced since.
+    /// </remarks>
     /// <exception cref="QuorateException"><c>blob_not_found</c>.</exception>
     public async Task<Stream> GetBlobAsync(string id, CancellationToken cancellation = default)
     {
         using var request = Request(HttpMethod.Get, Routes.Blob(id));
-        return await (await AnswerAsync(request, cancellation)).Content.ReadAsStreamAsync(cancellation);
+        return await BlobDownload.OpenAsync(await AnswerAsync(request, cancellation), ResumeAsync, cancellation);
+
+        async Task<HttpResponseMessage> ResumeAsync(long offset, string etag, CancellationToken cancel)
+        {
+            using var rest = Request(HttpMethod.Get, Routes.Blob(id));
+            rest.Headers.Range = new(offset, null);
+            rest.Headers.TryAddWithoutValidation("If-Match", etag);
+            return await AnswerAsync(rest, cancel);
+        }
     }
 
     /// <exception cref="QuorateException"><c>blob_not_found</c>.</exception>

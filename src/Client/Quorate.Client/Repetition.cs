@@ -17,8 +17,32 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
     /// <summary>How long a gateway can wait for a broker, or for another gateway's attempt with the same key.</summary>
     private static readonly TimeSpan BrokerWait = TimeSpan.FromSeconds(45);
 
+    /// <summary>A part takes as long as the network needs. Probes detect a gateway that is frozen.</summary>
+    private static readonly TimeSpan PartWait = TimeSpan.FromDays(1);
+
+    /// <summary>Present on a part of a blob, and true once it has been sent again.</summary>
+    private static readonly HttpRequestOptionsKey<bool> BlobPart = new("Quorate.BlobPart");
+
+    /// <summary>Allows the request to be repeated. Its sender handles the errors that a repetition causes.</summary>
+    public static void MarkAsBlobPart(HttpRequestMessage request) => request.Options.Set(BlobPart, false);
+
+    public static void NoteRepeated(HttpRequestMessage request)
+    {
+        if (request.Options.TryGetValue(BlobPart, out _))
+        {
+            request.Options.Set(BlobPart, true);
+        }
+    }
+
+    public static bool WasRepeated(HttpRequestMessage part) => part.Options.TryGetValue(BlobPart, out var was) && was;
+
     public static Repetition Of(HttpRequestMessage request)
     {
+        if (request.Options.TryGetValue(BlobPart, out _))
+        {
+            return new(IsSafe: true, NeedsKey: false, IsRenewal: false, PartWait);
+        }
+
         var (url, isPost) = (request.RequestUri!, request.Method == HttpMethod.Post);
         if (request.Method == HttpMethod.Get || IsBelow(Routes.KvPreflight) || (isPost && url.Segments[^1] == "dry-run" && IsBelow(Routes.Procedures)))
         {

@@ -5,9 +5,12 @@ public sealed class LockClient
 {
     private readonly QuorateClient _client;
     private readonly TimeProvider _clock;
+    private readonly LockOwner? _outer;
 
-    internal LockClient(QuorateClient client, TimeProvider? clock = null)
+    /// <param name="outer">The owner of all its locks; null if each handle has its own.</param>
+    internal LockClient(QuorateClient client, TimeProvider? clock = null, LockOwner? outer = null)
     {
+        _outer = outer;
         _client = client;
         _clock = clock ?? BootClock.Instance;
     }
@@ -20,6 +23,8 @@ public sealed class LockClient
     public async Task<LockHandle> AcquireAsync(string name, LockOptions? options = null, CancellationToken cancellation = default)
     {
         options ??= new LockOptions();
+        LockRequestPart[] parts = [new(name, options.Mode, options.Permits, options.Take)];
+        options = _outer?.Nest(parts, options) ?? options;
         options.Validate();
         var request = new AcquireLockRequest(
             OwnerOf(options),
@@ -30,7 +35,11 @@ public sealed class LockClient
             Take: options.Take);
         var sentAt = _clock.GetTimestamp();
         var granted = await GrantedAsync(_client.AcquireLockAsync(name, request, cancellation), name);
-        var handle = await StartedAsync(new LockHandle(_client, _clock, granted, options, sentAt), cancellation);
+        var handle = new LockHandle(_client, _clock, granted, options, sentAt)
+        {
+            Locks = Within(granted.Owner, parts, options),
+        };
+        await StartedAsync(handle, cancellation);
         handle.WasHandedOut = true;
         return handle;
     }
@@ -56,15 +65,22 @@ public sealed class LockClient
         IReadOnlyList<LockRequestPart> locks, LockOptions? options = null, CancellationToken cancellation = default)
     {
         options ??= new LockOptions();
+        LockRequestPart[] parts =
+            [.. locks.Select(each => each with { Mode = each.Mode ?? (each.Permits is null ? options.Mode : null) })];
+        options = _outer?.Nest(parts, options) ?? options;
         options.Validate();
         var request = new AcquireLocksRequest(
-            [.. locks.Select(each => each with { Mode = each.Mode ?? (each.Permits is null ? options.Mode : null) })],
+            parts,
             OwnerOf(options),
             (long)options.Ttl.TotalMilliseconds,
             (long)options.Wait.TotalMilliseconds);
         var sentAt = _clock.GetTimestamp();
         var granted = await GrantedAsync(_client.AcquireLocksAsync(request, cancellation), string.Join(", ", locks.Select(each => each.Name)));
-        return await StartedAsync(new LockSetHandle(_client, _clock, granted, options, sentAt), cancellation);
+        var handle = new LockSetHandle(_client, _clock, granted, options, sentAt)
+        {
+            Locks = Within(granted.Owner, parts, options),
+        };
+        return await StartedAsync(handle, cancellation);
     }
 
     /// <summary>Takes several exclusive locks in one step.</summary>
@@ -80,8 +96,15 @@ public sealed class LockClient
             return null;
         }
 
-        return await StartedAsync(new LockHandle(_client, candidate, term, options, sentAt), cancellation);
+        var handle = new LockHandle(_client, candidate, term, options, sentAt)
+        {
+            Locks = Within(term.Owner, [], options),
+        };
+        return await StartedAsync(handle, cancellation);
     }
+
+    private LockClient Within(string owner, LockRequestPart[] held, LockOptions options) =>
+        new(_client, _clock, (_outer ?? new LockOwner(owner)).Holding(held, options.Ttl));
 
     private async Task<T> GrantedAsync<T>(Task<T> answer, string name)
     {

@@ -38,6 +38,12 @@ public sealed class LockHandle : Lease
 
     public string Owner { get; }
 
+    /// <summary>
+    /// Acquires nested locks with this handle's owner, so that the cluster can detect a deadlock. A lock that the owner
+    /// already holds is reentered. Dispose of each nested handle too.
+    /// </summary>
+    public LockClient Locks { get; internal init; } = null!;
+
     /// <summary>For <see cref="QuorateClient.With"/> and for resources that check tokens themselves.</summary>
     public LockFence Fence { get; }
 

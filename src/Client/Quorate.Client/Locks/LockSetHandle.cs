@@ -22,6 +22,9 @@ public sealed class LockSetHandle : Lease
 
     public string Owner { get; }
 
+    /// <inheritdoc cref="LockHandle.Locks"/>
+    public LockClient Locks { get; internal init; } = null!;
+
     /// <summary>In the order of the locks' names. A write carries the fence of the lock that guards what it writes.</summary>
     public IReadOnlyList<LockFence> Fences { get; }
 

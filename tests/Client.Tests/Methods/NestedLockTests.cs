@@ -1,0 +1,44 @@
+namespace Quorate.Client.Tests.Methods;
+
+public sealed class NestedLockTests(MethodGateway shared) : MethodTestBase(shared)
+{
+    private static readonly LockOptions Patient = new() { Ttl = TimeSpan.FromHours(1), Wait = TimeSpan.FromMinutes(5) };
+
+    [Fact]
+    public async Task LocksNestedInOppositeOrder_AreADeadlock()
+    {
+        await using var x = await Client.Locks.AcquireAsync($"{Name}/x", Patient);
+        var y = await Client.Locks.AcquireAllAsync([$"{Name}/y"], Patient);
+        var waiting = x.Locks.AcquireAsync($"{Name}/y", Patient);
+        await Eventually.HoldsAsync(async () => (await Client.GetLockAsync($"{Name}/y")).Waiters.Count == 1);
+
+        await RejectedAsync(ErrorCodes.Deadlock, y.Locks.AcquireAsync($"{Name}/x", Patient));
+
+        await y.DisposeAsync();
+        await using var inner = await waiting;
+        Assert.Equal(x.Owner, inner.Owner);
+    }
+
+    [Fact]
+    public async Task NestedLock_ReentersWithinTheFirstTtl_AndLeavesTheOuterLockHeld()
+    {
+        await using var outer = await Client.Locks.AcquireAsync(Name, Patient);
+        await using (var middle = await outer.Locks.AcquireAsync($"{Name}/middle"))
+        await using (var inner = await middle.Locks.AcquireAsync(Name, new() { Ttl = TimeSpan.FromHours(9) }))
+        {
+            Assert.Equal(outer.Fence, inner.Fence);
+            Assert.InRange(inner.Remaining, TimeSpan.Zero, Patient.Ttl);
+        }
+
+        Assert.Null(await Client.Locks.TryAcquireAsync(Name));
+    }
+
+    [Fact]
+    public async Task NestedLock_RejectsAnUpgrade_AndAnotherOwner()
+    {
+        await using var outer = await Client.Locks.AcquireAsync(Name, Patient with { Mode = LockModes.Shared });
+
+        await Assert.ThrowsAsync<ArgumentException>(() => outer.Locks.AcquireAsync(Name));
+        await Assert.ThrowsAsync<ArgumentException>(() => outer.Locks.AcquireAsync("other", new() { Owner = "other" }));
+    }
+}
