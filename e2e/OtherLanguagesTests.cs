@@ -5,7 +5,8 @@ using Quorate.Client;
 namespace Quorate.EndToEnd;
 
 /// <summary>The clients in <c>clients/</c>: their own tests and the examples of their READMEs, against a gateway with tokens and a sub-path.</summary>
-public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway shared) : IClassFixture<OtherLanguagesTests.ClientsGateway>
+public sealed partial class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway shared, Chromium browser)
+    : IClassFixture<Chromium>, IClassFixture<OtherLanguagesTests.ClientsGateway>
 {
     private static readonly string Clients = Path.Combine(Paths.Repository, "clients");
 
@@ -59,7 +60,7 @@ public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway share
     [Trait("Category", "Slow")]
     public async Task MixedFleet_hasOneLeader_withEitherPrimitive()
     {
-        await RunAsync("typescript", $"{InstallTypeScript}\nnode_modules/.bin/tsc --noCheck");
+        await CompileTypeScriptAsync();
         await Task.WhenAll(LeadInTurnAsync(LeaderPrimitive.Lock), LeadInTurnAsync(LeaderPrimitive.Election));
     }
 
@@ -100,6 +101,9 @@ public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway share
             ? (await client.GetLockAsync(name)).Waiters.Count
             : (await client.GetElectionAsync(name)).Waiting.Count;
     }
+
+    private Task CompileTypeScriptAsync() => RunAsync(
+        "typescript", $"{InstallTypeScript}\n[ -z \"$(find src -newer dist/index.js 2>&1)\" ] || node_modules/.bin/tsc --noCheck");
 
     private static string Examples(string language)
     {

@@ -81,16 +81,37 @@ class BlobTests(GatewayTest):
             stored = self.client.upload_blob(self.name, LARGE, if_none_match="*")
         self.assertEqual((sha256(LARGE).hexdigest(), True, 3), (stored["sha256"], stored["created"], len(lost)))
 
-    def test_download_fails_if_the_blob_changes_or_arrives_corrupt(self):
+    def test_download_survives_an_overwrite_and_a_deletion(self):
+        self.client.upload_blob(self.name, LARGE)
+        parts = self.client.stream_blob(self.name)
+        first = next(parts)
+        self.client.upload_blob(self.name, b"1")
+        self.client.delete_blob(self.name)
+        self.assertTrue(first + b"".join(parts) == LARGE)
+
+    def test_interrupted_download_continues_unless_the_blob_has_changed(self):
+        def cut_after_one_part(response):
+            if response in responses:
+                raise ConnectionResetError
+            responses.append(response)
+            return read(response)
+
+        read, responses = blobs.read_part, []
+        self.client.upload_blob(self.name, LARGE)
+        with patch.object(blobs, "read_part", cut_after_one_part):
+            self.assertTrue(self.client.download_blob(self.name).content == LARGE)
+            self.assertEqual(3, len(responses))
+            parts = self.client.stream_blob(self.name)
+            next(parts)
+            self.client.upload_blob(self.name, b"1")
+            self.assert_rejected("blob_changed", next, parts)
+
+    def test_download_fails_if_it_arrives_corrupt(self):
         def corrupt(response):
             part = read(response)
             return part._replace(blob=part.blob._replace(content=b"2"))
 
-        self.client.upload_blob(self.name, LARGE)
-        parts = self.client.stream_blob(self.name)
-        next(parts)
         self.client.upload_blob(self.name, b"1")
-        self.assert_rejected("blob_changed", next, parts)
         read = blobs.read_part
         with patch.object(blobs, "read_part", corrupt):
             self.assert_rejected("wrong_checksum", self.client.download_blob, self.name)

@@ -47,6 +47,35 @@ class AcquireLockResponse(TypedDict):
     permits: int | None
 
 
+class LockRequestPart(TypedDict):
+    #: The lock's name.
+    name: str
+    mode: NotRequired[Literal["exclusive", "shared", "semaphore"] | None]
+    #: As in `AcquireLockRequest`.
+    permits: NotRequired[int | None]
+    #: As in `AcquireLockRequest`.
+    take: NotRequired[int | None]
+
+
+class AcquireLocksRequest(TypedDict):
+    #: 1 to 64 distinct locks.
+    locks: list[LockRequestPart]
+    #: The name of the requesting client. 1 to 512 bytes of UTF-8.
+    owner: str
+    #: The lease of each lock in milliseconds, as in `AcquireLockRequest`.
+    ttlMs: NotRequired[int | None]
+    #: As in `AcquireLockRequest`.
+    waitMs: NotRequired[int | None]
+    #: As in `AcquireLockRequest`.
+    sessionId: NotRequired[str | None]
+
+
+class AcquireLocksResponse(TypedDict):
+    owner: str
+    #: The acquired locks, ordered by name. Renew and release them individually, or together with `HeldLocksRequest`.
+    locks: list[AcquireLockResponse]
+
+
 class AcquireSystemLockRequest(TypedDict):
     #: Identifies the holder.
     owner: str
@@ -347,11 +376,6 @@ class DequeueRequest(TypedDict):
     consumer: NotRequired[str | None]
 
 
-class DequeueResponse(TypedDict):
-    #: The messages, highest priority first and FIFO within a priority. Empty if none were available.
-    messages: list[DeliveredMessage]
-
-
 class DocumentChange(TypedDict):
     kind: Literal["put", "deleted", "conflict"]
     #: The document's key.
@@ -415,6 +439,38 @@ class ExtendRequest(TypedDict):
     receipts: list[str]
     #: The new visibility timeout in milliseconds, counted from now: 1 to 86,400,000. Null: the queue's setting.
     visibilityMs: NotRequired[int | None]
+
+
+class HeldLockPart(TypedDict):
+    #: The lock's name.
+    name: str
+    #: The fencing token returned when the lock was acquired.
+    fencingToken: int
+
+
+class HeldLocksRequest(TypedDict):
+    #: The owner that holds the locks.
+    owner: str
+    #: 1 to 64 locks.
+    locks: list[HeldLockPart]
+    #: For a renewal: the new time to live in milliseconds, as in `RenewLockRequest`.
+    ttlMs: NotRequired[int | None]
+
+
+class HeldLockResult(TypedDict):
+    name: str
+    #: False when the lock is no longer held with this token.
+    ok: bool
+    #: After a renewal: when the lease expires. Null if the lock is bound to a session.
+    expiresAt: str | None
+    #: After a release: the number of reentrant acquisitions yet to be released.
+    remaining: int | None
+
+
+class HeldLocksResponse(TypedDict):
+    owner: str
+    #: The result for each lock, in request order.
+    locks: list[HeldLockResult]
 
 
 class KeyView(TypedDict):
@@ -748,13 +804,6 @@ class QueueConfiguration(TypedDict):
     dedupWindowMs: NotRequired[int | None]
 
 
-class ReleaseLockRequest(TypedDict):
-    #: The owner that holds the lock.
-    owner: str
-    #: The fencing token returned when the lock was acquired.
-    fencingToken: int
-
-
 class ReleaseSystemLockRequest(TypedDict):
     #: The holder.
     owner: str
@@ -778,6 +827,13 @@ class RenewSystemLockRequest(TypedDict):
     fencingToken: int
     #: Milliseconds from now until the lock expires: 1 to 86,400,000. Default 30,000.
     ttlMs: NotRequired[int | None]
+
+
+class RenewTaskRequest(TypedDict):
+    #: The fencing token of the leased task.
+    fencingToken: int
+    #: The new lease in milliseconds from now, capped at the attempt's time limit: 100 to 86,400,000. Default 30,000.
+    leaseMs: NotRequired[int | None]
 
 
 class RenewTermRequest(TypedDict):
@@ -813,6 +869,84 @@ class ResolveConflictResponse(TypedDict):
     rev: str | None
 
 
+class RunResponse(TypedDict):
+    workflow: str
+    id: str
+    status: Literal["running", "compensating", "completed", "failed", "cancelled", "stuck"]
+    #: False if the request repeated an earlier one and changed nothing.
+    changed: bool
+
+
+class StepDefinition(TypedDict):
+    #: The step's name, unique within the workflow.
+    name: str
+    #: The steps that must complete before this step starts. Default: none; the step starts with the run.
+    after: NotRequired[list[str] | None]
+    kind: NotRequired[Literal["task", "timer", "signal", "approval", "proposal"] | None]
+    #: For a task: the task queue that workers lease it from. Default: the workflow's name.
+    queue: NotRequired[str | None]
+    #: For a task: the task queue of the compensation that undoes it if the run fails or is cancelled. Default: no compensation.
+    compensation: NotRequired[str | None]
+    #: For a task: the maximum number of attempts, counted separately for its compensation. 1 to 30; default 3.
+    maxAttempts: NotRequired[int | None]
+    #: For a task: milliseconds before the first retry, 0 to 86,400,000. The delay doubles with each retry, up to 64 times this value. Default 1,000.
+    backoffMs: NotRequired[int | None]
+    #: For a timer (required): the delay in milliseconds, from 0 to 366 days.
+    delayMs: NotRequired[int | None]
+    #: The time limit in milliseconds for each task attempt, or for a signal or approval: 100 ms to 366 days. Default: none, or 7 days for an approval.
+    timeoutMs: NotRequired[int | None]
+    #: For an approval (required): 1 to 100 accounts that may vote.
+    voters: NotRequired[list[str] | None]
+    #: For an approval: the number of approvals required. Default: a majority of the voters.
+    quorum: NotRequired[int | None]
+
+
+class StepTransitionView(TypedDict):
+    at: str
+    status: Literal["pending", "ready", "running", "retrying", "waiting", "completed", "failed", "cancelled", "compensated"]
+    compensates: bool
+    #: The worker that leased the task, or the error.
+    detail: str | None
+    #: The fencing token issued to the worker.
+    fencingToken: int | None
+
+
+class StepView(TypedDict):
+    definition: StepDefinition
+    status: Literal["pending", "ready", "running", "retrying", "waiting", "completed", "failed", "cancelled", "compensated"]
+    #: Whether `status` and `attempts` refer to the step's compensation.
+    compensates: bool
+    attempts: int
+    #: Any JSON value.
+    output: Any
+    #: When the step's lease, retry delay, timer or timeout expires.
+    dueAt: str | None
+    #: The change proposal that the step waits or waited for.
+    proposal: int | None
+    #: The last 200 transitions, oldest first.
+    history: list[StepTransitionView]
+
+
+class RunView(TypedDict):
+    workflow: str
+    id: str
+    #: The version of the definition that the run started with and continues to use.
+    version: int
+    status: Literal["running", "compensating", "completed", "failed", "cancelled", "stuck"]
+    #: Increases with each change to the run.
+    revision: int
+    #: Any JSON value.
+    input: Any
+    startedAt: str
+    #: When the run ended; null while it is active or waiting.
+    endedAt: str | None
+    #: Why it failed, or the reason given for cancelling it.
+    error: str | None
+    #: Whether the run can be resumed: it is stuck, or it failed and no step was compensated.
+    canResume: bool
+    steps: list[StepView]
+
+
 class SetSystemValueRequest(TypedDict):
     #: A string is stored as text, and any other value as JSON. It must not be null.
     value: Any
@@ -821,6 +955,20 @@ class SetSystemValueRequest(TypedDict):
     ttlMs: NotRequired[int | None]
     #: Keeps the key's current expiry. It cannot be combined with `ttlMs`.
     keepTtl: NotRequired[bool | None]
+
+
+class SignalRunRequest(TypedDict):
+    #: Becomes the step's output. At most 65,536 bytes.
+    payload: NotRequired[Any]
+
+
+class StartRunRequest(TypedDict):
+    #: The run id, which must not begin with `~`. Repeating an id with the same input starts no new run. Default: a generated id that begins with `~`.
+    id: NotRequired[str | None]
+    #: The input passed to every task. At most 65,536 bytes.
+    input: NotRequired[Any]
+    #: The proposal id for each step that waits for a change proposal.
+    proposals: NotRequired[dict[str, int] | None]
 
 
 class SwapSystemValueRequest(TypedDict):
@@ -914,3 +1062,36 @@ class TailMessage(TypedDict):
     progress: TailProgress
     #: The position with the identity of its topic. Send it as `position` to resume: the tail then reports a topic that was created again. Absent for a Redis stream, and for brokers from before Kafka 0.10.1.
     cursor: NotRequired[str | None]
+
+
+class TakeTaskRequest(TypedDict):
+    #: The worker's name, which is recorded in the step's history.
+    worker: str
+    #: Milliseconds until the worker's lease expires unless renewed: 100 to 86,400,000. Default 30,000.
+    leaseMs: NotRequired[int | None]
+    #: Milliseconds to wait for a task: 0 (default) to 600,000.
+    waitMs: NotRequired[int | None]
+
+
+class WorkflowTask(TypedDict):
+    queue: str
+    workflow: str
+    run: str
+    step: str
+    #: Whether the task must undo the step. If the step's own output is missing, it is unknown whether the step took effect.
+    compensates: bool
+    #: The attempt number, starting at 1.
+    attempt: int
+    #: A key that is the same in every attempt of the step. The compensation uses the same key with the suffix `-undo`.
+    idempotencyKey: str
+    #: A token greater than that of every earlier task. Send it in every request about this task.
+    fencingToken: int
+    expiresAt: str
+    #: The run's input.
+    input: Any
+    #: The outputs of the step's direct predecessors, by step name. A compensation also receives the step's own output.
+    outputs: dict[str, Any]
+    #: The attempt's time limit in milliseconds from when it was leased. The lease cannot be renewed beyond it. Null: no limit.
+    timeoutMs: int | None
+    #: The version of the workflow's definition that the run uses.
+    version: NotRequired[int | None]

@@ -1,10 +1,12 @@
-"""Blobs. Both directions transfer parts, so that a failed gateway costs only one part, and both verify the SHA-256 of the whole."""
+"""Blobs. Both directions continue at another gateway after a failure, and verify the SHA-256 of the whole."""
 
-from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
+from collections.abc import Generator, Iterable, Iterator, Mapping
+from contextlib import closing, suppress
+from functools import partial
 from hashlib import sha256
-from http.client import HTTPResponse
-from os import PathLike
+from http.client import HTTPResponse, IncompleteRead
+from itertools import chain
+from os import PathLike, getpid
 from typing import Any, BinaryIO, NamedTuple, cast
 
 from . import api
@@ -106,6 +108,8 @@ class Blobs(Connection):
             except QuorateError as error:
                 # An attempt whose response was lost has delivered some of the part, or all of it.
                 delivered = cast(dict[str, Any], error.problem)["received"] - offset if error.code == "upload_mismatch" else 0
+                if total is not None:  # An upload of unknown size counts its last chunk as a whole one.
+                    delivered = min(delivered, len(part))
                 if not 0 < delivered <= len(part):
                     raise
             offset += delivered
@@ -114,27 +118,60 @@ class Blobs(Connection):
                 return None
 
     def _download(self, blob_id: str, headers: dict[str, str]) -> Iterator[Blob]:
+        """One response carries the whole blob, so the download survives its deletion. Only a failure needs another."""
         whole = sha256()
         offset = 0
         while True:
-            blob, size = self._get_part(blob_id, offset, headers)
-            whole.update(blob.content)
-            offset += len(blob.content)
-            is_last = offset >= size or not blob.content
-            if is_last and whole.hexdigest() != blob.sha256:
-                raise QuorateError(f"The blob {blob_id!r} arrived with the SHA-256 {whole.hexdigest()}, but has {blob.sha256}.", 200, code="wrong_checksum")
-            yield blob
-            if is_last:
-                return
-            headers = conditions(blob.sha256, None)
+            pid = getpid()
+            first, rest = self._resume(blob_id, offset, headers)
+            try:
+                with closing(rest):
+                    for blob, size in chain([first], rest):
+                        whole.update(blob.content)
+                        offset += len(blob.content)
+                        if offset >= size:
+                            verify(blob_id, whole.hexdigest(), blob.sha256)
+                            yield blob
+                            return
+                        yield blob
+                        if getpid() != pid:  # A forked child must not read its parent's socket.
+                            break
+            except QuorateError as error:
+                if not error.transient:
+                    raise
+            headers = conditions(first.blob.sha256, None)
 
-    def _get_part(self, blob_id: str, offset: int, headers: dict[str, str]) -> _Part:
+    def _resume(self, blob_id: str, offset: int, headers: dict[str, str]) -> tuple[_Part, Generator[_Part, None, None]]:
+        """Returns the first part from an offset, and the generator of the others."""
+
+        def begin(headers: dict[str, str]) -> tuple[_Part, Generator[_Part, None, None]]:
+            parts = self._read_parts(blob_id, offset, headers)
+            return next(parts), parts
+
         try:
-            return self._send("GET", blob_path(blob_id), None, read_part, headers={**headers, "Range": f"bytes={offset}-{offset + PART_BYTES - 1}"})
+            return self._repeat(partial(begin, {**headers, "Range": f"bytes={offset}-"}))
         except QuorateError as error:
+            if offset > 0 and error.code in ("blob_changed", "blob_not_found"):
+                message = f"The download of {blob_id!r} was interrupted, and the blob has been replaced or deleted since."
+                raise QuorateError(message, error.status, error.problem) from None
             if error.status != 416 or offset > 0:
                 raise
-            return self._send("GET", blob_path(blob_id), None, read_part, headers=headers)  # An empty blob has no range.
+            return self._repeat(partial(begin, headers))  # An empty blob has no range.
+
+    def _read_parts(self, blob_id: str, offset: int, headers: dict[str, str]) -> Generator[_Part, None, None]:
+        with self._open("GET", blob_path(blob_id), None, headers, self._timeout) as response:
+            while True:
+                part = read_part(response)
+                offset += len(part.blob.content)
+                if len(part.blob.content) < PART_BYTES and offset < part.size:
+                    raise IncompleteRead(b"", part.size - offset)
+                yield part
+
+
+def verify(blob_id: str, actual: str, expected: str) -> None:
+    if actual != expected:
+        message = f"The blob {blob_id!r} arrived with the SHA-256 {actual}, but has {expected}."
+        raise QuorateError(message, 200, code="wrong_checksum")
 
 
 def blob_path(blob_id: str) -> str:
@@ -155,7 +192,8 @@ def describe_part(offset: int, part: bytes, total: int | None) -> dict[str, str]
 
 
 def read_part(response: HTTPResponse) -> _Part:
-    content = response.read()
+    has_range = "Content-Range" in response.headers
+    content = response.read(PART_BYTES if has_range else None)
     checksum = response.headers.get("ETag", "").removeprefix("W/").strip('"')
     size = response.headers.get("Content-Range", f"/{len(content)}").rpartition("/")[2]
     return _Part(Blob(content, checksum, response.headers.get("Content-Type", "")), int(size))

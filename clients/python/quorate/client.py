@@ -1,16 +1,12 @@
 import math
 import os
-import socket
 from asyncio import CancelledError
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import suppress
 from functools import partial
-from itertools import count
 from threading import Event
 from time import monotonic
-from typing import Any, Literal, NamedTuple, cast
+from typing import Literal, NamedTuple, cast
 from urllib.parse import quote
-from uuid import uuid4
 
 from . import api
 from .blobs import Blobs
@@ -18,12 +14,10 @@ from .connection import OutageLog, QuorateError, log, segment
 from .deferred import is_deferred_function, is_deferred_result, scope
 from .documents import Documents
 from .lease import Grant, Lease, Lock
+from .locks import Locks
+from .loops import GIVE_BACK, LONGEST_WAIT, OUTAGE_PAUSE, POLL, TTL, identity, ms
+from .workflows import Workflows
 
-TTL = 30.0
-LONGEST_WAIT = 50.0  # Proxies often cut a request after a minute.
-POLL = 5.0  # How soon an idle consumer sees that it is to stop.
-OUTAGE_PAUSE = 1.0
-GIVE_BACK = 2.0
 NOT_ASYNC = "The handler must not be async or a generator: its messages would be acked before it has run."
 
 
@@ -42,7 +36,7 @@ class WatchEvent(_WatchFields):
     position: str = ""
 
 
-class Quorate(Documents, Blobs):
+class Quorate(Documents, Blobs, Locks, Workflows):
     """A client that threads may share. Durations are in seconds."""
 
     def get(self, key: str) -> api.KeyView | None:
@@ -87,34 +81,6 @@ class Quorate(Documents, Blobs):
         return cast(api.LedgerTransferView, self.request("POST", f"ledger/transfers/{segment(transfer_id)}/void"))
 
     @scope
-    def lock(self, name: str, *, ttl: float = TTL, wait: float = math.inf, shared: bool = False, permits: int | None = None, take: int | None = None) -> Iterator[Lock]:
-        """Holds a lock for a `with` block. Raises `lock_held` after `wait`, and LeaseLostError when it was not held to the end."""
-        path, owner, end, pid = f"locks/{segment(name)}", identity(), monotonic() + wait, os.getpid()
-        body = api.AcquireLockRequest(owner=owner, ttlMs=ms(ttl), mode="shared" if shared else None, permits=permits, take=take)
-        report = OutageLog(f"Waiting for the lock {name!r}")
-        for attempt in count():  # The first does not wait, and so passes over a gateway that is frozen.
-            asked_at = monotonic()
-            try:
-                grant: api.AcquireLockResponse = self._wait(report, f"{path}/acquire", body, end - asked_at if attempt else 0, key=str(uuid4()), retry=max(self._retry, end - asked_at))
-            except QuorateError as error:
-                # Stale: granted to an attempt whose answer was lost, and over since.
-                if error.code != "stale_token" and not (error.code == "lock_held" and monotonic() < end):
-                    raise
-                continue
-            token = grant["fencingToken"]
-            renewal = api.RenewLockRequest(owner=owner, fencingToken=token)
-            lock = Lock(name, ttl, asked_at, partial(self._post, OutageLog(f"Renewing the lock {name!r}"), f"{path}/renew", renewal), token)
-            try:
-                if lock._confirm() or monotonic() >= end:
-                    with lock:
-                        yield lock
-                    return
-                log.warning("The lock %r expired before its grant arrived. The wait continues.", name)
-            finally:
-                if os.getpid() == pid:  # A forked child also leaves the block, but the lock belongs to its parent.
-                    self._give_back(f"{path}/release", api.ReleaseLockRequest(owner=owner, fencingToken=token))
-
-    @scope
     def leader(self, election: str, *, ttl: float = TTL, value: object = None, primitive: Literal["election", "lock"] = "election") -> Iterator[Grant]:
         """Waits to be elected, and leads for a `with` block. Raises LeaseLostError when the term ended before the block.
 
@@ -155,24 +121,10 @@ class Quorate(Documents, Blobs):
         """Handles one message after the other until `stop` is set: acked when the handler returns, given back when it raises."""
         if is_deferred_function(handle):
             raise TypeError(NOT_ASYNC)
-        path, stop, key, pid = f"queues/{segment(queue)}", stop or Event(), None, os.getpid()
+        path, stop, pid = f"queues/{segment(queue)}", stop or Event(), os.getpid()
         body = api.DequeueRequest(max=1, visibilityMs=ms(visibility), consumer=identity())
         report = OutageLog(f"Consuming {queue!r}")
-        while not stop.is_set():
-            if key is None:  # Otherwise the answer to it is still owed.
-                key, asked_at = str(uuid4()), monotonic()
-            try:
-                answer: api.DequeueResponse = self._wait(report, f"{path}/dequeue", body, POLL, key=key, retry=0)
-                key = None
-            except QuorateError as error:
-                if error.code == "stale_receipt":  # That answer was lost, and its message has gone to somebody else since.
-                    key = None
-                    continue
-                if not error.transient:
-                    raise
-                report(error)
-                stop.wait(OUTAGE_PAUSE)
-                continue
+        for answer, asked_at in self._poll(report, f"{path}/dequeue", body, stop, lambda error: error.transient):
             for message in answer["messages"]:
                 receipts = [message["receipt"]]
                 uncounted = api.NackRequest(receipts=receipts, uncounted=True)
@@ -212,26 +164,9 @@ class Quorate(Documents, Blobs):
             if event.snapshot or event.changes:
                 yield event
 
-    def _wait(self, report: OutageLog, path: str, body: Mapping[str, object], wait: float, *, key: str | None = None, retry: float | None = None) -> Any:
-        wait = min(max(0, wait), LONGEST_WAIT)
-        return self._post(report, path, dict(body, waitMs=ms(wait)), headers={"Idempotency-Key": key} if key else None, timeout=self._timeout + wait, once=False, retry=retry)
-
-    def _give_back(self, path: str, body: object) -> None:
-        with suppress(QuorateError):  # What cannot be given back ends by itself.
-            self.request("POST", path, body, once=False, timeout=GIVE_BACK, retry=GIVE_BACK)
-
 
 def resume_headers(position: str | None) -> dict[str, str]:
     """The cluster has a header of its own, which earlier gateways ignore."""
     if position is None:
         return {}
     return dict(zip(("Last-Event-ID", "Last-Event-Cluster"), position.split("@", 1)))
-
-
-def identity() -> str:
-    """Another for each call: owners are reentrant, and two threads of a process must keep each other out."""
-    return f"{socket.gethostname()}:{os.getpid()}:{os.urandom(6).hex()}"
-
-
-def ms(seconds: float) -> int:
-    return math.ceil(seconds * 1000)

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from http.client import HTTPException, HTTPResponse
 from typing import Any, TypeVar, cast
 from urllib.error import HTTPError
-from urllib.parse import quote, urlencode, urljoin
+from urllib.parse import parse_qsl, quote, urlencode, urljoin
 from urllib.request import Request
 from uuid import uuid4
 
@@ -81,6 +81,7 @@ class Connection:
         """Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key; with `once=False`, none."""
         if isinstance(body, bytes | bytearray | memoryview) or hasattr(body, "read"):
             raise TypeError("request sends only JSON. Use upload_blob for binary content.")
+        timeout = timeout or self._timeout + wait_of(path, body)
         return self._send(method, path, encode_body(body), result_of, headers=headers, timeout=timeout, retry=retry, once=once)
 
     def _post(
@@ -90,17 +91,31 @@ class Connection:
         """A request of a background loop. It logs its retries, and leaves a gateway whose response is not JSON, such as a proxy's maintenance page."""
         return self._send("POST", path, encode_body(body), strict_result_of, headers=headers, timeout=timeout, retry=retry, once=once, report=report)
 
+    def _get(self, report: OutageLog, path: str, *, timeout: float, retry: float) -> Any:
+        """As `_post`, for a read."""
+        return self._send("GET", path, None, strict_result_of, timeout=timeout, retry=retry, report=report)
+
     def _send(
         self, method: str, path: str, data: bytes | None, read: Callable[[HTTPResponse], Result], *,
         headers: Mapping[str, str] | None = None, timeout: float | None = None, retry: float | None = None, once: bool = True,
         report: Callable[[QuorateError], object] | None = None,
     ) -> Result:
         key = {"Idempotency-Key": str(uuid4())} if once and method != "GET" else {}
+
+        def attempt() -> Result:
+            with self._open(method, path, data, {**key, **(headers or {})}, timeout or self._timeout) as response:
+                return read(response)
+
+        return self._repeat(attempt, retry, report)
+
+    def _repeat(
+        self, attempt: Callable[[], Result], retry: float | None = None,
+        report: Callable[[QuorateError], object] | None = None,
+    ) -> Result:
         end, pauses, untried = math.inf, back_off(), len(self._urls)
         while True:
             try:
-                with self._open(method, path, data, {**key, **(headers or {})}, timeout or self._timeout) as response:
-                    return read(response)
+                return attempt()
             except QuorateError as error:
                 now = time.monotonic()
                 end = min(end, now + (self._retry if retry is None else retry))
@@ -171,6 +186,14 @@ class Connection:
 
 def encode_body(body: object) -> bytes | None:
     return None if body is None else json.dumps(body, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode()
+
+
+def wait_of(path: str, body: object) -> float:
+    """The seconds for which a request asks the gateway to wait, in its body or its query."""
+    asked = dict(parse_qsl(path.partition("?")[2])).get("waitMs", "")
+    if isinstance(body, Mapping) and "waitMs" in body:
+        asked = str(body["waitMs"])
+    return int(asked) / 1000 if asked.isascii() and asked.isdigit() else 0
 
 
 def result_of(response: HTTPResponse) -> Any:

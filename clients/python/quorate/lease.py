@@ -1,13 +1,18 @@
 import math
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from mmap import mmap
 from threading import Event, Thread
 from time import monotonic, sleep
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from .connection import log, segment
+from .deferred import scope
+from .loops import TTL
+
+if TYPE_CHECKING:
+    from .locks import LockNames, Owner
 
 TRUSTED = 0.9  # The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ.
 RENEWED_AFTER = 1 / 3
@@ -121,8 +126,46 @@ class Grant(Lease):
     @property
     def fence(self) -> dict[str, str]:
         """Headers for writes that may happen only while the lock is held, or the term lasts."""
-        return {"X-Fencing": f"{segment(self.name)}:{self.fencing_token}"}
+        return fence_headers(self.name, self.fencing_token)
 
 
-class Lock(Grant):
+class Nesting:
+    """Acquires further locks with the owner of a held lock, so that the cluster can detect a deadlock."""
+
+    _nested: "Owner"
+
+    @property
+    def owner(self) -> str:
+        return self._nested.name
+
+    @scope
+    def lock(
+        self, name: str, *, ttl: float = TTL, wait: float = math.inf, shared: bool = False,
+        permits: int | None = None, take: int | None = None,
+    ) -> Iterator["Lock"]:
+        """As `Quorate.lock`. A lock that this owner already holds is reentered."""
+        yield from self._nested.hold_one(name, ttl, wait, shared, permits, take)
+
+    @scope
+    def lock_all(self, locks: "LockNames", *, ttl: float = TTL, wait: float = math.inf) -> Iterator["LockSet"]:
+        """As `Quorate.lock_all`. A lock that this owner already holds is reentered."""
+        yield from self._nested.hold_all(locks, ttl, wait)
+
+
+class Lock(Grant, Nesting):
     """The lease on a lock."""
+
+
+@dataclass(eq=False, repr=False)
+class LockSet(Lease, Nesting):
+    """The lease on several locks. It is lost if one of them is."""
+
+    fencing_tokens: dict[str, int]
+
+    def fence_of(self, name: str) -> dict[str, str]:
+        """Headers for writes that may happen only while this lock of the set is held."""
+        return fence_headers(name, self.fencing_tokens[name])
+
+
+def fence_headers(name: str, token: int) -> dict[str, str]:
+    return {"X-Fencing": f"{segment(name)}:{token}"}

@@ -44,6 +44,12 @@ export interface AcquireLockResponse {
   permits: number | null;
 }
 
+export interface AcquireLocksResponse {
+  owner: string;
+  /** The acquired locks, ordered by name. Renew and release them individually, or together with `HeldLocksRequest`. */
+  locks: Array<AcquireLockResponse>;
+}
+
 export interface AcquireSystemLockRequest {
   /** Identifies the holder. */
   owner: string;
@@ -419,6 +425,22 @@ export interface ExtendRequest {
   visibilityMs?: number | null;
 }
 
+export interface HeldLockResult {
+  name: string;
+  /** False when the lock is no longer held with this token. */
+  ok: boolean;
+  /** After a renewal: when the lease expires. Null if the lock is bound to a session. */
+  expiresAt: string | null;
+  /** After a release: the number of reentrant acquisitions yet to be released. */
+  remaining: number | null;
+}
+
+export interface HeldLocksResponse {
+  owner: string;
+  /** The result for each lock, in request order. */
+  locks: Array<HeldLockResult>;
+}
+
 export interface KeyView {
   /** The item's region, in a list across all regions; otherwise absent. */
   region?: string | null;
@@ -549,6 +571,16 @@ export interface LiveMessage {
   payload: unknown;
   /** Identifies the cluster that the version belongs to. Send it with the version to resume. Omitted for topics whose versions belong to the gateway. */
   cluster?: number | null;
+}
+
+export interface LockRequestPart {
+  /** The lock's name. */
+  name: string;
+  mode?: "exclusive" | "shared" | "semaphore" | null;
+  /** As in `AcquireLockRequest`. */
+  permits?: number | null;
+  /** As in `AcquireLockRequest`. */
+  take?: number | null;
 }
 
 export interface NackRequest {
@@ -748,27 +780,11 @@ export interface QueueConfiguration {
   dedupWindowMs?: number | null;
 }
 
-export interface ReleaseLockRequest {
-  /** The owner that holds the lock. */
-  owner: string;
-  /** The fencing token returned when the lock was acquired. */
-  fencingToken: number;
-}
-
 export interface ReleaseSystemLockRequest {
   /** The holder. */
   owner: string;
   /** The token of the acquisition. */
   fencingToken: number;
-}
-
-export interface RenewLockRequest {
-  /** The owner that holds the lock. */
-  owner: string;
-  /** The fencing token returned when the lock was acquired. */
-  fencingToken: number;
-  /** The new time to live in milliseconds, counted from now. Null: the duration originally requested. */
-  ttlMs?: number | null;
 }
 
 export interface RenewSystemLockRequest {
@@ -778,6 +794,13 @@ export interface RenewSystemLockRequest {
   fencingToken: number;
   /** Milliseconds from now until the lock expires: 1 to 86,400,000. Default 30,000. */
   ttlMs?: number | null;
+}
+
+export interface RenewTaskRequest {
+  /** The fencing token of the leased task. */
+  fencingToken: number;
+  /** The new lease in milliseconds from now, capped at the attempt's time limit: 100 to 86,400,000. Default 30,000. */
+  leaseMs?: number | null;
 }
 
 export interface RenewTermRequest {
@@ -813,6 +836,84 @@ export interface ResolveConflictResponse {
   rev: string | null;
 }
 
+export interface RunResponse {
+  workflow: string;
+  id: string;
+  status: "running" | "compensating" | "completed" | "failed" | "cancelled" | "stuck";
+  /** False if the request repeated an earlier one and changed nothing. */
+  changed: boolean;
+}
+
+export interface StepDefinition {
+  /** The step's name, unique within the workflow. */
+  name: string;
+  /** The steps that must complete before this step starts. Default: none; the step starts with the run. */
+  after?: Array<string> | null;
+  kind?: "task" | "timer" | "signal" | "approval" | "proposal" | null;
+  /** For a task: the task queue that workers lease it from. Default: the workflow's name. */
+  queue?: string | null;
+  /** For a task: the task queue of the compensation that undoes it if the run fails or is cancelled. Default: no compensation. */
+  compensation?: string | null;
+  /** For a task: the maximum number of attempts, counted separately for its compensation. 1 to 30; default 3. */
+  maxAttempts?: number | null;
+  /** For a task: milliseconds before the first retry, 0 to 86,400,000. The delay doubles with each retry, up to 64 times this value. Default 1,000. */
+  backoffMs?: number | null;
+  /** For a timer (required): the delay in milliseconds, from 0 to 366 days. */
+  delayMs?: number | null;
+  /** The time limit in milliseconds for each task attempt, or for a signal or approval: 100 ms to 366 days. Default: none, or 7 days for an approval. */
+  timeoutMs?: number | null;
+  /** For an approval (required): 1 to 100 accounts that may vote. */
+  voters?: Array<string> | null;
+  /** For an approval: the number of approvals required. Default: a majority of the voters. */
+  quorum?: number | null;
+}
+
+export interface StepTransitionView {
+  at: string;
+  status: "pending" | "ready" | "running" | "retrying" | "waiting" | "completed" | "failed" | "cancelled" | "compensated";
+  compensates: boolean;
+  /** The worker that leased the task, or the error. */
+  detail: string | null;
+  /** The fencing token issued to the worker. */
+  fencingToken: number | null;
+}
+
+export interface StepView {
+  definition: StepDefinition;
+  status: "pending" | "ready" | "running" | "retrying" | "waiting" | "completed" | "failed" | "cancelled" | "compensated";
+  /** Whether `status` and `attempts` refer to the step's compensation. */
+  compensates: boolean;
+  attempts: number;
+  /** Any JSON value. */
+  output: unknown;
+  /** When the step's lease, retry delay, timer or timeout expires. */
+  dueAt: string | null;
+  /** The change proposal that the step waits or waited for. */
+  proposal: number | null;
+  /** The last 200 transitions, oldest first. */
+  history: Array<StepTransitionView>;
+}
+
+export interface RunView {
+  workflow: string;
+  id: string;
+  /** The version of the definition that the run started with and continues to use. */
+  version: number;
+  status: "running" | "compensating" | "completed" | "failed" | "cancelled" | "stuck";
+  /** Increases with each change to the run. */
+  revision: number;
+  /** Any JSON value. */
+  input: unknown;
+  startedAt: string;
+  /** When the run ended; null while it is active or waiting. */
+  endedAt: string | null;
+  /** Why it failed, or the reason given for cancelling it. */
+  error: string | null;
+  /** Whether the run can be resumed: it is stuck, or it failed and no step was compensated. */
+  canResume: boolean;
+  steps: Array<StepView>;
+}
+
 export interface SetSystemValueRequest {
   /** A string is stored as text, and any other value as JSON. It must not be null. */
   value: unknown;
@@ -821,6 +922,15 @@ export interface SetSystemValueRequest {
   ttlMs?: number | null;
   /** Keeps the key's current expiry. It cannot be combined with `ttlMs`. */
   keepTtl?: boolean | null;
+}
+
+export interface StartRunRequest {
+  /** The run id, which must not begin with `~`. Repeating an id with the same input starts no new run. Default: a generated id that begins with `~`. */
+  id?: string | null;
+  /** The input passed to every task. At most 65,536 bytes. */
+  input?: unknown;
+  /** The proposal id for each step that waits for a change proposal. */
+  proposals?: Record<string, number> | null;
 }
 
 export interface SwapSystemValueRequest {
@@ -914,4 +1024,42 @@ export interface TailMessage {
   progress: TailProgress;
   /** The position with the identity of its topic. Send it as `position` to resume: the tail then reports a topic that was created again. Absent for a Redis stream, and for brokers from before Kafka 0.10.1. */
   cursor?: string | null;
+}
+
+export interface TakeTaskRequest {
+  /** The worker's name, which is recorded in the step's history. */
+  worker: string;
+  /** Milliseconds until the worker's lease expires unless renewed: 100 to 86,400,000. Default 30,000. */
+  leaseMs?: number | null;
+  /** Milliseconds to wait for a task: 0 (default) to 600,000. */
+  waitMs?: number | null;
+}
+
+export interface WorkflowTask {
+  queue: string;
+  workflow: string;
+  run: string;
+  step: string;
+  /** Whether the task must undo the step. If the step's own output is missing, it is unknown whether the step took effect. */
+  compensates: boolean;
+  /** The attempt number, starting at 1. */
+  attempt: number;
+  /** A key that is the same in every attempt of the step. The compensation uses the same key with the suffix `-undo`. */
+  idempotencyKey: string;
+  /** A token greater than that of every earlier task. Send it in every request about this task. */
+  fencingToken: number;
+  expiresAt: string;
+  /** The run's input. */
+  input: unknown;
+  /** The outputs of the step's direct predecessors, by step name. A compensation also receives the step's own output. */
+  outputs: Record<string, unknown>;
+  /** The attempt's time limit in milliseconds from when it was leased. The lease cannot be renewed beyond it. Null: no limit. */
+  timeoutMs: number | null;
+  /** The version of the workflow's definition that the run uses. */
+  version?: number | null;
+}
+
+export interface TakeTaskResponse {
+  /** The leased task. Null if the wait timed out or the worker must confirm that it is alive, as after a leader change; repeat the request. */
+  task: WorkflowTask | null;
 }

@@ -1,10 +1,12 @@
-// Both directions transfer parts, so that a failed gateway costs only one part, and both verify the SHA-256 of the whole.
+// Both directions continue at another gateway after a failure, and verify the SHA-256 of the whole.
 import { newChecksum } from "#platform";
 import type * as api from "./api.js";
 import { hasCode, QuorateError, resultOf, type RequestOptions } from "./connection.js";
 import { Documents } from "./documents.js";
-import { concat, PART_BYTES, partsOf, type BlobContent, type Part } from "./parts.js";
+import { concat, partsOf, type BlobContent, type Part } from "./parts.js";
 import { segment, withQuery } from "./paths.js";
+import { blobError, readRanges, type Range } from "./ranges.js";
+import type { Deadline } from "./signals.js";
 
 export type { BlobContent } from "./parts.js";
 
@@ -26,11 +28,6 @@ export interface DownloadedBlob {
   content: Uint8Array;
   sha256: string;
   contentType: string;
-}
-
-/** A range of a download, with the checksum, type and size of the whole blob. */
-interface Range extends DownloadedBlob {
-  size: number;
 }
 
 export class Blobs extends Documents {
@@ -109,32 +106,54 @@ export class Blobs extends Documents {
       });
     } catch (error) {
       // An attempt whose response was lost has delivered some of the part, or all of it.
-      const delivered = hasCode(error, "upload_mismatch") ? Number((error as QuorateError).problem!.received) - part.offset : 0;
+      let delivered = hasCode(error, "upload_mismatch") ? Number((error as QuorateError).problem!.received) - part.offset : 0;
+      // An upload of unknown size counts its last chunk as a whole one.
+      if (part.isLast) delivered = Math.min(delivered, part.bytes.length);
       if (!(delivered > 0 && delivered <= part.bytes.length)) throw error;
       if (delivered === part.bytes.length && !part.isLast) return undefined;
       return this.#putPart(id, { ...part, offset: part.offset + delivered, bytes: part.bytes.subarray(delivered) }, options, failures);
     }
   }
 
+  /** One response carries the whole blob, so the download survives its deletion. Only a failure needs another. */
   async *#download(id: string, options: BlobConditions): AsyncGenerator<Range> {
     const whole = newChecksum();
     for (let offset = 0; ; ) {
-      const range = await this.#getRange(id, offset, options);
-      whole.update(range.content);
-      offset += range.content.length;
-      const isLast = offset >= range.size || range.content.length === 0;
-      if (isLast && whole.hex() !== range.sha256) throw blobError("wrong_checksum", `The blob '${id}' did not arrive with its SHA-256 ${range.sha256}.`);
-      yield range;
-      if (isLast) return;
-      options = { ...options, ifMatch: range.sha256, ifNoneMatch: undefined };
+      const { first, rest } = await this.#resume(id, offset, options);
+      try {
+        for (let range: Range | void = first; range; range = await nextOf(rest, options.signal)) {
+          whole.update(range.content);
+          offset += range.content.length;
+          const isLast = offset >= range.size;
+          if (isLast && whole.hex() !== range.sha256) {
+            throw blobError("wrong_checksum", `The blob '${id}' did not arrive with its SHA-256 ${range.sha256}.`);
+          }
+          yield range;
+          if (isLast) return;
+        }
+      } finally {
+        await rest.return();
+      }
+      options = { ...options, ifMatch: first.sha256, ifNoneMatch: undefined };
     }
   }
 
-  async #getRange(id: string, offset: number, options: BlobConditions): Promise<Range> {
-    const exchange = { ...this.#limited(options, PART_BYTES), headers: headersOf(options), read: readRange };
+  /** Returns the first part from an offset, and the generator of the others. */
+  async #resume(id: string, offset: number, options: BlobConditions): Promise<{ first: Range; rest: Ranges }> {
+    const read = async (response: Response, attempt: Deadline) => {
+      const rest = readRanges(response, offset, attempt, options.timeoutMs ?? this.timeoutMs);
+      return { first: (await rest.next()).value!, rest };
+    };
+    const headers = headersOf(options);
+    const exchange = { ...options, headers, read, staysOpen: true };
     try {
-      return await this.exchange("GET", blobPath(id), { ...exchange, headers: { ...exchange.headers, Range: `bytes=${offset}-${offset + PART_BYTES - 1}` } });
+      return await this.exchange("GET", blobPath(id), { ...exchange, headers: { ...headers, Range: `bytes=${offset}-` } });
     } catch (error) {
+      if (offset > 0 && hasCode(error, "blob_changed", "blob_not_found")) {
+        const { status, problem } = error as QuorateError;
+        const message = `The download of '${id}' was interrupted, and the blob has been replaced or deleted since.`;
+        throw new QuorateError(message, status, problem);
+      }
       if ((error as QuorateError).status !== 416 || offset > 0) throw error;
       return this.exchange("GET", blobPath(id), exchange); // An empty blob has no range.
     }
@@ -145,9 +164,18 @@ export class Blobs extends Documents {
   }
 }
 
-const blobPath = (id: string) => `blobs/${segment(id)}`;
+type Ranges = AsyncGenerator<Range, void>;
 
-const blobError = (code: QuorateError["code"], message: string) => new QuorateError(message, 200, undefined, 0, undefined, code);
+/** Returns nothing if the connection has failed. */
+async function nextOf(ranges: Ranges, signal: AbortSignal | undefined): Promise<Range | void> {
+  try {
+    return (await ranges.next()).value;
+  } catch {
+    signal?.throwIfAborted();
+  }
+}
+
+const blobPath = (id: string) => `blobs/${segment(id)}`;
 
 const entityTag = (sha256: string) => (sha256 === "*" ? sha256 : `"${sha256.replaceAll('"', "")}"`);
 
@@ -165,16 +193,4 @@ function describe({ offset, bytes, isLast }: Part): Record<string, string> {
   const end = offset + bytes.length;
   const range = bytes.length === 0 ? "*" : `${offset}-${end - 1}`;
   return { "Content-Range": `bytes ${range}/${isLast ? end : "*"}` };
-}
-
-async function readRange(response: Response): Promise<Range> {
-  const encoding = response.headers.get("Content-Encoding");
-  if (encoding) throw blobError("encoded_blob", `The blob has the Content-Encoding ${encoding}. fetch would decode it, so its checksum cannot be verified.`);
-  const content = new Uint8Array(await response.arrayBuffer());
-  return {
-    content,
-    sha256: (response.headers.get("ETag") ?? "").replace(/^W\/|"/g, ""),
-    contentType: response.headers.get("Content-Type") ?? "",
-    size: Number(response.headers.get("Content-Range")?.split("/")[1] ?? content.length),
-  };
 }

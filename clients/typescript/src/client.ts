@@ -1,46 +1,16 @@
-import { processName, randomUUID } from "#platform";
 import type * as api from "./api.js";
-import { Blobs } from "./blobs.js";
-import { hasCode, isTransient, positionOf, type LoopOptions, type RequestOptions } from "./connection.js";
+import { isTransient, positionOf, type LoopOptions, type RequestOptions } from "./connection.js";
 import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
 import { hold, holdIfGranted } from "./lease.js";
+import type { Grant, LeaseOptions } from "./locks.js";
+import { fenceOf, identity, isCausedBy, TTL_MS } from "./loops.js";
 import { segment } from "./paths.js";
-import { reporter, type ErrorHandler } from "./reporting.js";
-import { pause } from "./signals.js";
-
-const TTL_MS = 30_000;
-/** Proxies often cut a request after a minute. */
-const LONGEST_WAIT_MS = 50_000;
-const OUTAGE_PAUSE_MS = 1_000;
-const GIVE_BACK_MS = 2_000;
-
-export interface Grant {
-  fencingToken: number;
-  /** Aborted before somebody else can be given the same, unless an operator takes it away; and with the caller's own signal. */
-  signal: AbortSignal;
-}
-
-export interface LockGrant extends Grant {
-  /** Headers for writes that may happen only while the lock is held. */
-  fence: Record<string, string>;
-}
+import { reporter } from "./reporting.js";
+import { Workflows } from "./workflows.js";
 
 export interface Term extends Grant {
   /** Headers for writes that may happen only while the term lasts. */
   fence: Record<string, string>;
-}
-
-export interface LeaseOptions {
-  /** How long it outlasts a holder that has died. Default 30,000. */
-  ttlMs?: number;
-  /** Receives outages, and the loss of the lease. Default: the client's `onError`. */
-  onError?: (error: unknown) => void;
-  signal?: AbortSignal;
-}
-
-export interface LockOptions extends LeaseOptions, Pick<api.AcquireLockRequest, "mode" | "permits" | "take"> {
-  /** After this long the error is `lock_held`; 0 only tries. Default: no limit. A wait outlasts outages. */
-  waitMs?: number;
 }
 
 export interface LeaderOptions extends LeaseOptions, Pick<api.CampaignRequest, "value"> {
@@ -65,7 +35,7 @@ export interface WatchEvent extends api.KvWatchPayload, Pick<api.LiveMessage, "v
   snapshot: boolean;
 }
 
-export class Quorate extends Blobs {
+export class Quorate extends Workflows {
   /** Undefined when there is no such key. */
   async get(key: string, options?: RequestOptions): Promise<api.KeyView | undefined> {
     return this.find(`kv/${segment(key)}`, "key_not_found", options);
@@ -117,31 +87,6 @@ export class Quorate extends Blobs {
     return this.request("POST", `queues/${segment(queue)}/messages`, { messages } satisfies api.EnqueueRequest, options);
   }
 
-  /** Does the work under a lock. Throws `LeaseLostError` when that was not held to the end. */
-  async lock<T>(name: string, work: (lock: LockGrant) => T | Promise<T>, { ttlMs = TTL_MS, waitMs = Infinity, signal, mode, permits, take, onError = this.onError }: LockOptions = {}): Promise<T> {
-    rejectGeneratorFunction(work);
-    const report = reporter(`The lock '${name}'`, onError);
-    const [path, owner, end] = [`locks/${segment(name)}`, identity(), performance.now() + waitMs];
-    // The first attempt does not wait, and so passes over a gateway that is frozen.
-    for (let isFirst = true; ; isFirst = false) {
-      const askedAt = performance.now();
-      const grant = await this.#wait<api.AcquireLockRequest, api.AcquireLockResponse>(report, `${path}/acquire`, { owner, ttlMs, mode, permits, take }, isFirst ? 0 : end - askedAt, { signal, retryMs: Math.max(this.retryMs, end - askedAt) }).catch(error => {
-        // Stale: granted to an attempt whose answer was lost, and over since.
-        if (!hasCode(error, "stale_token") && !(hasCode(error, "lock_held") && performance.now() < end)) throw error;
-      });
-      if (!grant) continue;
-
-      const { fencingToken } = grant;
-      const held: api.RenewLockRequest & api.ReleaseLockRequest = { owner, fencingToken };
-      const fence = fenceOf(name, fencingToken);
-      const renew = (options: RequestOptions) => this.post(report, `${path}/renew`, held, options);
-      const lease = { what: `The lock '${name}'`, ttlMs, askedAt, renew, onLost: report };
-      const done = await holdIfGranted(lease, signal, signal => work({ fencingToken, fence, signal }), end)
-        .finally(() => this.#giveBack(`${path}/release`, held));
-      if (done) return done.result;
-    }
-  }
-
   /** Waits to be elected, does the work and resigns. Throws `LeaseLostError` when the term ended before the work. */
   async leader<T>(election: string, work: (term: Term) => T | Promise<T>, options: LeaderOptions = {}): Promise<T> {
     rejectGeneratorFunction(work);
@@ -157,7 +102,7 @@ export class Quorate extends Blobs {
       for (;;) {
         // Standing again in time keeps the place.
         const askedAt = performance.now();
-        const { fencingToken } = await this.#wait<api.CampaignRequest, api.CampaignResponse>(report, `${path}/campaign`, { candidate, value, ttlMs }, ttlMs / 3, { signal, idempotencyKey: null, retryMs: Infinity });
+        const { fencingToken } = await this.longPoll<api.CampaignResponse>(report, `${path}/campaign`, { candidate, value, ttlMs } satisfies api.CampaignRequest, ttlMs / 3, { signal, idempotencyKey: null, retryMs: Infinity });
         if (fencingToken === null) continue;
 
         const renew = (options: RequestOptions) => this.post(report, `${path}/renew`, { candidate, fencingToken } satisfies api.RenewTermRequest, options);
@@ -167,7 +112,7 @@ export class Quorate extends Blobs {
         if (done) return done.result;
       }
     } finally {
-      await this.#giveBack(`${path}/resign`, { candidate } satisfies api.ResignRequest);
+      await this.returnLease(`${path}/resign`, { candidate } satisfies api.ResignRequest, null);
     }
   }
 
@@ -178,16 +123,10 @@ export class Quorate extends Blobs {
     const report = reporter(`Consuming '${queue}'`, onError);
     const interruption = finishOnStop ? undefined : signal;
     const [path, consumer] = [`queues/${segment(queue)}`, identity()];
-    while (!signal?.aborted) {
-      const askedAt = performance.now();
-      const answer = await this.#wait<api.DequeueRequest, api.DequeueResponse>(report, `${path}/dequeue`, { max: 1, visibilityMs, consumer }, Infinity, { signal }).catch(async error => {
-        // Stale: delivered to an attempt whose answer was lost, and gone to somebody else since.
-        if (signal?.aborted || hasCode(error, "stale_receipt")) return;
-        if (!isTransient(error)) throw error;
-        report(error);
-        await pause(OUTAGE_PAUSE_MS, signal);
-      });
-      for (const message of answer?.messages ?? []) {
+    const request: api.DequeueRequest = { max: 1, visibilityMs, consumer };
+    const polling = { report, signal, isOutage: isTransient, graceMs: 0 };
+    for await (const { answer, askedAt } of this.pollForWork<api.DequeueResponse>(`${path}/dequeue`, request, polling)) {
+      for (const message of answer.messages) {
         const receipts = [message.receipt];
         const renew = (options: RequestOptions) => this.post(report, `${path}/extend`, { receipts, visibilityMs } satisfies api.ExtendRequest, options);
         let hasNotRun = false;
@@ -199,7 +138,7 @@ export class Quorate extends Blobs {
           await this.post(report, `${path}/ack`, { receipts } satisfies api.AckRequest, {});
         } catch (error) {
           const nack: api.NackRequest = interruption?.aborted || hasNotRun ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs };
-          await this.#giveBack(`${path}/nack`, nack);
+          await this.returnLease(`${path}/nack`, nack, null);
           if (hasNotRun) throw error;
           if (!isCausedBy(interruption, error)) report(error);
         }
@@ -214,23 +153,4 @@ export class Quorate extends Blobs {
       if (event.snapshot || event.changes.length > 0) yield event;
     }
   }
-
-  #wait<Request, Answer>(report: ErrorHandler, path: string, body: Request, ms: number, options: RequestOptions): Promise<Answer> {
-    const waitMs = Math.ceil(Math.min(Math.max(0, ms), LONGEST_WAIT_MS));
-    return this.post(report, path, { ...body, waitMs }, { ...options, timeoutMs: this.timeoutMs + waitMs });
-  }
-
-  /** What cannot be given back ends by itself. */
-  async #giveBack(path: string, body: unknown) {
-    await this.request("POST", path, body, { idempotencyKey: null, timeoutMs: GIVE_BACK_MS, retryMs: GIVE_BACK_MS }).catch(() => {});
-  }
 }
-
-/** Another for each call: owners are reentrant, and two tasks of a process must keep each other out. */
-const identity = () => `${processName()}:${randomUUID().slice(0, 13)}`;
-
-const fenceOf = (name: string, token: number) => ({ "X-Fencing": `${segment(name)}:${token}` });
-
-/** Whether an error only reports that the signal was aborted. */
-const isCausedBy = (signal: AbortSignal | undefined, error: unknown) =>
-  signal?.aborted && (error === signal.reason || (error as Error | undefined)?.name === "AbortError");

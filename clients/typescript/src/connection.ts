@@ -45,7 +45,9 @@ export interface LoopOptions extends Pick<Options, "onError"> {
 export interface Exchange<T> extends RequestOptions {
   body?: string | Uint8Array;
   /** Reads a successful response within the attempt. Any error but a `QuorateError` counts as a failure of the gateway. */
-  read(response: Response): Promise<T>;
+  read(response: Response, attempt: Deadline): Promise<T>;
+  /** Whether a successful attempt stays open after `read`. The caller must then abort it. */
+  staysOpen?: boolean;
   /** Receives the errors after which the request is retried. */
   report?: ErrorHandler;
 }
@@ -110,20 +112,27 @@ export class Connection {
     if (isBinary(body)) throw new TypeError("request sends only JSON. Use uploadBlob for binary content.");
     const alwaysBigInt = checkOperands(path, body) || this.#alwaysBigInt;
     const read = (response: Response) => resultOf(response, alwaysBigInt).catch(error => Promise.reject(notJson(response, error) ?? error));
-    return (await this.#send(method, path, { ...options, body: stringify(body), read }, alwaysBigInt)) as T;
+    const timeoutMs = options.timeoutMs ?? this.timeoutMs + waitOf(path, body);
+    return (await this.#send(method, path, { ...options, timeoutMs, body: stringify(body), read }, alwaysBigInt)) as T;
   }
 
   /** A request of a background loop. It reports its retries, and leaves a gateway whose response is not JSON, such as a proxy's maintenance page. */
-  protected async post<T>(report: ErrorHandler, path: string, body: unknown, options: RequestOptions): Promise<T> {
+  protected async sendInLoop<T>(
+    report: ErrorHandler, method: string, path: string, body: unknown, options: RequestOptions,
+  ): Promise<T> {
     const read = (response: Response) => resultOf(response, this.#alwaysBigInt);
-    return (await this.exchange("POST", path, { ...options, body: stringify(body), read, report })) as T;
+    return (await this.exchange(method, path, { ...options, body: stringify(body), read, report })) as T;
+  }
+
+  protected post<T>(report: ErrorHandler, path: string, body: unknown, options: RequestOptions): Promise<T> {
+    return this.sendInLoop(report, "POST", path, body, options);
   }
 
   protected exchange<T>(method: string, path: string, exchange: Exchange<T>): Promise<T> {
     return this.#send(method, path, exchange, this.#alwaysBigInt);
   }
 
-  async #send<T>(method: string, path: string, { body, read, report, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
+  async #send<T>(method: string, path: string, { body, read, report, staysOpen, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
     const request = { method, body, headers: this.#headers(options.headers) };
     if (typeof body === "string") request.headers.set("Content-Type", "application/json");
@@ -134,8 +143,11 @@ export class Connection {
       const attempt = new Deadline(signal).in(timeoutMs);
       try {
         const response = await send(url, path, { ...request, signal: attempt.signal }, alwaysBigInt);
-        return await read(response);
+        const result = await read(response, attempt);
+        if (!staysOpen) attempt.abort();
+        return result;
       } catch (caught) {
+        attempt.abort();
         signal?.throwIfAborted();
         const error = this.#leave(url, caught);
         const left = (end ??= performance.now() + retryMs) - performance.now();
@@ -143,8 +155,6 @@ export class Connection {
         report?.(error);
         // Retry-After speaks for one gateway: the others are asked first.
         await pause(Math.min(left, Math.max(backOff(failures), failures + 1 < this.#urls.length ? 0 : error.retryAfterMs)), signal);
-      } finally {
-        attempt.abort();
       }
     }
   }
@@ -204,6 +214,12 @@ export class Connection {
     if (this.#urls[0] === url) this.#urls.push(this.#urls.shift()!);
     return error;
   }
+}
+
+/** The milliseconds for which a request asks the gateway to wait, in its body or its query. */
+function waitOf(path: string, body: unknown): number {
+  const asked = (body as { waitMs?: unknown } | undefined)?.waitMs ?? /[?&]waitMs=(\d+)/.exec(path)?.[1];
+  return Math.max(0, Number(asked)) || 0;
 }
 
 /** A complete response that is not JSON is no outage: a retry would get the same. */

@@ -4,3 +4,7 @@ export * from "./client.js";
 export { QuorateError, type LoopOptions, type Options, type RequestOptions } from "./connection.js";
 export type { PageOptions } from "./documents.js";
 export { LeaseLostError } from "./lease.js";
+export type {
+  Grant, HeldLock, HeldLocks, LeaseOptions, LockGrant, LockOptions, LockSetOptions, Nesting,
+} from "./locks.js";
+export { PermanentFailureError, type StartRunOptions, type WorkOptions } from "./workflows.js";

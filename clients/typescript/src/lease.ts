@@ -34,7 +34,7 @@ export async function hold<T>({ what, ttlMs, askedAt, renew, onLost }: Lease, st
   };
 
   // After a long wait nobody knows how old the grant is.
-  if (until(RENEWED_AFTER) <= 0) await extend({ signal: stop }).catch(error => Promise.reject(hasCode(error, "stale_token", "stale_receipt") ? lost : error));
+  if (until(RENEWED_AFTER) <= 0) await extend({ signal: stop }).catch(error => Promise.reject(hasCode(error, "stale_token", "stale_receipt", "lease_lost") ? lost : error));
   if (until(TRUSTED) <= 0) throw lost;
 
   const held = new Deadline();

@@ -38,7 +38,7 @@ it("conditions protect a blob that changed", async () => {
   await rejects(client.deleteBlob(id, { ifMatch: first }), { code: "blob_changed" });
 });
 
-it("an upload survives a lost response to each part, and a download fails if the blob changes", async test => {
+it("an upload survives a lost response to each part, and a download survives an overwrite", async test => {
   const id = randomUUID();
   const send = fetch;
   const lost = new Set();
@@ -55,9 +55,30 @@ it("an upload survives a lost response to each part, and a download fails if the
   ok(LARGE.equals(await buffer(client.streamBlob(id))));
 
   const parts = client.streamBlob(id);
+  const { value: first } = await parts.next();
+  await client.uploadBlob(id, ONE);
+  await client.deleteBlob(id);
+  ok(LARGE.equals(Buffer.concat([first, await buffer(parts)])));
+});
+
+it("an interrupted download continues, unless the blob has changed", async test => {
+  const id = randomUUID();
+  await client.uploadBlob(id, LARGE);
+  const send = fetch;
+  const ranges = [];
+  test.mock.method(globalThis, "fetch", async (url, request) => {
+    const response = await send(url, request);
+    if (response.status !== 206) return response;
+    ranges.push(request.headers.get("Range"));
+    return new Response((await response.arrayBuffer()).slice(0, PART_BYTES + 3), response);
+  });
+  ok(LARGE.equals((await client.downloadBlob(id)).content));
+  deepEqual(ranges, [0, 1, 2].map(part => `bytes=${part * PART_BYTES}-`));
+
+  const parts = client.streamBlob(id);
   await parts.next();
   await client.uploadBlob(id, ONE);
-  await rejects(parts.next(), { code: "blob_changed" });
+  await rejects(parts.next(), { code: "blob_changed", message: /interrupted/ });
 });
 
 it("a replaced upload fails", async () => {

@@ -1,0 +1,155 @@
+"""Locks, alone or several at once. Locks that are acquired through a held lock share its owner."""
+
+import math
+import os
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import partial
+from itertools import count
+from time import monotonic
+from typing import Any, TypeVar
+from uuid import uuid4
+
+from . import api
+from .connection import OutageLog, QuorateError, log, segment
+from .deferred import scope
+from .lease import Lease, Lock, LockSet
+from .loops import TTL, Loops, identity, ms
+
+Held = TypeVar("Held", bound=Lease)
+LockNames = Iterable[str | api.LockRequestPart]
+
+
+class Locks(Loops):
+    @scope
+    def lock(
+        self, name: str, *, ttl: float = TTL, wait: float = math.inf, shared: bool = False,
+        permits: int | None = None, take: int | None = None, owner: str | None = None,
+    ) -> Iterator[Lock]:
+        """Holds a lock for a `with` block. Calls with the same `owner` do not exclude each other.
+
+        Raises `lock_held` after `wait`, `deadlock` if waiting would complete a cycle, and LeaseLostError if the lock
+        was not held to the end.
+        """
+        yield from self._owner(owner).hold_one(name, ttl, wait, shared, permits, take)
+
+    @scope
+    def lock_all(
+        self, locks: LockNames, *, ttl: float = TTL, wait: float = math.inf, owner: str | None = None,
+    ) -> Iterator[LockSet]:
+        """Holds up to 64 locks for a `with` block: all or none. It holds none of them while it waits."""
+        yield from self._owner(owner).hold_all(locks, ttl, wait)
+
+    def _owner(self, name: str | None) -> "Owner":
+        if name is None:
+            return Owner(self, identity(), is_shared=False)
+        return Owner(self, name, is_shared=True)
+
+
+@dataclass(frozen=True)
+class Owner:
+    """An owner, with the locks that the enclosing blocks hold and their TTLs."""
+
+    client: Loops
+    name: str
+    is_shared: bool
+    held: Mapping[str, tuple[api.LockRequestPart, float]] = field(default_factory=dict)
+
+    def hold_one(
+        self, name: str, ttl: float, wait: float, shared: bool, permits: int | None, take: int | None,
+    ) -> Iterator[Lock]:
+        path = f"locks/{segment(name)}"
+        mode: Any = "shared" if shared else None
+        part = api.LockRequestPart(name=name, mode=mode, permits=permits, take=take)
+        ttl = self._ttl_for([part], ttl)
+        request = api.AcquireLockRequest(owner=self.name, ttlMs=ms(ttl), mode=mode, permits=permits, take=take)
+
+        def keep(grant: api.AcquireLockResponse, asked_at: float) -> tuple[Lock, object]:
+            held = api.RenewLockRequest(owner=self.name, fencingToken=grant["fencingToken"])
+            renew = partial(self.client._post, OutageLog(f"Renewing the lock {name!r}"), f"{path}/renew", held)
+            lock = Lock(name, ttl, asked_at, renew, grant["fencingToken"])
+            lock._nested = self._holding([part], ttl)
+            return lock, held
+
+        yield from self._hold(f"the lock {name!r}", f"{path}/", request, wait, keep)
+
+    def hold_all(self, locks: LockNames, ttl: float, wait: float) -> Iterator[LockSet]:
+        if isinstance(locks, str):
+            raise TypeError("locks must be a list of names, not one string.")
+        parts = [api.LockRequestPart(name=each) if isinstance(each, str) else each for each in locks]
+        names = ", ".join(part["name"] for part in parts)
+        ttl = self._ttl_for(parts, ttl)
+        request = api.AcquireLocksRequest(owner=self.name, locks=parts, ttlMs=ms(ttl))
+
+        def keep(grant: api.AcquireLocksResponse, asked_at: float) -> tuple[LockSet, object]:
+            tokens = {each["name"]: each["fencingToken"] for each in grant["locks"]}
+            fences = [api.HeldLockPart(name=name, fencingToken=token) for name, token in tokens.items()]
+            held = api.HeldLocksRequest(owner=self.name, locks=fences)
+            renew = partial(self._renew_all, OutageLog(f"Renewing the locks {names!r}"), held)
+            lock_set = LockSet(names, ttl, asked_at, renew, tokens)
+            lock_set._nested = self._holding(parts, ttl)
+            return lock_set, held
+
+        yield from self._hold(f"the locks {names!r}", "locks:", request, wait, keep)
+
+    def _hold(
+        self, what: str, prefix: str, request: Mapping[str, object], wait: float,
+        keep: Callable[[Any, float], tuple[Held, object]],
+    ) -> Iterator[Held]:
+        """`keep` converts a grant to its lease, and to the body that releases it."""
+        end = monotonic() + wait
+        pid = os.getpid()
+        report = OutageLog(f"Waiting for {what}")
+        for attempt in count():
+            asked_at = monotonic()
+            left = end - asked_at
+            try:
+                # The first attempt does not wait, so it passes over a gateway that is frozen.
+                grant = self.client._wait(
+                    report, f"{prefix}acquire", request, left if attempt else 0,
+                    key=str(uuid4()), retry=max(self.client._retry, left))
+            except QuorateError as error:
+                # A stale grant went to an attempt whose response was lost, and has ended since.
+                if error.code == "stale_token" or (error.code == "lock_held" and monotonic() < end):
+                    continue
+                raise
+            lease, release = keep(grant, asked_at)
+            try:
+                if lease._confirm() or monotonic() >= end:
+                    with lease:
+                        yield lease
+                    return
+                log.warning("The lease on %s expired before its grant arrived. The wait continues.", what)
+            finally:
+                if os.getpid() == pid:  # A forked child also leaves the block, but the lock belongs to its parent.
+                    # Without a key, a repeated release could end another block's hold of a reentered lock.
+                    self.client._give_back(f"{prefix}release", release, once=self.is_shared)
+
+    def _renew_all(self, report: OutageLog, held: api.HeldLocksRequest, **options: Any) -> None:
+        response: api.HeldLocksResponse = self.client._post(report, "locks:renew", held, **options)
+        for lock in response["locks"]:
+            if not lock["ok"]:
+                raise QuorateError(f"The lock {lock['name']!r} is no longer held.", 409, code="stale_token")
+
+    def _holding(self, parts: list[api.LockRequestPart], ttl: float) -> "Owner":
+        added = {part["name"]: (part, ttl) for part in parts}
+        return replace(self, is_shared=True, held={**added, **self.held})
+
+    def _ttl_for(self, parts: list[api.LockRequestPart], ttl: float) -> float:
+        """The cluster renews a reentered lock for its first TTL."""
+        for part in parts:
+            if part["name"] not in self.held:
+                continue
+            outer, outer_ttl = self.held[part["name"]]
+            # The cluster would issue a new token, and the outer block could neither renew nor release the lock.
+            if terms_of(outer) not in (EXCLUSIVE, terms_of(part)):
+                raise ValueError(f"The lock {part['name']!r} is already held with another mode or other permits.")
+            ttl = min(ttl, outer_ttl)
+        return ttl
+
+
+EXCLUSIVE = (False, None, 1)
+
+
+def terms_of(part: api.LockRequestPart) -> tuple[bool, int | None, int]:
+    return part.get("mode") == "shared", part.get("permits"), part.get("take") or 1

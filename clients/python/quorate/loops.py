@@ -1,0 +1,69 @@
+"""What locks, elections, consumers and workers share: long polls that outlast outages."""
+
+import math
+import os
+import socket
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
+from threading import Event
+from time import monotonic
+from typing import Any
+from uuid import uuid4
+
+from .connection import Connection, OutageLog, QuorateError
+
+TTL = 30.0
+LONGEST_WAIT = 50.0  # Proxies often cut a request after a minute.
+POLL = 5.0  # How soon an idle consumer or worker notices that it must stop.
+OUTAGE_PAUSE = 1.0
+GIVE_BACK = 2.0
+
+
+class Loops(Connection):
+    def _wait(
+        self, report: OutageLog, path: str, body: Mapping[str, object], wait: float, *,
+        key: str | None = None, retry: float | None = None,
+    ) -> Any:
+        wait = min(max(0, wait), LONGEST_WAIT)
+        headers = {"Idempotency-Key": key} if key else None
+        timeout = self._timeout + wait
+        body = dict(body, waitMs=ms(wait))
+        return self._post(report, path, body, headers=headers, timeout=timeout, once=False, retry=retry)
+
+    def _poll(
+        self, report: OutageLog, path: str, body: Mapping[str, object], stop: Event,
+        is_outage: Callable[[QuorateError], bool],
+    ) -> Iterator[tuple[Any, float]]:
+        """Asks for work until `stop` is set. Yields each response, with the time of its first request."""
+        key = None
+        while not stop.is_set():
+            # A request keeps its key until it has a response, so work that was granted to a lost attempt arrives.
+            if key is None:
+                key = str(uuid4())
+                asked_at = monotonic()
+            try:
+                response = self._wait(report, path, body, POLL, key=key, retry=0)
+            except QuorateError as error:
+                if error.code == "stale_receipt":  # The lost attempt's message has gone to another consumer.
+                    key = None
+                    continue
+                if not is_outage(error):
+                    raise
+                report(error)
+                stop.wait(OUTAGE_PAUSE)
+                continue
+            key = None
+            yield response, asked_at
+
+    def _give_back(self, path: str, body: object, *, once: bool = False) -> None:
+        with suppress(QuorateError):  # A lease that cannot be returned expires.
+            self.request("POST", path, body, once=once, timeout=GIVE_BACK, retry=GIVE_BACK)
+
+
+def identity() -> str:
+    """A new name for each call: owners are reentrant, and two threads of a process must exclude each other."""
+    return f"{socket.gethostname()}:{os.getpid()}:{os.urandom(6).hex()}"
+
+
+def ms(seconds: float) -> int:
+    return math.ceil(seconds * 1000)

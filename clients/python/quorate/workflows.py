@@ -1,0 +1,235 @@
+"""Workflow runs, and the worker that executes their tasks."""
+
+import math
+import os
+from asyncio import CancelledError
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import partial
+from threading import Event
+from time import monotonic, sleep
+from typing import Any, cast
+from uuid import uuid4
+
+from . import api
+from .connection import OutageLog, QuorateError, encode_body, log, segment, with_query
+from .deferred import is_deferred_function, is_deferred_result
+from .lease import Lease, LeaseLostError
+from .loops import LONGEST_WAIT, OUTAGE_PAUSE, TTL, Loops, identity, ms
+
+STOP_POLL = 0.05  # How often a handler that waits for its cancellation looks at `stop`.
+REPORT_AFTER_STOP = 5.0  # How long a stopping worker tries to deliver its last report.
+LONGEST_ERROR = 1000
+NOT_ASYNC = "The handler must not be async or a generator: its tasks would complete before it has run."
+
+
+class PermanentFailureError(Exception):
+    """Raised by a handler that has had no effect, when further attempts are useless."""
+
+
+class TaskCancelledError(Exception):
+    """The worker is stopping, the attempt's time limit has passed, the run has stopped or the lease was lost."""
+
+
+class Cancellation:
+    """Tells a handler when to abandon its task. The worker never interrupts a handler."""
+
+    def __init__(self, lease: Lease, stop: Event, time_limit: float) -> None:
+        self._lease = lease
+        self._stop = stop
+        self._deadline = monotonic() + time_limit
+
+    @property
+    def requested(self) -> bool:
+        return self._is_interrupted() or monotonic() >= self._deadline
+
+    def check(self) -> None:
+        """Raises TaskCancelledError if the handler should end."""
+        if self.requested:
+            raise TaskCancelledError(f"The task {self._lease.name!r} was cancelled.")
+
+    def wait(self, timeout: float = math.inf) -> bool:
+        """Sleeps until the handler should end or the time is up, and returns `requested`."""
+        end = monotonic() + timeout
+        while not self.requested and monotonic() < end:
+            self._lease.wait_lost(min(end - monotonic(), STOP_POLL))
+        return self.requested
+
+    def _is_interrupted(self) -> bool:
+        return self._stop.is_set() or not self._lease.held
+
+
+Handler = Callable[[api.WorkflowTask, Cancellation], object]
+
+
+class Workflows(Loops):
+    def start_run(
+        self, workflow: str, input: object = None, *, run_id: str | None = None,
+        proposals: dict[str, int] | None = None, headers: Mapping[str, str] | None = None,
+    ) -> api.RunResponse:
+        """Starts a run. Repeating `run_id` with the same input starts no second one."""
+        body = api.StartRunRequest(id=run_id, input=input, proposals=proposals)
+        return cast(api.RunResponse, self.request("POST", f"workflows/{segment(workflow)}/runs", body, headers=headers))
+
+    def signal_run(
+        self, workflow: str, run_id: str, step: str, payload: object = None, *,
+        headers: Mapping[str, str] | None = None,
+    ) -> api.RunResponse:
+        """Sends the signal that a step waits for. A signal that arrives early is kept."""
+        path = f"{run_path(workflow, run_id)}/signals/{segment(step)}"
+        return cast(api.RunResponse, self.request("POST", path, api.SignalRunRequest(payload=payload), headers=headers))
+
+    def wait_for_run(self, workflow: str, run_id: str, *, timeout: float = math.inf) -> api.RunView:
+        """Returns the run once it is completed, failed, cancelled or stuck. Raises TimeoutError after `timeout`."""
+        end = monotonic() + timeout
+        report = OutageLog(f"Waiting for the run {run_id!r} of {workflow!r}")
+        wait = 0.0  # The first request passes over a gateway that is frozen.
+        while True:
+            path = with_query(run_path(workflow, run_id), waitMs=ms(wait))
+            try:
+                run: api.RunView = self._get(report, path, timeout=self._timeout + wait, retry=OUTAGE_PAUSE)
+                if run["endedAt"] is not None:
+                    return run
+            except QuorateError as error:
+                if not error.transient:
+                    raise
+                report(error)
+            wait = min(end - monotonic(), LONGEST_WAIT)
+            if wait <= 0:
+                raise TimeoutError(f"The run {run_id!r} of {workflow!r} was not seen to end within {timeout} seconds.")
+
+    def work(
+        self, queue: str, handle: Handler, *, stop: Event | None = None, lease: float = TTL,
+        name: str | None = None, finish_on_stop: bool = False,
+    ) -> None:
+        """Executes the tasks of a task queue, one at a time, until `stop` is set. The handler returns the output."""
+        if is_deferred_function(handle):
+            raise TypeError(NOT_ASYNC)
+        stop = stop or Event()
+        interruption = Event() if finish_on_stop else stop
+        report = OutageLog(f"Working on {queue!r}")
+        worker = _Worker(self, f"task-queues/{segment(queue)}", lease, stop, interruption, report, os.getpid())
+        request = api.TakeTaskRequest(worker=identity() if name is None else name, leaseMs=ms(lease))
+        for response, asked_at in self._poll(report, f"{worker.path}/take", request, stop, is_outage):
+            if response["task"] is not None:
+                worker.execute(response["task"], asked_at, handle)
+            if worker.is_forked:  # Only the parent of a handler that has forked continues.
+                return
+
+
+class _TaskLease(Lease):
+    def __exit__(self, failure: object, *_: object) -> None:
+        # A cancelled run rejects renewals, but still accepts the report. So a loss is not an error here.
+        super().__exit__(LeaseLostError)
+
+
+@dataclass(frozen=True)
+class _Worker:
+    client: Loops
+    path: str
+    lease: float
+    stop: Event
+    interruption: Event
+    report: OutageLog
+    pid: int
+
+    @property
+    def is_forked(self) -> bool:
+        return os.getpid() != self.pid
+
+    def execute(self, task: api.WorkflowTask, asked_at: float, handle: Handler) -> None:
+        if self.stop.is_set():
+            self._send(task, "release", {})
+            return
+        renewal = api.RenewTaskRequest(fencingToken=task["fencingToken"], leaseMs=ms(self.lease))
+        renew = partial(self.client._post, self.report, f"{self.path}/renew", renewal)
+        lease = _TaskLease(f"{task['workflow']}/{task['run']}/{task['step']}", self.lease, asked_at, renew)
+        try:
+            with lease:
+                outcome, body = self._attempt(task, lease, handle)
+        except LeaseLostError:  # The lease ended before the handler began.
+            self._send(task, "release", {})
+            return
+        except BaseException as error:
+            self._abandon(task, error)
+            raise
+        try:
+            self._send(task, outcome, body)
+        except QuorateError as error:
+            if outcome != "complete" or error.status not in (400, 413):
+                raise
+            self._send(task, *unusable_output(lease, error))
+
+    def _attempt(self, task: api.WorkflowTask, lease: Lease, handle: Handler) -> tuple[str, dict[str, Any]]:
+        """Runs the handler. Returns the operation that reports its outcome, and that operation's members."""
+        limit = task["timeoutMs"]
+        cancellation = Cancellation(lease, self.interruption, math.inf if limit is None else limit / 1000)
+        try:
+            output = handle(task, cancellation)
+        except (Exception, CancelledError) as error:  # asyncio.run in a handler can raise the latter.
+            if self.is_forked:
+                raise
+            is_interrupted = cancellation._is_interrupted()
+            if not (is_interrupted and isinstance(error, TaskCancelledError)):
+                log.exception("The task %r failed", lease.name)
+            if is_interrupted:
+                return "release", {}
+            is_unforeseen = not isinstance(error, PermanentFailureError)
+            return "fail", failure(error, retry=is_unforeseen, had_effect=is_unforeseen)
+        if is_deferred_result(output):
+            raise TypeError(NOT_ASYNC)
+        try:
+            encode_body(output)
+        except (TypeError, ValueError, RecursionError) as error:
+            return unusable_output(lease, error)
+        return "complete", {"output": output}
+
+    def _abandon(self, task: api.WorkflowTask, error: BaseException) -> None:
+        """The process is exiting. Only an exit with an error status uses an attempt."""
+        if self.is_forked:
+            return
+        held = {"fencingToken": task["fencingToken"]}
+        if isinstance(error, SystemExit) and error.code and not self.stop.is_set():
+            self.client._give_back(f"{self.path}/fail", {**held, **failure(error, retry=True, had_effect=True)})
+        else:
+            self.client._give_back(f"{self.path}/release", held)
+
+    def _send(self, task: api.WorkflowTask, outcome: str, members: dict[str, Any]) -> None:
+        """Delivers a report once, through any outage. If it gives up, the task goes to another worker."""
+        body = {"fencingToken": task["fencingToken"], **members}
+        headers = {"Idempotency-Key": str(uuid4())}
+        end = math.inf
+        while not self.is_forked and monotonic() < end:
+            try:
+                self.client._post(self.report, f"{self.path}/{outcome}", body, headers=headers, retry=OUTAGE_PAUSE)
+                return
+            except QuorateError as error:
+                if error.status != 409 and not is_outage(error):
+                    raise
+                self.report(error)
+                if error.status == 409:
+                    return
+            if self.stop.is_set():
+                end = min(end, monotonic() + REPORT_AFTER_STOP)
+            sleep(OUTAGE_PAUSE)
+
+
+def run_path(workflow: str, run_id: str) -> str:
+    return f"workflows/{segment(workflow)}/runs/{segment(run_id)}"
+
+
+def is_outage(error: QuorateError) -> bool:
+    """A worker also outlasts a full disk or quota, and a rate limit."""
+    return error.transient or error.status == 429 or error.status >= 500
+
+
+def failure(error: BaseException, *, retry: bool, had_effect: bool) -> dict[str, Any]:
+    text = f"{type(error).__name__}: {error}"[:LONGEST_ERROR]
+    # A message can contain lone surrogates, such as those of an undecodable file name.
+    return {"error": text.encode(errors="replace").decode(), "retry": retry, "hadEffect": had_effect}
+
+
+def unusable_output(lease: Lease, error: Exception) -> tuple[str, dict[str, Any]]:
+    """The work is done, so another attempt would repeat it and return the same output."""
+    log.error("The output of the task %r cannot be stored: %s", lease.name, error)
+    return "fail", failure(error, retry=False, had_effect=True)

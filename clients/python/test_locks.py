@@ -1,0 +1,58 @@
+"""Owners, nested locks and sets of locks."""
+
+from concurrent.futures import ThreadPoolExecutor
+from threading import Barrier
+from unittest.mock import patch
+
+from quorate import LeaseLostError, QuorateError, lease
+from test_support import DEADLINE, LONG_TTL, GatewayTest
+
+
+class LockTests(GatewayTest):
+    def assert_held(self, name):
+        with self.assertRaises(QuorateError) as caught, self.client.lock(name, wait=0):
+            pass
+        self.assertEqual("lock_held", caught.exception.code)
+
+    def test_locks_nested_in_opposite_order_are_a_deadlock_with_one_victim(self):
+        def nest(first, second):
+            try:
+                with self.client.lock(self.name + first, ttl=LONG_TTL) as outer:
+                    both_hold.wait(DEADLINE)
+                    with outer.lock(self.name + second) as inner:
+                        return "done" if inner.owner == outer.owner else "another owner"
+            except QuorateError as error:
+                return error.code
+
+        both_hold = Barrier(2)
+        with ThreadPoolExecutor() as pool:
+            self.assertEqual(["deadlock", "done"], sorted(pool.map(nest, "xy", "yx", timeout=DEADLINE)))
+
+    def test_only_a_shared_owner_reenters(self):
+        with self.client.lock(self.name, ttl=LONG_TTL, owner="me") as outer:
+            self.assert_held(self.name)
+            with self.client.lock(self.name, owner="me"), outer.lock(self.name, ttl=2 * LONG_TTL) as inner:
+                self.assertEqual((outer.fence, LONG_TTL), (inner.fence, inner._ttl))
+            self.assert_held(self.name)
+
+    def test_nested_lock_does_not_upgrade(self):
+        with self.client.lock(self.name, shared=True) as outer, self.assertRaises(ValueError), outer.lock(self.name):
+            pass
+
+    def test_set_is_acquired_fenced_and_released_together(self):
+        a, b, c = (f"{self.name}/{each}" for each in "abc")
+        with self.client.lock_all([b, {"name": a, "mode": "shared"}]) as held, held.lock_all([c]):
+            self.client.put(self.name, 1, headers=held.fence_of(b))
+            for name in a, b, c:
+                self.assert_held(name)
+        with self.client.lock_all([a, b, c], wait=0), self.assertRaises(TypeError), self.client.lock_all(a):
+            pass
+
+    def test_set_is_lost_with_one_of_its_locks(self):
+        self.enterContext(patch.object(lease, "RENEWED_AFTER", 0.05 / LONG_TTL))
+        names = [self.name, f"{self.name}/other"]
+        with self.assertRaises(LeaseLostError), self.client.lock_all(names, ttl=LONG_TTL) as held:
+            self.client.request("DELETE", f"locks/{self.name}")
+            self.assertTrue(held.wait_lost(DEADLINE))
+        with self.client.lock_all(names, wait=0):
+            pass

@@ -1,0 +1,199 @@
+// Locks, alone or several at once. Locks that are acquired through a held lock share its owner.
+import { randomUUID } from "#platform";
+import type * as api from "./api.js";
+import { hasCode, QuorateError, type RequestOptions } from "./connection.js";
+import { rejectGeneratorFunction } from "./generators.js";
+import { holdIfGranted } from "./lease.js";
+import { fenceOf, identity, Loops, TTL_MS } from "./loops.js";
+import { segment } from "./paths.js";
+import { reporter, type ErrorHandler } from "./reporting.js";
+
+export interface Grant {
+  fencingToken: number;
+  /** Aborted before somebody else can be given the same, unless an operator takes it away; and with the caller's own signal. */
+  signal: AbortSignal;
+}
+
+export interface LockGrant extends Grant {
+  /** Headers for writes that may happen only while the lock is held. */
+  fence: Record<string, string>;
+}
+
+export interface LeaseOptions {
+  /** How long it outlasts a holder that has died. Default 30,000. */
+  ttlMs?: number;
+  /** Receives outages, and the loss of the lease. Default: the client's `onError`. */
+  onError?: (error: unknown) => void;
+  signal?: AbortSignal;
+}
+
+export interface LockOptions extends LeaseOptions, Pick<api.AcquireLockRequest, "mode" | "permits" | "take"> {
+  /** After this long the error is `lock_held`; 0 only tries. Default: no limit. A wait outlasts outages. */
+  waitMs?: number;
+  /** Calls with the same owner do not exclude each other. Default: a new owner for this call. */
+  owner?: string;
+}
+
+export type LockSetOptions = Omit<LockOptions, "mode" | "permits" | "take">;
+
+/** Acquires further locks with the same owner, so that the cluster can detect a deadlock. */
+export interface Nesting {
+  owner: string;
+  /** As `Quorate.lock`. A lock that this owner already holds is reentered. Default `signal`: the outer lock's. */
+  lock: <T>(name: string, work: Work<HeldLock, T>, options?: Omit<LockOptions, "owner">) => Promise<T>;
+  /** As `Quorate.lockAll`. A lock that this owner already holds is reentered. Default `signal`: the outer lock's. */
+  lockAll: <T>(locks: LockNames, work: Work<HeldLocks, T>, options?: Omit<LockSetOptions, "owner">) => Promise<T>;
+}
+
+export interface HeldLock extends LockGrant, Nesting {}
+
+export interface HeldLocks extends Nesting {
+  /** By the name of the lock. */
+  fencingTokens: Record<string, number>;
+  /** By the name of the lock: headers for writes that may happen only while it is held. */
+  fences: Record<string, Record<string, string>>;
+  /** Aborted when one of the locks is lost, and with the caller's own signal. */
+  signal: AbortSignal;
+}
+
+type Work<Held, T> = (held: Held) => T | Promise<T>;
+type LockNames = readonly (string | api.LockRequestPart)[];
+
+/** An owner, with the locks that the enclosing calls hold. */
+interface Owner {
+  name: string;
+  isShared: boolean;
+  held: ReadonlyMap<string, { part: api.LockRequestPart; ttlMs: number }>;
+}
+
+/** What differs between the requests for one lock and those for several. */
+interface Acquisition<Granted, T> {
+  what: string;
+  /** The path of its operations, up to their names. */
+  prefix: string;
+  parts: api.LockRequestPart[];
+  request: object;
+  /** The members that name the locks in a renewal or release. */
+  identify(grant: Granted): object;
+  work(grant: Granted, held: Nesting & { signal: AbortSignal }): T | Promise<T>;
+}
+
+export class Locks extends Loops {
+  /** Does the work under a lock. Throws `LeaseLostError` when that was not held to the end. */
+  async lock<T>(name: string, work: Work<HeldLock, T>, options: LockOptions = {}): Promise<T> {
+    return this.#holdOne(ownerNamed(options.owner), name, work, options);
+  }
+
+  /** Does the work under up to 64 locks: all or none. The call holds none of them while it waits. */
+  async lockAll<T>(locks: LockNames, work: Work<HeldLocks, T>, options: LockSetOptions = {}): Promise<T> {
+    return this.#holdAll(ownerNamed(options.owner), locks, work, options);
+  }
+
+  async #holdOne<T>(owner: Owner, name: string, work: Work<HeldLock, T>, options: LockOptions): Promise<T> {
+    rejectGeneratorFunction(work);
+    const { mode, permits, take } = options;
+    return this.#hold<api.AcquireLockResponse, T>(owner, options, {
+      what: `The lock '${name}'`,
+      prefix: `locks/${segment(name)}/`,
+      parts: [{ name, mode, permits, take }],
+      request: { mode, permits, take },
+      identify: ({ fencingToken }) => ({ fencingToken }),
+      work: ({ fencingToken }, held) => work({ ...held, fencingToken, fence: fenceOf(name, fencingToken) }),
+    });
+  }
+
+  async #holdAll<T>(owner: Owner, locks: LockNames, work: Work<HeldLocks, T>, options: LockSetOptions): Promise<T> {
+    rejectGeneratorFunction(work);
+    if (typeof locks === "string") throw new TypeError("locks must be an array of names, not one string.");
+    const parts = locks.map(each => (typeof each === "string" ? { name: each } : each));
+    return this.#hold<api.AcquireLocksResponse, T>(owner, options, {
+      what: `The set of locks '${parts.map(part => part.name).join(", ")}'`,
+      prefix: "locks:",
+      parts,
+      request: { locks: parts },
+      identify: grant => ({ locks: grant.locks.map(({ name, fencingToken }) => ({ name, fencingToken })) }),
+      work: (grant, held) => work({
+        ...held,
+        fencingTokens: Object.fromEntries(grant.locks.map(lock => [lock.name, lock.fencingToken])),
+        fences: Object.fromEntries(grant.locks.map(lock => [lock.name, fenceOf(lock.name, lock.fencingToken)])),
+      }),
+    });
+  }
+
+  async #hold<Granted, T>(owner: Owner, options: LockSetOptions, acquisition: Acquisition<Granted, T>): Promise<T> {
+    const { waitMs = Infinity, signal, onError = this.onError } = options;
+    const { what, prefix, parts } = acquisition;
+    const ttlMs = ttlFor(owner, parts, options.ttlMs ?? TTL_MS);
+    const inner = holding(owner, parts, ttlMs);
+    const report = reporter(what, onError);
+    const request = { ...acquisition.request, owner: owner.name, ttlMs };
+    const end = performance.now() + waitMs;
+    // The first attempt does not wait, so it passes over a gateway that is frozen.
+    for (let isFirst = true; ; isFirst = false) {
+      const askedAt = performance.now();
+      const left = end - askedAt;
+      const waiting = { signal, retryMs: Math.max(this.retryMs, left) };
+      let grant: Granted;
+      try {
+        grant = await this.longPoll(report, `${prefix}acquire`, request, isFirst ? 0 : left, waiting);
+      } catch (error) {
+        // A stale grant went to an attempt whose response was lost, and has ended since.
+        if (hasCode(error, "stale_token") || (hasCode(error, "lock_held") && performance.now() < end)) continue;
+        throw error;
+      }
+
+      const held = { ...acquisition.identify(grant), owner: owner.name };
+      const renew = (options: RequestOptions) => this.#renew(report, `${prefix}renew`, held, options);
+      const work = (signal: AbortSignal) => acquisition.work(grant, this.#nesting(inner, signal, onError));
+      try {
+        const done = await holdIfGranted({ what, ttlMs, askedAt, renew, onLost: report }, signal, work, end);
+        if (done) return done.result;
+      } finally {
+        // Without a key, a repeated release could end another call's hold of a reentered lock.
+        await this.returnLease(`${prefix}release`, held, owner.isShared ? randomUUID() : null);
+      }
+    }
+  }
+
+  async #renew(report: ErrorHandler, path: string, held: object, options: RequestOptions): Promise<void> {
+    const { locks = [] } = await this.post<Partial<api.HeldLocksResponse>>(report, path, held, options);
+    const lost = locks.find(lock => !lock.ok);
+    if (lost) throw new QuorateError(`The lock '${lost.name}' is no longer held.`, 409, undefined, 0, undefined, "stale_token");
+  }
+
+  #nesting(owner: Owner, signal: AbortSignal, onError: ErrorHandler | undefined): Nesting & { signal: AbortSignal } {
+    return {
+      owner: owner.name,
+      signal,
+      lock: (name, work, options) => this.#holdOne(owner, name, work, { signal, onError, ...options }),
+      lockAll: (locks, work, options) => this.#holdAll(owner, locks, work, { signal, onError, ...options }),
+    };
+  }
+}
+
+function ownerNamed(name: string | undefined): Owner {
+  return { name: name ?? identity(), isShared: name !== undefined, held: new Map() };
+}
+
+function holding(owner: Owner, parts: api.LockRequestPart[], ttlMs: number): Owner {
+  const added = parts.map(part => [part.name, { part, ttlMs }] as const);
+  return { name: owner.name, isShared: true, held: new Map([...added, ...owner.held]) };
+}
+
+/** The cluster renews a reentered lock for its first TTL. */
+function ttlFor(owner: Owner, parts: api.LockRequestPart[], ttlMs: number): number {
+  for (const part of parts) {
+    const outer = owner.held.get(part.name);
+    if (!outer) continue;
+    // The cluster would issue a new token, and the outer call could neither renew nor release the lock.
+    if (![termsOf({ name: part.name }), termsOf(part)].includes(termsOf(outer.part))) {
+      throw new TypeError(`The lock '${part.name}' is already held with another mode or other permits.`);
+    }
+    ttlMs = Math.min(ttlMs, outer.ttlMs);
+  }
+  return ttlMs;
+}
+
+function termsOf({ mode, permits, take }: api.LockRequestPart): string {
+  return `${mode === "shared"} ${permits ?? 0} ${take ?? 1}`;
+}

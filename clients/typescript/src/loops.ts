@@ -1,0 +1,89 @@
+// What locks, elections, consumers and workers share: long polls that outlast outages.
+import { processName, randomUUID } from "#platform";
+import { Blobs } from "./blobs.js";
+import { hasCode, type RequestOptions } from "./connection.js";
+import { segment } from "./paths.js";
+import type { ErrorHandler } from "./reporting.js";
+import { Deadline, pause } from "./signals.js";
+
+export const TTL_MS = 30_000;
+/** Proxies often cut a request after a minute. */
+export const LONGEST_WAIT_MS = 50_000;
+export const OUTAGE_PAUSE_MS = 1_000;
+const GIVE_BACK_MS = 2_000;
+
+export interface Polling {
+  report: ErrorHandler;
+  signal: AbortSignal | undefined;
+  isOutage(error: unknown): boolean;
+  /** How long a request in flight can still complete after a stop. */
+  graceMs: number;
+}
+
+export class Loops extends Blobs {
+  protected longPoll<Answer>(
+    report: ErrorHandler, path: string, body: object, ms: number, options: RequestOptions,
+  ): Promise<Answer> {
+    const waitMs = Math.ceil(Math.min(Math.max(0, ms), LONGEST_WAIT_MS));
+    return this.post(report, path, { ...body, waitMs }, { ...options, timeoutMs: this.timeoutMs + waitMs });
+  }
+
+  /** Asks for work until the signal is aborted. Yields each response, with the time of its first request. */
+  protected async *pollForWork<Answer>(
+    path: string, body: object, { report, signal, isOutage, graceMs }: Polling,
+  ): AsyncGenerator<{ answer: Answer; askedAt: number }> {
+    let request: { idempotencyKey: string; askedAt: number } | undefined;
+    while (!signal?.aborted) {
+      // A request keeps its key until it has a response, so work that was granted to a lost attempt arrives.
+      request ??= { idempotencyKey: randomUUID(), askedAt: performance.now() };
+      const { idempotencyKey, askedAt } = request;
+      const attempt = afterGrace(signal, graceMs);
+      let answer: Answer;
+      try {
+        answer = await this.longPoll(report, path, body, Infinity, { signal: attempt.signal, idempotencyKey });
+      } catch (error) {
+        if (signal?.aborted) return;
+        if (hasCode(error, "stale_receipt")) {
+          request = undefined; // The lost attempt's message has gone to another consumer.
+          continue;
+        }
+        if (!isOutage(error)) throw error;
+        report(error);
+        await pause(OUTAGE_PAUSE_MS, signal);
+        continue;
+      } finally {
+        attempt.abort();
+      }
+      request = undefined;
+      yield { answer, askedAt };
+    }
+  }
+
+  /** A lease that cannot be returned expires. */
+  protected async returnLease(path: string, body: unknown, idempotencyKey: string | null): Promise<void> {
+    const options = { idempotencyKey, timeoutMs: GIVE_BACK_MS, retryMs: GIVE_BACK_MS };
+    await this.request("POST", path, body, options).catch(() => {});
+  }
+}
+
+/** Aborts some time after the signal. */
+export function afterGrace(signal: AbortSignal | undefined, ms: number): Deadline {
+  if (ms === 0) return new Deadline(signal);
+  const deadline = new Deadline();
+  const start = () => deadline.in(ms);
+  signal?.addEventListener("abort", start);
+  deadline.signal.addEventListener("abort", () => signal?.removeEventListener("abort", start));
+  if (signal?.aborted) start();
+  return deadline;
+}
+
+/** A new name for each call: owners are reentrant, and two tasks of a process must exclude each other. */
+export const identity = (): string => `${processName()}:${randomUUID().slice(0, 13)}`;
+
+export const fenceOf = (name: string, token: number): Record<string, string> => ({
+  "X-Fencing": `${segment(name)}:${token}`,
+});
+
+/** Whether an error only reports that the signal was aborted. */
+export const isCausedBy = (signal: AbortSignal | undefined, error: unknown): boolean =>
+  signal?.aborted === true && (error === signal.reason || (error as Error | undefined)?.name === "AbortError");
