@@ -1,13 +1,14 @@
 """A blob is exactly one upload, and a download is exactly one blob."""
 
 import os
+import socket
 from hashlib import sha256
 from io import BytesIO, StringIO
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
-from quorate import QuorateError, blobs, connection
+from quorate import Quorate, QuorateError, blobs, connection
 from test_support import GatewayTest
 
 PART = 1 << 20
@@ -80,6 +81,13 @@ class BlobTests(GatewayTest):
         with patch.object(connection, "send", lose_first_response):
             stored = self.client.upload_blob(self.name, LARGE, if_none_match="*")
         self.assertEqual((sha256(LARGE).hexdigest(), True, 3), (stored["sha256"], stored["created"], len(lost)))
+
+    def test_upload_passes_over_a_frozen_gateway_before_it_sends_a_part(self):
+        with socket.create_server(("127.0.0.1", 0)) as frozen:
+            client = Quorate([f"http://127.0.0.1:{frozen.getsockname()[1]}", *self.client._urls], timeout=1)
+            client.upload_blob(self.name, bytes(blobs.PART_BYTES))
+            with frozen.accept()[0] as first:
+                self.assertEqual(b"GET", first.recv(3))
 
     def test_download_survives_an_overwrite_and_a_deletion(self):
         self.client.upload_blob(self.name, LARGE)

@@ -5,7 +5,7 @@ from threading import Barrier
 from unittest.mock import patch
 
 from quorate import LeaseLostError, QuorateError, lease
-from test_support import DEADLINE, LONG_TTL, GatewayTest
+from test_support import DEADLINE, LONG_TTL, GatewayTest, wait_until
 
 
 class LockTests(GatewayTest):
@@ -34,6 +34,23 @@ class LockTests(GatewayTest):
             with self.client.lock(self.name, owner="me"), outer.lock(self.name, ttl=2 * LONG_TTL) as inner:
                 self.assertEqual((outer.fence, LONG_TTL), (inner.fence, inner._ttl))
             self.assert_held(self.name)
+
+    def test_threads_that_wait_with_one_owner_each_have_a_hold(self):
+        def enter(is_last):
+            with self.client.lock(self.name, ttl=LONG_TTL, owner="me"):
+                both_hold.wait(DEADLINE)
+                if is_last:
+                    first.result(DEADLINE)
+                    self.assert_held(self.name)
+
+        both_hold = Barrier(2)
+        with ThreadPoolExecutor() as pool, self.client.lock(self.name, ttl=LONG_TTL):
+            first = pool.submit(enter, False)
+            last = pool.submit(enter, True)
+            wait_until(lambda: self.client.request("GET", f"locks/{self.name}")["waiters"])
+            with self.assertRaises(QuorateError), self.client.lock(self.name, owner="me", wait=0.2):
+                pass
+        last.result()
 
     def test_nested_lock_does_not_upgrade(self):
         with self.client.lock(self.name, shared=True) as outer, self.assertRaises(ValueError), outer.lock(self.name):

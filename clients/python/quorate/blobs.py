@@ -14,6 +14,7 @@ from .connection import Connection, QuorateError, result_of, segment, with_query
 
 PART_BYTES = 8 << 20  # The gateway requires a multiple of 1 MiB.
 SLOWEST_BYTES_PER_SECOND = 64 << 10  # Extends the timeout of a part.
+PROBED_BYTES = 256 << 10  # A larger part would wait long for a frozen gateway.
 
 Content = bytes | bytearray | memoryview | PathLike[str] | BinaryIO | Iterable[bytes]
 
@@ -103,8 +104,11 @@ class Blobs(Connection):
         while True:
             part_headers = {**headers, **describe_part(offset, part, total)}
             timeout = self._timeout + len(part) / SLOWEST_BYTES_PER_SECOND
+            probe = with_query("blobs", prefix=blob_id, limit=1) if len(part) > PROBED_BYTES else None
             try:
-                return self._send("PUT", blob_path(blob_id), part, result_of, headers=part_headers, timeout=timeout, once=False, report=failures.append)
+                return self._send(
+                    "PUT", blob_path(blob_id), part, result_of,
+                    headers=part_headers, timeout=timeout, once=False, report=failures.append, probe=probe)
             except QuorateError as error:
                 # An attempt whose response was lost has delivered some of the part, or all of it.
                 delivered = cast(dict[str, Any], error.problem)["received"] - offset if error.code == "upload_mismatch" else 0

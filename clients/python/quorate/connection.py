@@ -98,15 +98,26 @@ class Connection:
     def _send(
         self, method: str, path: str, data: bytes | None, read: Callable[[HTTPResponse], Result], *,
         headers: Mapping[str, str] | None = None, timeout: float | None = None, retry: float | None = None, once: bool = True,
-        report: Callable[[QuorateError], object] | None = None,
+        report: Callable[[QuorateError], object] | None = None, probe: str | None = None,
     ) -> Result:
+        """Each attempt first reads the path `probe` within the ordinary timeout, and so avoids a frozen gateway."""
         key = {"Idempotency-Key": str(uuid4())} if once and method != "GET" else {}
 
         def attempt() -> Result:
+            if probe and len(self._urls) > 1:
+                self._probe(probe)
             with self._open(method, path, data, {**key, **(headers or {})}, timeout or self._timeout) as response:
                 return read(response)
 
         return self._repeat(attempt, retry, report)
+
+    def _probe(self, path: str) -> None:
+        try:
+            with self._open("GET", path, None, {}, self._timeout) as response:
+                response.read()
+        except QuorateError as error:
+            if error.transient:  # A refusal proves that the gateway is available.
+                raise
 
     def _repeat(
         self, attempt: Callable[[], Result], retry: float | None = None,

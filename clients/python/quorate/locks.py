@@ -3,9 +3,11 @@
 import math
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import count
+from threading import TIMEOUT_MAX, Event
 from time import monotonic
 from typing import Any, TypeVar
 from uuid import uuid4
@@ -101,13 +103,14 @@ class Owner:
         pid = os.getpid()
         report = OutageLog(f"Waiting for {what}")
         for attempt in count():
-            asked_at = monotonic()
-            left = end - asked_at
             try:
-                # The first attempt does not wait, so it passes over a gateway that is frozen.
-                grant = self.client._wait(
-                    report, f"{prefix}acquire", request, left if attempt else 0,
-                    key=str(uuid4()), retry=max(self.client._retry, left))
+                with turn_to_wait((pid, self.name, what), end):
+                    asked_at = monotonic()
+                    left = end - asked_at
+                    # The first attempt does not wait, so it passes over a gateway that is frozen.
+                    grant = self.client._wait(
+                        report, f"{prefix}acquire", request, left if attempt else 0,
+                        key=str(uuid4()), retry=max(self.client._retry, left))
             except QuorateError as error:
                 # A stale grant went to an attempt whose response was lost, and has ended since.
                 if error.code == "stale_token" or (error.code == "lock_held" and monotonic() < end):
@@ -149,6 +152,28 @@ class Owner:
 
 
 EXCLUSIVE = (False, None, 1)
+
+_turns: dict[object, Event] = {}
+
+
+@contextmanager
+def turn_to_wait(key: object, end: float) -> Iterator[None]:
+    """Lets one thread at a time wait for a lock in the name of an owner. After `end`, a thread needs no turn.
+
+    The cluster takes a second waiting request for a retry, and gives both one hold, which the first release would end.
+    """
+    mine = Event()
+    try:
+        while monotonic() < end:
+            current = _turns.setdefault(key, mine)
+            if current is mine:
+                break
+            current.wait(min(end - monotonic(), TIMEOUT_MAX))
+        yield
+    finally:
+        if _turns.get(key) is mine:
+            del _turns[key]
+        mine.set()
 
 
 def terms_of(part: api.LockRequestPart) -> tuple[bool, int | None, int]:

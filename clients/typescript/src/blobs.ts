@@ -12,6 +12,8 @@ export type { BlobContent } from "./parts.js";
 
 /** Extends the timeout of a part. This is 64 KB/s. */
 const SLOWEST_BYTES_PER_MS = 64;
+/** A larger part would wait long for a frozen gateway. */
+const PROBED_BYTES = 256 << 10;
 
 /** Each condition is a blob's `sha256`, or `*` for any blob. One that fails throws `blob_changed`. */
 export interface BlobConditions extends Omit<RequestOptions, "idempotencyKey"> {
@@ -101,6 +103,7 @@ export class Blobs extends Documents {
         headers: { ...options.headers, ...describe(part) },
         idempotencyKey: null,
         body: part.bytes,
+        probe: part.bytes.length > PROBED_BYTES ? withQuery("blobs", { prefix: id, limit: 1 }) : undefined,
         read: response => resultOf(response, false) as Promise<T>,
         report: error => failures.push(error),
       });

@@ -48,6 +48,8 @@ export interface Exchange<T> extends RequestOptions {
   read(response: Response, attempt: Deadline): Promise<T>;
   /** Whether a successful attempt stays open after `read`. The caller must then abort it. */
   staysOpen?: boolean;
+  /** A path that each attempt reads first, within the ordinary timeout. A long request so avoids a frozen gateway. */
+  probe?: string;
   /** Receives the errors after which the request is retried. */
   report?: ErrorHandler;
 }
@@ -132,7 +134,7 @@ export class Connection {
     return this.#send(method, path, exchange, this.#alwaysBigInt);
   }
 
-  async #send<T>(method: string, path: string, { body, read, report, staysOpen, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
+  async #send<T>(method: string, path: string, { body, read, report, staysOpen, probe, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
     const request = { method, body, headers: this.#headers(options.headers) };
     if (typeof body === "string") request.headers.set("Content-Type", "application/json");
@@ -142,6 +144,7 @@ export class Connection {
       const [url] = this.#urls;
       const attempt = new Deadline(signal).in(timeoutMs);
       try {
+        if (probe && this.#urls.length > 1) await this.#probe(url, probe, attempt.signal);
         const response = await send(url, path, { ...request, signal: attempt.signal }, alwaysBigInt);
         const result = await read(response, attempt);
         if (!staysOpen) attempt.abort();
@@ -156,6 +159,19 @@ export class Connection {
         // Retry-After speaks for one gateway: the others are asked first.
         await pause(Math.min(left, Math.max(backOff(failures), failures + 1 < this.#urls.length ? 0 : error.retryAfterMs)), signal);
       }
+    }
+  }
+
+  /** Throws only if the gateway is not available. A refusal proves that it is. */
+  async #probe(url: string, path: string, signal: AbortSignal): Promise<void> {
+    const attempt = new Deadline(signal).in(this.timeoutMs);
+    try {
+      const response = await send(url, path, { headers: this.#headers(), signal: attempt.signal }, false);
+      await response.text();
+    } catch (error) {
+      if (!(error instanceof QuorateError) || isTransient(error)) throw error;
+    } finally {
+      attempt.abort();
     }
   }
 

@@ -7,6 +7,7 @@ import { holdIfGranted } from "./lease.js";
 import { fenceOf, identity, Loops, TTL_MS } from "./loops.js";
 import { segment } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
+import { turnToWait } from "./turns.js";
 
 export interface Grant {
   fencingToken: number;
@@ -130,6 +131,7 @@ export class Locks extends Loops {
     const end = performance.now() + waitMs;
     // The first attempt does not wait, so it passes over a gateway that is frozen.
     for (let isFirst = true; ; isFirst = false) {
+      const endTurn = await turnToWait(`${owner.name}\n${what}`, end, signal);
       const askedAt = performance.now();
       const left = end - askedAt;
       const waiting = { signal, retryMs: Math.max(this.retryMs, left) };
@@ -140,6 +142,8 @@ export class Locks extends Loops {
         // A stale grant went to an attempt whose response was lost, and has ended since.
         if (hasCode(error, "stale_token") || (hasCode(error, "lock_held") && performance.now() < end)) continue;
         throw error;
+      } finally {
+        endTurn();
       }
 
       const held = { ...acquisition.identify(grant), owner: owner.name };

@@ -10,6 +10,8 @@ export const TTL_MS = 30_000;
 /** Proxies often cut a request after a minute. */
 export const LONGEST_WAIT_MS = 50_000;
 export const OUTAGE_PAUSE_MS = 1_000;
+/** Work that a frozen gateway has received must be claimed at the next one before its lease ends. */
+const POLL_MS = 2_000;
 const GIVE_BACK_MS = 2_000;
 
 export interface Polling {
@@ -40,7 +42,7 @@ export class Loops extends Blobs {
       const attempt = afterGrace(signal, graceMs);
       let answer: Answer;
       try {
-        answer = await this.longPoll(report, path, body, Infinity, { signal: attempt.signal, idempotencyKey });
+        answer = await this.longPoll(report, path, body, POLL_MS, { signal: attempt.signal, idempotencyKey });
       } catch (error) {
         if (signal?.aborted) return;
         if (hasCode(error, "stale_receipt")) {

@@ -1,6 +1,8 @@
 // A blob is exactly one upload, and a download is exactly one blob.
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { createHash, randomBytes, randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { it } from "node:test";
@@ -96,4 +98,14 @@ it("a download that arrives corrupt fails", async test => {
   const send = fetch;
   test.mock.method(globalThis, "fetch", async (...request) => new Response("2", await send(...request)));
   await rejects(client.downloadBlob(id), { code: "wrong_checksum" });
+});
+
+it("an upload passes over a frozen gateway before it sends a part", async () => {
+  let first: string | undefined;
+  const frozen = createServer(socket => socket.on("data", data => (first ??= `${data}`)).on("error", () => {}));
+  await once(frozen.listen(0, "127.0.0.1").unref(), "listening");
+  const url = [`http://127.0.0.1:${(frozen.address() as AddressInfo).port}`, process.env.QUORATE_URL!];
+  await new Quorate({ url, timeoutMs: 1_000 }).uploadBlob(randomUUID(), Buffer.alloc(PART_BYTES));
+  frozen.close();
+  equal(first?.slice(0, 3), "GET");
 });

@@ -32,6 +32,24 @@ it("only a shared owner reenters, and a nested lock does not upgrade", async () 
   }, { owner: "me", mode: "shared" });
 });
 
+it("calls that wait with one owner each have a hold", async () => {
+  const name = randomUUID();
+  let holders = 0;
+  const enter = then => client.lock(name, async () => {
+    holders++;
+    await waitUntil(() => holders === 2);
+    await then();
+  }, { owner: "me" });
+  const calls = await client.lock(name, async () => {
+    const first = enter(() => {});
+    const last = enter(() => first.then(() => assertHeld(name)));
+    await waitUntil(async () => (await client.request<any>("GET", `locks/${name}`)).waiters.length);
+    await rejects(client.lock(name, () => {}, { owner: "me", waitMs: 200 }), { code: "lock_held" });
+    return [first, last];
+  });
+  await Promise.all(calls);
+});
+
 it("a set is acquired, fenced and released together", async () => {
   const [a, b, c] = [randomUUID(), randomUUID(), randomUUID()];
   await client.lockAll([b, { name: a, mode: "shared" }], held => held.lockAll([c], async () => {

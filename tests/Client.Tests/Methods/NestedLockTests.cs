@@ -34,6 +34,23 @@ public sealed class NestedLockTests(MethodGateway shared) : MethodTestBase(share
     }
 
     [Fact]
+    public async Task TasksThatWaitWithOneOwner_EachHaveAHold()
+    {
+        var blocker = await Client.Locks.AcquireAsync(Name, Patient);
+        await using var outer = await Client.Locks.AcquireAsync($"{Name}/outer", Patient);
+        var first = outer.Locks.AcquireAsync(Name, Patient);
+        var second = outer.Locks.AcquireAsync(Name, Patient);
+        await Eventually.HoldsAsync(async () => (await Client.GetLockAsync(Name)).Waiters.Count == 1);
+        Assert.Null(await outer.Locks.TryAcquireAsync(Name, Patient with { Wait = TimeSpan.FromMilliseconds(50) }));
+
+        await blocker.DisposeAsync();
+        await using var kept = await second;
+        await (await first).DisposeAsync();
+
+        Assert.Null(await Client.Locks.TryAcquireAsync(Name));
+    }
+
+    [Fact]
     public async Task NestedLock_RejectsAnUpgrade_AndAnotherOwner()
     {
         await using var outer = await Client.Locks.AcquireAsync(Name, Patient with { Mode = LockModes.Shared });

@@ -26,11 +26,14 @@ public sealed class LockClient
         LockRequestPart[] parts = [new(name, options.Mode, options.Permits, options.Take)];
         options = _outer?.Nest(parts, options) ?? options;
         options.Validate();
+        var owner = OwnerOf(options);
+        using var turn = new WaitTurn((owner, name));
+        var wait = await turn.TakeAsync(options.Wait, _clock, cancellation);
         var request = new AcquireLockRequest(
-            OwnerOf(options),
+            owner,
             options.Mode,
             (long)Math.Max(options.Ttl.TotalMilliseconds, options.AtLeast.TotalMilliseconds),
-            (long)options.Wait.TotalMilliseconds,
+            (long)wait.TotalMilliseconds,
             Permits: options.Permits,
             Take: options.Take);
         var sentAt = _clock.GetTimestamp();
@@ -69,13 +72,14 @@ public sealed class LockClient
             [.. locks.Select(each => each with { Mode = each.Mode ?? (each.Permits is null ? options.Mode : null) })];
         options = _outer?.Nest(parts, options) ?? options;
         options.Validate();
+        var owner = OwnerOf(options);
+        var names = string.Join(", ", locks.Select(each => each.Name));
+        using var turn = new WaitTurn((owner, names));
+        var wait = await turn.TakeAsync(options.Wait, _clock, cancellation);
         var request = new AcquireLocksRequest(
-            parts,
-            OwnerOf(options),
-            (long)options.Ttl.TotalMilliseconds,
-            (long)options.Wait.TotalMilliseconds);
+            parts, owner, (long)options.Ttl.TotalMilliseconds, (long)wait.TotalMilliseconds);
         var sentAt = _clock.GetTimestamp();
-        var granted = await GrantedAsync(_client.AcquireLocksAsync(request, cancellation), string.Join(", ", locks.Select(each => each.Name)));
+        var granted = await GrantedAsync(_client.AcquireLocksAsync(request, cancellation), names);
         var handle = new LockSetHandle(_client, _clock, granted, options, sentAt)
         {
             Locks = Within(granted.Owner, parts, options),
