@@ -45,7 +45,9 @@ internal static class QuorateApi
         app.UseMiddleware<LiteralPath>();
         app.UseMiddleware<Heartbeat>();
         app.UseMiddleware<ProblemMiddleware>();
+        app.Use(OptionalBody.HideTypeOfEmptyForm);
         app.UseRouting();
+        app.Use(OptionalBody.RestoreType);
         app.UseMiddleware<AllowedMethods>();
         app.UseWhen(AnswerCompression.IsFor, branch => branch.UseResponseCompression());
         app.UseMiddleware<NotModified>();

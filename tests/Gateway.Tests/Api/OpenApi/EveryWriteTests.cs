@@ -47,9 +47,31 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
 
             var empty = await SendAsync(write, "{}");
             var absent = await SendAsync(write, null);
+            var emptyForm = await SendContentAsync(write, new FormUrlEncodedContent([]));
 
             Assert.True(RejectionOf(empty) == RejectionOf(absent), $"{write.Name}: {absent.Text}");
+            Assert.True(RejectionOf(empty) == RejectionOf(emptyForm), $"{write.Name}: {emptyForm.Text}");
         }
+    }
+
+    [Fact]
+    public async Task Wait_WhoseFenceEndsMeanwhile_GetsNothing()
+    {
+        var api = cluster.Gateway.Api;
+        const string Holder = """{"owner":"a","ttlMs":600000}""";
+        var token = (await api.PostAsync($"{Routes.Lock("ending")}/acquire", Holder)).Ok()["fencingToken"].GetInt64();
+        (await api.PostAsync($"{Routes.Lock("wanted")}/acquire", Holder)).Ok();
+        var request = ApiClient.Json("""{"owner":"b","ttlMs":600000,"waitMs":600000}""");
+        var waiting = api.SendAsync(
+            HttpMethod.Post, $"{Routes.Lock("wanted")}/acquire", request, (Headers.Fencing, $"ending:{token}"));
+        await Eventually.HoldsAsync(
+            async () => (await api.GetAsync(Routes.Lock("wanted")))["waiters"].GetArrayLength() == 1);
+
+        (await api.SendAsync(HttpMethod.Delete, Routes.Lock("ending"), null)).Ok();
+        (await api.SendAsync(HttpMethod.Delete, Routes.Lock("wanted"), null)).Ok();
+
+        Assert.Equal(ErrorCodes.StaleToken, CodeOf(await waiting));
+        (await api.PostAsync($"{Routes.Lock("wanted")}/acquire", """{"owner":"c","waitMs":60000}""")).Ok();
     }
 
     private static string? CodeOf(Answer answer) =>
@@ -77,9 +99,14 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
 
     private Task<Answer> SendAsync(DescribedOperation write, string? json, params (string, string)[] headers)
     {
+        var body = json is null ? null : ApiClient.Json(json.Replace("https://pager.example.org/", cluster.Pager.Address));
+        return SendContentAsync(write, body, headers);
+    }
+
+    private Task<Answer> SendContentAsync(DescribedOperation write, HttpContent? body, params (string, string)[] headers)
+    {
         var region = cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id;
         var path = Placeholder().Replace(write.Path.Replace("{region}", region), "1");
-        var body = json is null ? null : ApiClient.Json(json.Replace("https://pager.example.org/", cluster.Pager.Address));
         return cluster.Gateway.Api.SendAsync(new HttpMethod(write.Method), path, body, headers);
     }
 }

@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Grants;
+using Quorate.Core.StateMachine.Locks;
 
 namespace Quorate.Gateway.Api;
 
@@ -36,6 +37,26 @@ internal static class Granting
             });
         }
 
+        // The state machine checked the fence when the wait began. A fence that still holds has held throughout.
+        if (FenceOfWait(command, headers.Options.Fence) is { } fence && result is not CommandResult.FenceStale)
+        {
+            var stale = await cluster.ReadAsync(state => state.WouldRefuse(fence), context.RequestAborted);
+            if (stale is not null)
+            {
+                cluster.Withdraw(request);
+                return stale;
+            }
+        }
+
         return await result.OrAgreedAsync(command, headers, context);
     }
+
+    /// <returns>Null if the command does not wait, or if it upgrades the fence's own lock and so replaces the token.</returns>
+    private static Fence? FenceOfWait(Command command, Fence? fence) => command switch
+    {
+        LockAcquire one when one.Name == fence?.Lock => null,
+        LockAcquireAll all when all.Parts.Any(part => part.Name == fence?.Lock) => null,
+        IWaitingCommand { WaitMs: > 0 } when RequestWithdraw.IsFor(command) => fence,
+        _ => null,
+    };
 }

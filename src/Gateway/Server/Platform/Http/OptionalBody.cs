@@ -7,6 +7,7 @@ namespace Quorate.Gateway.Http;
 internal sealed class OptionalBody : IHttpRequestBodyDetectionFeature
 {
     private const string Json = "application/json";
+    private const string Form = "application/x-www-form-urlencoded";
 
     private static readonly byte[] EmptyObject = "{}"u8.ToArray();
 
@@ -26,6 +27,30 @@ internal sealed class OptionalBody : IHttpRequestBodyDetectionFeature
         }
     }
 
+    /// <summary>axios and <c>curl -d ''</c> label an absent body as a form. Routing would reject that type.</summary>
+    public static Task HideTypeOfEmptyForm(HttpContext context, RequestDelegate next)
+    {
+        var request = context.Request;
+        if (request.ContentLength == 0 && request.ContentType?.StartsWith(Form, StringComparison.Ordinal) == true)
+        {
+            context.Features.Set(new HiddenType(request.ContentType));
+            request.ContentType = null;
+        }
+
+        return next(context);
+    }
+
+    /// <summary>Runs after routing. An empty blob, for example, keeps its type.</summary>
+    public static Task RestoreType(HttpContext context, RequestDelegate next)
+    {
+        if (context.Features.Get<HiddenType>() is { } hidden)
+        {
+            context.Request.ContentType = hidden.Value;
+        }
+
+        return next(context);
+    }
+
     /// <summary>Gives the request an empty object as its body, if it has none.</summary>
     public void Supply(HttpContext context)
     {
@@ -41,4 +66,6 @@ internal sealed class OptionalBody : IHttpRequestBodyDetectionFeature
         context.Features.Set<IRequestBodyPipeFeature>(new RequestBodyPipeFeature(context));
         context.Features.Set<IHttpRequestBodyDetectionFeature>(this);
     }
+
+    private sealed record HiddenType(string Value);
 }
