@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;
@@ -18,6 +17,8 @@ internal static class SystemCommands
     private static readonly Option<bool> Base64 = Flag<bool>("--base64", "The value is bytes in base64.");
     private static readonly Option<bool> Lines = Flag<bool>("--lines", "With --base64, each line is a record even if the input looks wrapped.");
     private static readonly Option<bool> Tombstone = Flag<bool>("--tombstone", "Write one record without a value. Requires --key.");
+    private static readonly SchemaOptions ValueSchema = new("--", "value");
+    private static readonly SchemaOptions KeySchema = new("--key-", "key");
     private static readonly Option<string> Group = new("--group") { Description = "The consumer group.", Required = true };
     private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after this many records. Default: run until interrupted.");
     private static readonly Option<string> Position = Flag<string>("--position", "latest (default), earliest, an offset, an entry id, or 0:17,1:4.");
@@ -33,16 +34,24 @@ internal static class SystemCommands
     {
         new Command("list", "Lists the systems, their state, and what each allows.").Runs(ListAsync),
         ActionCommand.Create(),
-        new Command("produce", "Writes records, and prints their positions.")
-        {
-            Name, Topic, Value, Key, NewHeaders, Partition, Base64, Lines, Tombstone,
-        }.Runs(ProduceAsync),
+        ProduceCommand().Runs(ProduceAsync),
         new Command("consume", "Prints the records of a consumer group, and acknowledges each printed batch.") { Name, Topic, Group, Count }.Runs(ConsumeAsync),
         new Command("tail", "Prints records as they arrive. Commits nothing.")
         {
             Name, Topic, Position, From, Newest, Until, To, Key, Header, Field, Text, Partition, Count,
         }.Runs(TailAsync),
     };
+
+    private static Command ProduceCommand()
+    {
+        var command = new Command("produce", "Writes records, and prints their positions.")
+        {
+            Name, Topic, Value, Key, NewHeaders, Partition, Base64, Lines, Tombstone,
+        };
+        ValueSchema.AddTo(command);
+        KeySchema.AddTo(command);
+        return command;
+    }
 
     private static async Task ListAsync(Call call)
     {
@@ -68,10 +77,15 @@ internal static class SystemCommands
         {
             while (await Task.Run(each.MoveNext).WaitAsync(call.Stop))
             {
-                var record = new NewRecord(
-                    JsonOf(each.Current), JsonOf(call.Get(Key)), call.Get(Base64) ? RecordEncodings.Base64 : null,
-                    RawHeaders: headers, Partition: call.Get(Partition));
-                var result = (await call.Client.ProduceRecordsAsync(call.Get(Name), call.Get(Topic), [record], null, call.Reason, call.Stop)).Results[0];
+                var record = RecordOf(call, each.Current) with { RawHeaders = headers };
+                var response = await call.Client.ProduceRecordsAsync(
+                    call.Get(Name), call.Get(Topic), [record], null, call.Reason, call.Stop);
+                if (written == 0 && response.Warning is { } warning)
+                {
+                    Call.Complain(warning);
+                }
+
+                var result = response.Results[0];
                 var position = result.Position
                     ?? throw new ExitException(Exit.Failed, $"The record {(result.MayBeWritten ? "may not have been" : "was not")} written: {result.Error}");
                 written++;
@@ -82,6 +96,17 @@ internal static class SystemCommands
         {
             throw new ExitException(code, $"{error.Message.TrimEnd('.')}. Stopped at this point; records written: {written}.");
         }
+    }
+
+    private static NewRecord RecordOf(Call call, string? value)
+    {
+        var encoding = call.Get(Base64) ? RecordEncodings.Base64 : null;
+        return new(ValueSchema.JsonOf(call, value), KeySchema.JsonOf(call, call.Get(Key)), encoding)
+        {
+            Partition = call.Get(Partition),
+            Schema = ValueSchema.ChoiceOf(call),
+            KeySchema = KeySchema.ChoiceOf(call),
+        };
     }
 
     private static IEnumerable<string> InputRecords(Call call)
@@ -151,6 +176,4 @@ internal static class SystemCommands
 
     private static string? TextOf(DecodedData? decoded, JsonElement? value, string? encoding) => decoded is { Error: null } ? Call.TextOf(decoded.Json)
         : value is null ? null : (encoding == RecordEncodings.Base64 ? "base64:" : "") + Call.TextOf(value);
-
-    private static JsonElement JsonOf(string? text) => JsonElement.Parse(JsonValue.Create(text)?.ToJsonString() ?? "null");
 }

@@ -8,10 +8,12 @@ namespace Quorate.Testing;
 internal sealed class StubSchemaRegistry : IDisposable
 {
     private readonly StubHttpServer _server;
+    private readonly Dictionary<string, List<int>> _versions = [];
 
     public StubSchemaRegistry() => _server = new((context, _) =>
     {
         Requests.Enqueue(context.Request.RawUrl!);
+        Writes += context.Request.HttpMethod == "GET" ? 0 : 1;
         var found = Responses.GetValueOrDefault(context.Request.RawUrl!) ?? Responses.GetValueOrDefault(WithoutHints(context.Request));
         context.Response.StatusCode = found switch
         {
@@ -31,6 +33,9 @@ internal sealed class StubSchemaRegistry : IDisposable
 
     public bool IsDown { get; set; }
 
+    /// <summary>The requests with another method than GET.</summary>
+    public int Writes { get; private set; }
+
     /// <summary>Response bodies by path and query. Without an exact match, the stub ignores <c>subject</c> and <c>format</c>.</summary>
     public ConcurrentDictionary<string, string> Responses { get; } = new();
 
@@ -38,6 +43,19 @@ internal sealed class StubSchemaRegistry : IDisposable
 
     /// <param name="schemaType"><c>PROTOBUF</c> or <c>JSON</c>; null for Avro.</param>
     public void Add(int id, string schema, string? schemaType = null) => Responses[$"/schemas/ids/{id}"] = JsonSerializer.Serialize(new { schema, schemaType });
+
+    /// <summary>Adds a schema as the latest version of a subject.</summary>
+    public void Register(string subject, int version, int id, string schema, string? schemaType = null)
+    {
+        Add(id, schema, schemaType);
+        _versions[subject] = [.. _versions.GetValueOrDefault(subject, []), version];
+        var path = $"/subjects/{Uri.EscapeDataString(subject)}/versions";
+        var response = JsonSerializer.Serialize(new { subject, version, id, schema, schemaType });
+        Responses[$"{path}/{version}"] = response;
+        Responses[$"{path}/latest"] = response;
+        Responses[path] = JsonSerializer.Serialize(_versions[subject]);
+        Responses["/subjects"] = JsonSerializer.Serialize(_versions.Keys);
+    }
 
     public void Dispose() => _server.Dispose();
 

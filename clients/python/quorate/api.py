@@ -283,6 +283,8 @@ class DecodedData(TypedDict):
     schemaId: str | None
     #: The full name of the Avro record or Protobuf message, or the title of the JSON Schema; null if there is none.
     messageName: str | None
+    #: The value to produce again, if `json` would lose something. It names the branches of similar Avro union members, and contains the bytes of unknown Protobuf fields. Absent if `json` is enough.
+    exactJson: NotRequired[Any]
 
 
 class SystemRecord(TypedDict):
@@ -689,6 +691,19 @@ class Problem(TypedDict):
     traceId: str
 
 
+class SchemaChoice(TypedDict):
+    #: Default: the topic's name followed by `-value` or `-key`.
+    subject: NotRequired[str | None]
+    #: A version of the subject. Default: the latest.
+    version: NotRequired[int | None]
+    #: The schema's number in the registry.
+    id: NotRequired[int | None]
+    #: The schema's GUID in the registry. The record then carries it in a header.
+    schemaGuid: NotRequired[str | None]
+    #: The full name of a Protobuf message. Default: the schema's first message.
+    message: NotRequired[str | None]
+
+
 class NewRecord(TypedDict):
     #: A string is stored as text, and any other value as JSON. Null is a tombstone.
     value: Any
@@ -702,6 +717,10 @@ class NewRecord(TypedDict):
     rawHeaders: NotRequired[list[RawRecordHeader] | None]
     #: Default: chosen by the key.
     partition: NotRequired[int | None]
+    #: Encodes the JSON value with a schema of the system's Schema Registry, in Confluent's wire format.
+    schema: NotRequired[SchemaChoice | None]
+    #: Encodes the key in the same way.
+    keySchema: NotRequired[SchemaChoice | None]
 
 
 class ProduceRequest(TypedDict):
@@ -723,6 +742,8 @@ class ProduceResponse(TypedDict):
     results: list[ProduceResult]
     #: The number of results with an error.
     failed: int
+    #: What the gateway did not check, such as a JSON Schema. Absent if there is nothing.
+    warning: NotRequired[str | None]
 
 
 class PublishToChannelRequest(TypedDict):

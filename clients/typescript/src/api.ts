@@ -257,6 +257,8 @@ export interface DecodedData {
   schemaId: string | null;
   /** The full name of the Avro record or Protobuf message, or the title of the JSON Schema; null if there is none. */
   messageName: string | null;
+  /** The value to produce again, if `json` would lose something. It names the branches of similar Avro union members, and contains the bytes of unknown Protobuf fields. Absent if `json` is enough. */
+  exactJson?: unknown;
 }
 
 export interface SystemRecord {
@@ -665,6 +667,19 @@ export interface Problem {
   traceId: string;
 }
 
+export interface SchemaChoice {
+  /** Default: the topic's name followed by `-value` or `-key`. */
+  subject?: string | null;
+  /** A version of the subject. Default: the latest. */
+  version?: number | null;
+  /** The schema's number in the registry. */
+  id?: number | null;
+  /** The schema's GUID in the registry. The record then carries it in a header. */
+  schemaGuid?: string | null;
+  /** The full name of a Protobuf message. Default: the schema's first message. */
+  message?: string | null;
+}
+
 export interface NewRecord {
   /** A string is stored as text, and any other value as JSON. Null is a tombstone. */
   value: unknown;
@@ -678,6 +693,10 @@ export interface NewRecord {
   rawHeaders?: Array<RawRecordHeader> | null;
   /** Default: chosen by the key. */
   partition?: number | null;
+  /** Encodes the JSON value with a schema of the system's Schema Registry, in Confluent's wire format. */
+  schema?: SchemaChoice | null;
+  /** Encodes the key in the same way. */
+  keySchema?: SchemaChoice | null;
 }
 
 export interface ProduceRequest {
@@ -699,6 +718,8 @@ export interface ProduceResponse {
   results: Array<ProduceResult>;
   /** The number of results with an error. */
   failed: number;
+  /** What the gateway did not check, such as a JSON Schema. Absent if there is nothing. */
+  warning?: string | null;
 }
 
 export interface PublishToChannelRequest {

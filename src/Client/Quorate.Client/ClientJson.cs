@@ -89,6 +89,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(Page<SystemMember>)), JsonSerializable(typeof(Page<SystemLeader>)), JsonSerializable(typeof(Page<SystemLock>)), JsonSerializable(typeof(Page<SystemQueue>))]
 [JsonSerializable(typeof(FacetSummary)), JsonSerializable(typeof(Page<SystemLag>)), JsonSerializable(typeof(Page<SystemConflict>))]
 [JsonSerializable(typeof(AnchorProofView))]
+[JsonSerializable(typeof(TopicSubjects)), JsonSerializable(typeof(SubjectVersion))]
 [JsonSerializable(typeof(SystemKeyPage)), JsonSerializable(typeof(SystemKeyContent)), JsonSerializable(typeof(SystemStreamView))]
 [JsonSerializable(typeof(Page<SystemConsumer>)), JsonSerializable(typeof(Page<SystemPendingEntry>))]
 [JsonSerializable(typeof(SystemTopic)), JsonSerializable(typeof(SystemGroup)), JsonSerializable(typeof(SystemConnection))]

@@ -20,6 +20,21 @@ public sealed partial class QuorateClient
         return SendAsync<ProduceResponse>(request, cancellation);
     }
 
+    /// <summary>Lists the subjects that are named after a Kafka topic in its system's Schema Registry.</summary>
+    public Task<TopicSubjects> ListTopicSubjectsAsync(string system, string topic, CancellationToken cancellation = default) =>
+        GetAsync<TopicSubjects>(Routes.OfSystem(system, "topics", topic, "subjects"), cancellation);
+
+    /// <summary>Reads a version of one of a topic's subjects, with an example of its data.</summary>
+    /// <param name="version">Default: the latest.</param>
+    /// <param name="message">The Protobuf message of the example. Default: the first.</param>
+    public Task<SubjectVersion> GetTopicSubjectAsync(
+        string system, string topic, string subject, int? version = null, string? message = null,
+        CancellationToken cancellation = default)
+    {
+        var path = Routes.OfSystem(system, "topics", topic, "subjects", subject);
+        return GetAsync<SubjectVersion>(WithQuery(path, ("version", Text(version)), ("message", message)), cancellation);
+    }
+
     /// <summary>Returns the next batch for a consumer group. It is delivered again unless <see cref="AckRecordsAsync"/> is called in time.</summary>
     /// <exception cref="QuorateException"><c>action_refused</c> if the group has other members.</exception>
     public Task<ConsumedRecords> ConsumeRecordsAsync(string system, string topic, ConsumeRecordsRequest request, CancellationToken cancellation = default) =>

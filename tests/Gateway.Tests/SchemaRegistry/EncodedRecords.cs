@@ -6,6 +6,7 @@ namespace Quorate.Gateway.Tests.SchemaRegistry;
 internal sealed record EncodedRecords(Dictionary<string, JsonElement> Responses, List<EncodedRecords.Sample> Records)
 {
     private static readonly Lazy<Task<EncodedRecords>> Shared = new(EncodeAsync);
+    private static readonly Lazy<Task<string>> Installed = new(InstallAsync);
 
     public Sample this[string name] => Records.Single(record => record.Name == name);
 
@@ -20,15 +21,25 @@ internal sealed record EncodedRecords(Dictionary<string, JsonElement> Responses,
         return encoded;
     }
 
-    private static async Task<EncodedRecords> EncodeAsync()
+    /// <summary>Runs a script of the folder <c>encoder</c>.</summary>
+    public static async Task RunAsync(string script, params string[] arguments) =>
+        await Npm.RunAsync(await Installed.Value, ["run", script, "--", .. arguments]);
+
+    private static async Task<string> InstallAsync()
     {
-        var (folder, file) = (Path.Combine(AppContext.BaseDirectory, "SchemaRegistry", "encoder"), Path.GetTempFileName());
+        var folder = Path.Combine(AppContext.BaseDirectory, "SchemaRegistry", "encoder");
         if (!Directory.Exists(Path.Combine(folder, "node_modules")))
         {
             await Npm.RunAsync(folder, "install", "--no-package-lock", "--no-audit", "--no-fund", "--ignore-scripts", "--silent");
         }
 
-        await Npm.RunAsync(folder, "run", "encode", "--", file);
+        return folder;
+    }
+
+    private static async Task<EncodedRecords> EncodeAsync()
+    {
+        var file = Path.GetTempFileName();
+        await RunAsync("encode", file);
         var text = await File.ReadAllTextAsync(file);
         File.Delete(file);
         return JsonSerializer.Deserialize<EncodedRecords>(text, JsonSerializerOptions.Web)!;

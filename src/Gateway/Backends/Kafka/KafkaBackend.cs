@@ -20,17 +20,23 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var poller = new GroupPoller(kafka, groups, address.List("groups"));
         var monitor = new KafkaMonitor(topics, new(kafka), poller, new(kafka, topics));
 
-        // The cache's clock also limits its requests to the registry.
-        var decoder = address.Registry is null ? IRecordDecoder.None
-            : new RegistryDecoder(new(new RegistryClient(address).LoadAsync, RealTime.Clock, budget.Stopping)
-            {
-                Deadlines = budget.Deadlines,
-            });
+        var decoder = IRecordDecoder.None;
+        RegistrySubjects? subjects = null;
+        if (address.Registry is not null)
+        {
+            // The cache's clock also limits its requests to the registry.
+            var registry = new RegistryClient(address);
+            var schemas = new SchemaCache(registry.LoadAsync, RealTime.Clock, budget.Stopping) { Deadlines = budget.Deadlines };
+            decoder = new RegistryDecoder(schemas);
+            subjects = new RegistrySubjects(registry, schemas, budget.Stopping);
+        }
+
         return new(
             monitor,
             new KafkaCatalog(kafka, topics, groups),
             new KafkaInspector(topics, log, decoder),
             decoder,
+            subjects,
             new KafkaActions(
                 kafka, checks, log, new(kafka, budget, topics, groups, checks, log),
                 new(kafka, topics, new(topics, monitor, budget.Time)),

@@ -77,7 +77,7 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
         switch (type.Kind)
         {
             case "union":
-                Write(Choose(type.Parts, "union branch"));
+                WriteBranch(type, Choose(type.Parts, "union branch"));
                 break;
             case "record" or "error":
                 json.Writer.WriteStartObject();
@@ -104,6 +104,24 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
                 json.Write(Logical(type, value) ?? value);
                 break;
         }
+    }
+
+    private void WriteBranch(AvroType union, AvroType branch)
+    {
+        // To produce, a null at the top would mean a tombstone.
+        var isTopNull = branch.Kind == "null" && json.Writer.CurrentDepth == 0;
+        var needsName = isTopNull || AvroUnions.NeedsName(union, branch, json);
+        json.NeedsExact |= needsName;
+        if (!needsName || !json.IsExact)
+        {
+            Write(branch);
+            return;
+        }
+
+        json.Writer.WriteStartObject();
+        json.Writer.WritePropertyName(AvroUnions.Mark + AvroUnions.NameOf(branch));
+        Write(branch);
+        json.Writer.WriteEndObject();
     }
 
     private void WriteBlocks(AvroType item, bool hasKeys)

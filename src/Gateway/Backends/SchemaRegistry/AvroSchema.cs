@@ -14,6 +14,9 @@ internal sealed class AvroType(string kind)
 
     public int Scale { get; init; }
 
+    /// <summary>The most digits of a decimal; 0 if the schema sets no limit.</summary>
+    public int Precision { get; init; }
+
     public int Size { get; init; }
 
     /// <summary>The field names of a record, or the symbols of an enum.</summary>
@@ -21,6 +24,14 @@ internal sealed class AvroType(string kind)
 
     /// <summary>The types of a record's fields, of a union's branches, or of the items of an array or map.</summary>
     public AvroType[] Parts { get; set; } = [];
+
+    /// <summary>The default of each field of a record; null if the field has none.</summary>
+    public JsonElement?[] Defaults { get; set; } = [];
+
+    public AvroType Resolved => Target ?? this;
+
+    /// <summary>The position of each of <see cref="Names"/>.</summary>
+    public ILookup<string, int> Positions => field ??= Names.Index().ToLookup(each => each.Item, each => each.Index);
 }
 
 /// <summary>Parses an Avro schema. Names are resolved after all references are parsed, so their order and their cycles do not matter.</summary>
@@ -49,6 +60,26 @@ internal sealed class AvroSchema : IRecordSchema
         (_root.Name, _root.Kind == "bytes" ? (data, json) => new AvroDecoder(new(data), json).RunUnframed(_root)
             : (data, json) => new AvroDecoder(new(data), json).Run(_root));
 
+    public bool HoldsNull => _root.Kind == "union" && _root.Parts.Any(branch => branch.Kind == "null");
+
+    public (byte[] Framing, byte[] Data) Encode(JsonElement value, string? message, ValueWalk walk)
+    {
+        // Confluent's serializers write top-level bytes without their length.
+        if (_root.Kind == "bytes")
+        {
+            return ([], AvroLogicalTypes.BytesOf(_root, value));
+        }
+
+        var data = new WireWriter();
+        new AvroEncoder(walk).Write(_root, value, data);
+        return ([], data.ToArray());
+    }
+
+    public void WriteExample(string? message, BoundedJson json) =>
+        new AvroDecoder(new(AvroExample.Of(_root, json)), json).Run(_root);
+
+    private static JsonElement? DefaultOf(JsonElement field) => field.TryGetProperty("default", out var value) ? value : null;
+
     private static JsonElement Member(JsonElement owner, string name) =>
         owner.TryGetProperty(name, out var member) ? member : throw new InvalidDataException($"'{name}' is missing.");
 
@@ -66,7 +97,8 @@ internal sealed class AvroSchema : IRecordSchema
         var isValid = logical switch
         {
             "decimal" => kind is "bytes" or "fixed" && (precision == 0 || Number(schema, "scale") <= precision),
-            "uuid" or "duration" => kind == "fixed",
+            "uuid" => kind is "fixed" or "string",
+            "duration" => kind == "fixed",
             "date" or "time-millis" => kind == "int",
             _ => kind == "long",
         };
@@ -91,7 +123,13 @@ internal sealed class AvroSchema : IRecordSchema
         }
 
         var type = !isObject ? new AvroType(kind)
-            : new(kind) { Logical = LogicalOf(schema, kind), Scale = Number(schema, "scale"), Size = Number(schema, "size") };
+            : new(kind)
+            {
+                Logical = LogicalOf(schema, kind),
+                Scale = Number(schema, "scale"),
+                Precision = Number(schema, "precision"),
+                Size = Number(schema, "size"),
+            };
         switch (kind)
         {
             case "null" or "boolean" or "int" or "long" or "float" or "double" or "bytes" or "string":
@@ -120,6 +158,7 @@ internal sealed class AvroSchema : IRecordSchema
             var (fields, inner) = (Member(schema, "fields").EnumerateArray().ToList(), name[..Math.Max(name.LastIndexOf('.'), 0)]);
             type.Names = [.. fields.Select(field => Member(field, "name").ToString())];
             type.Parts = [.. fields.Select(field => Parse(Member(field, "type"), inner))];
+            type.Defaults = [.. fields.Select(DefaultOf)];
         }
 
         return type;

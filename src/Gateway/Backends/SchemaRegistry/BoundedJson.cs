@@ -11,8 +11,8 @@ internal sealed class BoundedJson(int budget) : IDisposable
     /// <summary>The result must fit into a response that clients parse to a depth of 64.</summary>
     public const int MaxDepth = 48;
 
-    private const int MaxCost = 16 << 20;
-    private const long MaxSafeInteger = (1L << 53) - 1;
+    public const int MaxCost = 16 << 20;
+    public const long MaxSafeInteger = (1L << 53) - 1;
 
     /// <summary>Formatting a number takes quadratic time.</summary>
     private const int MaxDecimalBytes = 128;
@@ -24,6 +24,12 @@ internal sealed class BoundedJson(int budget) : IDisposable
 
     /// <summary>The strings that were written for decimals; null if there are none.</summary>
     public HashSet<string>? Decimals { get; private set; }
+
+    /// <summary>Whether to write <see cref="DecodedData.ExactJson"/> instead of the plain form.</summary>
+    public bool IsExact { get; init; }
+
+    /// <summary>Set by a decoder if the plain form has lost something that the exact form keeps.</summary>
+    public bool NeedsExact { get; set; }
 
     public Utf8JsonWriter Writer => field ??= new(_bytes, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Quorate.Gateway.SchemaRegistry;
 
 /// <summary>A parsed schema with its references. Threads can share it. Data that does not fit causes an <see cref="InvalidDataException"/>.</summary>
@@ -7,6 +9,19 @@ internal interface IRecordSchema
     /// <param name="framing">The bytes after the schema id.</param>
     /// <returns>The name of the type, and a function that converts the data.</returns>
     (string? Name, Action<ReadOnlyMemory<byte>, BoundedJson> Write) Select(WireReader framing);
+
+    /// <summary>The full names of the Protobuf messages that a record can have, beginning with the default one.</summary>
+    IReadOnlyList<string> Messages => [];
+
+    /// <summary>Whether JSON's null is a value of the schema. It is otherwise a tombstone.</summary>
+    bool HoldsNull => false;
+
+    /// <param name="message">One of <see cref="Messages"/>; null for the default.</param>
+    /// <returns>The bytes that follow the schema id, and the data.</returns>
+    (byte[] Framing, byte[] Data) Encode(JsonElement value, string? message, ValueWalk walk);
+
+    /// <summary>Writes a value that <see cref="Encode"/> accepts.</summary>
+    void WriteExample(string? message, BoundedJson json);
 }
 
 /// <param name="Name">The name by which other schemas refer to this one; empty for the schema of the record.</param>

@@ -5,7 +5,7 @@ namespace Quorate.Gateway.SchemaRegistry;
 /// <summary>Converts Protobuf's binary encoding to JSON, with the schema's field names. A field that the schema lacks is written under its number.</summary>
 internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
 {
-    private const string Google = "google.protobuf.";
+    private const string Google = ProtoTypes.Google;
 
     private Utf8JsonWriter Writer => json.Writer;
 
@@ -13,7 +13,7 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
     {
         json.Step();
         var fields = ProtoValue.ReadFields(type, data, json);
-        var name = type.Name.StartsWith(Google, StringComparison.Ordinal) && types.Find(type.Name) == type ? type.Name[Google.Length..] : null;
+        var name = types.WellKnownNameOf(type);
         if (type.Name == "confluent.type.Decimal" && json.DecimalOf(Last(fields, 1).Bytes.Span, (int)Last(fields, 3).Bits) is { } amount)
         {
             json.Write(amount);
@@ -27,8 +27,7 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
             var (number, field) = type.Fields.FirstOrDefault(each => fields.ContainsKey(each.Key), type.Fields.GetAt(0));
             WriteField(field, fields.GetValueOrDefault(number));
         }
-        else if (name is "Struct" or "ListValue" or "DoubleValue" or "FloatValue" or "Int64Value" or "UInt64Value" or "Int32Value" or "UInt32Value"
-            or "BoolValue" or "StringValue" or "BytesValue")
+        else if (ProtoTypes.IsWrapper(name))
         {
             WriteField(type.Fields[1], fields.GetValueOrDefault(1));
         }
@@ -52,10 +51,10 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
         _ => null,
     };
 
-    private static WireType WireTypeOf(ProtoField field) => field.Type is { } type ? type.Symbols is null ? WireType.Delimited : WireType.Varint
+    public static WireType WireTypeOf(ProtoField field) => field.Type is { } type ? type.Symbols is null ? WireType.Delimited : WireType.Varint
         : ProtoValue.WireTypeOf(field.TypeName) ?? WireType.Delimited;
 
-    private static bool IsUndefined(ProtoField field) => field.Type is null && ProtoValue.WireTypeOf(field.TypeName) is null;
+    public static bool IsUndefined(ProtoField field) => field.Type is null && ProtoValue.WireTypeOf(field.TypeName) is null;
 
     /// <summary>Without a type, a value is either bytes or a number.</summary>
     private static object Untyped(ProtoValue value) => value.As(value.Wire is WireType.Delimited or WireType.Absent ? "bytes" : "uint64");
@@ -113,12 +112,34 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
             }
         }
 
+        // The plain form of an unknown field lacks its wire type.
+        json.NeedsExact |= fields.Count > 0;
+        if (json.IsExact && fields.Count > 0)
+        {
+            WriteUnknown(fields);
+            return;
+        }
+
         foreach (var (number, values) in fields)
         {
             Writer.WriteStartArray($"{number}");
             values.ForEach(value => json.Write(Untyped(value)));
             Writer.WriteEndArray();
         }
+    }
+
+    private void WriteUnknown(Fields fields)
+    {
+        var data = new WireWriter();
+        foreach (var (number, values) in fields)
+        {
+            foreach (var value in values)
+            {
+                value.WriteTo(data, number);
+            }
+        }
+
+        Writer.WriteBase64String(ProtoEncoder.UnknownFields, data.ToArray());
     }
 
     private void WriteField(ProtoField field, List<ProtoValue>? values)

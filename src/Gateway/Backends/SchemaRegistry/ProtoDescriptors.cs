@@ -26,7 +26,12 @@ internal sealed class ProtoDescriptors(FileDescriptorProto descriptor, ProtoType
         foreach (var declared in enums)
         {
             var symbols = declared.Value.DistinctBy(symbol => symbol.Number).ToDictionary(symbol => symbol.Number, symbol => symbol.Name);
-            types.Define(owner, declared.Name).Symbols = symbols;
+            var type = types.Define(owner, declared.Name);
+            type.Symbols = symbols;
+            foreach (var symbol in declared.Value)
+            {
+                type.Numbers[symbol.Name] = symbol.Number;
+            }
         }
 
         foreach (var declared in messages)
@@ -43,6 +48,12 @@ internal sealed class ProtoDescriptors(FileDescriptorProto descriptor, ProtoType
         }
     }
 
+    private bool IsDelimited(FieldDescriptorProto field)
+    {
+        var features = field.Options?.Features?.HasMessageEncoding == true ? field.Options.Features : descriptor.Options?.Features;
+        return features?.MessageEncoding == FeatureSet.Types.MessageEncoding.Delimited;
+    }
+
     private ProtoField FieldOf(FieldDescriptorProto field, DescriptorProto message)
     {
         var features = field.Options?.Features?.HasFieldPresence == true ? field.Options.Features : descriptor.Options?.Features;
@@ -51,6 +62,9 @@ internal sealed class ProtoDescriptors(FileDescriptorProto descriptor, ProtoType
         return new(field.Name, typeName)
         {
             IsRepeated = field.Label == Label.Repeated,
+            IsRequired = field.Label == Label.Required || features?.FieldPresence == FieldPresence.LegacyRequired,
+            IsGroup = field.Type == FieldDescriptorProto.Types.Type.Group || (IsDelimited(field) && message.Options?.MapEntry != true),
+            IsPacked = field.Options?.HasPacked == true ? field.Options.Packed : descriptor.Syntax is "proto3" or "editions",
             HasDefault = isImplicit && !field.HasOneofIndex && !field.Proto3Optional,
             Oneof = field.HasOneofIndex ? message.OneofDecl[field.OneofIndex].Name : null,
         };

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>Reads the messages and enums of one .proto file: proto2, proto3 or an edition. It skips everything that decoding does not need.</summary>
+/// <summary>Reads the messages and enums of one .proto file: proto2, proto3 or an edition. It skips what the wire format does not need.</summary>
 internal sealed partial class ProtoParser(string source, ProtoTypes types)
 {
     private const int MaxNesting = 32;
@@ -13,6 +13,10 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
     /// <summary>The fields that have the file's presence. The file can set it after their declaration.</summary>
     private readonly List<ProtoField> _inheriting = [];
     private bool _isImplicit;
+    private bool _packsByDefault;
+
+    /// <summary>The option <c>packed</c> of the statement that was skipped last.</summary>
+    private bool? _isPacked;
 
     public ProtoFile Parse()
     {
@@ -23,6 +27,7 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
             {
                 Expect("=");
                 _isImplicit = Next().Contains("proto3", StringComparison.Ordinal);
+                _packsByDefault = _isImplicit;
             }
             else if (token == "package")
             {
@@ -88,6 +93,7 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
                 return true;
             case "option" or "reserved" or "extensions" or "extend":
             case "import" or "edition" or "service" when depth == 0:
+                _packsByDefault |= token == "edition";
                 Skip();
                 return true;
             default:
@@ -131,6 +137,9 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
         var field = new ProtoField(type == "group" ? name.ToLowerInvariant() : name, type)
         {
             IsRepeated = label == "repeated",
+            IsRequired = label == "required",
+            IsGroup = type == "group",
+            IsPacked = _isPacked ?? _packsByDefault,
             HasDefault = isImplicit == true && oneof is null,
             Oneof = oneof,
             Type = inline,
@@ -174,7 +183,12 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
         {
             if (token != ";")
             {
-                _ = Peek() == "=" && type.Symbols.TryAdd(NextNumber(), token);
+                if (Peek() == "=")
+                {
+                    type.Numbers[token] = NextNumber();
+                    type.Symbols.TryAdd(type.Numbers[token], token);
+                }
+
                 Skip();
             }
         }
@@ -194,6 +208,7 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
     private bool? Skip(string? until = null)
     {
         bool? isImplicit = null;
+        _isPacked = null;
         for (var depth = 0; depth > 0 || Peek() != until;)
         {
             var token = Next();
@@ -203,6 +218,12 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
                 isImplicit = _tokens.ElementAtOrDefault(1) == "IMPLICIT";
             }
 
+            if (token == "packed" && Peek() == "=")
+            {
+                _isPacked = _tokens.ElementAtOrDefault(1) == "true";
+            }
+
+            types.HasUnreadEncoding |= token is "features.message_encoding" or "message_encoding";
             if (depth <= 0 && token is ";" or "}")
             {
                 break;

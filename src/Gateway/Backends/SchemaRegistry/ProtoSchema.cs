@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Quorate.Gateway.SchemaRegistry;
 
 /// <summary>A Protobuf message or enum.</summary>
@@ -13,7 +15,28 @@ internal class ProtoType(string name)
     /// <summary>Null for a message.</summary>
     public Dictionary<int, string>? Symbols { get; set; }
 
+    /// <summary>The number of each symbol of an enum, including aliases.</summary>
+    public Dictionary<string, int> Numbers { get; } = [];
+
     public bool IsMapEntry { get; set; }
+
+    /// <summary>The numbers of the fields by their names, and by their names in lower camel case, as in Protobuf's JSON.</summary>
+    public Dictionary<string, int> FieldNumbers => field ??= IndexFields();
+
+    private static string CamelCaseOf(string name) => string.Concat(
+        name.Split('_').Select((word, place) => place == 0 || word == "" ? word : char.ToUpperInvariant(word[0]) + word[1..]));
+
+    private Dictionary<string, int> IndexFields()
+    {
+        var numbers = new Dictionary<string, int>();
+        foreach (var (number, field) in Fields)
+        {
+            numbers[field.Name] = number;
+            numbers.TryAdd(CamelCaseOf(field.Name), number);
+        }
+
+        return numbers;
+    }
 }
 
 /// <summary>A file, as a type that is named after the package and has the top-level messages as its nested ones.</summary>
@@ -34,6 +57,14 @@ internal sealed record ProtoField(string Name, string TypeName)
 
     public string? Oneof { get; init; }
 
+    public bool IsRequired { get; init; }
+
+    /// <summary>Whether a message is written between two tags instead of after its length.</summary>
+    public bool IsGroup { get; init; }
+
+    /// <summary>Whether repeated numbers are written in one occurrence.</summary>
+    public bool IsPacked { get; init; }
+
     /// <summary>Null for a scalar, or a type that is not defined.</summary>
     public ProtoType? Type { get; set; }
 }
@@ -43,6 +74,7 @@ internal sealed class ProtoSchema : IRecordSchema
 {
     private readonly ProtoTypes _types;
     private readonly ProtoFile _file;
+    private OrderedDictionary<string, (ProtoType Type, int[] Indexes)>? _indexed;
 
     /// <param name="sources">The schema, and then its references. Each is text or a descriptor.</param>
     public ProtoSchema(List<SchemaSource> sources, SchemaSize size)
@@ -75,6 +107,67 @@ internal sealed class ProtoSchema : IRecordSchema
         }
 
         return (message.Name, (data, json) => new ProtoDecoder(_types, json).WriteMessage(message, data));
+    }
+
+    public IReadOnlyList<string> Messages => [.. Indexed().Keys];
+
+    public (byte[] Framing, byte[] Data) Encode(JsonElement value, string? message, ValueWalk walk)
+    {
+        if (_types.HasUnreadEncoding)
+        {
+            throw new InvalidDataException(
+                "cannot be encoded, because the registry returns only the text of a schema that sets message_encoding");
+        }
+
+        var (type, indexes) = Find(message);
+
+        // The first message has a short form.
+        var framing = new WireWriter();
+        int[] numbers = indexes is [0] ? [0] : [indexes.Length, .. indexes];
+        foreach (var number in numbers)
+        {
+            framing.Zigzag(number);
+        }
+
+        return (framing.ToArray(), new ProtoEncoder(_types, walk).Message(type, value));
+    }
+
+    public void WriteExample(string? message, BoundedJson json)
+    {
+        var type = Find(message).Type;
+        new ProtoDecoder(_types, json).WriteMessage(type, ProtoExample.Of(type, json));
+    }
+
+    private static void AddMessages(ProtoType owner, int[] path, OrderedDictionary<string, (ProtoType, int[])> found)
+    {
+        foreach (var (index, message) in owner.Nested.Index().Where(each => !each.Item.IsMapEntry))
+        {
+            int[] indexes = [.. path, index];
+            found.TryAdd(message.Name, (message, indexes));
+            AddMessages(message, indexes, found);
+        }
+    }
+
+    private OrderedDictionary<string, (ProtoType Type, int[] Indexes)> Indexed()
+    {
+        if (_indexed is null)
+        {
+            var found = new OrderedDictionary<string, (ProtoType, int[])>();
+            AddMessages(_file, [], found);
+            _indexed = found;
+        }
+
+        return _indexed;
+    }
+
+    private (ProtoType Type, int[] Indexes) Find(string? message)
+    {
+        if (Indexed().Count == 0)
+        {
+            throw new InvalidDataException("cannot be encoded, because the schema has no message");
+        }
+
+        return message is null ? Indexed().GetAt(0).Value : Indexed()[message];
     }
 
     private static ProtoType NestedAt(ProtoType owner, long index) =>

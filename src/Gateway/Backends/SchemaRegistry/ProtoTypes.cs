@@ -7,6 +7,8 @@ namespace Quorate.Gateway.SchemaRegistry;
 /// <summary>The Protobuf types of one schema by their full names. The first definition of a name stays.</summary>
 internal sealed class ProtoTypes(SchemaSize size, ProtoTypes? inherited)
 {
+    public const string Google = "google.protobuf.";
+
     private const string ConfluentTypes = """
         syntax = "proto3"; package confluent.type;
         message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }
@@ -19,7 +21,18 @@ internal sealed class ProtoTypes(SchemaSize size, ProtoTypes? inherited)
     /// <summary>A registry lists no reference for the files that it has built in.</summary>
     public static ProtoTypes BuiltIn { get; } = ReadBuiltIn();
 
+    /// <summary>Whether a file's text sets the feature <c>message_encoding</c>, which the text parser does not follow.</summary>
+    public bool HasUnreadEncoding { get; set; }
+
     public ProtoType? Find(string name) => inherited?.Find(name) ?? _named.GetValueOrDefault(name);
+
+    /// <summary>Whether the JSON form of a well-known type is that of its only field.</summary>
+    public static bool IsWrapper(string? name) => name is "Struct" or "ListValue" or "DoubleValue" or "FloatValue"
+        or "Int64Value" or "UInt64Value" or "Int32Value" or "UInt32Value" or "BoolValue" or "StringValue" or "BytesValue";
+
+    /// <returns>A name such as <c>Timestamp</c>; null if the type is not one of Google's.</returns>
+    public string? WellKnownNameOf(ProtoType type) =>
+        type.Name.StartsWith(Google, StringComparison.Ordinal) && Find(type.Name) == type ? type.Name[Google.Length..] : null;
 
     public ProtoType Define(ProtoType owner, string name)
     {

@@ -24,6 +24,9 @@ internal readonly record struct ProtoValue(WireType Wire, ulong Bits = 0, ReadOn
     private const int Cost = 16;
     private const int MaxFieldNumber = (1 << 29) - 1;
 
+    /// <summary>Whether a delimited value stands between two tags instead of after its length.</summary>
+    public bool IsGroup { get; init; }
+
     /// <returns>Null if the type is not a scalar.</returns>
     public static WireType? WireTypeOf(string type) => type switch
     {
@@ -79,6 +82,40 @@ internal readonly record struct ProtoValue(WireType Wire, ulong Bits = 0, ReadOn
         _ => Bytes,
     };
 
+    /// <summary>Writes the value as an occurrence of a field.</summary>
+    public void WriteTo(WireWriter data, int number)
+    {
+        var tag = (ulong)number << 3;
+        if (IsGroup)
+        {
+            data.Varint(tag | (ulong)WireType.StartGroup);
+            data.Raw(Bytes.Span);
+            data.Varint(tag | (ulong)WireType.EndGroup);
+            return;
+        }
+
+        data.Varint(tag | (ulong)(uint)Wire);
+        WriteTo(data);
+    }
+
+    /// <summary>Writes the value without a tag, as in a packed field.</summary>
+    public void WriteTo(WireWriter data)
+    {
+        switch (Wire)
+        {
+            case WireType.Varint:
+                data.Varint(Bits);
+                break;
+            case WireType.Fixed32 or WireType.Fixed64:
+                data.Fixed(Bits, Wire == WireType.Fixed32 ? sizeof(uint) : sizeof(ulong));
+                break;
+            default:
+                data.Varint((ulong)Bytes.Length);
+                data.Raw(Bytes.Span);
+                break;
+        }
+    }
+
     private static (int Number, WireType Wire) ReadTag(WireReader data, BoundedJson json)
     {
         json.Step(Cost);
@@ -98,6 +135,6 @@ internal readonly record struct ProtoValue(WireType Wire, ulong Bits = 0, ReadOn
             _ = wire is WireType.StartGroup or WireType.EndGroup ? default : Read(wire, data);
         }
 
-        return new(WireType.Delimited, 0, message[start..end]);
+        return new(WireType.Delimited, 0, message[start..end]) { IsGroup = true };
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 
@@ -14,12 +15,16 @@ internal sealed record SchemaLookup(string? Type, IRecordSchema? Schema, string?
 {
     /// <summary>How long the registry asked not to be called.</summary>
     public TimeSpan Pause { get; init; }
+
+    /// <summary>Whether the registry responded, and the schema is missing or not usable. A retry would not help.</summary>
+    public bool IsRejected { get; init; }
 }
 
 /// <summary>Fetches a schema with its references from a Confluent-compatible Schema Registry, and parses them.</summary>
 internal sealed class RegistryClient(ConnectionString address)
 {
     private const int MaxReferences = 100;
+    private const int MaxSubjects = 20;
     private const string ContextStart = ":.";
 
     private readonly RegistryCredentials _credentials = new(address, RealTime.Clock);
@@ -48,7 +53,7 @@ internal sealed class RegistryClient(ConnectionString address)
 
             if (root is null)
             {
-                return new(null, null, $"The Schema Registry has no schema {id.Value}.");
+                return new(null, null, $"The Schema Registry has no schema {id.Value}.") { IsRejected = true };
             }
 
             type = TypeOf(root);
@@ -71,9 +76,54 @@ internal sealed class RegistryClient(ConnectionString address)
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            return new(type, null, $"Schema {id.Value} cannot be used. {error.Message}");
+            return new(type, null, $"Schema {id.Value} cannot be used. {error.Message}") { IsRejected = true };
         }
     }
+
+    /// <param name="version">Null for the latest.</param>
+    /// <returns>Null if the registry has no such subject or version. Its example and messages are not set.</returns>
+    /// <exception cref="RegistryException">Any other failure.</exception>
+    public async Task<SubjectVersion?> FindVersionAsync(string subject, int? version, CancellationToken cancel)
+    {
+        using var registry = new RegistryRequests(address, _credentials, cancel);
+        var path = $"{VersionsPath(subject)}/{version?.ToString(CultureInfo.InvariantCulture) ?? "latest"}";
+        if (await registry.FindAsync<Registered>(path, "") is not { } found)
+        {
+            return null;
+        }
+
+        var id = found.Id ?? throw RegistryRequests.Unrecognized();
+        var type = string.IsNullOrEmpty(found.SchemaType) ? SchemaTypes.Avro : found.SchemaType.ToLowerInvariant();
+        var references = (found.References ?? []).ConvertAll(each => $"{each.Subject}, version {each.Version}");
+        return new(subject, found.Version ?? version ?? 0, id, type, TextOf(found), references, [], null, null);
+    }
+
+    /// <summary>Lists the subjects that Confluent's two strategies with the topic's name can give to a topic.</summary>
+    /// <exception cref="RegistryException">The registry did not return them.</exception>
+    public async Task<TopicSubjects> ListSubjectsAsync(string topic, CancellationToken cancel)
+    {
+        using var registry = new RegistryRequests(address, _credentials, cancel);
+        var query = $"subjectPrefix={Uri.EscapeDataString(topic)}-";
+        var listed = await registry.FindAsync<List<string>>("subjects", query, skipDenied: true) ?? [];
+        string[] usual = [$"{topic}-value", $"{topic}-key"];
+        var names = usual.Union(listed.Where(name => IsOfTopic(name, topic)).Order(StringComparer.Ordinal)).ToList();
+        var subjects = new List<TopicSubject>();
+        foreach (var name in names.Take(MaxSubjects))
+        {
+            if (await registry.FindAsync<List<int>>(VersionsPath(name), "") is [_, ..] versions)
+            {
+                subjects.Add(new(name, [.. versions.Order()]));
+            }
+        }
+
+        return new(HasRegistry: true, subjects, Math.Max(0, names.Count - MaxSubjects));
+    }
+
+    /// <summary>A record's name has no hyphen, so a subject with a further one belongs to a topic with a longer name.</summary>
+    public static bool IsOfTopic(string? subject, string topic) =>
+        subject?.StartsWith($"{topic}-", StringComparison.Ordinal) == true && subject.LastIndexOf('-') == topic.Length;
+
+    private static string VersionsPath(string subject) => $"subjects/{Uri.EscapeDataString(subject)}/versions";
 
     private static string TextOf(Registered found) => found.Schema ?? throw RegistryRequests.Unrecognized();
 
@@ -151,7 +201,8 @@ internal sealed class RegistryClient(ConnectionString address)
         }
     }
 
-    private sealed record Registered(string? Schema, string? SchemaType, string? Subject, List<Reference>? References);
+    private sealed record Registered(
+        string? Schema, string? SchemaType, string? Subject, List<Reference>? References, int? Id, int? Version);
 
     private sealed record Reference(string? Name, string Subject, int Version);
 }

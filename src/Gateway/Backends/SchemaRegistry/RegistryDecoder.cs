@@ -6,14 +6,14 @@ namespace Quorate.Gateway.SchemaRegistry;
 /// <summary>Decodes keys and values in the framings of Confluent's serializers: with the schema id before the data, or in a header.</summary>
 internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
 {
-    private const string KeyHeader = "__key_schema_id";
-    private const string ValueHeader = "__value_schema_id";
+    public const string KeyHeader = "__key_schema_id";
+    public const string ValueHeader = "__value_schema_id";
     private const int MaxDataBytes = 8 << 20;
 
     /// <summary>Field names and default values make JSON larger than the data, but only hostile data grows without a limit.</summary>
     private const int MaxGrowth = 64;
     private const int MinCost = 32 << 10;
-    private const int MaxBatchCost = 32 << 20;
+    public const int MaxBatchCost = 32 << 20;
 
     public async Task<Func<RawRecord, DecodedRecord>> PrepareAsync(string topic, IEnumerable<RawRecord> records)
     {
@@ -35,6 +35,29 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
 
         Framed? KeyOf(RawRecord record) =>
             FrameOf(record.Key, HeaderOf(record, KeyHeader), keySubject, mayBePlain: record.Key?.Length == sizeof(long));
+    }
+
+    /// <summary>The limit of the work for one key or value of this many bytes.</summary>
+    public static int BudgetFor(int size) => (int)Math.Min(MinCost + ((long)MaxGrowth * size), BoundedJson.MaxCost);
+
+    /// <returns>Null if the names of the branches make the value too deep or too large.</returns>
+    private static JsonElement? DecodeExactly(
+        Action<ReadOnlyMemory<byte>, BoundedJson> write, ReadOnlyMemory<byte> data, ref int spent)
+    {
+        using var json = new BoundedJson(BudgetFor(data.Length)) { IsExact = true };
+        try
+        {
+            write(data, json);
+            return json.ToElement();
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+        finally
+        {
+            spent += json.Cost;
+        }
     }
 
     /// <returns>Null if the data refers to no schema. A registry's ids begin at 1, so a small big-endian integer is not mistaken for one.</returns>
@@ -70,13 +93,15 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
             return result with { Error = lookup.Error ?? $"{limit}, so it was not decoded." };
         }
 
-        using var json = new BoundedJson(MinCost + (MaxGrowth * size));
+        using var json = new BoundedJson(BudgetFor(size));
         try
         {
             var (name, write) = lookup.Schema.Select(frame.Framing);
             result = result with { MessageName = name is null ? null : SchemaCache.Shorten(name) };
-            write(frame.Data ?? frame.Framing.Take(frame.Framing.Left), json);
-            return result with { Json = json.ToElement(), Decimals = json.Decimals };
+            var data = frame.Data ?? frame.Framing.Take(frame.Framing.Left);
+            write(data, json);
+            result = result with { Json = json.ToElement(), Decimals = json.Decimals };
+            return json.NeedsExact ? result with { ExactJson = DecodeExactly(write, data, ref spent) } : result;
         }
         catch (Exception error) when (error is InvalidDataException or JsonException or InvalidOperationException or ArgumentException)
         {

@@ -6,6 +6,7 @@ using Quorate.Gateway.Http;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Queues;
+using Quorate.Gateway.SchemaRegistry;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Streaming;
@@ -41,7 +42,8 @@ internal static class RecordEndpoints
     public static IServiceCollection AddRecords(this IServiceCollection services) => services
         .AddSingleton<TopicAccess>()
         .AddSingleton<IRecordTails>(provider => provider.GetRequiredService<TopicAccess>())
-        .AddRoutes(Map);
+        .AddRoutes(Map)
+        .AddRoutes(SubjectEndpoints.Map);
 
     private static void Map(IEndpointRouteBuilder routes)
     {

@@ -1,5 +1,6 @@
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.SchemaRegistry;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Streaming;
@@ -35,8 +36,17 @@ internal static class RecordProducer
             RequirePartitions(layout, $"records[{i}].partition", [record.Partition]);
         }
 
-        var results = await IdempotentWrite.RunAsync<ProduceResult[]>(context, [system, topic, records], SendAsync, all => !all.Any(IsUnwritten));
-        return new(results, results.Count(result => result.Error is not null));
+        object?[] identity = [system, topic, records];
+        var schemas = new SchemaBatch(topics.Subjects, topic);
+        if (request.Records.Any(record => (record.Schema ?? record.KeySchema) is not null))
+        {
+            // A retry is the same request even if its subject has a new latest version, and so other bytes.
+            identity = [.. identity, request.Records.Select(record => new[] { record.Schema, record.KeySchema })];
+            records = await EncodeAsync(schemas, request.Records, records);
+        }
+
+        var results = await IdempotentWrite.RunAsync<ProduceResult[]>(context, identity, SendAsync, all => !all.Any(IsUnwritten));
+        return new(results, results.Count(result => result.Error is not null)) { Warning = schemas.Warning };
 
         async Task<ProduceResult[]> SendAsync(ProduceResult[]? earlier)
         {
@@ -65,6 +75,17 @@ internal static class RecordProducer
         {
             throw new InvalidArgumentException(field, $"'{field}' names partition {unknown}, but the topic has partitions 0 to {layout.Partitions.Max()}.");
         }
+    }
+
+    private static async Task<RawRecord[]> EncodeAsync(SchemaBatch schemas, IReadOnlyList<NewRecord> given, RawRecord[] plain)
+    {
+        var encoded = new RawRecord[plain.Length];
+        for (var i = 0; i < encoded.Length; i++)
+        {
+            encoded[i] = await schemas.EncodeAsync(given[i], plain[i], $"records[{i}]");
+        }
+
+        return encoded;
     }
 
     private static bool IsUnwritten(ProduceResult? result) => result is null or { Error: not null, MayBeWritten: false };

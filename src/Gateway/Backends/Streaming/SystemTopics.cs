@@ -4,6 +4,7 @@ using System.Threading.RateLimiting;
 using Microsoft.Extensions.Caching.Memory;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.SchemaRegistry;
 
 namespace Quorate.Gateway.Streaming;
 
@@ -27,6 +28,9 @@ internal sealed class SystemTopics(AttachedSystem system, ClusterClient cluster,
     public IRecordLog Log { get; } = system.Get<IRecordLog>();
 
     public IGroupOffsets Groups => system.Get<IGroupOffsets>();
+
+    /// <summary>Null if the system has no Schema Registry.</summary>
+    public RegistrySubjects? Subjects => system.Find<RegistrySubjects>();
 
     public CancellationToken Detached => detached;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -18,6 +19,13 @@ public static class SchemaTypes
 /// <param name="MessageName">The full name of the Avro record or Protobuf message, or the title of the JSON Schema; null if there is none.</param>
 public sealed record DecodedData(JsonElement? Json, string? Error, string? SchemaType, string? SchemaId, string? MessageName)
 {
+    /// <summary>
+    /// The value to produce again, if <c>json</c> would lose something. It names the branches of similar Avro union
+    /// members, and contains the bytes of unknown Protobuf fields. Absent if <c>json</c> is enough.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? ExactJson { get; init; }
+
     /// <summary>The strings in <see cref="Json"/> that stand for decimals. The gateway's filters compare them as numbers.</summary>
     internal IReadOnlySet<string>? Decimals { get; init; }
 }

@@ -70,7 +70,16 @@ public sealed record NewRecord(
     string? KeyEncoding = null,
     IReadOnlyDictionary<string, string>? Headers = null,
     IReadOnlyList<RawRecordHeader>? RawHeaders = null,
-    int? Partition = null);
+    int? Partition = null)
+{
+    /// <summary>Encodes the JSON value with a schema of the system's Schema Registry, in Confluent's wire format.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SchemaChoice? Schema { get; init; }
+
+    /// <summary>Encodes the key in the same way.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SchemaChoice? KeySchema { get; init; }
+}
 
 /// <param name="Name">The header's name.</param>
 /// <param name="Base64">The value's bytes in base64; null for a header without a value.</param>
@@ -78,7 +87,12 @@ public sealed record RawRecordHeader(string Name, string? Base64 = null);
 
 /// <param name="Results">One result for each record, in the order of the request.</param>
 /// <param name="Failed">The number of results with an error.</param>
-public sealed record ProduceResponse(IReadOnlyList<ProduceResult> Results, int Failed);
+public sealed record ProduceResponse(IReadOnlyList<ProduceResult> Results, int Failed)
+{
+    /// <summary>What the gateway did not check, such as a JSON Schema. Absent if there is nothing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warning { get; init; }
+}
 
 /// <param name="Position">Where the record is stored, as <c>partition:offset</c> or the id of a stream entry; null after an error.</param>
 /// <param name="Error">Why the broker did not acknowledge the record; null if it did.</param>

@@ -9,6 +9,7 @@ public partial class TopicDetail
     private const string PartitionsView = "partitions";
     private const string GroupsView = "groups";
     private const string SettingsView = "settings";
+    private const string SchemasView = "schemas";
 
     /// <summary>Each group costs the broker a request for each poll. The other groups show only the number of their members.</summary>
     private const int MaxDescribedGroups = 5;
@@ -16,7 +17,7 @@ public partial class TopicDetail
     private Dictionary<string, IReadOnlyList<SystemGroupMember>?> _members = [];
     private SystemQueue? _row;
 
-    private string Current => ViewName is PartitionsView or GroupsView or SettingsView ? ViewName : RecordsView;
+    private string Current => ViewName is PartitionsView or GroupsView or SettingsView or SchemasView ? ViewName : RecordsView;
 
     protected override async Task<SystemTopic> DescribeAsync()
     {
@@ -52,6 +53,7 @@ public partial class TopicDetail
             (PartitionsView, $"{Text["Systems.Partitions"]} {Format.Number(topic.Partitions.Count)}"),
             (GroupsView, $"{Text["Topic.Groups"]} {Format.Number(topic.Groups.Count)}"),
             (SettingsView, Text["Topic.Settings"]),
+            (SchemasView, Text["Schemas.Title"]),
         }
         select new Choice(view.Id, view.Title, Here(TopicPlaces.Topic(SystemName, Name, view.Id)));
 }

@@ -1,0 +1,103 @@
+using System.Text.Json;
+using System.Threading.RateLimiting;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Streaming;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <summary>Finds the subjects and schemas that a request names. It only reads from the registry.</summary>
+/// <remarks>Subjects are not cached, because a producer expects the version that it has just registered.</remarks>
+internal sealed class RegistrySubjects(RegistryClient registry, SchemaCache schemas, CancellationToken stopping) : IDisposable
+{
+    private const int ExampleBudget = 256 << 10;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrencyLimiter _requests = new(new() { PermitLimit = 4, QueueLimit = 64 });
+
+    public void Dispose() => _requests.Dispose();
+
+    public Task<TopicSubjects> ListAsync(string topic) => AskAsync(cancel => registry.ListSubjectsAsync(topic, cancel));
+
+    /// <param name="version">Null for the latest.</param>
+    /// <returns>Null if the registry has no such subject or version.</returns>
+    public Task<SubjectVersion?> FindAsync(string subject, int? version) =>
+        AskAsync(cancel => registry.FindVersionAsync(subject, version, cancel));
+
+    /// <summary>Adds what the parsed schema provides.</summary>
+    /// <param name="message">The Protobuf message of the example; null for the default.</param>
+    public async Task<SubjectVersion> DescribeAsync(SubjectVersion found, string? message)
+    {
+        var lookup = await LoadAsync(new($"{found.Id}", found.Subject));
+        if (lookup.Schema is not { } schema)
+        {
+            return found with { Error = lookup.Error };
+        }
+
+        RequireMessage(schema, message, "message");
+        return found with { Messages = schema.Messages, Example = ExampleOf(schema, message) };
+    }
+
+    /// <returns>A lookup without a schema if the schema is missing or not usable.</returns>
+    /// <exception cref="RefusedRequestException">The registry is not available.</exception>
+    public async Task<SchemaLookup> LoadAsync(SchemaId id)
+    {
+        await schemas.FetchAsync([id]);
+        var lookup = schemas.Find(id);
+        return lookup.Schema is not null || lookup.IsRejected ? lookup : throw Unavailable(lookup.Error!);
+    }
+
+    /// <exception cref="InvalidArgumentException">The schema has no such message.</exception>
+    public static void RequireMessage(IRecordSchema schema, string? message, string field)
+    {
+        if (message is null || schema.Messages.Contains(message))
+        {
+            return;
+        }
+
+        if (schema.Messages.Count == 0)
+        {
+            throw new InvalidArgumentException(field, $"'{field}' applies only to a Protobuf schema.");
+        }
+
+        var names = SchemaCache.Shorten(string.Join(", ", schema.Messages));
+        throw new InvalidArgumentException(field, $"'{field}' must be one of {names}.");
+    }
+
+    private static string? ExampleOf(IRecordSchema schema, string? message)
+    {
+        using var json = new BoundedJson(ExampleBudget) { IsExact = true };
+        try
+        {
+            schema.WriteExample(message, json);
+            return json.ToElement().GetRawText();
+        }
+        catch (Exception error) when (error is InvalidDataException or JsonException or InvalidOperationException or OverflowException)
+        {
+            return null;
+        }
+    }
+
+    private static RefusedRequestException Unavailable(string why) => new(new ProblemResult(SystemProblems.Unavailable, why));
+
+    private async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> request)
+    {
+        var limit = schemas.Deadlines.Of(Timeout);
+        using var timeout = new CancellationTokenSource(limit, RealTime.Clock);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
+        try
+        {
+            using var admitted = await SystemTopics.AdmitAsync(_requests, "requests to the Schema Registry", deadline.Token);
+            return await request(deadline.Token);
+        }
+        catch (RegistryException error)
+        {
+            throw Unavailable($"The Schema Registry did not return the subject. {SchemaCache.Shorten(error.Message)}");
+        }
+        catch (OperationCanceledException)
+        {
+            throw Unavailable($"The Schema Registry did not respond within {limit.TotalSeconds:0} s.");
+        }
+    }
+}

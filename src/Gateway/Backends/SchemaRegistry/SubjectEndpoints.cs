@@ -1,0 +1,64 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
+using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <summary>The subjects of a Kafka topic in its system's Schema Registry. They are read-only.</summary>
+internal static class SubjectEndpoints
+{
+    private static readonly ParameterDoc VersionDoc = new("version", ParameterLocation.Query, "Default: the latest.")
+    {
+        Type = JsonSchemaType.Integer,
+        Minimum = 1,
+    };
+
+    private static readonly ParameterDoc MessageDoc = new(
+        "message", ParameterLocation.Query, "The Protobuf message of the example. Default: the first.");
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var subjects = routes.MapGroup(Routes.Systems + "/{name}/topics/{topic}/subjects").WithTags("Systems")
+            .NeedsObject("topic").WithMetadata(new ActsOnRead());
+        subjects.MapOperation(HttpMethods.Get, "", ListTopicSubjects, SystemProblems.OfReads);
+        subjects.MapOperation(HttpMethods.Get, "/{subject}", GetTopicSubject, SystemProblems.OfReads)
+            .WithMetadata(VersionDoc, MessageDoc);
+    }
+
+    /// <summary>Lists the subjects that are named after a topic, with their versions.</summary>
+    private static async Task<Ok<TopicSubjects>> ListTopicSubjects(SegmentName name, SegmentName topic, SystemSet systems)
+    {
+        if (systems.Require(name.Value).Attached.Find<RegistrySubjects>() is not { } registry)
+        {
+            return TypedResults.Ok(new TopicSubjects(HasRegistry: false, [], 0));
+        }
+
+        return TypedResults.Ok(await registry.ListAsync(topic.Value));
+    }
+
+    /// <summary>Returns a version of one of a topic's subjects, with an example of its data.</summary>
+    private static async Task<Ok<SubjectVersion>> GetTopicSubject(
+        SegmentName name, SegmentName topic, SegmentName subject, SystemSet systems, HttpContext context)
+    {
+        var version = QueryFilters.Number(context, VersionDoc.Name);
+        if (version is < 1 or > int.MaxValue)
+        {
+            throw new InvalidArgumentException(VersionDoc.Name, $"'{VersionDoc.Name}' must be a version, from 1.");
+        }
+
+        // The permission for a topic must not reveal the subjects of other topics.
+        var registry = systems.Require(name.Value).Attached.Find<RegistrySubjects>();
+        if (registry is null || !RegistryClient.IsOfTopic(subject.Value, topic.Value))
+        {
+            throw NotFound();
+        }
+
+        var found = await registry.FindAsync(subject.Value, (int?)version) ?? throw NotFound();
+        return TypedResults.Ok(await registry.DescribeAsync(found, QueryFilters.Text(context, MessageDoc.Name)));
+    }
+
+    private static RefusedRequestException NotFound() =>
+        new(new ProblemResult(ApiProblems.NotFound, "The topic has no such subject or version in a Schema Registry."));
+}

@@ -1,0 +1,100 @@
+using Quorate.Gateway.Tests.Systems;
+
+namespace Quorate.ConsoleActions.Tests;
+
+/// <summary>The gateway is real. Its broker and its Schema Registry are stubs.</summary>
+[Trait("Category", "Slow")]
+public sealed class SchemaTests(OneNode gateway) : SystemTest(gateway), IClassFixture<OneNode>, IDisposable
+{
+    private const string Order = """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""";
+
+    private readonly StubKafka _kafka = new();
+    private readonly StubSchemaRegistry _registry = new();
+
+    private string TopicPage => $"/queues/topic?system={Name}&topic=orders";
+
+    public override async Task InitializeAsync()
+    {
+        _kafka.Defaults["retention.ms"] = "604800000";
+        _kafka.Defaults["retention.bytes"] = "-1";
+        _kafka.Grant(
+            DocumentedPermissions.Systems,
+            ["Monitor depth and lag", "View messages and their timestamps", SystemActions.Replay]);
+        var log = _kafka.Create("orders").Partitions[0];
+        log.Replicas = [1];
+        log.InSync = [1];
+        _registry.Register("orders-value", 1, 5, Order);
+        _registry.Register("orders-value", 2, 6, Order.Replace("Order", "Purchase"));
+        await AttachAsync($"kafka://{_kafka.Address}", $"produce,tail&registry={_registry.Url}");
+    }
+
+    public void Dispose()
+    {
+        _kafka.Dispose();
+        _registry.Dispose();
+    }
+
+    [Fact]
+    public async Task Example_IsProducedWithTheLatestVersion_AndAnInvalidValueNamesItsField()
+    {
+        await OpenAsync(TopicPage);
+
+        Act("records-produce");
+        See("produce-result", "0:0");
+        Click("records-produce");
+        Choose("produce-value-schema-version", "1");
+        SeeNo("produce-schema-warning");
+        Submit(("produce-value", """{"id":"seven"}"""));
+        SeeText("value.id' must be an integer");
+        Confirm(("produce-value", """{"id":7}"""));
+
+        See("produce-result", "0:1");
+        Assert.Equal(["AAAAAAYA", "AAAAAAUO"], await StoredAsync());
+    }
+
+    [Fact]
+    public async Task PlainJson_IsSentAfterAWarning()
+    {
+        await OpenAsync(TopicPage);
+
+        Click("records-produce");
+        Choose("produce-value-schema", "none");
+        Type("produce-value", "{}");
+        See("produce-schema-warning", "orders-value");
+        Confirm();
+
+        See("produce-result", "0:0");
+        Assert.Equal(["e30="], await StoredAsync());
+    }
+
+    [Fact]
+    public async Task ResentRecord_IsEditedAsJson_AndKeepsItsSchema()
+    {
+        await Api.ProduceRecordsAsync(Name, "orders", [new(Json("""{"id":1}""")) { Schema = new(Version: 1) }]);
+        await OpenAsync(TopicPage);
+
+        Click("record", "0:0");
+        Act("record-resend", ("produce-value", """{"id":2}"""));
+
+        See("produce-result", "0:1");
+        Assert.Equal(["AAAAAAUC", "AAAAAAUE"], await StoredAsync());
+    }
+
+    [Fact]
+    public async Task Page_ShowsEachVersion()
+    {
+        await OpenAsync($"{TopicPage}&view=schemas");
+        See("topic-schema", "Purchase");
+
+        Click("topic-subject-version", "1");
+
+        See("topic-schema", "Order");
+    }
+
+    private async Task<List<string?>> StoredAsync()
+    {
+        var all = new TailOptions("earliest") { Until = "end", Encoding = RecordEncodings.Base64 };
+        var records = Api.TailRecordsAsync(Name, "orders", all).SelectMany(message => message.Records);
+        return await records.Select(record => record.Value?.GetString()).ToListAsync();
+    }
+}

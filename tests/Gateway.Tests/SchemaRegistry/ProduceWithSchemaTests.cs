@@ -1,0 +1,184 @@
+using System.Net;
+using System.Text.Json;
+using Quorate.Client;
+using Quorate.Gateway.Tests.CliCommands;
+using Quorate.Gateway.Tests.Streaming;
+
+namespace Quorate.Gateway.Tests.SchemaRegistry;
+
+/// <summary>Producing through a gateway, with a stub of the Schema Registry.</summary>
+[Collection(RecordGateways.Name)]
+[Trait("Category", "Slow")]
+public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTestBase(gateways)
+{
+    private const string Name = "encoding";
+    private const string Order = """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""";
+
+    [NodeFact]
+    public Task EveryShownRecord_IsProducedAgainWithTheSameMeaning() => WithRegistryAsync(async registry =>
+    {
+        var samples = (await EncodedRecords.RegisterAsync(registry)).Records;
+        await First.ProduceRecordsAsync(Name, Topic, [.. samples.Select(AsBytes)]);
+        var shown = await ReadAsync(0, samples.Count);
+
+        var response = await First.ProduceRecordsAsync(Name, Topic, [.. shown.Select(AsJson)]);
+
+        var copies = await ReadAsync(samples.Count, samples.Count);
+        Assert.Contains("does not validate", response.Warning);
+        foreach (var (sample, original, copy) in samples.Zip(shown, copies))
+        {
+            Assert.True(JsonElement.DeepEquals(sample.Json, copy.DecodedValue!.Json!.Value), sample.Name);
+            Assert.Equal(original.DecodedValue!.MessageName, copy.DecodedValue.MessageName);
+            Assert.True(sample.Type == SchemaTypes.Protobuf || $"{original.Value}" == $"{copy.Value}", sample.Name);
+        }
+    });
+
+    [Fact]
+    public Task CommandLine_EncodesKeysAndValues_AndNamesAnInvalidField() => WithRegistryAsync(async registry =>
+    {
+        registry.Register($"{Topic}-key", 1, 4, "\"string\"");
+        registry.Register($"{Topic}-value", 1, 5, Order);
+        registry.Register("other", 1, 6, "{}", "JSON");
+        using var shell = new Shell(Gateways.First);
+        var produce = $"quorate system produce {Name} {Topic} --partition 0";
+
+        var outcome = await shell.RunAsync($$"""
+            {{produce}} '{"id":1}' --schema --key '"k"' --key-schema-id 4
+            {{produce}} '[2]' --subject other --schema-version 1
+            """);
+
+        Assert.Equal("0:0\n0:1\n", outcome.Succeeded());
+        Assert.Contains("does not validate", outcome.Errors);
+        var records = await ReadAsync(0, 2);
+        Assert.Equal("k", records[0].DecodedKey!.Json!.Value.GetString());
+        Assert.Equal(["5", "6"], records.Select(record => record.DecodedValue!.SchemaId));
+        (await shell.RunAsync($$"""{{produce}} '{"id":1.5}' --schema""")).Failed(64, "value.id' must be an integer");
+        (await shell.RunAsync($"{produce} word --schema")).Failed(64, "must be JSON");
+    });
+
+    [Fact]
+    public Task KeyAndValue_UseTheTopicsSubjects_AndARetryKeepsItsVersion() => WithRegistryAsync(async registry =>
+    {
+        registry.Register($"{Topic}-key", 1, 4, "\"string\"");
+        registry.Register($"{Topic}-value", 1, 5, Order);
+        var record = new NewRecord(Json("""{"id":1}"""), Json("\"k\""), Partition: 0) { Schema = new(), KeySchema = new() };
+        NewRecord[] records = [record, record with { Value = Json("null") }];
+
+        var first = await First.ProduceRecordsAsync(Name, Topic, records, idempotencyKey: Topic);
+        registry.Register($"{Topic}-value", 2, 6, Order);
+        var again = await First.ProduceRecordsAsync(Name, Topic, records, idempotencyKey: Topic);
+        await First.ProduceRecordsAsync(Name, Topic, [record, record with { Schema = new($"{Topic}-value", 1) }]);
+
+        Assert.Equal(first.Results, again.Results);
+        Assert.Null(first.Warning);
+        var stored = await ReadAsync(0, 4);
+        Assert.Equal(["000000000502", null, "000000000602", "000000000502"], stored.Select(each => Hex(each.Value)));
+        Assert.Equal("0000000004026B", Hex(stored[1].Key));
+    });
+
+    [Theory]
+    [InlineData("""{"value":{"id":"x"},"schema":{}}""", "records[1].value.id")]
+    [InlineData("""{"value":1,"key":{"di":1},"keySchema":{"id":5}}""", "records[1].key.di")]
+    [InlineData("""{"value":{},"schema":{"version":9}}""", "records[1].schema")]
+    [InlineData("""{"value":{},"schema":{"id":99}}""", "records[1].schema")]
+    [InlineData("""{"value":{},"schema":{"id":5,"version":1}}""", "records[1].schema")]
+    [InlineData("""{"value":{},"schema":{"subject":".."}}""", "records[1].schema.subject")]
+    [InlineData("""{"value":{},"schema":{"message":"M"}}""", "records[1].schema.message")]
+    [InlineData("""{"value":"AA==","encoding":"base64","schema":{}}""", "records[1].encoding")]
+    [InlineData("""{"value":null,"schema":{"id":7}}""", "records[1].value")]
+    [InlineData("""{"value":{"id":1},"schema":{},"headers":{"__value_schema_id":"other"}}""", "records[1].schema")]
+    public Task InvalidRecord_NamesItsField_AndNothingIsSent(string record, string field) => WithRegistryAsync(async registry =>
+    {
+        registry.Register($"{Topic}-value", 1, 5, Order);
+        registry.Add(7, """["null","int"]""");
+
+        var body = $$$"""{"records":[{"value":{"id":1},"partition":0,"schema":{}},{{{record}}}]}""";
+        var response = await Api.PostAsync(Routes.OfSystem(Name, "records", Topic), body);
+
+        response.Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
+        Assert.Equal(0, End(0));
+    });
+
+    [Fact]
+    public Task RegistryThatIsDownOrAbsent_SendsNothing() => WithRegistryAsync(async registry =>
+    {
+        const string Body = """{"records":[{"value":1,"partition":0,"schema":{}}]}""";
+        registry.IsDown = true;
+
+        (await Api.PostAsync(Routes.OfSystem(Name, "records", Topic), Body)).Problem(HttpStatusCode.FailedDependency, ErrorCodes.SystemUnavailable);
+        (await Api.PostAsync(Route, Body)).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "records[0].schema");
+
+        Assert.Equal(0, End(0));
+        Assert.False((await First.ListTopicSubjectsAsync(Events, Topic)).HasRegistry);
+    });
+
+    [Fact]
+    public Task Topic_ListsOnlyItsOwnSubjects_WithAnExample() => WithRegistryAsync(async registry =>
+    {
+        registry.Register($"{Topic}-value", 1, 5, Order);
+        registry.Register($"{Topic}-value", 3, 6, Order);
+        registry.Register($"{Topic}-shop.Paid", 1, 7, "syntax = 'proto3'; message A {} message B { int32 n = 1; }", "PROTOBUF");
+        registry.Register($"{Topic}-secret-value", 1, 8, Order);
+
+        var subjects = (await First.ListTopicSubjectsAsync(Name, Topic)).Subjects;
+        var latest = await First.GetTopicSubjectAsync(Name, Topic, $"{Topic}-value");
+        var paid = await First.GetTopicSubjectAsync(Name, Topic, $"{Topic}-shop.Paid", 1, "B");
+
+        Assert.Equal([$"{Topic}-value", $"{Topic}-shop.Paid"], subjects.Select(subject => subject.Name));
+        Assert.Equal([1, 3], subjects[0].Versions);
+        Assert.Equal((3, 6, Order, """{"id":0}"""), (latest.Version, latest.Id, latest.Schema, latest.Example));
+        Assert.Equal(["A", "B"], paid.Messages);
+        Assert.Equal("""{"n":0}""", paid.Example);
+        var other = await Assert.ThrowsAsync<QuorateException>(() => First.GetTopicSubjectAsync(Name, Topic, $"{Topic}-secret-value"));
+        Assert.Equal(ErrorCodes.NotFound, other.Code);
+    });
+
+    private static JsonElement Json(string text) => JsonElement.Parse(text);
+
+    private static string? Hex(JsonElement? bytes) => bytes is { } given ? Convert.ToHexString(given.GetBytesFromBase64()) : null;
+
+    private static NewRecord AsBytes(EncodedRecords.Sample sample) => new(
+        JsonSerializer.SerializeToElement(sample.Value),
+        Encoding: RecordEncodings.Base64,
+        RawHeaders: sample.Header is null ? null : [new("__value_schema_id", Convert.ToBase64String(sample.Header))],
+        Partition: 0);
+
+    private static NewRecord AsJson(SystemRecord record)
+    {
+        var decoded = record.DecodedValue!;
+        var schema = int.TryParse(decoded.SchemaId, out var id) ? new SchemaChoice(Id: id) : new(SchemaGuid: decoded.SchemaId);
+        return new(decoded.ExactJson ?? decoded.Json!.Value, RawHeaders: record.RawHeaders, Partition: 0)
+        {
+            Schema = schema with { Message = decoded.SchemaType == SchemaTypes.Protobuf ? decoded.MessageName : null },
+        };
+    }
+
+    private async Task<List<SystemRecord>> ReadAsync(int offset, int count)
+    {
+        var options = new TailOptions($"0:{offset}", Partition: 0, Until: TailOptions.End, Encoding: RecordEncodings.Base64);
+        List<SystemRecord> records = [];
+
+        // On a loaded machine, a read can end before the schemas arrive.
+        await Eventually.HoldsAsync(async () =>
+        {
+            records = await First.TailRecordsAsync(Name, Topic, options, Deadline).SelectMany(message => message.Records).ToListAsync();
+            return records.Count == count && records.TrueForAll(record => record.DecodedValue?.Error is null);
+        });
+        return records;
+    }
+
+    private async Task WithRegistryAsync(Func<StubSchemaRegistry, Task> test)
+    {
+        using var registry = new StubSchemaRegistry();
+        await First.PutSystemAsync(Name, $"kafka://{Gateways.Kafka.Hosts}?allow=produce,tail&registry={registry.Url}");
+        try
+        {
+            await test(registry);
+            Assert.Equal(0, registry.Writes);
+        }
+        finally
+        {
+            await First.DeleteSystemAsync(Name);
+        }
+    }
+}
