@@ -39,7 +39,7 @@ x-gateway: &gateway
       retry-jobs,run-jobs,rerun-jobs,add-job,edit-job,delete-jobs,pause-queue,resume-queue,\
       create-key,edit-key,rename-key,expire-key,delete-key,publish"
     Systems__kafka: "kafka://kafka:9092?allow=tail,publish,replay,reset-offsets,delete-offsets,delete-group,\
-      create-topic,add-partitions,set-retention"
+      create-topic,add-partitions,set-retention,configure-topic,delete-records,delete-topic"
 
 services:
   # Ends when it has made certificates and passwords. Every other service sees its own only.

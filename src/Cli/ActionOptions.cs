@@ -90,7 +90,8 @@ internal static class ActionOptions
             var type when type == typeof(bool?) => Flag<bool>(name, use),
             var type when type == typeof(int?) => Flag<int>(name, use),
             var type when type == typeof(long?) => Flag<long>(name, use),
-            var type when type == typeof(IReadOnlyList<string>) => Flag<string[]>(name, $"{use} Repeat it for each id."),
+            var type when type == typeof(IReadOnlyList<string>) =>
+                Flag<string[]>(name, $"{use} Repeat it for each item."),
             var type when type == typeof(IReadOnlyDictionary<string, string>) => Pairs(name, $"{use} Can be repeated."),
             _ when JsonNameOf(member) == ReadFromInput => Flag<string>(name, $"{use} With -, it is read from standard input."),
             _ => Flag<string>(name, use),

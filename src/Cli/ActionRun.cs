@@ -43,7 +43,7 @@ internal sealed class ActionRun(Call call, string system, ActionInfo action, str
         Warn(result);
         if (result.Operation is null)
         {
-            call.Print(result, "Applied.");
+            call.Print(result, result.Remaining is { } remaining ? $"Applied. Up to {remaining} remain." : "Applied.");
             return;
         }
 
@@ -64,6 +64,9 @@ internal sealed class ActionRun(Call call, string system, ActionInfo action, str
             throw new ExitException(Exit.Conflict, "No job was changed.");
         }
     }
+
+    private static string? WithSource(string? value, string? source) =>
+        source is null ? value : $"{value ?? "-"} ({source})";
 
     private async Task<SystemPreview> ShowPreviewAsync()
     {
@@ -147,7 +150,12 @@ internal sealed class ActionRun(Call call, string system, ActionInfo action, str
     {
         if (call.Get(Call.Format) != "json")
         {
-            var rows = preview.Changes.Select(change => new object?[] { change.Subject, change.Before, change.After });
+            var rows = preview.Changes.Select(change => new object?[]
+            {
+                change.Subject,
+                WithSource(change.Before, change.BeforeSource),
+                WithSource(change.After, change.AfterSource),
+            });
             call.PrintTable(preview, ["SUBJECT", "BEFORE", "AFTER"], rows);
         }
     }

@@ -33,6 +33,7 @@ internal static class SystemCommands
     public static Command Create() => new("system", "Lists and repairs attached systems, and uses their records, values, channels and locks.")
     {
         new Command("list", "Lists the systems, their state, and what each allows.").Runs(ListAsync),
+        LagCommand.Create(),
         ActionCommand.Create(),
         ProduceCommand().Runs(ProduceAsync),
         new Command("consume", "Prints the records of a consumer group, and acknowledges each printed batch.") { Name, Topic, Group, Count }.Runs(ConsumeAsync),

@@ -1,3 +1,4 @@
+using Confluent.Kafka.Admin;
 using Quorate.Gateway.Tests.Systems;
 using static Quorate.Contracts.SystemActions;
 
@@ -11,7 +12,11 @@ public sealed class KafkaTests(OneNode gateway) : SystemTest(gateway), IClassFix
 
     public override async Task InitializeAsync()
     {
-        string[] actions = [CreateTopic, AddPartitions, SetRetention, ResetOffsets, DeleteOffsets, DeleteGroup, Replay];
+        string[] actions =
+        [
+            CreateTopic, AddPartitions, SetRetention, ResetOffsets, DeleteOffsets, DeleteGroup, Replay,
+            ConfigureTopic, DeleteRecords, DeleteTopic,
+        ];
         _kafka.Defaults["retention.ms"] = "604800000";
         _kafka.Defaults["retention.bytes"] = "-1";
         _kafka.Grant(
@@ -65,6 +70,34 @@ public sealed class KafkaTests(OneNode gateway) : SystemTest(gateway), IClassFix
         Act("act-delete-group");
         SeeNo("group-figures");
         Assert.Empty(_kafka.Groups);
+
+        await OpenAsync($"/queues/topic?system={Name}&topic=returns&view=groups");
+        Act("act-restore-group", ("act-name", "billing"));
+        Assert.Equal(0, _kafka.Commits[("billing", "returns", 0)]);
+    }
+
+    [Fact]
+    public async Task Topic_IsConfigured_Emptied_AndDeleted()
+    {
+        _kafka["orders"].Settings["retention.ms"] = "-1";
+        _kafka.ListedAcls.Add(("ord", "User:shop", AclOperation.Read, AclPermissionType.Allow));
+        await OpenAsync($"/queues/topic?system={Name}&topic=orders&view=acls");
+        See("topic-acl", "User:shop");
+
+        await OpenAsync($"/queues/topic?system={Name}&topic=orders&view=settings");
+        Act("act-configure-topic", ("act-settings", "max.message.bytes=5000"));
+        SeeRow("topic-setting", "max.message.bytes");
+        Act("act-configure-topic", ("act-defaults", "retention.ms"));
+        See("topic-retention", "7 d");
+        Assert.Equal(["max.message.bytes"], _kafka["orders"].Settings.Keys);
+
+        Act("act-delete-records", ("act-field", "latest"));
+        SeeExactly("topic-depth", "0");
+        Assert.Equal(2, _kafka["orders"].Partitions[0].Start);
+
+        Act("act-delete-topic");
+        SeeAddress($"/queues?system={Name}");
+        Assert.Throws<KeyNotFoundException>(() => _kafka["orders"]);
     }
 
     [Fact]

@@ -92,6 +92,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(TopicSubjects)), JsonSerializable(typeof(SubjectVersion))]
 [JsonSerializable(typeof(SystemKeyPage)), JsonSerializable(typeof(SystemKeyContent)), JsonSerializable(typeof(SystemStreamView))]
 [JsonSerializable(typeof(Page<SystemConsumer>)), JsonSerializable(typeof(Page<SystemPendingEntry>))]
+[JsonSerializable(typeof(SystemTopicAcls))]
 [JsonSerializable(typeof(SystemTopic)), JsonSerializable(typeof(SystemGroup)), JsonSerializable(typeof(SystemConnection))]
 [JsonSerializable(typeof(JobPage)), JsonSerializable(typeof(JobView)), JsonSerializable(typeof(JobFailures))]
 [JsonSerializable(typeof(JobOperation)), JsonSerializable(typeof(Page<JobOperation>))]

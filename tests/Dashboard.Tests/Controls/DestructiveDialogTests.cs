@@ -43,7 +43,8 @@ public partial class DestructiveDialogTests
     [Fact]
     public void DestructiveActionsOnAttachedSystems_AreThese() => Assert.Equal(
         [
-            "ack-entries", "add-partitions", "delete-group", "delete-jobs", "delete-key", "delete-offsets", "edit-key", "expire-key",
+            "ack-entries", "add-partitions", "configure-topic", "delete-group", "delete-jobs", "delete-key",
+            "delete-offsets", "delete-records", "delete-topic", "edit-key", "expire-key",
             "failover", "release-lock", "replay", "reset-offsets", "set-retention",
         ],
         SystemActions.All.Where(action => ActionInfo.Of(action).IsDestructive).Order(StringComparer.Ordinal));

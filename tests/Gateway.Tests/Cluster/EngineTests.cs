@@ -61,7 +61,9 @@ public sealed class EngineTests
     {
         using var kafka = new MockKafka("other");
         await using var cluster = await ClusterFixture.StartAsync(
-            $"--Cluster:Log={kafka.Log}", $"--Systems:k=kafka://{kafka.Hosts}?allow=replay,set-retention,add-partitions", "--Auth:Mode=Tokens");
+            $"--Cluster:Log={kafka.Log}",
+            $"--Systems:k=kafka://{kafka.Hosts}?allow=replay,set-retention,add-partitions,delete-topic",
+            "--Auth:Mode=Tokens");
         await cluster.Api.PutAsync(Routes.Account("olga"), """{"roles":["operator"]}""");
         using var olga = new ApiClient(cluster.Address, token: (await cluster.Api.PostAsync($"{Routes.Account("olga")}/tokens", "{}"))["token"].GetString());
 
@@ -76,6 +78,7 @@ public sealed class EngineTests
         Assert.All(
             [
                 await cluster.Api.PostAsync(Routes.OfSystem("k", "previews", "set-retention", "quorate"), """{"retentionMs":1000}"""),
+                await cluster.Api.PostAsync(Routes.OfSystem("k", "previews", "delete-topic", "quorate"), "{}"),
                 await cluster.Api.PostAsync(Routes.OfSystem("k", "previews", "add-partitions", "quorate-snapshots"), """{"partitions":9}"""),
             ],
             answer => Assert.Contains("Quorate keeps its log", answer.Text));

@@ -125,6 +125,6 @@ public sealed class DecodedValueTests : RegistryTestBase
         var value = await ValueAsync(Decoder(), Id + "0404E2" + "08312E3130");
         var record = RecordFormat.ViewOf(new RawRecord(0, null, [], [])) with { DecodedValue = value };
 
-        Assert.Equal(isFound, new RecordFilter(new(Field: field)).Matches(record));
+        Assert.Equal(isFound, new RecordFilter(new(Field: field)).Matches(new RawRecord(0, null, [], []), record));
     }
 }

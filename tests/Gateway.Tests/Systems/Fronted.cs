@@ -12,6 +12,9 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
 
     public SystemWatch Watch => gateways.Plain.Service<SystemSet>().Require(Name);
 
+    /// <summary>Previews and executes actions.</summary>
+    public QuorateClient Actor { get; private set; } = gateways.Admin;
+
     private QuorateClient Client => gateways.Admin;
 
     public static async Task<Fronted> AddAsync(GuardedFixture gateways, string connectionString)
@@ -30,6 +33,17 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
     /// <summary>Waits until another gateway has received the system and its key, and has polled it successfully.</summary>
     public static Task ReadByAsync(GuardedFixture gateways, ClusterFixture gateway, string name) =>
         gateways.Time.UntilAsync(() => gateway.Service<SystemSet>().Find(name)?.View.ReadAt is not null);
+
+    /// <summary>
+    /// Makes the <see cref="Actor"/> an account that may manage only the objects with these prefixes.
+    /// </summary>
+    public async Task AsTeamAsync(params string[] prefixes)
+    {
+        await Client.PutRoleAsync(
+            Name, [.. prefixes.Select(
+                each => new AccessGrant(AccessAreas.Systems, AccessLevels.Manage, $"{Name}/{each}"))]);
+        Actor = gateways.At(gateways.Plain, await gateways.TokenAsync(Name, Name));
+    }
 
     /// <summary>Has it read again and again, without waiting for its turn.</summary>
     public Task UntilAsync(Predicate<SystemView> holds) => UntilAsync(() => Task.FromResult(holds(Watch.View)));
@@ -98,9 +112,10 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
     /// <param name="between">Happens between preview and action.</param>
     public async Task<IReadOnlyList<SystemChange>> ActAsync(string action, string target, SystemActionRequest? request = null, Func<Task>? between = null)
     {
-        var preview = await Client.PreviewSystemActionAsync(Name, action, target, request ??= new());
+        var preview = await Actor.PreviewSystemActionAsync(Name, action, target, request ??= new());
         await (between?.Invoke() ?? Task.CompletedTask);
-        return (await Client.ActOnSystemAsync(Name, action, target, request with { Preview = preview.Id }, "a test")).Changes;
+        return (await Actor.ActOnSystemAsync(Name, action, target, request with { Preview = preview.Id }, "a test"))
+            .Changes;
     }
 
     public async ValueTask DisposeAsync() => await Client.DeleteSystemAsync(Name);

@@ -7,14 +7,19 @@ namespace Quorate.Gateway.Tests.Systems;
 [Collection(GuardedFixture.Name)]
 public sealed class KafkaAdministrationTests(GuardedFixture gateways) : IAsyncLifetime
 {
-    public const string Allow = "allow=create-topic,add-partitions,set-retention,delete-group,reset-offsets";
+    public const string Allow = "allow=create-topic,add-partitions,set-retention,delete-group,reset-offsets,"
+        + "configure-topic,delete-records,delete-topic";
 
     private const long HourMs = 3_600_000;
 
     private readonly TestKafka _kafka = TestKafka.Start();
     private Fronted _system = null!;
 
-    public async Task InitializeAsync() => _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Hosts}?{Allow}");
+    public async Task InitializeAsync()
+    {
+        _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Hosts}?{Allow}");
+        await _system.AsTeamAsync("test-");
+    }
 
     public async Task DisposeAsync()
     {
@@ -120,6 +125,10 @@ public sealed class KafkaAdministrationTests(GuardedFixture gateways) : IAsyncLi
             (SystemActions.AddPartitions, "t", new(), "partitions"),
             (SystemActions.SetRetention, "t", new(), "retentionMs"),
             (SystemActions.SetRetention, "t", new() { RetentionMs = -2 }, "retentionMs"),
+            (SystemActions.ConfigureTopic, "t", new() { Defaults = [] }, "settings"),
+            (SystemActions.ConfigureTopic, "t", new() { Defaults = [""] }, "defaults"),
+            (SystemActions.DeleteRecords, "t", new(), "to"),
+            (SystemActions.DeleteTopic, "t", new(Partition: 0), "partition"),
             (SystemActions.DeleteGroup, "g", new(Topic: "t"), "topic"),
             (SystemActions.ResetOffsets, "g", new("t", "latest") { Partitions = 1 }, "partitions"),
         ];

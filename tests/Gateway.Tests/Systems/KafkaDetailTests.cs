@@ -1,3 +1,4 @@
+using Confluent.Kafka.Admin;
 using Quorate.Gateway.Kafka;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -17,10 +18,15 @@ public sealed class KafkaDetailTests(GuardedFixture gateways) : IDisposable
     {
         _kafka.Create("orders").Settings = new() { ["cleanup.policy"] = "compact" };
         _kafka.Groups["old"] = new(0, IsNewProtocol: true);
+        _kafka.Create("returns");
+        await _kafka.ProduceAsync("returns", ("k", "1"));
         await using var system = await AddAsync();
         (string Action, string Target, SystemActionRequest Request)[] actions =
         [
             (SystemActions.CreateTopic, "refunds", new()), (SystemActions.AddPartitions, "orders", new() { Partitions = 2 }),
+            (SystemActions.ConfigureTopic, "returns",
+                new() { Settings = new Dictionary<string, string> { ["flush.ms"] = "1" } }),
+            (SystemActions.DeleteRecords, "returns", new(To: "latest")), (SystemActions.DeleteTopic, "returns", new()),
             (SystemActions.DeleteGroup, "old", new()), (SystemActions.SetRetention, "orders", new() { RetentionMs = 1 }),
         ];
 
@@ -36,6 +42,48 @@ public sealed class KafkaDetailTests(GuardedFixture gateways) : IDisposable
         Assert.Empty(_kafka.Groups);
         var compacted = await gateways.Admin.PreviewSystemActionAsync(system.Name, SystemActions.SetRetention, "orders", new() { RetentionMs = 0 });
         Assert.Contains("no effect", compacted.Consequences!.Single());
+    }
+
+    [Fact]
+    public async Task DeadLetters_AreCountedWithoutAFurtherPermission_AndAclsAreListed()
+    {
+        _kafka.Grant(DocumentedPermissions.Systems, Monitor, "View messages and their timestamps");
+        _kafka.Create("orders.DLT");
+        await _kafka.ProduceAsync("orders.DLT", ("a", "1"), ("b", "2"));
+        _kafka.ListedAcls.Add(("orders.", "User:shop", AclOperation.Read, AclPermissionType.Deny));
+        await using var system = await AddAsync();
+
+        await system.RowAsync<SystemQueue>("orders.DLT", row => row.Unreplayed == 2);
+        var found = await gateways.Admin.GetSystemTopicAclsAsync(system.Name, "orders.DLT");
+
+        Assert.Empty(system.Watch.View.Gaps);
+        Assert.Equal([new("User:shop", "*", "Read", IsAllowed: false, "orders.", IsPrefix: true)], found.Acls);
+        await GuardedFixture.RefusedAsync(
+            ErrorCodes.NotFound, gateways.Admin.GetSystemTopicAclsAsync(system.Name, "missing"));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Checkpoint_ReplacesExpiredOffsets_ButNotInATopicThatWasCreatedAgain()
+    {
+        _kafka.Grant(
+            DocumentedPermissions.Systems, Monitor, "View messages and their timestamps", SystemActions.Replay);
+        _kafka.Create("orders");
+        _kafka.Create("failed");
+        await _kafka.ProduceAsync("failed", ("a", "1"), ("b", "2"), ("c", "3"));
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Address}?allow=replay");
+        await system.ActAsync(SystemActions.Replay, "failed", new(To: "orders", Count: 2));
+        _kafka.Commits.Clear();
+        _kafka.Groups.Clear();
+        await _kafka.ProduceAsync("failed", ("d", "4"));
+
+        await system.RowAsync<SystemQueue>("failed", row => row is { Depth: 4, Unreplayed: 2 });
+        var metrics = await gateways.Plain.Api.GetAsync(Routes.Metrics);
+        Assert.Matches($"quorate_system_unreplayed{{.*{system.Name}.*}} 2", metrics.Text);
+
+        _kafka.Create("failed");
+        await _kafka.ProduceAsync("failed", Enumerable.Repeat<(string?, string)>(("e", "5"), 5));
+        await system.RowAsync<SystemQueue>("failed", row => row.Unreplayed == 5);
     }
 
     [Fact]

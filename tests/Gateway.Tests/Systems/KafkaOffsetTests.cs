@@ -17,6 +17,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         await _kafka.ProduceAsync(_topic, 10);
         await _kafka.CommitAsync(_topic, 3);
         _system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Hosts}?allow=reset-offsets,delete-offsets,delete-group");
+        await _system.AsTeamAsync("test-");
     }
 
     public async Task DisposeAsync()
@@ -141,7 +142,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         await _system.ActAsync(ResetOffsets, group, To("earliest") with { NewGroup = true });
         await _system.ActAsync(ResetOffsets, group, To("5") with { Partition = 1 });
 
-        var preview = await gateways.Admin.PreviewSystemActionAsync(_system.Name, ResetOffsets, group, To("latest"));
+        var preview = await _system.Actor.PreviewSystemActionAsync(_system.Name, ResetOffsets, group, To("latest"));
 
         Assert.DoesNotContain(preview.Consequences!, each => each.Contains("recently"));
     }
@@ -175,7 +176,7 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     {
         await _system.ActAsync(ResetOffsets, _kafka.Group, To("earliest"), between: () => _kafka.DeleteBeforeAsync(_topic, 2));
 
-        var next = await gateways.Admin.PreviewSystemActionAsync(_system.Name, ResetOffsets, _kafka.Group, To("latest"));
+        var next = await _system.Actor.PreviewSystemActionAsync(_system.Name, ResetOffsets, _kafka.Group, To("latest"));
         Assert.Equal("2", Assert.Single(next.Changes).Before);
     }
 
@@ -243,10 +244,11 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
 
     private async Task<string> CommitsAsync()
     {
-        var preview = await gateways.Admin.PreviewSystemActionAsync(_system.Name, ResetOffsets, _kafka.Group, To("latest"));
+        var preview = await _system.Actor.PreviewSystemActionAsync(
+            _system.Name, ResetOffsets, _kafka.Group, To("latest"));
         return string.Join(' ', preview.Changes.Select(change => change.Before ?? "none"));
     }
 
     private async Task<IReadOnlyList<string>> ConsequencesAsync(string to) =>
-        (await gateways.Admin.PreviewSystemActionAsync(_system.Name, ResetOffsets, _kafka.Group, To(to))).Consequences!;
+        (await _system.Actor.PreviewSystemActionAsync(_system.Name, ResetOffsets, _kafka.Group, To(to))).Consequences!;
 }

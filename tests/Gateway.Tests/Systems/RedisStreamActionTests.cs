@@ -110,12 +110,45 @@ public sealed class RedisStreamActionTests(GuardedFixture gateways)
             [
                 "The replay moves 8 messages to 't', and deletes them from 's'.",
                 "The group 'g' loses 7 of the deleted entries: 5 unread and 2 pending.",
+                "The action stops at a limit. Remaining messages in 's': 2.",
             ],
             await ConsequencesAsync(system, Replay, "s", request));
         await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(Replay, "s", request, () => redis.SayAsync("XGROUP CREATE s late 0")));
         await system.ActAsync(Replay, "s", request with { KeepSource = true });
 
         Assert.Equal((10, 9), ((long)await redis.ExecuteAsync("XLEN", "s"), (long)await redis.ExecuteAsync("XLEN", "t")));
+    }
+
+    [RedisFact]
+    public async Task SearchAndReplay_FindEscapedText_AndLimitsSayWhatRemains()
+    {
+        await using var redis = await StartAsync(entries: 5);
+        await redis.ExecuteAsync("XADD", "s", "6-0", "value", """{"name": "M\u00fcller"}""", "source", "shop");
+        await redis.ExecuteAsync("SET", "long", new string('x', 20_000) + "needle");
+        await redis.SayAsync("XADD t 1-0 f v");
+        await using var system = await Fronted.AddAsync(
+            gateways, $"redis://{redis.Address}?allow=replay,ack-entries,reset-offsets");
+
+        Assert.Single((await system.LookAsync("messages", "s", text: "Müller")).Items);
+        Assert.Single((await gateways.Admin.SearchSystemMessagesAsync(
+            system.Name, "s", header: "source=shop", field: "name=Müller")).Items);
+        Assert.Single(
+            (await gateways.Admin.SearchSystemMessagesAsync(system.Name, "s", field: "value.name=Müller")).Items);
+        Assert.NotNull((await system.LookAsync("keys", "long", text: "needle")).Skipped);
+        Assert.Contains(
+            "beyond the end", string.Concat(await ConsequencesAsync(system, ResetOffsets, "g", new("s", "99-0"))));
+        foreach (var consumer in new[] { null, "a" })
+        {
+            var pending = new SystemActionRequest(Count: 1) { Group = "g", Consumer = consumer };
+            Assert.Equal(
+                2, (await gateways.Admin.PreviewSystemActionAsync(system.Name, AckEntries, "s", pending)).Remaining);
+        }
+
+        await system.ActAsync(
+            Replay, "s", new(To: "t") { Filter = new Dictionary<string, string> { ["text"] = "Müller" } });
+
+        Assert.Empty((await system.LookAsync("messages", "s", text: "Müller")).Items);
+        Assert.Equal(("5", "2"), (await redis.SayAsync("XLEN s"), await redis.SayAsync("XLEN t")));
     }
 
     [RedisFact]
@@ -187,6 +220,14 @@ public sealed class RedisStreamActionTests(GuardedFixture gateways)
     private async Task<IReadOnlyList<string>> ConsequencesAsync(Fronted system, string action, string target, SystemActionRequest request) =>
         (await gateways.Admin.PreviewSystemActionAsync(system.Name, action, target, request)).Consequences!;
 
-    private async Task<Fronted> AddAsync(RedisServer redis) => await Fronted.AddAsync(
-        gateways, $"redis://{await redis.GrantAsync(DocumentedPermissions.Systems, "Monitor", ResetOffsets, Replay)}?allow=reset-offsets,replay");
+    /// <summary>
+    /// Actions run as a team that has grants on the streams and lists, but not on the names of the groups.
+    /// </summary>
+    private async Task<Fronted> AddAsync(RedisServer redis)
+    {
+        var address = await redis.GrantAsync(DocumentedPermissions.Systems, "Monitor", ResetOffsets, Replay);
+        var system = await Fronted.AddAsync(gateways, $"redis://{address}?allow=reset-offsets,replay");
+        await system.AsTeamAsync("s", "t", "dead", "copy", "jobs");
+        return system;
+    }
 }

@@ -52,11 +52,23 @@ internal sealed partial class StubKafka
         {
             var (type, name, _) = (wire.Take(1), wire.Text(), wire.Items(wire.Text));
             wire.Put(principal.OnTopic(AclOperation.DescribeConfigs), NullText, type, name);
+            if (type[0] == (byte)ResourceType.Broker)
+            {
+                wire.Put(1, "log.retention.hours", "168", (byte)0, (byte)ConfigSource.DefaultConfig, (byte)0, 0);
+                return;
+            }
+
             wire.PutEach([.. _topics[name].Settings.UnionBy(Defaults, setting => setting.Key)], setting =>
             {
                 // The name, value, read-only flag, source, sensitive flag and synonyms.
                 var source = _topics[name].Settings.ContainsKey(setting.Key) ? ConfigSource.DynamicTopicConfig : ConfigSource.StaticBrokerConfig;
-                wire.Put(setting.Key, setting.Value, (byte)0, (byte)source, (byte)(setting.Key == SensitiveSetting ? 1 : 0), 0);
+                wire.Put(
+                    setting.Key, setting.Value, (byte)0, (byte)source, (byte)(setting.Key == SensitiveSetting ? 1 : 0));
+
+                // Kafka 4.3.1 has no synonym for a duration that the broker sets in hours.
+                wire.PutEach(
+                    [.. Defaults.Where(each => each.Key == setting.Key && each.Key != "retention.ms")],
+                    each => wire.Put($"log.{each.Key}", each.Value, (byte)ConfigSource.StaticBrokerConfig));
             });
         });
     }
@@ -67,14 +79,50 @@ internal sealed partial class StubKafka
         wire.Each(() =>
         {
             var (type, name, changes) = (wire.Take(1), wire.Text(), wire.Items(() => (Name: wire.Text(), Operation: wire.Take(1)[0], Value: wire.Text()))!);
-            var error = changes.Exists(each => each.Operation != (byte)AlterConfigOpType.Set) ? ErrorCode.InvalidRequest
+            var error = changes.Exists(each => !each.Name.Contains('.')) ? ErrorCode.InvalidConfig
                 : principal.OnTopic(AclOperation.AlterConfigs);
             wire.Put(error, NullText, type, name);
             if (error == None && !wire.ValidateOnly)
             {
-                changes.ForEach(each => _topics[name].Settings[each.Name] = each.Value);
+                foreach (var change in changes)
+                {
+                    _topics[name].Settings[change.Name] = change.Value;
+                    if (change.Operation == (byte)AlterConfigOpType.Delete)
+                    {
+                        _topics[name].Settings.Remove(change.Name);
+                    }
+                }
             }
         });
+    }
+
+    private void DeleteTopics(KafkaWire wire, Principal principal)
+    {
+        wire.Put(NoThrottle);
+        wire.Each(() =>
+        {
+            var name = wire.Text();
+            var error = principal.OnTopic(AclOperation.Delete);
+            wire.Put(name, error);
+            if (error != None)
+            {
+                return;
+            }
+
+            _topics.TryRemove(name, out _);
+            foreach (var key in Commits.Keys.Where(key => key.Topic == name))
+            {
+                Commits.TryRemove(key, out _);
+            }
+        });
+    }
+
+    private void DescribeAcls(KafkaWire wire, Principal principal)
+    {
+        wire.Put(NoThrottle, None, NullText);
+        wire.PutEach(ListedAcls, acl => wire.Put(
+            (byte)ResourceType.Topic, acl.Prefix, (byte)ResourcePatternType.Prefixed, 1,
+            acl.Principal, "*", (byte)acl.Operation, (byte)acl.Type));
     }
 
     private void DeleteOffsets(KafkaWire wire, Principal principal)

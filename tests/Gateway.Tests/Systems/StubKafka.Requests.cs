@@ -20,7 +20,7 @@ internal sealed partial class StubKafka
         (9, 5, OffsetFetch), (10, 0, FindCoordinator),
         (15, 3, DescribeGroups), (16, 0, ListGroups), (18, 3, ApiVersions), (19, 4, CreateTopics), (21, 0, DeleteRecords), (32, 1, DescribeConfigs),
         (37, 0, CreatePartitions), (42, 1, DeleteGroups), (44, 0, IncrementalAlterConfigs), (ConsumerGroupDescribe, 0, DescribeNewGroups),
-        (22, 0, InitProducerId), (47, 0, DeleteOffsets),
+        (22, 0, InitProducerId), (47, 0, DeleteOffsets), (20, 1, DeleteTopics), (29, 1, DescribeAcls),
     ];
 
     private int Port => ((System.Net.IPEndPoint)_listener.LocalEndpoint).Port;
@@ -110,7 +110,7 @@ internal sealed partial class StubKafka
         wire.Put(NoThrottle);
         wire.EachPartition((topic, partition) =>
         {
-            var log = _topics[topic].Partitions[partition];
+            var log = _topics.GetValueOrDefault(topic)?.Partitions[partition] ?? new() { HasNoOffsets = true };
             var offset = wire.Int64() switch { -2 => log.Start, -1 => isCommitted ? log.OpenAt ?? log.End : log.End, var time => log.OffsetAt(time) };
             wire.Put(principal.OnTopic(AclOperation.Describe), -1L, log.HasNoOffsets ? -1L : offset);
         });

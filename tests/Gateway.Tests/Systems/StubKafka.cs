@@ -42,6 +42,10 @@ internal sealed partial class StubKafka : IDisposable
 
     public Dictionary<string, string> Defaults { get; } = [];
 
+    /// <summary>What DescribeAcls returns for any topic. These entries are not enforced.</summary>
+    public List<(string Prefix, string Principal, AclOperation Operation, AclPermissionType Type)> ListedAcls { get; } =
+        [];
+
     /// <summary>Whether the broker is from before Kafka 4.0, and lacks ConsumerGroupDescribe.</summary>
     public bool IsClassic { get; init; }
 

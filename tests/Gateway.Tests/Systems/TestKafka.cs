@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Tests.Systems;
 internal abstract class TestKafka : IAsyncDisposable
 {
     /// <summary>Unique, because a real broker is shared.</summary>
-    public string Group { get; } = NewName();
+    public string Group { get; } = $"group-{NewName()}";
 
     public abstract string Hosts { get; }
 
@@ -58,7 +58,8 @@ internal abstract class TestKafka : IAsyncDisposable
             _stub.Grant(
                 DocumentedPermissions.Systems, "Monitor depth and lag", "View messages and their timestamps", SystemActions.Replay, SystemActions.ResetOffsets,
                 SystemActions.CreateTopic, SystemActions.AddPartitions, SystemActions.SetRetention, SystemActions.DeleteGroup,
-                SystemActions.DeleteOffsets);
+                SystemActions.DeleteOffsets, SystemActions.ConfigureTopic, SystemActions.DeleteRecords,
+                SystemActions.DeleteTopic);
         }
 
         public override string Hosts => _stub.Address;
@@ -160,6 +161,8 @@ internal abstract class TestKafka : IAsyncDisposable
             _member?.Close();
             _member?.Dispose();
             _transactional?.Dispose();
+            _topics.RemoveAll(
+                name => !_admin.GetMetadata(Eventually.Deadline).Topics.Exists(topic => topic.Topic == name));
             await (_topics is [] ? Task.CompletedTask : _admin.DeleteTopicsAsync(_topics));
             _admin.Dispose();
         }

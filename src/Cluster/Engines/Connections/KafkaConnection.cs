@@ -131,6 +131,8 @@ public sealed class KafkaConnection : IDisposable
             CreatePartitionsException each => each.Results.Select(result => result.Error),
             IncrementalAlterConfigsException each => each.Results.Select(result => result.Error),
             DeleteGroupsException each => each.Results.Select(result => result.Error),
+            DeleteTopicsException each => each.Results.Select(result => result.Error),
+            DescribeAclsException each => [each.Result.Error],
             DeleteRecordsException each => each.Results.Select(result => result.Error),
             DescribeConfigsException each => each.Results.Select(result => result.Error),
             DescribeConsumerGroupsException each => each.Results.ConsumerGroupDescriptions.Select(group => group.Error),

@@ -6,6 +6,9 @@ internal interface ITopicCatalog
     /// <returns>Null if the topic does not exist.</returns>
     Task<SystemTopic?> DescribeTopicAsync(string topic);
 
+    /// <returns>Null if the topic does not exist.</returns>
+    Task<SystemTopicAcls?> ListAclsAsync(string topic);
+
     /// <param name="polled">The group's rows of the last poll. The result has them with the current commits.</param>
     /// <returns>Null if the group does not exist.</returns>
     Task<SystemGroup?> DescribeGroupAsync(string group, IReadOnlyList<SystemLag> polled);

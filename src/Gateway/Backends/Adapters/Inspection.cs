@@ -42,8 +42,7 @@ internal sealed record Inspection(string What, string Target, string? Position, 
     public bool IsDone => IsFull || RealTime.Clock.GetElapsedTime(_began) > Budget.Patience * 2;
 
     /// <summary>Tells that the filters could not look inside some records.</summary>
-    public IEnumerable<SystemGap> Undecoded => Filter.Undecoded == 0 ? []
-        : [new("Schema Registry", $"Records that could not be decoded and searched: {Filter.Undecoded}. The last was {Filter.UndecodedReason}")];
+    public IEnumerable<SystemGap> Undecoded => Filter.Gaps;
 
     private bool HasRecordFilter => Options is not { Key: null, Header: null, Field: null };
 
@@ -51,16 +50,13 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     /// <summary>Counts an entry, and keeps it if it matches the filters.</summary>
     /// <param name="bytes">Of the whole value, where this is its beginning.</param>
-    /// <param name="record">The complete Kafka record.</param>
+    /// <param name="record">The complete Kafka record, or the stream entry as a tail delivers it.</param>
     public void Add(
         string position, ReadOnlySpan<byte> value, DateTimeOffset? at = null, string? key = null, IReadOnlyDictionary<string, string>? headers = null,
         long? bytes = null, bool isTombstone = false, RawRecord? record = null, DecodedRecord decoded = default)
     {
         (_scanned, Bytes) = (_scanned + 1, Bytes + value.Length + decoded.Bytes);
-        var hasText = Text is null
-            || $"{key}\n{Encoding.UTF8.GetString(value)}\n{string.Join('\n', headers?.Values ?? [])}".Contains(Text, StringComparison.OrdinalIgnoreCase);
-        if ((!hasText && decoded is { Key: null, Value: null }) || ((!hasText || HasRecordFilter) && !Filter.Matches(
-            decoded.AddTo(RecordFormat.ViewOf(record ?? new(0, key is null ? null : Encoding.UTF8.GetBytes(key), value.ToArray(), []))), hasText)))
+        if (IsSearch && !Matches(value, key, record, decoded))
         {
             return;
         }
@@ -69,9 +65,11 @@ internal sealed record Inspection(string What, string Target, string? Position, 
         _found.Add(new SystemEntry(position, at, key, shown, encoding, bytes ?? value.Length, headers)
         {
             IsTombstone = isTombstone,
-            KeyBase64 = record?.Key is { } raw && (raw.Length > Names.MaxBytes || !RecordFormat.IsText(raw))
+            KeyBase64 = record is { Id: null, Key: { } raw }
+                && (raw.Length > Names.MaxBytes || !RecordFormat.IsText(raw))
                 ? Convert.ToBase64String(raw, 0, Math.Min(raw.Length, ShownBytes)) : null,
-            RawHeaders = record is { Headers: [_, ..] } ? RecordFormat.ViewOf(record with { Key = null, Value = null }).RawHeaders : null,
+            RawHeaders = record is { Id: null, Headers: [_, ..] }
+                ? RecordFormat.ViewOf(record with { Key = null, Value = null }).RawHeaders : null,
             DecodedKey = decoded.Key,
             DecodedValue = decoded.Value,
         });
@@ -104,5 +102,17 @@ internal sealed record Inspection(string What, string Target, string? Position, 
         {
             return (ApiJson.ElementOf(new string(text, 0, length)), "text");
         }
+    }
+
+    /// <summary>A page shows a stream entry as an object of its fields, so that form matches too.</summary>
+    private bool Matches(ReadOnlySpan<byte> value, string? key, RawRecord? record, DecodedRecord decoded)
+    {
+        if (record is not null && Filter.Matches(record, decoded))
+        {
+            return true;
+        }
+
+        return record is not { Id: null }
+            && Filter.Matches(new(0, key is null ? null : Encoding.UTF8.GetBytes(key), value.ToArray(), []));
     }
 }

@@ -117,6 +117,9 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
         }
     }
 
+    /// <summary>Whether a change of the group's offsets in the topic is recorded.</summary>
+    public bool Has(string group, string topic) => Find(group, topic) is not null;
+
     /// <summary>Whether the last recorded change has set this offset.</summary>
     public bool HasSet(string group, string topic, int partition, string? offset) =>
         offset is not null && Find(group, topic)?.After.GetValueOrDefault(partition) == offset;

@@ -6,6 +6,9 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     public const int DefaultCount = 100;
     public const int MaxCount = ActionRequests.MaxCount;
 
+    /// <summary>How much a replay with a filter reads to find its messages.</summary>
+    public const int MaxSearchedBytes = 64 << 20;
+
     public static readonly ProblemKind Refused =
         new(ErrorCodes.ActionRefused, StatusCodes.Status409Conflict, "The action cannot be applied in the current state");
 
@@ -17,6 +20,9 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
 
     /// <summary>The parts of the target that the action leaves out.</summary>
     public IReadOnlyList<SystemGap> Skipped { get; init; } = [];
+
+    /// <inheritdoc cref="SystemPreview.Remaining"/>
+    public long Remaining { get; init; }
 
     /// <summary>The topics or queues that the plan changes and the request does not name. Each needs a grant.</summary>
     public IReadOnlyList<RelatedObject> Objects { get; init; } = [];
@@ -33,7 +39,24 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     /// <summary>Returns the progress of an applied action on jobs. Its argument is called when an action that is still running ends.</summary>
     public Func<Action, JobOperation>? Follow { get; init; }
 
+    /// <summary>States what a limit leaves for a later action, as a number and as a sentence.</summary>
+    /// <param name="what">Follows "Remaining" in the sentence, such as <c>pending entries</c>.</param>
+    public Plan Leaving(long remaining, string what, bool isAtMost = false)
+    {
+        if (remaining <= 0)
+        {
+            return this;
+        }
+
+        var amount = FormattableString.Invariant($"{(isAtMost ? "up to " : "")}{remaining:N0}");
+        var sentence = $"The action stops at a limit. Remaining {what}: {amount}.";
+        return this with { Remaining = remaining, Consequences = [.. Consequences, sentence] };
+    }
+
     public static RefusedRequestException Refuse(string why) => new(new ProblemResult(Refused, why));
+
+    public static RefusedRequestException NoMatch(int scanned, long remaining) =>
+        Refuse($"No message matches 'filter'. Searched: {scanned}. Not searched: {Math.Max(remaining, 0)}.");
 
     /// <summary>A declared action that lacks its planner must not run as another action.</summary>
     public static RefusedRequestException Unplanned(string action) => Refuse($"This system cannot plan the action {action}.");

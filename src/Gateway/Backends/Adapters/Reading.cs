@@ -4,6 +4,9 @@ internal sealed class Reading(DateTimeOffset at)
 {
     public DateTimeOffset At => at;
 
+    /// <summary>Null if the system is only tested, and not attached.</summary>
+    public ReplayCheckpoints? Checkpoints { get; init; }
+
     public List<SystemRow> Rows { get; } = [];
 
     /// <summary>The lists and streams behind the rows of job queues. They are not listed, but each has a depth series under its key.</summary>

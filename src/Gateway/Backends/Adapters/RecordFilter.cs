@@ -6,6 +6,8 @@ namespace Quorate.Gateway.Adapters;
 /// <exception cref="InvalidArgumentException">A filter is not valid.</exception>
 internal sealed class RecordFilter(TailOptions options)
 {
+    private const int MaxDepth = 1000;
+
     private readonly (string Name, string? Value)? _header = Split("header", options.Header);
     private readonly (string Path, string? Value)? _field = Split("field", options.Field);
     private readonly JsonElement? _key = AsJson(options.Key);
@@ -16,6 +18,10 @@ internal sealed class RecordFilter(TailOptions options)
     /// <summary>The position and the error of the last of them.</summary>
     public string? UndecodedReason { get; private set; }
 
+    public IEnumerable<SystemGap> Gaps => Undecoded == 0 ? []
+        : [new("Schema Registry", $"Records that could not be decoded and searched: {Undecoded}. "
+            + $"The last was {UndecodedReason}")];
+
     /// <exception cref="InvalidArgumentException">A filter is not valid.</exception>
     public static TailOptions Require(TailOptions options)
     {
@@ -23,18 +29,34 @@ internal sealed class RecordFilter(TailOptions options)
         return options;
     }
 
-    /// <param name="hasText">Whether the caller has already found the text.</param>
-    public bool Matches(SystemRecord record, bool hasText = false)
+    /// <summary>The filters of an action's member <c>filter</c>, which has been validated.</summary>
+    public static RecordFilter? Of(IReadOnlyDictionary<string, string>? given)
     {
-        if ((options.Partition is { } partition && partition != record.Partition)
-            || (_header is var (name, wanted) && !HeadersOf(record).Any(header => header.Key == name && (wanted is null || header.Value == wanted))))
+        if (given is null)
+        {
+            return null;
+        }
+
+        return new(new(
+            Key: given.GetValueOrDefault("key"), Header: given.GetValueOrDefault("header"),
+            Field: given.GetValueOrDefault("field"), Text: given.GetValueOrDefault("text")));
+    }
+
+    public bool Matches(RawRecord stored, DecodedRecord decoded = default) =>
+        Matches(stored, decoded.AddTo(RecordFormat.ViewOf(stored)));
+
+    /// <param name="record">The view of <paramref name="stored"/> in the default encoding.</param>
+    public bool Matches(RawRecord stored, SystemRecord record)
+    {
+        if ((options.Partition is { } partition && partition != record.Partition) || !HasHeader(stored))
         {
             return false;
         }
 
         var (keyError, valueError) = (record.DecodedKey?.Error, record.DecodedValue?.Error);
         return Passes(HasKey(record), keyError, out var keyDoubt) && Passes(HasField(record), valueError, out var fieldDoubt)
-            && Passes(hasText || HasText(record), valueError ?? keyError, out var textDoubt) && IsCertain(record, keyDoubt ?? fieldDoubt ?? textDoubt);
+            && Passes(HasText(stored, record), valueError ?? keyError, out var textDoubt)
+            && IsCertain(record, keyDoubt ?? fieldDoubt ?? textDoubt);
     }
 
     /// <summary>A filter that fails on data with a decoding error does not rule the record out.</summary>
@@ -68,12 +90,51 @@ internal sealed class RecordFilter(TailOptions options)
     private bool HasKey(SystemRecord record) => options.Key is null || (record.Key is { } key && TextOf(key) == options.Key)
         || (record.DecodedKey?.Json is { } decoded && (_key is { } wanted ? AreEqual(decoded, wanted) : IsEqual(decoded, options.Key, record.DecodedKey)));
 
-    private bool HasField(SystemRecord record) => _field is not var (path, expected)
-        || (Find(record.DecodedValue?.Json ?? record.Value, path) is { } found && (expected is null || IsEqual(found, expected, record.DecodedValue)));
+    private bool HasHeader(RawRecord record)
+    {
+        if (_header is not { } wanted)
+        {
+            return true;
+        }
 
-    private bool HasText(SystemRecord record) => options.Text is null
-        || Contains(record.DecodedKey?.Json) || Contains(record.DecodedValue?.Json)
-        || Contains(record.Key, record.KeyEncoding) || Contains(record.Value, record.Encoding) || HeadersOf(record).Any(header => Contains(header.Value));
+        var values = record.Headers.Where(header => header.Key == wanted.Name).Select(header => header.Value ?? []);
+        return values.Any(value => wanted.Value is null || Encoding.UTF8.GetString(value) == wanted.Value
+            || (!RecordFormat.IsText(value) && Convert.ToBase64String(value) == wanted.Value));
+    }
+
+    private bool HasField(SystemRecord record)
+    {
+        if (_field is not { } wanted)
+        {
+            return true;
+        }
+
+        try
+        {
+            return Find(record.DecodedValue?.Json ?? record.Value, wanted.Path) is { } found
+                && (wanted.Value is null || IsEqual(found, wanted.Value, record.DecodedValue));
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            // A string only began like JSON, or has half of a surrogate pair.
+            return false;
+        }
+    }
+
+    private bool HasText(RawRecord stored, SystemRecord record)
+    {
+        if (options.Text is not { } text)
+        {
+            return true;
+        }
+
+        // The headers of a stream entry are its fields, so their names are a part of its content.
+        var isEntry = stored.Id is not null;
+        return TextFilter.IsIn(text, stored.Value) || TextFilter.IsIn(text, stored.Key)
+            || TextFilter.IsIn(text, record.DecodedValue?.Json) || TextFilter.IsIn(text, record.DecodedKey?.Json)
+            || stored.Headers.Any(header => TextFilter.IsIn(text, header.Value))
+            || (isEntry && stored.Headers.Any(header => TextFilter.IsIn(text, header.Key)));
+    }
 
     private static (string, string?)? Split(string field, string? filter) => filter?.Split('=', 2) switch
     {
@@ -82,17 +143,31 @@ internal sealed class RecordFilter(TailOptions options)
         var parts => (parts[0], parts.ElementAtOrDefault(1)),
     };
 
-    private static IEnumerable<KeyValuePair<string, string>> HeadersOf(SystemRecord record) =>
-        record.Headers.Concat((record.RawHeaders ?? []).Select(header => KeyValuePair.Create(header.Name, TextOfBase64(header.Base64 ?? ""))));
+    /// <summary>
+    /// A field of a stream entry can contain JSON. So can a value that is too deep to be shown as JSON.
+    /// </summary>
+    private static JsonElement? Opened(JsonElement? value)
+    {
+        if (value is { ValueKind: JsonValueKind.String } text
+            && text.GetString().AsSpan().TrimStart() is ['{' or '[', ..])
+        {
+            return JsonElement.Parse(text.GetString()!, new JsonDocumentOptions { MaxDepth = MaxDepth });
+        }
 
-    private static JsonElement? Find(JsonElement? value, string path) => path.Split('.').Aggregate(value, (parent, step) => parent switch
+        return value;
+    }
+
+    private static JsonElement? Find(JsonElement? value, string path) => path.Split('.').Aggregate(value, Child);
+
+    private static JsonElement? Child(JsonElement? parent, string step) => Opened(parent) switch
     {
         { ValueKind: JsonValueKind.Object } owner when owner.TryGetProperty(step, out var member) => member,
         { ValueKind: JsonValueKind.Array } items when int.TryParse(step, NumberStyles.None, null, out var i) && i < items.GetArrayLength() => items[i],
         _ => null,
-    });
+    };
 
     private static bool IsEqual(JsonElement found, string expected, DecodedData? source) => TextOf(found) == expected
+        || (AsJson(expected) is { } json && AreEqual(found, json))
         || (source?.Decimals?.Contains(TextOf(found)) == true && WithoutTrailingZeros(TextOf(found)) == WithoutTrailingZeros(expected))
         || (found.ValueKind == JsonValueKind.Number && found.TryGetDecimal(out var number)
             && decimal.TryParse(expected, NumberStyles.Float, CultureInfo.InvariantCulture, out var wanted) && number == wanted);
@@ -101,18 +176,4 @@ internal sealed class RecordFilter(TailOptions options)
     private static string WithoutTrailingZeros(string number) => number.Contains('.') ? number.TrimEnd('0').TrimEnd('.') : number;
 
     private static string TextOf(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
-
-    private static string TextOfBase64(string base64) => Encoding.UTF8.GetString(Convert.FromBase64String(base64));
-
-    /// <summary>JSON text escapes some characters, so the strings in it are searched too.</summary>
-    private bool Contains(JsonElement? given, string? encoding = null) => given is { } value && (encoding == RecordEncodings.Base64
-        ? Contains(TextOfBase64(value.GetString()!))
-        : Contains(TextOf(value)) || value.ValueKind switch
-        {
-            JsonValueKind.Object => value.EnumerateObject().Any(member => Contains(member.Name) || Contains(member.Value)),
-            JsonValueKind.Array => value.EnumerateArray().Any(item => Contains(item)),
-            _ => false,
-        });
-
-    private bool Contains(string text) => text.Contains(options.Text!, StringComparison.OrdinalIgnoreCase);
 }

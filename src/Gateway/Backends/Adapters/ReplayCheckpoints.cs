@@ -15,6 +15,9 @@ internal sealed record ReplayCheckpoint(int Partition, long Offset, string Hash,
 /// </summary>
 internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, TimeProvider time)
 {
+    /// <summary>The consumer group whose offsets also hold the progress.</summary>
+    public const string Group = "quorate-replay";
+
     private static readonly SharedRecords<ReplayCheckpoint[]> Records = new(RecordBudget.ReplayCheckpoints);
 
     private readonly ConcurrentDictionary<string, ReplayCheckpoint[]> _unsaved = new();
@@ -34,6 +37,10 @@ internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, Ti
 
         return Known(topic);
     }
+
+    /// <summary>What this gateway knows, without asking the cluster.</summary>
+    public ReplayCheckpoint[] Known(string topic) =>
+        Latest([.. _unsaved.GetValueOrDefault(topic, []), .. Stored(topic)?.Value ?? []]);
 
     /// <summary>Replaces the checkpoints of the given partitions. Callers take turns.</summary>
     public Task SaveAsync(string topic, IReadOnlyList<ReplayCheckpoint> checkpoints)
@@ -64,8 +71,6 @@ internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, Ti
     }
 
     private static ReplayCheckpoint[] Latest(ReplayCheckpoint[] all) => [.. all.OrderByDescending(each => each.SavedAt).DistinctBy(each => each.Partition)];
-
-    private ReplayCheckpoint[] Known(string topic) => Latest([.. _unsaved.GetValueOrDefault(topic, []), .. Stored(topic)?.Value ?? []]);
 
     private Shared<ReplayCheckpoint[]>? Stored(string topic) => Records.Find(cluster, $"{system}/{topic}");
 }

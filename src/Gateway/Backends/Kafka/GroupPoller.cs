@@ -43,6 +43,9 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[
 
     public IEnumerable<PolledGroup> All => _known.Values;
 
+    /// <summary>Whether the last poll listed the group of replays; null if it could not list groups.</summary>
+    public bool? HasListedReplays => _listed?.ContainsKey(ReplayCheckpoints.Group);
+
     /// <summary>The time of the first poll; null before it.</summary>
     public DateTimeOffset? Since { get; private set; }
 
@@ -78,7 +81,8 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[
     {
         var listed = await reading.OrGapAsync(groups.ListAsync());
         var names = All.Where(group => listed is null || group.Rows is not []).Select(group => group.Name)
-            .Union(configured).Union(listed?.Keys.AsEnumerable() ?? []).Except([KafkaReplay.Group]).Order(StringComparer.Ordinal).ToList();
+            .Union(configured).Union(listed?.Keys.AsEnumerable() ?? []).Except([ReplayCheckpoints.Group])
+            .Order(StringComparer.Ordinal).ToList();
         _known.Keys.Except(names).ToList().ForEach(name => _known.TryRemove(name, out _));
 
         // Brokers that cannot list groups also need the partitions to be named.

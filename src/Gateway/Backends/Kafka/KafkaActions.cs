@@ -22,7 +22,9 @@ internal sealed class KafkaActions(
         var plan = await PlanChangeAsync(action, target, request with { Preview = parts?[0] }, checkpoints, history);
 
         // The id of version 0.4.0 has neither identities nor epochs.
-        if (parts is [_])
+        var isNewer =
+            action.Name is SystemActions.ConfigureTopic or SystemActions.DeleteRecords or SystemActions.DeleteTopic;
+        if (parts is [_] && !isNewer)
         {
             return plan with { IdSuffix = plan.IdSuffix?.Split('~')[0] ?? "" };
         }

@@ -4,8 +4,9 @@ using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka;
 
-/// <summary>Plans the actions that create and change topics.</summary>
-internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics, KafkaRetention retention)
+/// <summary>Plans the actions that create, change and delete topics.</summary>
+internal sealed class KafkaAdministration(
+    KafkaClient kafka, KafkaTopics topics, SettingLosses losses, KafkaDeletions deletions)
 {
     private const string BrokerDefault = "broker default";
 
@@ -15,7 +16,12 @@ internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics,
         _ when target.StartsWith("__", StringComparison.Ordinal) => throw Plan.Refuse("Names that begin with '__' belong to Kafka's internal topics."),
         SystemActions.CreateTopic => PlanCreateAsync(target, request),
         SystemActions.AddPartitions => PlanAddPartitionsAsync(target, request.Partitions!.Value),
-        SystemActions.SetRetention => PlanRetentionAsync(target, request),
+        SystemActions.SetRetention => PlanSettingsAsync(target, request, showsSources: false),
+        _ when target == "_schemas" || target.StartsWith("_confluent", StringComparison.Ordinal) =>
+            throw Plan.Refuse($"'{target}' is an internal topic of Schema Registry or of Confluent Platform."),
+        SystemActions.ConfigureTopic => PlanSettingsAsync(target, request, showsSources: true),
+        SystemActions.DeleteRecords => deletions.PlanRecordsAsync(target, request),
+        SystemActions.DeleteTopic => deletions.PlanTopicAsync(target),
         _ => throw Plan.Unplanned(action),
     };
 
@@ -55,19 +61,60 @@ internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics,
     }
 
     private static string[] StreamsWarningOf(string topic) =>
-        topic.EndsWith("-changelog", StringComparison.Ordinal) || topic.EndsWith("-repartition", StringComparison.Ordinal)
+        KafkaTopics.IsOfStreams(topic)
             ? ["This is the name of an internal topic of Kafka Streams. Its application fails if the number of partitions changes."]
             : [];
 
-    private async Task<Plan> PlanRetentionAsync(string topic, SystemActionRequest request)
+    private async Task<Plan> PlanSettingsAsync(string topic, SystemActionRequest request, bool showsSources)
     {
         await RequirePartitionsAsync(topic);
-        var before = (await kafka.AskAsync("DescribeConfigs", new ListTopicSettings(topic))).ToDictionary(each => each.Name, each => each.Value);
-        var after = TopicRequests.SettingsOf(request);
-        var changes = after.Select(each => new SystemChange(each.Key, before.GetValueOrDefault(each.Key), each.Value)).ToList();
-        var (consequences, skipped) = await retention.ForecastAsync(topic, before, request);
-        var plan = await ValidatedAsync("IncrementalAlterConfigs", new SetTopicSettings(topic, after), changes, consequences);
-        return plan with { Seen = new object?[] { changes, before.GetValueOrDefault(KafkaRetention.Policy) }, Skipped = skipped };
+        var known = (await kafka.AskAsync("DescribeConfigs", new ListTopicSettings(topic)))
+            .ToDictionary(each => each.Name);
+        var wanted = TopicRequests.SettingsOf(request).ToDictionary(each => each.Key, string? (each) => each.Value);
+        foreach (var name in request.Defaults ?? [])
+        {
+            // The broker accepts the removal of a setting that does not exist.
+            ActionRequests.Require(
+                known.ContainsKey(name), "defaults", $"has '{name}', which is not a setting of this topic");
+            wanted[name] = null;
+        }
+
+        var before = known.ToDictionary(each => each.Key, each => each.Value.Current.Value);
+        var after = before.ToDictionary();
+        List<SystemChange> changes = [];
+        foreach (var (name, value) in wanted)
+        {
+            var old = known.GetValueOrDefault(name);
+            var next = value is null ? await InheritedAsync(topic, old!) : new(value, SourcedValue.Topic);
+            after[name] = next.Value;
+            var change = new SystemChange(name, old?.Current.Value, old?.IsSensitive == true ? null : next.Value);
+            changes.Add(
+                showsSources ? change with { BeforeSource = old?.Current.Source, AfterSource = next.Source } : change);
+        }
+
+        var plan = await ValidatedAsync("IncrementalAlterConfigs", new SetTopicSettings(topic, wanted), changes, []);
+        var (consequences, skipped) = await losses.ForecastAsync(topic, new(before, after, [.. wanted.Keys]));
+
+        // What a change loses also depends on the settings that it leaves alone.
+        object? context = showsSources ? before : before.GetValueOrDefault(SettingChange.Policy);
+        return plan with { Seen = new[] { changes, context }, Consequences = consequences, Skipped = skipped };
+    }
+
+    /// <summary>
+    /// The broker's own settings need a permission on the cluster. Without it, the value stays unknown.
+    /// </summary>
+    private async Task<SourcedValue> InheritedAsync(string topic, TopicSetting setting)
+    {
+        if (setting.Inherited.Value is not null
+            || !ListInheritedDurations.Origins.Any(each => each.Name == setting.Name))
+        {
+            return setting.Inherited;
+        }
+
+        var broker = (await topics.MetadataAsync(topic)).Brokers.Min(each => each.BrokerId);
+        var durations = await new Reading(default)
+            .OrGapAsync(kafka.AskAsync("DescribeConfigs", new ListInheritedDurations(broker)));
+        return durations?.GetValueOrDefault(setting.Name) ?? setting.Inherited;
     }
 
     private async Task<int> RequirePartitionsAsync(string topic) =>

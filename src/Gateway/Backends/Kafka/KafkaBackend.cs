@@ -18,7 +18,10 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var groups = new KafkaGroups(kafka);
         var checks = new KafkaChecks(kafka, topics);
         var poller = new GroupPoller(kafka, groups, address.List("groups"));
-        var monitor = new KafkaMonitor(topics, new(kafka), poller, new(kafka, topics));
+        var logs = new LogPoller(kafka, topics);
+        var monitor = new KafkaMonitor(topics, new(kafka), poller, logs, new(topics, groups, logs));
+        var readers = new TopicGroups(groups, monitor);
+        var deletions = new KafkaDeletions(kafka, topics, checks, readers, log, monitor);
 
         var decoder = IRecordDecoder.None;
         RegistrySubjects? subjects = null;
@@ -38,8 +41,8 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             decoder,
             subjects,
             new KafkaActions(
-                kafka, checks, log, new(kafka, budget, topics, groups, checks, log),
-                new(kafka, topics, new(topics, monitor, budget.Time)),
+                kafka, checks, log, new(kafka, budget, topics, groups, checks, log, decoder),
+                new(kafka, topics, new(topics, readers, budget.Time), deletions),
                 new(kafka, topics, groups, checks, log, poller)),
             log,
             kafka);

@@ -9,6 +9,7 @@ namespace Quorate.Gateway.Kafka;
 internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaGroups groups) : ITopicCatalog
 {
     private const int TimeoutPauseMs = 15_000;
+    private const int MaxAcls = 1000;
 
     private readonly Dictionary<string, (SystemGap Gap, long RetryAt)> _timeouts = [];
 
@@ -26,7 +27,25 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
         var settings = kafka.IsOld ? null : await reading.OrGapAsync(AskAsync("DescribeConfigs", new ListTopicSettings(topic)));
         var partitions = found.Partitions.OrderBy(each => each.PartitionId)
             .Select(each => ViewOf(each, ranges.TryGetValue(new(topic, each.PartitionId), out var range) ? range : null));
-        return new(topic, [.. partitions], settings, null, [], [.. reading.Gaps], reading.At);
+        return new(
+            topic, [.. partitions], settings?.ConvertAll(each => each.View()), null, [], [.. reading.Gaps], reading.At);
+    }
+
+    public async Task<SystemTopicAcls?> ListAclsAsync(string topic)
+    {
+        const string Request = "DescribeAcls";
+        if (await topics.FindAsync(topic) is not { Partitions: [_, ..] })
+        {
+            return null;
+        }
+
+        var reading = new Reading(kafka.Time.GetUtcNow());
+        reading.GapIf(kafka.IsOld, Request, "This broker is too old to report ACLs.");
+        var acls = kafka.IsOld ? null : await reading.OrGapAsync(AskAsync(Request, new ListAcls(topic)));
+        reading.GapIf(acls?.Count > MaxAcls, Request, $"Only {MaxAcls} of {acls?.Count} ACLs are listed.");
+        var sorted = acls?.OrderBy(acl => acl.IsAllowed).ThenBy(acl => acl.Principal, StringComparer.Ordinal)
+            .ThenBy(acl => acl.KafkaOperation, StringComparer.Ordinal);
+        return new(sorted?.Take(MaxAcls).ToList(), [.. reading.Gaps]);
     }
 
     public async Task<SystemGroup?> DescribeGroupAsync(string group, IReadOnlyList<SystemLag> polled)

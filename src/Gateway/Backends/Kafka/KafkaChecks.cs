@@ -27,10 +27,13 @@ internal sealed class KafkaChecks(KafkaClient kafka, KafkaTopics topics)
         }
 
         await RequireOnTopicAsync(topic, AclOperation.Write);
-        var settings = await AskOptionalAsync("DescribeConfigs", new DescribeTopicSettings([topic]));
-        var destination = new KafkaDestination(topic, settings?.GetValueOrDefault(topic) ?? []);
+        var destination = new KafkaDestination(topic, await SettingsOfAsync(topic));
         return partitions.Select(destination.WhyRejects).OfType<string>().FirstOrDefault() is { } why ? throw Plan.Refuse(why) : destination;
     }
+
+    /// <returns>Empty if they cannot be read.</returns>
+    public async Task<Dictionary<string, string>> SettingsOfAsync(string topic) =>
+        (await AskOptionalAsync("DescribeConfigs", new DescribeTopicSettings([topic])))?.GetValueOrDefault(topic) ?? [];
 
     /// <summary>A commit needs Read on both the topic and the group.</summary>
     public async Task RequireCommitAsync(string group, string topic)

@@ -103,7 +103,7 @@ internal sealed class KafkaInspector(KafkaTopics topics, IRecordLog log, IRecord
             : topic.Ranges.ToDictionary(each => each.Key, _ => 0L);
     }
 
-    private static RawRecord RawOf(KafkaRecord record) =>
+    public static RawRecord RawOf(KafkaRecord record) =>
         new(record.Partition.Partition, record.Message.Key, record.Message.Value, record.Message.Headers, record.Offset, record.Time())
         {
             Epoch = record.Epoch,

@@ -4,7 +4,9 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>Polls a Kafka. Commits are read before the ends of their partitions, so that a commit beyond the end is never an effect of timing.</summary>
-internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, GroupPoller groups, LogPoller logs) : ISystemMonitor
+internal sealed class KafkaMonitor(
+    KafkaTopics topics, ReplicaPoller replicas, GroupPoller groups, LogPoller logs, ReplayPoller replays)
+    : ISystemMonitor
 {
     private const int TopicsPerReading = 2500;
     private const int NamedGroups = 3;
@@ -12,6 +14,7 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
 
     private readonly OffsetRates _writes = new();
     private readonly OffsetRates _reads = new();
+    private Dictionary<string, (long End, DateTimeOffset? GrewAt)> _ends = [];
     private string _lastTopic = "";
     private string? _clusterId;
     private int _idRequests;
@@ -26,6 +29,7 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
         await IdentifyAsync(reading, cluster);
         var leaders = await replicas.ReadAsync(reading, cluster);
         await groups.ReadAsync(reading, cluster.Topics);
+        await replays.ReadCommitsAsync(groups.HasListedReplays);
 
         var polled = groups.All.Where(group => group.Rows is null).ToList();
         var shown = all.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
@@ -33,7 +37,9 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
         await logs.ReadRangesAsync(reading, all, due);
         due.ForEach(topic => _writes.Add(topic, EndsOf(all[topic]), reading.At));
         _writes.KeepOnly(shown);
-        await reading.OrGapAsync(logs.ProbeAsync(reading, groups.All));
+        NoteWrites(shown.Select(topic => all[topic]), reading.At);
+        var progress = await replays.ResolveAsync(reading, shown);
+        await reading.OrGapAsync(logs.ProbeAsync(reading, groups.All.Append(progress)));
         polled.ForEach(group => group.Rows = Array.ConvertAll(KafkaLag.RowsOf(group, all, logs), row => WithRate(row, group, reading.At)));
         _reads.KeepOnly(groups.All.SelectMany(group => group.Rows!).Select(row => row.Id));
 
@@ -49,6 +55,25 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
         reading.GapIf(
             reading.Gaps.Any(gap => gap.Request == SystemFacets.Lag) && queues.Exists(queue => queue.Depth > queue.Backlog),
             SystemFacets.Queues, "Backlogs may be larger, because the lag of some groups is unknown.");
+    }
+
+    /// <summary>Whether a topic's end has advanced since a time, as far as the polls show.</summary>
+    /// <param name="end">The current sum of the ends of its partitions.</param>
+    public bool HasGrown(string topic, long end, DateTimeOffset since) =>
+        _ends.TryGetValue(topic, out var last) && (end > last.End || last.GrewAt >= since);
+
+    /// <summary>Previews read the dictionary during a poll, so it is replaced.</summary>
+    private void NoteWrites(IEnumerable<TopicMetadata> shown, DateTimeOffset now)
+    {
+        Dictionary<string, (long End, DateTimeOffset? GrewAt)> ends = [];
+        foreach (var topic in shown.Where(topic => KafkaTopics.PartitionsOf(topic).All(logs.Ranges.ContainsKey)))
+        {
+            var end = KafkaTopics.PartitionsOf(topic).Sum(partition => logs.Ranges[partition].High);
+            var last = _ends.GetValueOrDefault(topic.Topic, (End: end, GrewAt: null));
+            ends[topic.Topic] = (end, end > last.End ? now : last.GrewAt);
+        }
+
+        _ends = ends;
     }
 
     /// <summary>No row depends on the id, so a failure is no gap.</summary>
@@ -92,6 +117,7 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
             IsAtMost = depth > 0,
             Backlog = known is [] ? null : known.Sum(each => Math.Min(behind[each.Id].Append(0).Max(), each.Depth)),
             WritesPerSecond = _writes.Of(topic.Topic),
+            Unreplayed = replays.CountOf(topic),
             RejectsWrites = rejecting?.RejectsWrites,
             Caveats = caveats.OfType<string>().ToList() is [_, ..] some ? some : null,
         };

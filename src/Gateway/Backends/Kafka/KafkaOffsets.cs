@@ -12,6 +12,10 @@ namespace Quorate.Gateway.Kafka;
 internal sealed class KafkaOffsets(
     KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog records, GroupPoller poller)
 {
+    private const string HiddenOffsets =
+        "Kafka also deletes any offsets in topics that its principal may not describe. "
+        + "The preview cannot show those, and an undo cannot restore them.";
+
     /// <summary>Longer than the usual intervals of checkpoints, at which Flink and Spark commit.</summary>
     private static readonly TimeSpan Recently = TimeSpan.FromMinutes(15);
 
@@ -37,6 +41,11 @@ internal sealed class KafkaOffsets(
 
         // Retention may have passed a previewed offset. A consumer would treat a commit before the start as out of range.
         var commits = Clamped(source, after);
+        if (OffsetRequests.TimeOf(request.To!) > kafka.Time.GetUtcNow())
+        {
+            notice = [$"{request.To} is in the future. Without such a record, the group moves to the end.", .. notice];
+        }
+
         var isFromEarlierRelease = request.Preview?.Contains('.') == false;
 
         // Epochs never decrease, so their sum changes if a new leader has replaced the records that the preview counted.
@@ -53,7 +62,8 @@ internal sealed class KafkaOffsets(
         {
             Seen = changes.ConvertAll(each => each with { After = null }),
             IdSuffix = isFromEarlierRelease ? "" : $"{SuffixOf(after)}~{epochs.Values.Sum()}",
-            Consequences = [.. Describe(source, before, after, []), .. doubts, .. notice],
+            Consequences =
+                [.. Outside(source, request.To!), .. Describe(source, before, after, []), .. doubts, .. notice],
             Skipped = [.. source.OfflineGaps],
         };
     }
@@ -120,29 +130,9 @@ internal sealed class KafkaOffsets(
         {
             Seen = new object[] { changes, deleted.Values.Select(change => change.Log).ToList() },
             Objects = [.. deleted.Keys.Select(topic => RelatedObject.TopicOf(group, topic))],
-            Consequences = deleted.Count == 0 ? doubts : [.. effects, .. doubts],
+            Consequences = [.. deleted.Count == 0 ? [] : effects, HiddenOffsets, .. doubts],
         };
     }
-
-    /// <summary>
-    /// The end of a partition advances between the preview and the action. The preview's id carries its offsets, so that the action skips no
-    /// record that the preview did not count.
-    /// </summary>
-    private static Offsets AsPreviewed(Offsets wanted, string? preview)
-    {
-        var previewed = preview?.Split('.')[1..] ?? [];
-        if (previewed.Length != wanted.Count)
-        {
-            return wanted;
-        }
-
-        return wanted.OrderBy(each => each.Key.Partition.Value).Zip(previewed).ToDictionary(
-            pair => pair.First.Key,
-            pair => long.TryParse(pair.Second, NumberStyles.None, null, out var offset) ? Math.Min(offset, pair.First.Value) : pair.First.Value);
-    }
-
-    private static string SuffixOf(Offsets after) =>
-        string.Concat(TextOf(after).OrderBy(each => each.Key).Select(each => $".{each.Value}"));
 
     private static Offsets Clamped(TopicRanges source, Offsets offsets) =>
         offsets.ToDictionary(each => each.Key, each => Clamp(source, each.Key, each.Value));

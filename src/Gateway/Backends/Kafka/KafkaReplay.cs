@@ -11,9 +11,10 @@ namespace Quorate.Gateway.Kafka;
 /// a consumer group, which Kafka's tools can show and reset, and as checkpoints, which do not expire.
 /// </summary>
 internal sealed class KafkaReplay(
-    KafkaClient kafka, Budget budget, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog log)
+    KafkaClient kafka, Budget budget, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog log,
+    IRecordDecoder decoder)
 {
-    public const string Group = "quorate-replay";
+    private const string Group = ReplayCheckpoints.Group;
 
     /// <param name="request">Its count is a number of records, which can span many more offsets.</param>
     public async Task<Plan> PlanAsync(string topic, SystemActionRequest request, ReplayCheckpoints checkpoints)
@@ -27,6 +28,15 @@ internal sealed class KafkaReplay(
         List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
         var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic), skipped), new List<Slice>());
         await checks.RequireCommitAsync(Group, topic);
+        if (RecordFilter.Of(request.Filter) is { } filter)
+        {
+            var unreplayed = starts.Select(each => new Slice(each.Key, each.Value, source.Ranges[each.Key].Stable))
+                .ToList();
+            var matches = await PlanMatchesAsync(topic, request, unreplayed, filter, destination);
+            return matches with { Skipped = [.. skipped, .. filter.Gaps] };
+        }
+
+        var remaining = 0L;
         foreach (var (partition, from) in starts)
         {
             Slice? taken = null;
@@ -37,6 +47,10 @@ internal sealed class KafkaReplay(
             }
 
             slices.AddRange(taken is null ? [] : [taken]);
+            if (count == 0)
+            {
+                remaining += Math.Max(source.Ranges[partition].Stable - (taken?.End ?? from), 0);
+            }
         }
 
         if (slices is [])
@@ -47,7 +61,8 @@ internal sealed class KafkaReplay(
         }
 
         var changes = slices.ConvertAll(each => new SystemChange($"{each.Partition.Partition.Value}:{each.From}–{each.End - 1}", topic, to));
-        return new Plan(changes, ApplyAsync) { Skipped = skipped };
+        var plan = new Plan(changes, ApplyAsync) { Skipped = skipped };
+        return plan.Leaving(remaining, $"messages in '{topic}'", isAtMost: true);
 
         async Task ApplyAsync()
         {
@@ -58,8 +73,74 @@ internal sealed class KafkaReplay(
         }
     }
 
-    private static string HashOf(KafkaRecord record) => Convert.ToHexStringLower(
+    public static string HashOf(KafkaRecord record) => Convert.ToHexStringLower(
         SHA256.HashData([.. BitConverter.GetBytes(record.UnixMs), .. record.Message.Key ?? [], .. record.Message.Value ?? []]), 0, 12);
+
+    /// <summary>
+    /// The progress is one offset in each partition. It stays, because it must not pass the other messages.
+    /// </summary>
+    private async Task<Plan> PlanMatchesAsync(
+        string topic, SystemActionRequest request, List<Slice> slices, RecordFilter filter,
+        KafkaDestination destination)
+    {
+        var count = request.Count ?? Plan.DefaultCount;
+        List<(TopicPartition Partition, long Offset)> matches = [];
+        var scanned = 0;
+        var bytes = 0L;
+        var remaining = 0L;
+        foreach (var slice in slices)
+        {
+            var next = slice.From;
+            await foreach (var records in BatchesAsync([slice], IsFull() ? 0 : Inspection.MaxScanned - scanned))
+            {
+                var decode = await decoder.PrepareAsync(topic, records.Select(KafkaInspector.RawOf));
+                foreach (var record in records.TakeWhile(_ => !IsFull()))
+                {
+                    scanned++;
+                    next = record.Offset + 1;
+                    var raw = KafkaInspector.RawOf(record);
+                    var decoded = decode(raw);
+                    bytes += (raw.Key?.Length ?? 0) + (raw.Value?.Length ?? 0) + decoded.Bytes;
+                    if (filter.Matches(raw, decoded))
+                    {
+                        destination.Require(record.Message, $"The message at {record.Position()}");
+                        matches.Add((record.Partition, record.Offset));
+                    }
+                }
+
+                if (IsFull())
+                {
+                    break;
+                }
+            }
+
+            remaining += IsFull() ? Math.Max(slice.End - next, 0) : 0;
+        }
+
+        if (matches is [])
+        {
+            throw Plan.NoMatch(scanned, remaining + filter.Undecoded);
+        }
+
+        var changes = matches.ConvertAll(
+            each => new SystemChange($"{each.Partition.Partition.Value}:{each.Offset}", topic, request.To));
+        var note = "A replay with a filter saves no progress, so a later replay copies these messages again.";
+        var plan = new Plan(changes, ApplyAsync) { Consequences = [note] };
+        return plan.Leaving(remaining, "messages to search", isAtMost: true);
+
+        bool IsFull() => matches.Count == count || scanned == Inspection.MaxScanned || bytes >= Plan.MaxSearchedBytes;
+
+        async Task ApplyAsync()
+        {
+            var spans = matches.GroupBy(
+                each => each.Partition, (key, all) => new Slice(key, all.First().Offset, all.Last().Offset + 1));
+            await foreach (var records in BatchesAsync([.. spans], Inspection.MaxScanned))
+            {
+                await CopyAsync(
+                    topic, request.To!, records.FindAll(each => matches.Contains((each.Partition, each.Offset))), null);
+            }
+        }
+    }
 
     /// <summary>The next offset to replay in each partition. A committed offset wins unless a later commit failed, so that operators can reset it.</summary>
     /// <param name="skipped">Receives the offsets that were deleted after the previous replay had stopped before them.</param>
@@ -128,7 +209,8 @@ internal sealed class KafkaReplay(
         }
     }
 
-    private async Task CopyAsync(string topic, string to, List<KafkaRecord> records, ReplayCheckpoints checkpoints)
+    /// <param name="checkpoints">Null to save no progress.</param>
+    private async Task CopyAsync(string topic, string to, List<KafkaRecord> records, ReplayCheckpoints? checkpoints)
     {
         var copied = 0;
         try
@@ -141,11 +223,17 @@ internal sealed class KafkaReplay(
         catch (SystemFailure failure) when (copied < records.Count)
         {
             var at = records[copied].Position();
-            throw new SystemFailure(failure.Gap with { Why = $"{failure.Gap.Why.TrimEnd('.')}. The replay stopped at {at}, and the next one resumes there." });
+            var next = checkpoints is null ? "" : ", and the next one resumes there";
+            throw new SystemFailure(
+                failure.Gap with { Why = $"{failure.Gap.Why.TrimEnd('.')}. The replay stopped at {at}{next}." });
         }
         finally
         {
-            await SaveProgressAsync(topic, [.. records.Take(copied).GroupBy(record => record.Partition, (_, all) => all.Last())], checkpoints);
+            if (checkpoints is not null)
+            {
+                var last = records.Take(copied).GroupBy(record => record.Partition, (_, all) => all.Last());
+                await SaveProgressAsync(topic, [.. last], checkpoints);
+            }
         }
 
         async Task<int> CopySomeAsync(CancellationToken cancel)

@@ -27,6 +27,11 @@ internal sealed class KafkaTopics(KafkaClient kafka)
     /// <summary>Check a name before it is sent: the native library would cut it at a zero byte, and so address another topic.</summary>
     public static bool IsName(string topic) => topic.Length <= 249 && topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-');
 
+    /// <summary>Whether the name is that of an internal topic of Kafka Streams.</summary>
+    public static bool IsOfStreams(string topic) =>
+        topic.EndsWith("-changelog", StringComparison.Ordinal)
+            || topic.EndsWith("-repartition", StringComparison.Ordinal);
+
     public static IEnumerable<TopicPartition> PartitionsOf(TopicMetadata topic) =>
         topic.Partitions.Select(each => each.PartitionId).Order().Select(id => new TopicPartition(topic.Topic, id));
 

@@ -8,6 +8,8 @@ namespace Quorate.Gateway.Kafka;
 internal static class OffsetPreviews
 {
     public const string AsConfigured = "starts at the oldest or the latest record, as its consumers are configured";
+    public const string CountsOffsets =
+        "The numbers count offsets. A topic with compaction or transactions has fewer records than offsets.";
 
     public static Dictionary<int, string> TextOf(IEnumerable<KeyValuePair<TopicPartition, long>> offsets) =>
         offsets.ToDictionary(each => each.Key.Partition.Value, each => each.Value.ToString(CultureInfo.InvariantCulture));
@@ -17,6 +19,51 @@ internal static class OffsetPreviews
         .. change.Partitions().Except(change.Uncommitted ?? []).Select(partition =>
             new SystemChange($"{topic}:{partition}", change.Before.GetValueOrDefault(partition), change.After.GetValueOrDefault(partition))),
     ];
+
+    /// <summary>
+    /// The end of a partition advances between the preview and the action. The preview's id carries its offsets, so
+    /// that the action skips or deletes no record that the preview did not count.
+    /// </summary>
+    public static Offsets AsPreviewed(Offsets wanted, string? preview)
+    {
+        var previewed = preview?.Split('.')[1..] ?? [];
+        if (previewed.Length != wanted.Count)
+        {
+            return wanted;
+        }
+
+        return wanted.OrderBy(each => each.Key.Partition.Value).Zip(previewed).ToDictionary(
+            pair => pair.First.Key,
+            pair => long.TryParse(pair.Second, NumberStyles.None, null, out var offset)
+                ? Math.Min(offset, pair.First.Value)
+                : pair.First.Value);
+    }
+
+    public static string SuffixOf(Offsets after) =>
+        string.Concat(TextOf(after).OrderBy(each => each.Key).Select(each => $".{each.Value}"));
+
+    /// <summary>Says where an offset that the request names is outside the log.</summary>
+    public static IEnumerable<string> Outside(TopicRanges source, string to)
+    {
+        if (!long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
+        {
+            yield break;
+        }
+
+        var beyond = source.Ranges.Keys.Where(each => offset > source.Ranges[each].High).ToList();
+        if (beyond.Count > 0)
+        {
+            yield return $"Offset {offset} is beyond the end of {Partitions(beyond)}, so the group moves to the "
+                + "end there. A number is always an offset. Write a time as 2026-05-01T12:30:00Z.";
+        }
+
+        var deleted = source.Ranges.Keys.Where(each => offset < source.Ranges[each].Low).ToList();
+        if (deleted.Count > 0)
+        {
+            yield return $"Offset {offset} is before the start of {Partitions(deleted)}, "
+                + "so the group moves to the start there.";
+        }
+    }
 
     public static long Clamp(TopicRanges source, TopicPartition partition, long offset) =>
         Math.Clamp(offset, source.Ranges[partition].Low, source.Ranges[partition].High);
@@ -47,7 +94,7 @@ internal static class OffsetPreviews
 
         if (moves.Exists(move => move != 0) || added.Count + deleted.Count > 0)
         {
-            sentences.Add("The numbers count offsets. A topic with compaction or transactions has fewer records than offsets.");
+            sentences.Add(CountsOffsets);
         }
 
         return sentences;

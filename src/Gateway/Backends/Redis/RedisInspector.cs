@@ -48,11 +48,22 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
         return inspection.Result(type, next, type == "string" ? null : length) with
         {
             ExpiresAt = redis.EndOf(await redis.AskAsync(server, "PTTL", inspection.Target)),
-            Skipped = type == "stream" ? await TrimmedAsync(server, inspection) : null,
+            Skipped = type == "stream" ? await TrimmedAsync(server, inspection) : Unsearched(type, length, inspection),
         };
     }
 
-    private static int CountOf(Inspection inspection) => inspection.Text is null ? Math.Min(inspection.Limit, PageSize) : PageSize;
+    private static int CountOf(Inspection inspection) =>
+        inspection.IsSearch ? PageSize : Math.Min(inspection.Limit, PageSize);
+
+    private static List<SystemGap>? Unsearched(string type, long? length, Inspection inspection)
+    {
+        if (type != "string" || !inspection.IsSearch || !(length > Inspection.ShownBytes))
+        {
+            return null;
+        }
+
+        return [new("GETRANGE", $"Only the first {Inspection.ShownBytes} of {length} bytes were searched.")];
+    }
 
     /// <returns>The next position; null at the end.</returns>
     private async Task<string?> ReadPageAsync(string server, string type, long? length, string from, Inspection into)
@@ -108,7 +119,8 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
 
             var fields = RedisServers.Items(entry[1]).Chunk(2).DistinctBy(pair => $"{pair[0]}")
                 .ToDictionary(pair => $"{pair[0]}", pair => Inspection.Decode((byte[]?)pair[1]).Value);
-            into.Add($"{entry[0]}", JsonSerializer.SerializeToUtf8Bytes(fields, Unescaped), RedisStreams.TimeOf($"{entry[0]}"));
+            var record = StreamEntries.RecordOf(RedisResult.Create(entry));
+            into.Add(record.Id!, JsonSerializer.SerializeToUtf8Bytes(fields, Unescaped), record.At, record: record);
         }
 
         return isNewest ? null : page.Next;

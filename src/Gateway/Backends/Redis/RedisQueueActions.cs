@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Safeguards;
 
 namespace Quorate.Gateway.Redis;
 
@@ -16,8 +17,10 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
         var keepsSource = request.KeepSource == true;
         var (server, type) = await RequireQueueAsync(key);
         RedisScripts.RequireMemory(server);
+        ActionRequests.Require(request.Filter is null || type == "stream", "filter", "does not apply to a list");
         var replay = new RedisReplay(redis, scripts, server, key, to, isStream: type == "stream");
-        var plan = await replay.PlanAsync(request.Count ?? Plan.DefaultCount, keepsSource, check);
+        var plan = await replay.PlanAsync(
+            request.Count ?? Plan.DefaultCount, keepsSource, check, RecordFilter.Of(request.Filter));
         string[][] writes = type == "stream" ? [["XADD", to, "*", "f", "v"], ["XDEL", key, "0-0"]] : [["RPUSH", to, "v"], ["LTRIM", key, "0", "-1"]];
         await scripts.RequireScriptAsync(server, [key, to], keepsSource ? writes[..1] : writes);
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Quorate.Gateway.Adapters;
+using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
@@ -7,6 +8,7 @@ namespace Quorate.Gateway.Redis;
 internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, RedisNode server, string key, string to, bool isStream)
 {
     private const int MaxBatchBytes = 1 << 20;
+    private const int SearchedPerPage = 100;
 
     /// <summary>
     /// ARGV: the batch's offset if the source is kept or else '', then the ids. Redis does not roll a script back, so an XDEL without
@@ -38,12 +40,13 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         """;
 
     /// <param name="check">Throws if the target must not receive an element of a list.</param>
-    public async Task<Plan> PlanAsync(int count, bool keepsSource, Action<byte[]> check)
+    public async Task<Plan> PlanAsync(int count, bool keepsSource, Action<byte[]> check, RecordFilter? filter)
     {
-        var messages = await SelectAsync(count, check);
+        var (messages, scanned) = await SelectAsync(count, check, filter);
+        var remaining = (long)await redis.AskAsync(server.Address, isStream ? "XLEN" : "LLEN", key) - scanned;
         if (messages is [])
         {
-            throw Plan.Refuse($"'{key}' is empty.");
+            throw scanned == 0 ? Plan.Refuse($"'{key}' is empty.") : Plan.NoMatch(scanned, remaining);
         }
 
         var which = isStream ? $"{messages[0].Id}–{messages[^1].Id} ({messages.Count})" : $"0–{messages.Count - 1}";
@@ -53,11 +56,12 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         var summary = keepsSource
             ? $"The replay copies {many} to '{to}'. '{key}' keeps them, so another replay copies them again."
             : $"The replay moves {many} to '{to}', and deletes them from '{key}'.";
-        return new([new(which, key, to)], () => ApplyAsync(messages, keepsSource))
+        var plan = new Plan([new(which, key, to)], () => ApplyAsync(messages, keepsSource))
         {
             Seen = ids.Concat(losses?.Groups ?? []).ToList(),
             Consequences = losses is null ? [summary] : [summary, .. await losses.OfEntriesAsync(ids)],
         };
+        return plan.Leaving(remaining, $"messages in '{key}'", isAtMost: filter is not null);
     }
 
     private static IEnumerable<List<Message>> Batches(List<Message> messages)
@@ -80,16 +84,27 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         yield return batch;
     }
 
-    private async Task<List<Message>> SelectAsync(int count, Action<byte[]> check)
+    private async Task<(List<Message> Messages, int Scanned)> SelectAsync(
+        int count, Action<byte[]> check, RecordFilter? filter)
     {
         List<Message> messages = [];
-        for (var next = "0"; next is not null && messages.Count < count;)
+        var scanned = 0;
+        var searchedBytes = 0L;
+        for (var next = "0"; next is not null && messages.Count < count && !IsAtLimit();)
         {
+            var wanted = filter is null ? count - messages.Count : SearchedPerPage;
             var page = await redis.Pager.ReadAsync(
-                server.Address, new RedisRange(isStream ? "XRANGE" : "LRANGE", key, next, count - messages.Count));
-            foreach (var row in page.Rows)
+                server.Address, new RedisRange(isStream ? "XRANGE" : "LRANGE", key, next, wanted));
+            foreach (var row in page.Rows.TakeWhile(_ => messages.Count < count))
             {
                 var bytes = RedisPager.SizeOf(row[^1]);
+                scanned++;
+                searchedBytes += filter is null ? 0 : bytes;
+                if (filter?.Matches(StreamEntries.RecordOf(RedisResult.Create(row))) == false)
+                {
+                    continue;
+                }
+
                 if (isStream)
                 {
                     messages.Add(new($"{row[0]}", bytes));
@@ -103,7 +118,9 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
             next = page.Next;
         }
 
-        return messages;
+        return (messages, scanned);
+
+        bool IsAtLimit() => scanned >= Inspection.MaxScanned || searchedBytes >= Plan.MaxSearchedBytes;
     }
 
     private async Task ApplyAsync(List<Message> messages, bool keepsSource)

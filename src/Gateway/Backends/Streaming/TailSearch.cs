@@ -110,7 +110,7 @@ internal sealed class TailSearch(TailOptions options)
         }
 
         _scanned++;
-        return !IsInTime(record) || !_filter.Matches(view) ? null
+        return !IsInTime(record) || !_filter.Matches(record, view) ? null
             : _encoding == RecordEncodings.Json ? view
             : RecordFormat.ViewOf(record, _encoding) with { DecodedKey = view.DecodedKey, DecodedValue = view.DecodedValue };
     }

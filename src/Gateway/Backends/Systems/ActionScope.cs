@@ -1,3 +1,4 @@
+using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
@@ -49,6 +50,19 @@ internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string t
         string Segment(string parameter) => SegmentName.Decode((string)context.Request.RouteValues[parameter]!, parameter);
     }
 
+    /// <inheritdoc cref="Require(HttpContext)"/>
+    public async Task RequireAsync(HttpContext context)
+    {
+        // Another gateway may have recorded the change that makes the group known a moment ago.
+        if (action.About == ActionObject.ConsumerGroup && Topic is { } topic
+            && !context.Rights().ReadsIn(watch.View.Name, target))
+        {
+            await HistoryOf(context).FindAsync(target, topic);
+        }
+
+        Require(context);
+    }
+
     /// <summary>Checks the request before the system is asked, because the errors of a plan describe the objects.</summary>
     /// <exception cref="RefusedRequestException">
     /// The caller lacks the level for an object, or the action would reveal payloads.
@@ -56,8 +70,7 @@ internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string t
     public void Require(HttpContext context)
     {
         var rights = context.Rights();
-        var isNew = request.NewGroup == true && watch.LagOf(target) is [];
-        if (action.About == ActionObject.ConsumerGroup && !isNew)
+        if (action.About == ActionObject.ConsumerGroup && !BelongsToTopic(context))
         {
             watch.RequireGroup(target, rights);
         }
@@ -102,6 +115,24 @@ internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string t
         {
             return null;
         }
+    }
+
+    private OffsetHistory HistoryOf(HttpContext context) =>
+        context.RequestServices.GetRequiredService<SystemSet>().OffsetHistoryOf(watch.View);
+
+    /// <summary>
+    /// Whether the grant on the request's topic covers the group, although no lag row may connect the two.
+    /// </summary>
+    private bool BelongsToTopic(HttpContext context)
+    {
+        if (Topic is not { } topic || !context.Rights().ReadsIn(watch.View.Name, topic))
+        {
+            return false;
+        }
+
+        // A group of Redis is a part of its stream. A group whose offsets were deleted is known from its history.
+        return watch.View.Kind != ConnectionString.Kafka || target == ReplayCheckpoints.Group
+            || (request.NewGroup == true && watch.LagOf(target) is []) || HistoryOf(context).Has(target, topic);
     }
 
     private void RequireRoomForOperation(Rights rights)

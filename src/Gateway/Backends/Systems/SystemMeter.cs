@@ -13,6 +13,9 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
     [
         Metric<SystemQueue>("quorate_system_depth", row => row.Depth, "Messages in a topic, stream or list."),
         Metric<SystemQueue>("quorate_system_backlog", row => row.Backlog, "Messages in a topic that a consumer group has not consumed."),
+        Metric<SystemQueue>(
+            "quorate_system_unreplayed", row => row.Unreplayed,
+            "Dead letters in a Kafka topic that have not been replayed."),
         Metric<SystemQueue>("quorate_system_write_rate", row => row.WritesPerSecond, "Offsets appended to a Kafka topic per second."),
         Metric<SystemLag>("quorate_system_read_rate", row => row.ReadsPerSecond, "Offsets that a Kafka group commits per second."),
         Metric<SystemLock>("quorate_system_lock_waiters", row => row.Waiters, "Clients waiting for a lock in a system.") with { IsExported = false },
@@ -90,6 +93,14 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
     {
         var (readers, sources) = (pinned["reader"], pinned["source"]);
         var worst = facet == SystemFacets.Locks ? [] : system.Worst[facet].Concat(RawRowsOf(system, facet).Take(SystemPicture.Followed));
+        if (facet == SystemFacets.Queues)
+        {
+            // A dead-letter topic is small, and so is seldom among the worst.
+            var dead = system.Rows[facet].OfType<SystemQueue>().Where(row => row.Unreplayed is not null);
+            var largest = dead.OrderByDescending(row => row.Unreplayed).Take(SystemPicture.Followed);
+            worst = worst.Concat(largest.Except(system.Worst[facet]));
+        }
+
         return readers.Count + sources.Count == 0 ? worst : worst.UnionBy(RowsOf(system, facet).Where(IsPinned), row => row.Id);
 
         bool IsPinned(SystemRow row) => row is SystemLag lag ? readers.Contains(row.Name) || sources.Contains(lag.Reads) : sources.Contains(row.Name);

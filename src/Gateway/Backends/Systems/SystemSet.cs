@@ -241,7 +241,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     private void Start(SystemWatch watch)
     {
         _schedules.Connect(watch.View.Name, watch.Lag);
-        watch.Start(Publish, OffsetHistoryOf(watch.View));
+        watch.Start(Publish, OffsetHistoryOf(watch.View), CheckpointsOf(watch.View.Name));
     }
 
     /// <summary>One that this gateway cannot open is shown as down, with the reason.</summary>

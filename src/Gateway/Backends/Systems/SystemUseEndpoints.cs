@@ -76,7 +76,8 @@ internal static class SystemUseEndpoints
     /// or <c>publish</c> (topic, stream or list), and <c>failover</c> (Sentinel master name). The system's connection string must allow the action.
     /// Redis also has <c>create-key</c>, <c>edit-key</c>, <c>expire-key</c>, <c>rename-key</c> and <c>delete-key</c> (key),
     /// and <c>claim-entries</c> and <c>ack-entries</c> (stream).
-    /// Kafka also has <c>create-topic</c>, <c>add-partitions</c> and <c>set-retention</c> (topic),
+    /// Kafka also has <c>create-topic</c>, <c>add-partitions</c>, <c>set-retention</c>, <c>configure-topic</c>,
+    /// <c>delete-records</c> and <c>delete-topic</c> (topic),
     /// and <c>delete-offsets</c> and <c>delete-group</c> (consumer group).
     /// The queue of a job library has <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>, <c>pause-queue</c> and <c>resume-queue</c>.
     /// It also has <c>add-job</c>, <c>edit-job</c> (retry a failed job with new data) and <c>rerun-jobs</c> (run completed jobs
@@ -109,8 +110,9 @@ internal static class SystemUseEndpoints
         RequireAllowed(watch, action.Value);
         Require(reason.Value is not null, Headers.Reason, "is required for this action");
         Require(request.Preview is not null, "preview", "is required: request a preview first, and send its id");
-        new ActionScope(watch, declared, target.Value, request).Require(context);
-        var isRepeatable = declared.Declared.Effect == ActionEffect.Appends || request.KeepSource == true;
+        await new ActionScope(watch, declared, target.Value, request).RequireAsync(context);
+        var isRepeatable = declared.Declared.Effect == ActionEffect.Appends || request.KeepSource == true
+            || request.Filter is not null;
         if (!isRepeatable || !IdempotentWrite.IsPossibleOrWarn(context))
         {
             // The other actions change the previewed state, so a retry cannot apply them twice. Actions must also work without a quorum.
@@ -156,20 +158,21 @@ internal static class SystemUseEndpoints
         Encoding: RecordFormat.RequireEncoding(QueryFilters.Text(context, "encoding"), "encoding")));
 
     /// <summary>With a preview in the request the plan is carried out.</summary>
-    private static Task<Ok<SystemPreview>> PlanAsync(
+    private static async Task<Ok<SystemPreview>> PlanAsync(
         SystemSet systems, SystemWatch watch, ActionInfo action, string target, SystemActionRequest request, HttpContext context, Action? applying = null)
     {
         var scope = new ActionScope(watch, action, target, request);
         RequireAllowed(watch, action.Name);
-        scope.Require(context);
+        await scope.RequireAsync(context);
         RequireForOwnTopics(watch, AccessLevels.Manage, context.RequestServices, context.Rights(), target, request.To);
         Validate(action, target, request);
         if (action.About == ActionObject.Topic && OwnTopics(watch, context.RequestServices).Contains(target))
         {
-            throw Plan.Refuse($"Quorate keeps its log or the changes of its regions in '{target}'. Another layout or retention could lose data.");
+            throw Plan.Refuse(
+                $"Quorate keeps its log or the changes of its regions in '{target}'. A change could lose data.");
         }
 
-        return watch.UseAsync(
+        return await watch.UseAsync(
             async system =>
             {
                 var revealed = request with { Preview = request.Preview is { } given ? PreviewSuffix.Reveal(given, watch, context) : null };
@@ -211,6 +214,7 @@ internal static class SystemUseEndpoints
                     Consequences = plan.Consequences is [] ? null : plan.Consequences,
                     Count = plan.Count,
                     Skipped = plan.Skipped is [] ? null : plan.Skipped,
+                    Remaining = plan.Remaining > 0 ? plan.Remaining : null,
                     Operation = operation,
                 });
             },

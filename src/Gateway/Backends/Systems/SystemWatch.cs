@@ -60,6 +60,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     private AttachedSystem? _system;
     private Action? _changed;
     private OffsetHistory? _resets;
+    private ReplayCheckpoints? _checkpoints;
     private Task _polling = Task.CompletedTask;
     private long _lookedAt = long.MinValue / 2;
     private TimeSpan _busy;
@@ -170,8 +171,9 @@ internal sealed class SystemWatch : IAsyncDisposable
         }
     }
 
-    public void Start(Action changed, OffsetHistory? resets = null)
+    public void Start(Action changed, OffsetHistory? resets = null, ReplayCheckpoints? checkpoints = null)
     {
+        _checkpoints = checkpoints;
         _resets = resets;
         _polling = Task.Run(() => PollAsync(_changed = changed));
     }
@@ -278,7 +280,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <returns>Why the poll failed; null if it succeeded.</returns>
     private async Task<SystemGap?> TryReadAsync()
     {
-        var reading = new Reading(Time.GetUtcNow());
+        var reading = new Reading(Time.GetUtcNow()) { Checkpoints = _checkpoints };
         try
         {
             await SuperviseAsync(Task.Run(() => Attached.Get<ISystemMonitor>().ReadAsync(reading)));

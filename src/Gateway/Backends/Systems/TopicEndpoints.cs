@@ -19,6 +19,8 @@ internal static class TopicEndpoints
         var system = routes.MapGroup(Routes.Systems + "/{name}").WithTags("Systems").Needs(AccessAreas.Systems, AccessLevels.Read)
             .WithMetadata(new ActsOnRead());
         system.MapOperation(HttpMethods.Get, "/topics/{topic}", GetSystemTopic, SystemProblems.OfReads).NeedsObject("topic");
+        system.MapOperation(HttpMethods.Get, "/topics/{topic}/acls", GetSystemTopicAcls, SystemProblems.OfReads)
+            .NeedsObject("topic");
         system.MapOperation(HttpMethods.Get, "/groups/{group}", GetSystemGroup, SystemProblems.OfReads).NeedsSomeObjects();
     }
 
@@ -36,6 +38,18 @@ internal static class TopicEndpoints
             WritesPerSecond = rows[SystemFacets.Queues].OfType<SystemQueue>().FirstOrDefault(row => row.Name == topic.Value)?.WritesPerSecond,
             Groups = [.. rows[SystemFacets.Lag].OfType<SystemLag>().Where(row => row.Reads == topic.Value)],
         });
+    }
+
+    /// <summary>
+    /// Returns the ACLs that apply to a topic in an attached Kafka, including those on a prefix and on all topics.
+    /// A result is reused for up to 5 seconds.
+    /// </summary>
+    private static async Task<Ok<SystemTopicAcls>> GetSystemTopicAcls(
+        SegmentName name, SegmentName topic, SystemSet systems, HttpContext context)
+    {
+        var watch = systems.Require(name.Value);
+        return TypedResults.Ok(
+            await ReadAsync(watch, "topic", topic.Value, catalog => catalog.ListAclsAsync(topic.Value), context));
     }
 
     /// <summary>
@@ -76,7 +90,7 @@ internal static class TopicEndpoints
         where T : class
     {
         var cache = Recent.GetValue(watch, _ => watch.Time.CreateCache(MaxShared));
-        var key = (what, name, watch.View.ReadAt);
+        var key = (typeof(T), name, watch.View.ReadAt);
         lock (cache)
         {
             var options = new MemoryCacheEntryOptions { Size = 1, AbsoluteExpirationRelativeToNow = MaxAge };

@@ -20,6 +20,7 @@ internal static class ThresholdWords
             MetricCatalog.Jobs => $"{Source()} has {Count($"{Label("state")} job")}",
             "quorate_system_depth" => $"{Source()} has a depth of {number}",
             "quorate_system_backlog" => $"{Source()} has a backlog of {number}",
+            "quorate_system_unreplayed" => $"{Source()} has {Count("unreplayed dead letter")}",
             "quorate_system_lock_waiters" => $"Lock {Source()} has {Count("waiter")}",
             var name => $"The metric {name}{Labels()} is {(name.EndsWith("_total", StringComparison.Ordinal) ? $"rising by {number} per second" : number)}",
         };

@@ -16,6 +16,8 @@ internal enum AllowGroup
     RepairGroups,
     DeleteGroups,
     ChangeTopics,
+    ConfigureTopics,
+    DeleteTopics,
     TailRecords,
     ServeRecords,
     BrowseKeys,
@@ -33,7 +35,7 @@ internal enum ActionObject
     /// <summary>It needs a grant on the topic in the request, or else on all topics that the group reads.</summary>
     ConsumerGroup,
 
-    /// <summary>The layout and the settings of a Kafka topic.</summary>
+    /// <summary>A Kafka topic as a whole: its layout, its settings and its log.</summary>
     Topic,
 
     /// <summary>The messages of a topic, stream or list.</summary>

@@ -17,9 +17,12 @@ public static class ResetTargets
 /// <param name="To">
 /// For <c>reset-offsets</c>: <c>earliest</c>, <c>latest</c>, <c>previous</c> (undo), an offset, an entry id or a time.
 /// For <c>replay</c>: the destination of the messages.
+/// For <c>delete-records</c>: the first offset or the time to keep, or <c>latest</c> to delete all records.
 /// For <c>claim-entries</c>: the new consumer. For <c>rename-key</c>: the new name.
 /// </param>
-/// <param name="Partition">For <c>reset-offsets</c> and <c>publish</c>: restricts the action to this partition.</param>
+/// <param name="Partition">
+/// For <c>reset-offsets</c>, <c>delete-records</c> and <c>publish</c>: restricts the action to this partition.
+/// </param>
 /// <param name="Count">
 /// For <c>replay</c>: the maximum number of messages, 1 to 1,000. Default 100. For actions on pending entries: selects up to this number, oldest first.
 /// </param>
@@ -57,7 +60,9 @@ public sealed record SystemActionRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
     public long? RetentionBytes { get; init; }
 
-    /// <summary>For <c>create-topic</c>: further topic settings, such as <c>cleanup.policy</c>.</summary>
+    /// <summary>
+    /// For <c>create-topic</c> and <c>configure-topic</c>: topic settings, such as <c>cleanup.policy</c>.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
     public IReadOnlyDictionary<string, string>? Settings { get; init; }
 
@@ -146,6 +151,17 @@ public sealed record SystemActionRequest(
     /// <summary>For actions on pending entries: 1 to 1,000 entry ids. Give either <c>ids</c> or <c>count</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
     public IReadOnlyList<string>? Ids { get; init; }
+
+    /// <summary>For <c>configure-topic</c>: the names of the settings that return to their defaults.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
+    public IReadOnlyList<string>? Defaults { get; init; }
+
+    /// <summary>
+    /// For <c>replay</c> of a topic or stream: selects the messages that a search finds with these filters.
+    /// The names are <c>key</c>, <c>header</c>, <c>field</c> and <c>text</c>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Probe)]
+    public IReadOnlyDictionary<string, string>? Filter { get; init; }
 }
 
 /// <summary>The changes that an action makes.</summary>
@@ -171,9 +187,28 @@ public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Change
     /// <summary>What the action leaves out, such as an offline partition; absent if nothing is skipped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SystemGap>? Skipped { get; init; }
+
+    /// <summary>
+    /// How many messages or entries the action leaves because it reached a limit, such as <c>count</c>; absent if there
+    /// are none. It is an upper bound in Kafka, and with a filter.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Remaining { get; init; }
 }
 
 /// <param name="Subject">A partition, a member or a message.</param>
 /// <param name="Before">The value before the action; null if there is none.</param>
 /// <param name="After">The value after the action; null if there is none.</param>
-public sealed record SystemChange(string Subject, string? Before, string? After);
+public sealed record SystemChange(string Subject, string? Before, string? After)
+{
+    /// <summary>
+    /// For <c>configure-topic</c>: where the old value is set. The current sources are <c>topic</c>, <c>broker</c> and
+    /// <c>default</c>, which is built into Kafka.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? BeforeSource { get; init; }
+
+    /// <summary>For <c>configure-topic</c>: where the new value is set.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AfterSource { get; init; }
+}

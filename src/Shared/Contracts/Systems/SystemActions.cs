@@ -31,7 +31,8 @@ public static class SystemActions
 
     /// <summary>Dead letters from one topic, stream or list into another.</summary>
     [Action(ActionObject.Queue, Redis = RepairStreams, Kafka = RepairGroups,
-        Requires = "to", Accepts = "count keepSource", Ignores = FirstMembers, Audits = "count keepSource",
+        Requires = "to", Accepts = "count keepSource filter", Ignores = FirstMembers,
+        Audits = "count keepSource filter",
         Shows = Names, MovesTo = ContentDestination.Queue, Effect = Destroys,
         Repairs = RepairCondition.Backlog, IsInRowPanel = true, IsInVersion020 = true)]
     public const string Replay = "replay";
@@ -148,6 +149,21 @@ public static class SystemActions
     [Action(ActionObject.Key, Redis = ChangeKeys, Requires = "to", Accepts = "key version", Ignores = "jobName", Audits = "to",
         Shows = Names, MovesTo = ContentDestination.Key, Effect = Changes)]
     public const string RenameKey = "rename-key";
+
+    /// <summary>Changes some settings of a Kafka topic, or returns them to their defaults.</summary>
+    [Action(ActionObject.Topic, Kafka = ConfigureTopics,
+        RequiresAny = "settings defaults", Audits = "settings defaults",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
+    public const string ConfigureTopic = "configure-topic";
+
+    /// <summary>Deletes the records of a Kafka topic before an offset or a time, or all of them.</summary>
+    [Action(ActionObject.Topic, Kafka = DeleteTopics, Requires = "to", Accepts = "partition", Audits = "to partition",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
+    public const string DeleteRecords = "delete-records";
+
+    /// <summary>Deletes a Kafka topic with its records.</summary>
+    [Action(ActionObject.Topic, Kafka = DeleteTopics, Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
+    public const string DeleteTopic = "delete-topic";
 
     public static readonly IReadOnlyList<string> All = [.. ActionInfo.All.Select(action => action.Name)];
 }

@@ -188,6 +188,13 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// <summary>The offsets appended to a Kafka topic per second in the last minute; absent if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? WritesPerSecond { get; init; }
+
+    /// <summary>
+    /// An upper bound of the messages that no replay has passed, in a Kafka topic that has been replayed or is named
+    /// like a dead-letter topic. Absent for other topics, and if it is unknown.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Unreplayed { get; init; }
 }
 
 /// <summary>The lag of a consumer group or replica.</summary>

@@ -30,6 +30,21 @@ public sealed record SystemPartition(int Partition, string State, int? Leader, I
 /// <param name="IsSensitive">Whether the value is a secret, which is never returned.</param>
 public sealed record SystemTopicSetting(string Name, string? Value, bool IsDefault, bool IsSensitive);
 
+/// <summary>The ACLs that apply to a Kafka topic.</summary>
+/// <param name="Acls">Up to 1,000; null if they could not be read. A broker without an authorizer has none.</param>
+/// <param name="Gaps">What could not be read, and why.</param>
+public sealed record SystemTopicAcls(IReadOnlyList<SystemAcl>? Acls, IReadOnlyList<SystemGap> Gaps);
+
+/// <summary>An entry of Kafka's access control list.</summary>
+/// <param name="Principal">Such as <c>User:billing</c>.</param>
+/// <param name="Host">The client's address, or <c>*</c>.</param>
+/// <param name="KafkaOperation">Such as <c>Read</c> or <c>DescribeConfigs</c>.</param>
+/// <param name="IsAllowed">False if the entry denies the operation. A denial takes precedence.</param>
+/// <param name="Resource">The topic's name, a prefix of it, or <c>*</c>.</param>
+/// <param name="IsPrefix">Whether the entry applies to all topics that begin with <c>resource</c>.</param>
+public sealed record SystemAcl(
+    string Principal, string Host, string KafkaOperation, bool IsAllowed, string Resource, bool IsPrefix);
+
 /// <summary>The members and the lag of a Kafka consumer group.</summary>
 /// <param name="State">One of <c>stable</c>, <c>rebalancing</c>, <c>empty</c>, <c>unknown</c>.</param>
 /// <param name="Assignor">The strategy that assigns partitions to members; null if there is none or it is unknown.</param>

@@ -61,7 +61,9 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
         Assert.Equal(moving[true].Select(action => action.Name).Order(), Moves.Select(move => move.Action).Distinct().Order());
 
         // Here 'to' is a position or a consumer. Any other destination receives content.
-        Assert.Equal([ResetOffsets, ClaimEntries], moving[false].Where(action => action.Reads("to")).Select(action => action.Name));
+        Assert.Equal(
+            [ResetOffsets, ClaimEntries, DeleteRecords],
+            moving[false].Where(action => action.Reads("to")).Select(action => action.Name));
     }
 
     [RedisFact]

@@ -12,7 +12,7 @@ public sealed class ObservedGateway : IAsyncLifetime
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("quorate-names-");
     private readonly OpenIdProvider _provider = new(FreePort.Next());
-    private readonly MockKafka _kafka = new("orders");
+    private readonly MockKafka _kafka = new("orders", "orders.dlq");
     private readonly TcpListener _silentRedis = new(IPAddress.Loopback, 0);
     private RedisServer? _redis;
     private RedisServer? _replica;

@@ -10,14 +10,26 @@ public partial class TopicDetail
     private const string GroupsView = "groups";
     private const string SettingsView = "settings";
     private const string SchemasView = "schemas";
+    private const string AclsView = "acls";
 
     /// <summary>Each group costs the broker a request for each poll. The other groups show only the number of their members.</summary>
     private const int MaxDescribedGroups = 5;
 
     private Dictionary<string, IReadOnlyList<SystemGroupMember>?> _members = [];
     private SystemQueue? _row;
+    private SystemTopicAcls? _acls;
 
-    private string Current => ViewName is PartitionsView or GroupsView or SettingsView or SchemasView ? ViewName : RecordsView;
+    private string Current =>
+        ViewName is PartitionsView or GroupsView or SettingsView or SchemasView or AclsView ? ViewName : RecordsView;
+
+    protected override async Task OnParametersSetAsync()
+    {
+        await base.OnParametersSetAsync();
+        if (Current == AclsView && _acls is null && View is not null)
+        {
+            await RefreshNowAsync();
+        }
+    }
 
     protected override async Task<SystemTopic> DescribeAsync()
     {
@@ -30,6 +42,7 @@ public partial class TopicDetail
         }
 
         _members = members;
+        _acls = Current == AclsView ? await Client.GetSystemTopicAclsAsync(SystemName, Name) : null;
         return topic;
     }
 
@@ -54,6 +67,7 @@ public partial class TopicDetail
             (GroupsView, $"{Text["Topic.Groups"]} {Format.Number(topic.Groups.Count)}"),
             (SettingsView, Text["Topic.Settings"]),
             (SchemasView, Text["Schemas.Title"]),
+            (AclsView, Text["Topic.Acls"]),
         }
         select new Choice(view.Id, view.Title, Here(TopicPlaces.Topic(SystemName, Name, view.Id)));
 }

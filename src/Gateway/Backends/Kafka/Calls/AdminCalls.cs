@@ -44,7 +44,7 @@ internal abstract record AdminCall : KafkaCall<string?>
     private static bool IsRejection(ErrorCode code) => code is ErrorCode.TopicAlreadyExists or ErrorCode.TopicException or ErrorCode.UnknownTopicOrPart
         or ErrorCode.InvalidPartitions or ErrorCode.InvalidReplicationFactor or ErrorCode.InvalidReplicaAssignment or ErrorCode.InvalidConfig
         or ErrorCode.InvalidRequest or ErrorCode.PolicyViolation or ErrorCode.ReassignmentInProgress or ErrorCode.NonEmptyGroup or ErrorCode.GroupIdNotFound
-        or ErrorCode.UnknownMemberId or ErrorCode.GroupSubscribedToTopic;
+        or ErrorCode.UnknownMemberId or ErrorCode.GroupSubscribedToTopic or ErrorCode.TopicDeletionDisabled;
 }
 
 /// <summary>A change that the broker can validate without applying it, including its permissions and policies.</summary>
@@ -74,15 +74,54 @@ internal sealed record AddPartitions(string Topic, int Total) : TopicCall
 }
 
 /// <summary>Uses IncrementalAlterConfigs, because AlterConfigs resets every setting that the request omits.</summary>
-internal sealed record SetTopicSettings(string Topic, Dictionary<string, string> Settings) : TopicCall
+/// <param name="Settings">A null value returns a setting to its default.</param>
+internal sealed record SetTopicSettings(string Topic, Dictionary<string, string?> Settings) : TopicCall
 {
     protected override Task SendAsync(KafkaSession session) => session.Kafka.Admin.IncrementalAlterConfigsAsync(
         new()
         {
             [new ConfigResource { Type = ResourceType.Topic, Name = Topic }] =
-                [.. Settings.Select(each => new ConfigEntry { Name = each.Key, Value = each.Value, IncrementalOperation = AlterConfigOpType.Set })],
+                [.. Settings.Select(EntryOf)],
         },
         new() { ValidateOnly = ValidateOnly, RequestTimeout = RequestTimeout });
+
+    private static ConfigEntry EntryOf(KeyValuePair<string, string?> setting) => new()
+    {
+        Name = setting.Key,
+        Value = setting.Value,
+        IncrementalOperation = setting.Value is null ? AlterConfigOpType.Delete : AlterConfigOpType.Set,
+    };
+}
+
+/// <param name="Kept">The first offset that each partition keeps.</param>
+internal sealed record DeleteRecords(Dictionary<TopicPartition, long> Kept) : AdminCall
+{
+    protected override async Task SendAsync(KafkaSession session)
+    {
+        try
+        {
+            await session.Kafka.Admin.DeleteRecordsAsync(
+                Kept.Select(each => new TopicPartitionOffset(each.Key, each.Value)),
+                new() { RequestTimeout = RequestTimeout, OperationTimeout = OperationTimeout });
+        }
+        catch (DeleteRecordsException partly) when (partly.Results.Exists(each => !each.Error.IsError))
+        {
+            var cause = KafkaConnection.CauseOf(partly);
+            var done = partly.Results.Count(each => !each.Error.IsError);
+            var reason = $"{cause.Reason.TrimEnd('.')}. Records were deleted in {done} of {Kept.Count} partitions.";
+            throw new KafkaException(new Error(cause.Code, reason));
+        }
+    }
+}
+
+internal sealed record DeleteTopic(string Topic) : AdminCall
+{
+    protected override async Task SendAsync(KafkaSession session)
+    {
+        await session.Kafka.Admin.DeleteTopicsAsync(
+            [Topic], new() { RequestTimeout = RequestTimeout, OperationTimeout = OperationTimeout });
+        TopicLayouts.Of(session).Forget(Topic);
+    }
 }
 
 /// <summary>The broker rejects the request while the group has members.</summary>

@@ -6,22 +6,6 @@ using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka.Calls;
 
-/// <summary>Returns the settings of a topic with their origins. Sensitive values do not leave the worker.</summary>
-internal sealed record ListTopicSettings(string Topic) : KafkaCall<List<SystemTopicSetting>>
-{
-    public override async Task<List<SystemTopicSetting>> RunAsync(KafkaSession session, CancellationToken cancel)
-    {
-        var found = await session.Kafka.Admin.DescribeConfigsAsync(
-            [new() { Type = ResourceType.Topic, Name = Topic }],
-            new() { RequestTimeout = KafkaClient.OptionalTimeout });
-
-        // The library calls only built-in values defaults, and not those of the broker's configuration.
-        return [.. found[0].Entries.Values.OrderBy(each => each.Name, StringComparer.Ordinal).Select(each => new SystemTopicSetting(
-            each.Name, each.IsSensitive ? null : each.Value,
-            each.IsDefault || each.Source is not (ConfigSource.DynamicTopicConfig or ConfigSource.UnknownConfig), each.IsSensitive))];
-    }
-}
-
 /// <summary>Returns the state and the members of a group, or null if it does not exist.</summary>
 /// <remarks>The group is listed first: librdkafka aborts if a coordinator lacks a request, and a broker that can list groups can also describe them.</remarks>
 internal sealed record DescribeMembers(string Group) : KafkaCall<SystemGroup?>

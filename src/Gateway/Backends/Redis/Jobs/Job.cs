@@ -1,12 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.RegularExpressions;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
 /// <summary>A decoded job. Its arguments stay bytes: no type name or pickle is ever interpreted.</summary>
-internal sealed partial record Job(JobEntry Entry, string Id)
+internal sealed record Job(JobEntry Entry, string Id)
 {
     public const int ListedBytes = 1 << 10;
     public const int ShownBytes = 256 << 10;
@@ -129,7 +128,7 @@ internal sealed partial record Job(JobEntry Entry, string Id)
 
     public bool Matches(JobFilter filter) =>
         (filter.ErrorGroup is null || filter.ErrorGroup == ErrorGroup || filter.ErrorGroup == PatternGroup)
-        && (filter.Text is not { } text || Texts().Any(each => each?.Contains(text, StringComparison.OrdinalIgnoreCase) == true));
+        && (filter.Text is not { } text || Contains(text));
 
     /// <summary>Cuts data between two characters.</summary>
     public static JobValue ValueOf(byte[] data, int maxBytes)
@@ -171,18 +170,13 @@ internal sealed partial record Job(JobEntry Entry, string Id)
         };
     }
 
-    private IEnumerable<string?> Texts()
+    private bool Contains(string text)
     {
-        var arguments = Encoding.UTF8.GetString(Arguments);
-
-        // Python and Ruby escape characters in JSON that a user types literally.
-        var unescaped = UnicodeEscape().Replace(arguments, match => $"{(char)Convert.ToInt32(match.Groups[1].Value, 16)}");
-
         // A match would confirm the name of a queue that the caller may not read.
         var details = Details.Where(each => each.Name != JobScope.ParentDetail || !HasForeignParent);
-        return [Id, Name, Error, arguments, unescaped, .. details.Select(each => each.Value)];
+        string?[] texts = [Id, Name, Error, .. details.Select(each => each.Value)];
+        var arguments = Arguments;
+        return texts.Any(each => TextFilter.IsIn(text, each))
+            || TextFilter.IsIn(text, arguments) || TextFilter.IsIn(text, ActiveJobArguments.Unwrap(arguments));
     }
-
-    [GeneratedRegex(@"\\u([0-9a-fA-F]{4})")]
-    private static partial Regex UnicodeEscape();
 }

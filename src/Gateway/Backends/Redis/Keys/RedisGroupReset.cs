@@ -84,6 +84,11 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
             notes.Add(state.Delivered is null ? "An undo does not remove the new group." : history.Notice);
         }
 
+        if (request.To is not (ResetTargets.Previous or ResetTargets.Latest) && TargetOf(request.To!) > state.Last)
+        {
+            notes.Add($"{request.To} is beyond the end of the stream, so the group moves to the end.");
+        }
+
         var wanted = undone is null ? UInt128.Min(TargetOf(request.To!), state.Last) : Restore(undone, state);
 
         // The stream grows between the preview and the action. The action skips no entry that the preview did not count.

@@ -39,6 +39,8 @@ internal sealed class RedisPendingActions(RedisServers redis, RedisTopology topo
             : throw Plan.Refuse($"The stream '{target}' does not exist on a reachable primary, or exists on several primaries.");
         await scripts.RequireScriptAsync(server, [], to is null ? new[] { "XACK", target, "g", "0-0" } : new[] { "XCLAIM", target, "g", "c", "0", "0-0" });
         var entries = await SelectAsync(server, key, group, request);
+        var total = entries.Count == request.Count ? await CountAsync(server, key, group, request) : entries.Count;
+        var remaining = total - entries.Count;
 
         // Since Redis 7, XCLAIM silently drops the pending entries that were deleted from the stream.
         var deleted = to is null ? [] : RedisServers.Items(await redis.EvaluateAsync(server.Address, FindDeleted, [key], entries.Select(entry => entry.Id)))
@@ -52,7 +54,7 @@ internal sealed class RedisPendingActions(RedisServers redis, RedisTopology topo
         {
             Seen = entries.ConvertAll(entry => $"{entry.Id} {entry.Deliveries} {entry.Consumer}"),
             Skipped = [.. deleted.Select(id => new SystemGap(id, "The entry was deleted from the stream. Acknowledge it instead."))],
-        };
+        }.Leaving(remaining, "pending entries");
 
         async Task ApplyAsync()
         {
@@ -62,6 +64,22 @@ internal sealed class RedisPendingActions(RedisServers redis, RedisTopology topo
                 throw RedisScripts.Changed(server, target);
             }
         }
+    }
+
+    /// <summary>
+    /// The summary of XPENDING has the total, the first id, the last id, and the count of each consumer.
+    /// </summary>
+    private async Task<long> CountAsync(RedisNode server, byte[] key, byte[] group, SystemActionRequest request)
+    {
+        var summary = await redis.AskAsync(server.Address, "XPENDING", key, group);
+        if (request.Consumer is null)
+        {
+            return (long)summary[0];
+        }
+
+        var owner = KeyFormat.RequireName("consumer", request.Consumer);
+        return RedisServers.Items(summary[3]).Where(each => owner.SequenceEqual((byte[])each[0]!))
+            .Sum(each => (long)each[1]);
     }
 
     private async Task<List<SystemPendingEntry>> SelectAsync(RedisNode server, byte[] key, byte[] group, SystemActionRequest request)

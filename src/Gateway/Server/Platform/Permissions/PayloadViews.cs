@@ -20,6 +20,7 @@ internal static class PayloadViews
         typeof(SystemStreamView), typeof(Page<SystemConsumer>), typeof(Page<SystemPendingEntry>), typeof(SystemKeyPage),
         typeof(ProduceResponse), typeof(AckRecordsResponse), typeof(PublishToChannelResponse),
         typeof(SystemValueWritten), typeof(DeletedResponse), typeof(SystemLockGrant), typeof(SystemLockReleased),
+        typeof(SystemTopicAcls),
     ];
 
     /// <summary>The responses that are returned without their payloads. Each function takes the handler's result and the system's policy.</summary>
@@ -129,6 +130,7 @@ internal static class PayloadViews
         Consequences = preview.Consequences,
         Count = preview.Count,
         Skipped = preview.Skipped,
+        Remaining = preview.Remaining,
         Operation = preview.Operation is { } operation ? Hide(operation) : null,
         PayloadsHidden = policy,
     };

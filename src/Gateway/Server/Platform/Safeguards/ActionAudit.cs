@@ -11,6 +11,7 @@ internal static class ActionAudit
             ActionObject.Queue when action.Reads("to") => [Routes.OfSystem(system, "messages", request.To!) + selection],
             ActionObject.ConsumerGroup when action.Reads("topic") =>
                 [Routes.OfSystem(system, "topics", request.Topic!) + selection],
+            ActionObject.Topic when selection != "" => [Routes.OfSystem(system, "topics", target) + selection],
             ActionObject.PendingEntries =>
                 PendingOf(Routes.OfSystem(system, "streams", target, "groups", request.Group!, "pending"), selection, request),
             ActionObject.Key when request.Key is not null || selection != "" =>
@@ -37,6 +38,10 @@ internal static class ActionAudit
     {
         _ when member.Content != MemberContent.Setting && member.Name != "errorGroup" => PayloadPolicies.Placeholder,
         string text => text,
+
+        // The value of a setting can be a secret.
+        IReadOnlyDictionary<string, string> named => string.Join(',', named.Keys),
+        IReadOnlyList<string> names => string.Join(',', names),
         var value => JsonSerializer.Serialize(value, ContractJson.Options),
     };
 }

@@ -20,7 +20,8 @@ internal static class ActionRequests
         Require(request.NewGroup != true || request.To != ResetTargets.Previous, "newGroup", "does not apply to an undo");
         ValidateNames(action, target, request);
         ValidateKey(request);
-        TopicRequests.Validate(request);
+        ValidateFilter(request.Filter);
+        TopicRequests.Validate(action, request);
         JobRequests.Validate(action, request);
     }
 
@@ -62,7 +63,20 @@ internal static class ActionRequests
             var unused = $"does not apply to the action {action.Name}";
             Require(request.To != target, "to", "must differ from the source of the messages");
             Require(request.Partition is null or 0, "partition", $"{unused}, which reads all partitions");
-            Require(request.Key is null or "", "key", $"{unused}, which does not filter messages");
+            Require(request.Key is null or "", "key", $"{unused}, which selects messages with 'filter'");
+        }
+    }
+
+    private static void ValidateFilter(IReadOnlyDictionary<string, string>? filter)
+    {
+        Require(filter is not { Count: 0 }, "filter", "must not be empty");
+        foreach (var (name, value) in filter?.AsEnumerable() ?? [])
+        {
+            Require(
+                name is "key" or "header" or "field" or "text", "filter", "accepts only key, header, field and text");
+            Require(
+                value is { Length: > 0 and <= Names.MaxBytes },
+                $"filter.{name}", $"must have 1 to {Names.MaxBytes} characters");
         }
     }
 

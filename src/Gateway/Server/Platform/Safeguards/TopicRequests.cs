@@ -13,7 +13,7 @@ internal static class TopicRequests
     private const int MaxSettingLength = 4096;
 
     /// <exception cref="InvalidArgumentException">A value is not valid.</exception>
-    public static void Validate(SystemActionRequest request)
+    public static void Validate(ActionInfo action, SystemActionRequest request)
     {
         Require(request.Partitions is null or (>= 1 and <= MaxPartitions), "partitions", $"must be 1 to {MaxPartitions}");
         Require(request.ReplicationFactor is null or (>= 1 and <= short.MaxValue), "replicationFactor", $"must be 1 to {short.MaxValue}");
@@ -25,6 +25,17 @@ internal static class TopicRequests
             "settings", $"must have names and string values of at most {MaxSettingLength} characters, without control characters");
         Require(request.RetentionMs is null || request.Settings?.ContainsKey(RetentionMs) != true, "retentionMs", "is also given in 'settings'");
         Require(request.RetentionBytes is null || request.Settings?.ContainsKey(RetentionBytes) != true, "retentionBytes", "is also given in 'settings'");
+        Require(request.Defaults is not { Count: > MaxSettings }, "defaults", $"must have at most {MaxSettings} names");
+        foreach (var name in request.Defaults ?? [])
+        {
+            Require(name != "" && IsText(name), "defaults", "must contain names of settings");
+            Require(
+                request.Settings?.ContainsKey(name) != true,
+                "defaults", $"has '{name}', which is also given in 'settings'");
+        }
+
+        var namesSetting = request.Settings?.Count > 0 || request.Defaults?.Count > 0;
+        Require(namesSetting || !action.Reads("defaults"), "settings", "or 'defaults' must name a setting");
     }
 
     /// <summary>All topic settings of a request, by their names in Kafka.</summary>
