@@ -109,7 +109,7 @@ internal sealed partial class ReplayPoller(KafkaTopics topics, KafkaGroups group
     private async Task VerifyAsync(Dictionary<TopicPartition, ReplayCheckpoint> ahead, DateTimeOffset now)
     {
         _verdicts = _verdicts.Where(each => ahead.GetValueOrDefault(each.Key) == each.Value.Checkpoint).ToDictionary();
-        var due = ahead.Keys.Where(each => !logs.IsDenied(each.Topic) && now - ReadAt(each) >= VerdictMaxAge)
+        var due = ahead.Keys.Where(each => !logs.IsDenied(each.Topic) && IsDue(each))
             .OrderBy(ReadAt).Take(CheckpointsPerReading)
             .Select(each => new Slice(each, ahead[each].Offset, ahead[each].Offset + 1)).ToList();
         var found = await new Reading(now).OrGapAsync(topics.FetchAsync(new(due, due.Count, AheadKiB: 1)));
@@ -117,12 +117,15 @@ internal sealed partial class ReplayPoller(KafkaTopics topics, KafkaGroups group
         {
             var checkpoint = ahead[slice.Partition];
             var record = found!.Records.Find(each => each.Partition == slice.Partition);
-            _verdicts[slice.Partition] = new(
-                checkpoint, record is not null && KafkaReplay.HashOf(record) == checkpoint.Hash, now);
+            var isInLog = record is not null && KafkaReplay.HashOf(record) == checkpoint.Hash;
+            _verdicts[slice.Partition] = new(checkpoint, isInLog, logs.Ranges[slice.Partition], now);
         }
+
+        bool IsDue(TopicPartition partition) => now - ReadAt(partition) >= VerdictMaxAge
+            || _verdicts[partition].Range != logs.Ranges[partition];
 
         DateTimeOffset ReadAt(TopicPartition partition) => _verdicts.GetValueOrDefault(partition)?.At ?? default;
     }
 
-    private sealed record Verdict(ReplayCheckpoint Checkpoint, bool IsInLog, DateTimeOffset At);
+    private sealed record Verdict(ReplayCheckpoint Checkpoint, bool IsInLog, OffsetRange Range, DateTimeOffset At);
 }
