@@ -84,10 +84,13 @@ def generate(language, names):
     return language["head"] + "".join(records.values())
 
 
+# A release exported these types, so they stay although the clients no longer use them.
+RELEASED = ["DequeueResponse", "ReleaseLockRequest", "RenewLockRequest"]
+
 for language in TYPESCRIPT, PYTHON:
     file = CLIENTS / language["file"]
     sources = "".join(source.read_text("utf-8") for source in file.parent.glob("*" + file.suffix) if source != file)
-    types = generate(language, re.findall(r"\bapi\.([A-Z]\w+)", sources) + RECORDS)
+    types = generate(language, re.findall(r"\bapi\.([A-Z]\w+)", sources) + RECORDS + RELEASED)
     if "--check" not in sys.argv:
         file.write_text(types, "utf-8")
     elif file.read_text("utf-8") != types:

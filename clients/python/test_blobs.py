@@ -38,6 +38,10 @@ class BlobTests(GatewayTest):
         self.client.delete_blob(self.name)
         self.assert_rejected("blob_not_found", self.client.download_blob, self.name)
 
+    def test_type_beyond_ascii_is_returned_encoded(self):
+        self.client.upload_blob(self.name, b"x", content_type='text/plain; name="Müller"')
+        self.assertEqual('text/plain; name="M%C3%BCller"', self.client.download_blob(self.name).content_type)
+
     def test_text_is_rejected(self):
         for content in "file.txt", StringIO("a"), StringIO():
             self.assertRaises(TypeError, self.client.upload_blob, self.name, content)

@@ -378,6 +378,11 @@ class DequeueRequest(TypedDict):
     consumer: NotRequired[str | None]
 
 
+class DequeueResponse(TypedDict):
+    #: The messages, highest priority first and FIFO within a priority. Empty if none were available.
+    messages: list[DeliveredMessage]
+
+
 class DocumentChange(TypedDict):
     kind: Literal["put", "deleted", "conflict"]
     #: The document's key.
@@ -823,6 +828,13 @@ class QueueConfiguration(TypedDict):
     overflow: NotRequired[Literal["reject", "dropOldest"] | None]
     #: Milliseconds for which deduplication ids are retained: 0 (no deduplication) to 604,800,000. Default 300,000.
     dedupWindowMs: NotRequired[int | None]
+
+
+class ReleaseLockRequest(TypedDict):
+    #: The owner that holds the lock.
+    owner: str
+    #: The fencing token returned when the lock was acquired.
+    fencingToken: int
 
 
 class ReleaseSystemLockRequest(TypedDict):

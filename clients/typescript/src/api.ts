@@ -801,11 +801,27 @@ export interface QueueConfiguration {
   dedupWindowMs?: number | null;
 }
 
+export interface ReleaseLockRequest {
+  /** The owner that holds the lock. */
+  owner: string;
+  /** The fencing token returned when the lock was acquired. */
+  fencingToken: number;
+}
+
 export interface ReleaseSystemLockRequest {
   /** The holder. */
   owner: string;
   /** The token of the acquisition. */
   fencingToken: number;
+}
+
+export interface RenewLockRequest {
+  /** The owner that holds the lock. */
+  owner: string;
+  /** The fencing token returned when the lock was acquired. */
+  fencingToken: number;
+  /** The new time to live in milliseconds, counted from now. Null: the duration originally requested. */
+  ttlMs?: number | null;
 }
 
 export interface RenewSystemLockRequest {

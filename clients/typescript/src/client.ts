@@ -135,7 +135,7 @@ export class Quorate extends Workflows {
             hasNotRun = isGenerator(await handle(message, signal));
             if (hasNotRun) throw generatorError();
           });
-          await this.post(report, `${path}/ack`, { receipts } satisfies api.AckRequest, {});
+          await this.settle(report, `${path}/ack`, { receipts } satisfies api.AckRequest, visibilityMs, {});
         } catch (error) {
           const nack: api.NackRequest = interruption?.aborted || hasNotRun ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs };
           await this.returnLease(`${path}/nack`, nack, null);

@@ -5,8 +5,8 @@ import { Deadline, pause } from "./signals.js";
 /** The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ. */
 const TRUSTED = 0.9;
 const RENEWED_AFTER = 1 / 3;
-/** One attempt to renew: short enough to leave time for another gateway. */
-const ATTEMPT = 1 / 4;
+/** One attempt to renew or to report: short enough to leave time for another gateway. */
+export const ATTEMPT = 1 / 4;
 
 /** A lock, a term or a message could not be kept: somebody else may have it. */
 export class LeaseLostError extends Error {

@@ -1,7 +1,8 @@
 // What locks, elections, consumers and workers share: long polls that outlast outages.
 import { processName, randomUUID } from "#platform";
 import { Blobs } from "./blobs.js";
-import { hasCode, type RequestOptions } from "./connection.js";
+import { hasCode, isTransient, type RequestOptions } from "./connection.js";
+import { ATTEMPT } from "./lease.js";
 import { segment } from "./paths.js";
 import type { ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
@@ -58,6 +59,21 @@ export class Loops extends Blobs {
       }
       request = undefined;
       yield { answer, askedAt };
+    }
+  }
+
+  /** Reports finished work. The first attempt is short, so that another gateway is reached before the lease ends. */
+  protected async settle(
+    report: ErrorHandler, path: string, body: object, leaseMs: number, given: RequestOptions,
+  ): Promise<void> {
+    const options = { idempotencyKey: randomUUID(), ...given };
+    const timeoutMs = Math.min(this.timeoutMs, ATTEMPT * leaseMs);
+    try {
+      await this.post(report, path, body, { ...options, timeoutMs, retryMs: 0 });
+    } catch (error) {
+      if (!isTransient(error)) throw error;
+      report(error);
+      await this.post(report, path, body, options);
     }
   }
 

@@ -124,14 +124,15 @@ export class Workflows extends Locks {
   }
 
   /** Delivers a report once, through any outage. If it gives up, the task goes to another worker. */
-  async #report({ path, stop, report }: Worker, task: api.WorkflowTask, outcome: Outcome): Promise<void> {
+  async #report(worker: Worker, task: api.WorkflowTask, outcome: Outcome): Promise<void> {
+    const { path, stop, report, leaseMs } = worker;
     const body = { ...outcome.members, fencingToken: task.fencingToken };
     const patience = afterGrace(stop, REPORT_AFTER_STOP_MS);
     const options = { idempotencyKey: randomUUID(), signal: patience.signal };
     try {
       while (!patience.signal.aborted) {
         try {
-          await this.post(report, `${path}/${outcome.operation}`, body, options);
+          await this.settle(report, `${path}/${outcome.operation}`, body, leaseMs, options);
           return;
         } catch (error) {
           const isFinal = statusOf(error) === 409 || patience.signal.aborted;

@@ -43,7 +43,7 @@ it("calls that wait with one owner each have a hold", async () => {
   const calls = await client.lock(name, async () => {
     const first = enter(() => {});
     const last = enter(() => first.then(() => assertHeld(name)));
-    await waitUntil(async () => (await client.request<any>("GET", `locks/${name}`)).waiters.length);
+    await waitUntil(async () => (await client.request<{ waiters: unknown[] }>("GET", `locks/${name}`)).waiters.length);
     await rejects(client.lock(name, () => {}, { owner: "me", waitMs: 200 }), { code: "lock_held" });
     return [first, last];
   });

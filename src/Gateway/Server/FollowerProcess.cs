@@ -11,7 +11,10 @@ using Quorate.Node.Replication;
 
 namespace Quorate.Gateway.Replication;
 
-/// <summary>A follower as a process of its own: pulls from a gateway, and serves documents and blobs from its copy. Writes belong to the gateway.</summary>
+/// <summary>
+/// A follower as a process of its own: pulls from a gateway, and serves documents and blobs from its copy. Writes
+/// belong to the gateway.
+/// </summary>
 internal static class FollowerProcess
 {
     private const string FollowKey = "Replication:Follow";

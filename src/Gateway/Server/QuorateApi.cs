@@ -45,7 +45,7 @@ internal static class QuorateApi
         app.UseMiddleware<LiteralPath>();
         app.UseMiddleware<Heartbeat>();
         app.UseMiddleware<ProblemMiddleware>();
-        app.Use(OptionalBody.HideTypeOfEmptyForm);
+        app.Use(OptionalBody.HideTypeOfEmptyBody);
         app.UseRouting();
         app.Use(OptionalBody.RestoreType);
         app.UseMiddleware<AllowedMethods>();

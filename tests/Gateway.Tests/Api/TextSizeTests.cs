@@ -12,10 +12,14 @@ public sealed class TextSizeTests(ClusterFixture cluster)
     /// <summary>Characters that one of the framework's encoders escapes, and an escape that it would decode.</summary>
     private const string Value = """{"ключ":"ж锁😀<+>'\"\u00fc"}""";
 
-    /// <summary>Operations whose values other tests cover, because they need a second region or an attached system.</summary>
+    /// <summary>
+    /// Operations whose values other tests cover, because they need a second region or an attached system.
+    /// </summary>
     private static readonly string[] Elsewhere = ["/api/v1/conflicts/", "/api/v1/systems/", "/api/v1/consortium/"];
 
-    /// <summary>Each write, followed by the requests that must return its value. <c>N</c> is the name, and <c>V</c> the value.</summary>
+    /// <summary>
+    /// Each write, followed by the requests that must return its value. <c>N</c> is the name, and <c>V</c> the value.
+    /// </summary>
     private static readonly string[][] Cases =
     [
         ["""PUT kv/N {"value":V}""", "GET kv/N", "GET kv?prefix=N", "GET kv/N/history", """POST batch {"operations":[{"op":"get","key":"N"}]}"""],
@@ -71,7 +75,8 @@ public sealed class TextSizeTests(ClusterFixture cluster)
     public void Cases_CoverEveryOperationThatTakesAValue()
     {
         var api = ApiDescription.Committed;
-        var covered = Cases.Select(steps => steps[0].Split(' ')).Select(write => api.Find(write[0], $"{Routes.Api}/{write[1]}")!.Name);
+        var covered = Cases.Select(steps => steps[0].Split(' ')).Select(
+            write => api.Find(write[0], $"{Routes.Api}/{write[1]}")!.Name);
         var takingValues = api.Operations
             .Where(operation => !Elsewhere.Any(prefix => operation.Path.StartsWith(prefix, StringComparison.Ordinal)))
             .Where(operation => operation.Json.TryGetProperty("requestBody", out var body) && HasValue(api, body, []));
@@ -121,7 +126,8 @@ public sealed class TextSizeTests(ClusterFixture cluster)
             return visited.Add(reference.GetString()!) && HasValue(api, api.Resolve(part), visited);
         }
 
-        return part.TryGetProperty("not", out _) || part.EnumerateObject().Any(member => HasValue(api, member.Value, visited));
+        return part.TryGetProperty("not", out _)
+            || part.EnumerateObject().Any(member => HasValue(api, member.Value, visited));
     }
 
     private async Task PrepareAsync(string write)

@@ -28,8 +28,10 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
 
             // A write that rejects the stale fence for another reason must reject the valid one for that reason too.
             Assert.True(stale.Status >= HttpStatusCode.BadRequest, $"{write.Name} ignores a stale fence.");
-            Assert.True(CodeOf(valid) != ErrorCodes.StaleToken || write.Path.Contains("/locks/") || write.Path.Contains("/elections/"), write.Name);
-            Assert.True(CodeOf(stale) == ErrorCodes.StaleToken || CodeOf(stale) == CodeOf(valid), $"{write.Name}: {stale.Text}");
+            Assert.True(CodeOf(valid) != ErrorCodes.StaleToken || write.Path.Contains("/locks/")
+                || write.Path.Contains("/elections/"), write.Name);
+            Assert.True(CodeOf(stale) == ErrorCodes.StaleToken
+                || CodeOf(stale) == CodeOf(valid), $"{write.Name}: {stale.Text}");
             staleCount += CodeOf(stale) == ErrorCodes.StaleToken ? 1 : 0;
         }
 
@@ -39,11 +41,13 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
     [Fact]
     public async Task Write_WithoutRequiredMembers_NeedsNoBody()
     {
-        var optional = Writes.Where(write => SchemaOf(write) is { } schema && !schema.TryGetProperty("required", out _)).ToList();
+        var optional = Writes.Where(
+            write => SchemaOf(write) is { } schema && !schema.TryGetProperty("required", out _)).ToList();
         Assert.Contains(optional, write => write.Path.EndsWith("/signals/{step}", StringComparison.Ordinal));
         foreach (var write in optional)
         {
-            Assert.True(Api.Part(Api.Part(write.Json, "requestBody")!.Value, "required")?.GetBoolean() != true, write.Name);
+            Assert.True(
+                Api.Part(Api.Part(write.Json, "requestBody")!.Value, "required")?.GetBoolean() != true, write.Name);
 
             var empty = await SendAsync(write, "{}");
             var absent = await SendAsync(write, null);
@@ -54,24 +58,31 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
         }
     }
 
-    [Fact]
-    public async Task Wait_WhoseFenceEndsMeanwhile_GetsNothing()
+    [Theory]
+    [InlineData("locks/wanted", "acquire", "owner", "waiters")]
+    [InlineData("elections/chosen", "campaign", "candidate", "waiting")]
+    public async Task Wait_WhoseFenceEndsMeanwhile_GetsNothing(string target, string verb, string member, string queue)
     {
         var api = cluster.Gateway.Api;
-        const string Holder = """{"owner":"a","ttlMs":600000}""";
-        var token = (await api.PostAsync($"{Routes.Lock("ending")}/acquire", Holder)).Ok()["fencingToken"].GetInt64();
-        (await api.PostAsync($"{Routes.Lock("wanted")}/acquire", Holder)).Ok();
-        var request = ApiClient.Json("""{"owner":"b","ttlMs":600000,"waitMs":600000}""");
+        var path = $"/api/v1/{target}";
+        var fence = await api.PostAsync($"{Routes.Lock(verb)}/acquire", """{"owner":"a","ttlMs":600000}""");
+        var held = (await api.PostAsync($"{path}/{verb}", BodyFor("a"))).Ok()["fencingToken"];
         var waiting = api.SendAsync(
-            HttpMethod.Post, $"{Routes.Lock("wanted")}/acquire", request, (Headers.Fencing, $"ending:{token}"));
-        await Eventually.HoldsAsync(
-            async () => (await api.GetAsync(Routes.Lock("wanted")))["waiters"].GetArrayLength() == 1);
+            HttpMethod.Post,
+            $"{path}/{verb}",
+            ApiClient.Json(BodyFor("b")),
+            (Headers.Fencing, $"{verb}:{fence.Ok()["fencingToken"]}"));
+        await Eventually.HoldsAsync(async () => (await api.GetAsync(path))[queue].GetArrayLength() == 1);
 
-        (await api.SendAsync(HttpMethod.Delete, Routes.Lock("ending"), null)).Ok();
-        (await api.SendAsync(HttpMethod.Delete, Routes.Lock("wanted"), null)).Ok();
+        (await api.SendAsync(HttpMethod.Delete, Routes.Lock(verb), null)).Ok();
+        var end = verb == "acquire" ? "release" : "resign";
+        (await api.PostAsync($"{path}/{end}", $$"""{"{{member}}":"a","fencingToken":{{held}}}""")).Ok();
 
         Assert.Equal(ErrorCodes.StaleToken, CodeOf(await waiting));
-        (await api.PostAsync($"{Routes.Lock("wanted")}/acquire", """{"owner":"c","waitMs":60000}""")).Ok();
+        var next = (await api.PostAsync($"{path}/{verb}", BodyFor("c"))).Ok();
+        Assert.True(next["fencingToken"].GetInt64() > held.GetInt64());
+
+        string BodyFor(string name) => $$"""{"{{member}}":"{{name}}","ttlMs":600000,"waitMs":60000}""";
     }
 
     private static string? CodeOf(Answer answer) =>
@@ -90,7 +101,8 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
         return Api.Part(body.GetProperty("content"), "application/json");
     }
 
-    private static JsonElement? SchemaOf(DescribedOperation write) => BodyOf(write) is { } body ? Api.Part(body, "schema") : null;
+    private static JsonElement? SchemaOf(DescribedOperation write) =>
+        BodyOf(write) is { } body ? Api.Part(body, "schema") : null;
 
     private static string? ExampleOf(DescribedOperation write) => BodyOf(write)?.GetProperty("example").GetRawText();
 
@@ -99,11 +111,13 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
 
     private Task<Answer> SendAsync(DescribedOperation write, string? json, params (string, string)[] headers)
     {
-        var body = json is null ? null : ApiClient.Json(json.Replace("https://pager.example.org/", cluster.Pager.Address));
+        var body = json is null ? null : ApiClient.Json(
+            json.Replace("https://pager.example.org/", cluster.Pager.Address));
         return SendContentAsync(write, body, headers);
     }
 
-    private Task<Answer> SendContentAsync(DescribedOperation write, HttpContent? body, params (string, string)[] headers)
+    private Task<Answer> SendContentAsync(
+        DescribedOperation write, HttpContent? body, params (string, string)[] headers)
     {
         var region = cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id;
         var path = Placeholder().Replace(write.Path.Replace("{region}", region), "1");

@@ -12,7 +12,13 @@ internal static class Granting
     /// away before the answer begins; after its first byte it may have arrived.
     /// </summary>
     /// <remarks>The answer must leave in one piece, as <see cref="Answer{T}"/> does: one that begins earlier is taken for sent.</remarks>
-    public static async Task<CommandResult> ExecuteAsync(this ClusterClient cluster, Command command, WriteHeaders headers, HttpContext context)
+    /// <param name="wait">Continues a wait that the state machine does not hold, and returns its result.</param>
+    public static async Task<CommandResult> ExecuteAsync(
+        this ClusterClient cluster,
+        Command command,
+        WriteHeaders headers,
+        HttpContext context,
+        Func<CommandResult, Task<CommandResult>>? wait = null)
     {
         if (Admission.Of(context) is { Owner: { } owner } admission)
         {
@@ -37,8 +43,12 @@ internal static class Granting
             });
         }
 
+        var first = await result.OrAgreedAsync(command, headers, context);
+        result = wait is null ? first : await wait(first);
+
         // The state machine checked the fence when the wait began. A fence that still holds has held throughout.
-        if (FenceOfWait(command, headers.Options.Fence) is { } fence && result is not CommandResult.FenceStale)
+        var hasWaited = !ReferenceEquals(result, first) || MayWait(command, headers.Options.Fence);
+        if (hasWaited && headers.Options.Fence is { } fence && result is not CommandResult.FenceStale)
         {
             var stale = await cluster.ReadAsync(state => state.WouldRefuse(fence), context.RequestAborted);
             if (stale is not null)
@@ -48,15 +58,14 @@ internal static class Granting
             }
         }
 
-        return await result.OrAgreedAsync(command, headers, context);
+        return result;
     }
 
-    /// <returns>Null if the command does not wait, or if it upgrades the fence's own lock and so replaces the token.</returns>
-    private static Fence? FenceOfWait(Command command, Fence? fence) => command switch
+    /// <summary>False also for an upgrade of the fence's own lock, because that replaces the token.</summary>
+    private static bool MayWait(Command command, Fence? fence) => command switch
     {
-        LockAcquire one when one.Name == fence?.Lock => null,
-        LockAcquireAll all when all.Parts.Any(part => part.Name == fence?.Lock) => null,
-        IWaitingCommand { WaitMs: > 0 } when RequestWithdraw.IsFor(command) => fence,
-        _ => null,
+        LockAcquire one when one.Name == fence?.Lock => false,
+        LockAcquireAll all when all.Parts.Any(part => part.Name == fence?.Lock) => false,
+        _ => command is IWaitingCommand { WaitMs: > 0 } && RequestWithdraw.IsFor(command),
     };
 }

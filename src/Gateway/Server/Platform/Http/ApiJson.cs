@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace Quorate.Gateway.Http;
 
-/// <summary>The JSON of responses. Stored values keep their bytes, so a client can write back what it has read.</summary>
+/// <summary>
+/// The JSON of responses. Stored values keep their bytes, so a client can write back what it has read.
+/// </summary>
 /// <remarks>Hashes and fingerprints use <see cref="ContractJson.Options"/>, whose output must never change.</remarks>
 internal static class ApiJson
 {

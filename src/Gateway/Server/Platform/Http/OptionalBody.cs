@@ -7,7 +7,6 @@ namespace Quorate.Gateway.Http;
 internal sealed class OptionalBody : IHttpRequestBodyDetectionFeature
 {
     private const string Json = "application/json";
-    private const string Form = "application/x-www-form-urlencoded";
 
     private static readonly byte[] EmptyObject = "{}"u8.ToArray();
 
@@ -27,11 +26,13 @@ internal sealed class OptionalBody : IHttpRequestBodyDetectionFeature
         }
     }
 
-    /// <summary>axios and <c>curl -d ''</c> label an absent body as a form. Routing would reject that type.</summary>
-    public static Task HideTypeOfEmptyForm(HttpContext context, RequestDelegate next)
+    /// <summary>
+    /// axios and <c>curl -d ''</c> label an empty body as a form, and <c>fetch</c> as text. Routing would reject both.
+    /// </summary>
+    public static Task HideTypeOfEmptyBody(HttpContext context, RequestDelegate next)
     {
         var request = context.Request;
-        if (request.ContentLength == 0 && request.ContentType?.StartsWith(Form, StringComparison.Ordinal) == true)
+        if (request.ContentLength == 0 && request.ContentType is not null)
         {
             context.Features.Set(new HiddenType(request.ContentType));
             request.ContentType = null;

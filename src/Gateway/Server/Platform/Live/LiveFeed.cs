@@ -31,7 +31,8 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
         {
             foreach (var name in names)
             {
-                cursors.Add(new TopicCursor(feed, all, Reads, name, rights, format ?? new(ApiJson.Options, ListLimits.None), changed)
+                cursors.Add(new TopicCursor(
+                    feed, all, Reads, name, rights, format ?? new(ApiJson.Options, ListLimits.None), changed)
                 {
                     Version = resumeFrom.TryGetValue(name, out var version) ? version : null,
                     Cluster = resumeFrom.TryGetValue(Topics.ClusterOf(name), out var cluster) ? cluster : null,
@@ -54,7 +55,8 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
 
                     if (read.Missed is { } missed)
                     {
-                        var payload = JsonSerializer.SerializeToElement(new Missed(missed, read.Reason), ApiJson.Options);
+                        var payload = JsonSerializer.SerializeToElement(
+                            new Missed(missed, read.Reason), ApiJson.Options);
                         yield return new LiveMessage(cursor.Topic.Name, read.Version, LiveKinds.Missed, DateTimeOffset.UtcNow, payload);
                     }
 

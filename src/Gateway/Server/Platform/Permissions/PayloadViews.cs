@@ -119,7 +119,8 @@ internal static class PayloadViews
     private static SystemEntry HideArguments(SystemEntry command)
     {
         var name = command.Encoding == RecordEncodings.Text ? command.Value.GetString()!.Split(' ')[0] : Placeholder;
-        return Hide(command) with { Key = command.Key, Value = ApiJson.ElementOf(name), Encoding = RecordEncodings.Text };
+        return Hide(
+            command) with { Key = command.Key, Value = ApiJson.ElementOf(name), Encoding = RecordEncodings.Text };
     }
 
     private static SystemKeyContent Hide(SystemKeyContent content, string policy) =>

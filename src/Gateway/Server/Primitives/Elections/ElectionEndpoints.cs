@@ -50,9 +50,8 @@ internal static class ElectionEndpoints
         var command = ElectionRequests.ToCommand(name.Value, request);
         var wait = ElectionRequests.WaitOf(request);
         return Execute.By(
-            async (cluster, headers, context) =>
+            (cluster, headers, context) => cluster.ExecuteAsync(command, headers, context, async result =>
             {
-                var result = await cluster.ExecuteAsync(command, headers, context);
                 return result is CommandResult.ElectionStanding { Token: null }
                     ? await feed.ReadUntilAsync(
                         new CandidateDequeued(name.Value, request.Candidate),
@@ -61,7 +60,7 @@ internal static class ElectionEndpoints
                         wait,
                         context.RequestAborted) ?? result
                     : result;
-            },
+            }),
             Standing(name, request.Candidate));
     }
 

@@ -72,12 +72,17 @@ internal static class LimitEndpoints
     /// window.
     /// </summary>
     private static async Task<Results<Answer<AcquirePermitsResponse>, Refusal>> AcquirePermits(
-        SegmentName name, AcquirePermitsRequest? request, LimitPermits limits, CancellationToken gone)
+        SegmentName name, AcquirePermitsRequest? request, LimitPermits limits, HttpContext context)
     {
         var key = request?.Key is { } given ? Names.Require("key", given) : "";
         var permits = Require(request?.Permits ?? 1, RateLimit.MaxPermits);
         var wait = TimeSpan.FromMilliseconds(Durations.Require("waitMs", request?.WaitMs, 0, MaxWaitMs) ?? 0);
-        var answer = await limits.AcquireAsync(name.Value, key, permits, wait, gone);
+        var answer = await limits.AcquireAsync(name.Value, key, permits, wait, context.RequestAborted);
+        if (answer.IsGranted && wait > TimeSpan.Zero)
+        {
+            await FenceCheck.RequireAsync(FencingHeader.Read(context.Request.Headers), context);
+        }
+
         return answer switch
         {
             { Refusal: { } refusal } => new Refusal(refusal),

@@ -30,7 +30,8 @@ internal sealed record ProposalBody(ProposalOpen Command) : IBindableFromHttpCon
         return new(new ProposalOpen(
             context.Caller()?.Person ?? Anonymous,
             subject,
-            JsonSerializer.SerializeToUtf8Bytes(new ProposalContent(request.Change, request.Payload, context.Caller()?.Via is not null), ApiJson.Options),
+            JsonSerializer.SerializeToUtf8Bytes(new ProposalContent(
+                request.Change, request.Payload, context.Caller()?.Via is not null), ApiJson.Options),
             change,
             request.Voters!,
             Ballots.QuorumOf("", request.Voters, request.Quorum, leastVoters: 0),

@@ -25,7 +25,8 @@ internal static class SessionViews
     private static JsonElement Json(Outcome outcome)
     {
         var result = new JsonObject { ["kind"] = outcome.Kind };
-        foreach (var (name, value) in JsonSerializer.SerializeToNode(outcome.Members, outcome.Members.GetType(), ApiJson.Options)!.AsObject().ToList())
+        foreach (var (name, value) in JsonSerializer.SerializeToNode(
+            outcome.Members, outcome.Members.GetType(), ApiJson.Options)!.AsObject().ToList())
         {
             result[name] = value?.DeepClone();
         }

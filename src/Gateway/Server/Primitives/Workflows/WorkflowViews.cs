@@ -25,7 +25,8 @@ internal static class WorkflowViews
 
     public static WorkflowTask Of(string queue, WorkflowResult.Taken task, Workflow? workflow, LeaseCalendar calendar) => new(
         queue, task.Workflow, task.Run, task.Step, task.Compensates, task.Attempt, task.IdempotencyKey, task.Token, Times.Of(task.Until, calendar), Payloads.ViewOf(task.Input),
-        task.Outputs.ToDictionary(each => each.Step, each => Payloads.ViewOf(each.Output) ?? Null), workflow?.Steps.FirstOrDefault(step => step.Name == task.Step)?.TimeoutMs)
+        task.Outputs.ToDictionary(each => each.Step, each => Payloads.ViewOf(each.Output) ?? Null),
+        workflow?.Steps.FirstOrDefault(step => step.Name == task.Step)?.TimeoutMs)
     {
         Version = workflow?.Version,
     };

@@ -53,10 +53,17 @@ internal sealed class BlobContentResult(BlobManifest blob, BlobSource source) : 
         }
     }
 
+    /// <summary>A request's header can have any text, but that of a response only printable ASCII.</summary>
+    private static string? AsHeader(string? text) => text is null ? null : string.Concat(
+        text.EnumerateRunes().Select(
+            rune => rune.Value is >= ' ' and <= '~' ? $"{rune}" : Uri.EscapeDataString($"{rune}")));
+
     private void Describe(HttpResponse response)
     {
         response.StatusCode = StatusCodes.Status200OK;
-        (response.ContentType, response.Headers.ContentEncoding) = ContentCoding.Split(blob.ContentType);
+        var (type, encoding) = ContentCoding.Split(blob.ContentType);
+        response.ContentType = AsHeader(type);
+        response.Headers.ContentEncoding = AsHeader(encoding);
         response.Headers.ETag = BlobViews.ETag(blob);
         response.Headers.AcceptRanges = "bytes";
         response.Headers.LastModified = HeaderUtilities.FormatDate(Times.Of(blob.ModifiedAt));

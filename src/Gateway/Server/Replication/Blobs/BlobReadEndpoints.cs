@@ -20,13 +20,15 @@ internal static class BlobReadEndpoints
         routes.MapQuery(Routes.Blobs, ListBlobs);
         var blob = routes.MapGroup(Routes.Blobs + "/{id}");
         blob.Operations("getBlob", "headBlob").Ignores(BlobEndpoints.IgnoredConditions);
-        ProblemKind[] reading = [ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, BlobProblems.BlobNotFound, BlobProblems.BlobNotHereYet];
+        ProblemKind[] reading = [ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded,
+            BlobProblems.BlobNotFound, BlobProblems.BlobNotHereYet];
         reading = [.. reading, BlobProblems.BlobChanged];
         blob.MapOperation(HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable])
             .WithMetadata(ETagDoc, RangeDoc, BlobTerms.IfMatchDoc);
 
         // Before the HEAD that comes with every GET: clients know this one by its name.
-        blob.MapOperation(HttpMethods.Head, "", HeadBlob, reading).WithMetadata(ETagDoc, BlobTerms.IfMatchDoc).WithOrder(-1);
+        blob.MapOperation(HttpMethods.Head, "", HeadBlob, reading).WithMetadata(
+            ETagDoc, BlobTerms.IfMatchDoc).WithOrder(-1);
     }
 
     /// <summary>Lists blobs, ordered by id.</summary>
@@ -39,8 +41,8 @@ internal static class BlobReadEndpoints
     }
 
     /// <summary>
-    /// Downloads a blob, or a byte range of it, with its stored media type. Each chunk is verified before it is sent; a corrupt chunk is read from another
-    /// node.
+    /// Downloads a blob, or a byte range of it, with its stored media type. Each chunk is verified before it is sent; a
+    /// corrupt chunk is read from another node.
     /// </summary>
     private static async Task<Results<BlobContentResult, Refusal>> GetBlob(
         SegmentName id, IDocumentReader reader, BlobSource source, HttpRequest request, CancellationToken cancel)

@@ -88,7 +88,9 @@ internal sealed class BlobTransfers(TimeProvider time)
                 ref kind == BlobTransferKinds.Upload ? ref owner._received : ref kind == BlobTransferKinds.Download ? ref owner._sent : ref owner._arrived, bytes);
         }
 
-        /// <summary>The lock keeps the request from ending meanwhile: its connection could then serve another.</summary>
+        /// <summary>
+        /// The lock keeps the request from ending meanwhile: its connection could then serve another.
+        /// </summary>
         public void Abort()
         {
             lock (_gate)

@@ -342,7 +342,8 @@ internal sealed class BlobUploader(
             if (result is CommandResult.FormatTooNew)
             {
                 // In an upgrade, until the last node has it, uploads are nobody's.
-                result = await cluster.ExecuteAsync(start, new WriteOptions(Fence: request.Start.Fence), CancellationToken.None);
+                result = await cluster.ExecuteAsync(
+                    start, new WriteOptions(Fence: request.Start.Fence), CancellationToken.None);
             }
 
             Number = result is BlobResult.UploadStarted started ? started.Number : throw new UploadRefusedException(result);

@@ -25,7 +25,8 @@ internal sealed record UploadMatch(BlobUpload? Current, IReadOnlyList<BlobUpload
             return IsOtherAccount(Current, part) ? BlobProblems.ReplacedUpload : BlobProblems.AmbiguousPart;
         }
 
-        return Continues(part, Current) && Fits(part, Current) ? null : new Refusal(BlobProblems.Mismatch(Current.Received));
+        return Continues(part, Current)
+            && Fits(part, Current) ? null : new Refusal(BlobProblems.Mismatch(Current.Received));
     }
 
     /// <summary>The error for a request whose upload is no longer in progress.</summary>
