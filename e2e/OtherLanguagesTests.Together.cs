@@ -59,7 +59,8 @@ public sealed partial class OtherLanguagesTests
 
         Assert.Equal(ErrorCodes.Deadlock, victim.Code);
         await using var tab = await browser.OpenAsync(gateway, "/quorate/locks?view=waits&region=eu");
-        await Expect(tab.Rows("deadlock-row").Filter(new() { HasText = "dotnet → typescript → python → dotnet" })).ToBeVisibleAsync();
+        await Expect(tab.Rows("deadlock-row").Filter(
+            new() { HasText = "dotnet → typescript → python → dotnet" })).ToBeVisibleAsync();
     }
 
     [ServerFact("npm")]
@@ -77,14 +78,16 @@ public sealed partial class OtherLanguagesTests
         using var http = QuorateConnection.Parse(gateways).CreateHttpClient();
         var client = new QuorateClient(http).WithErrorHandler(_ => { });
         await client.PutQueueAsync("effects", new QueueConfiguration());
-        await client.PutWorkflowAsync("saga", new([Step("dotnet"), Step("python", "dotnet"), Step("typescript", "python"), Step("last", "typescript")]));
+        await client.PutWorkflowAsync("saga",
+            new([Step("dotnet"), Step("python", "dotnet"), Step("typescript", "python"), Step("last", "typescript")]));
         using var stop = new CancellationTokenSource();
         Task[] dotnet =
         [
             client.WorkAsync("dotnet", HandleAsync, stop: stop.Token),
             client.WorkAsync("last", (_, _) => throw new PermanentFailureException("declined"), stop: stop.Token),
         ];
-        using var typeScript = new Worker(gateways, "typescript", "node", "--input-type=module", "-e", TypeScriptWorker);
+        using var typeScript = new Worker(
+            gateways, "typescript", "node", "--input-type=module", "-e", TypeScriptWorker);
         await client.StartRunAsync("saga", new("r"));
 
         using (new Worker(gateways, "python", "python3", "-c", PythonWorker, "hang"))
@@ -104,12 +107,14 @@ public sealed partial class OtherLanguagesTests
 
         Assert.Equal("last: declined", run.Error);
         Assert.Equal(["compensated", "compensated", "compensated", "failed"], run.Steps.Select(step => step.Status));
-        Assert.Equal(["dotnet do", "python do", "typescript do"], run.Steps.Take(3).Select(step => step.Output?.GetString()));
+        Assert.Equal(
+            ["dotnet do", "python do", "typescript do"], run.Steps.Take(3).Select(step => step.Output?.GetString()));
         Assert.Equal(
             ["dotnet do", "python do", "typescript do", "typescript undo", "python undo", "dotnet undo"],
             (await client.DequeueAsync("effects", new(Max: 10))).Messages.Select(message => message.Body.GetString()));
 
-        Task EffectsAsync(int count) => Eventually.HoldsAsync(async () => (await client.GetQueueAsync("effects")).Ready >= count);
+        Task EffectsAsync(int count) =>
+            Eventually.HoldsAsync(async () => (await client.GetQueueAsync("effects")).Ready >= count);
 
         async Task<JsonElement?> HandleAsync(WorkflowTask task, CancellationToken cancel)
         {
@@ -129,7 +134,8 @@ public sealed partial class OtherLanguagesTests
         new(name, after) { Queue = name, Compensation = name, MaxAttempts = 30, BackoffMs = 0 };
 
     /// <summary>A worker's process. Disposing of it sends SIGKILL.</summary>
-    private sealed class Worker(string gateways, string language, string program, params string[] arguments) : IDisposable
+    private sealed class Worker(
+        string gateways, string language, string program, params string[] arguments) : IDisposable
     {
         private readonly Process _process = Process.Start(new ProcessStartInfo(program, arguments)
         {

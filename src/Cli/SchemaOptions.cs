@@ -10,10 +10,12 @@ internal sealed class SchemaOptions(string prefix, string part)
 {
     private readonly Option<bool> _latest = Flag<bool>(
         $"{prefix}schema", $"The {part} is JSON. Encode it with the latest version of the subject TOPIC-{part}.");
-    private readonly Option<string> _subject = Flag<string>($"{prefix}subject", $"Encode the {part} with this subject.");
+    private readonly Option<string> _subject = Flag<string>(
+        $"{prefix}subject", $"Encode the {part} with this subject.");
     private readonly Option<int?> _version = Flag<int?>(
         $"{prefix}schema-version", $"Encode the {part} with this version of its subject.");
-    private readonly Option<int?> _id = Flag<int?>($"{prefix}schema-id", $"Encode the {part} with the schema of this id.");
+    private readonly Option<int?> _id = Flag<int?>(
+        $"{prefix}schema-id", $"Encode the {part} with the schema of this id.");
     private readonly Option<string> _message = Flag<string>(
         $"{prefix}message", $"Encode the {part} as this Protobuf message. Default: the schema's first.");
 
@@ -28,7 +30,8 @@ internal sealed class SchemaOptions(string prefix, string part)
     /// <returns>Null if none of the options is given.</returns>
     public SchemaChoice? ChoiceOf(Call call)
     {
-        var choice = new SchemaChoice(call.Get(_subject), call.Get(_version), call.Get(_id), Message: call.Get(_message));
+        var choice = new SchemaChoice(
+            call.Get(_subject), call.Get(_version), call.Get(_id), Message: call.Get(_message));
         return call.Get(_latest) || choice != new SchemaChoice() ? choice : null;
     }
 
@@ -46,7 +49,8 @@ internal sealed class SchemaOptions(string prefix, string part)
         }
         catch (JsonException error)
         {
-            throw new ExitException(Exit.Usage, $"A {part} with a schema must be JSON. Quote a string. {error.Message}");
+            throw new ExitException(
+                Exit.Usage, $"A {part} with a schema must be JSON. Quote a string. {error.Message}");
         }
     }
 }

@@ -75,7 +75,8 @@ public sealed class KafkaSyncBackend : ISyncBackend
     private static byte[] BytesOf(JsonElement value) => JsonMarshal.GetRawUtf8Value(value).ToArray();
 
     private async Task<long?> PutAsync(string key, long? expected, JsonElement value, CancellationToken cancellation) =>
-        (await ExecuteAsync(new KvPut(Prefix + key, TtlMs: null, expected, BytesOf(value)), cancellation) as CommandResult.KvWritten)?.Revision;
+        (await ExecuteAsync(new KvPut(Prefix + key, TtlMs: null, expected, BytesOf(value)),
+            cancellation) as CommandResult.KvWritten)?.Revision;
 
     private async Task<CommandResult> ExecuteAsync(Command command, CancellationToken cancellation) =>
         await AskAsync(_link.Cluster.ExecuteAsync(command, WriteOptions.None, cancellation)) is not CommandResult.QuotaExceeded and var result

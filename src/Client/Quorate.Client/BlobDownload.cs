@@ -69,7 +69,9 @@ internal sealed class BlobDownload(Stream first, long size, string etag, BlobDow
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    /// <summary>Runs on the thread pool, because blocking the caller's synchronization context could deadlock.</summary>
+    /// <summary>
+    /// Runs on the thread pool, because blocking the caller's synchronization context could deadlock.
+    /// </summary>
     public override int Read(byte[] buffer, int offset, int count) =>
         Task.Run(() => ReadAsync(buffer, offset, count, CancellationToken.None)).GetAwaiter().GetResult();
 

@@ -150,7 +150,8 @@ public sealed partial class QuorateClient
         {
             return await SendLastPartAsync(target, part with { From = part.End, Length = 0 }, sha256, cancellation);
         }
-        catch (QuorateException error) when (Repetition.WasRepeated(request) && error.Problem.Status is 404 or 409 or 412)
+        catch (QuorateException error) when (
+            Repetition.WasRepeated(request) && error.Problem.Status is 404 or 409 or 412)
         {
             // The earlier attempt may have stored the blob. Its upload has then ended, and its condition is outdated.
             var stored = await FindStoredAsync(target.Id, sha256, cancellation);
@@ -166,12 +167,14 @@ public sealed partial class QuorateClient
     private async Task<PutBlobResponse?> FindStoredAsync(string id, string sha256, CancellationToken cancellation)
     {
         var page = await ListBlobsAsync(id, limit: 1, cancellation: cancellation);
-        if (page.Items is not [var blob] || blob.Id != id || !blob.Sha256.Equals(sha256, StringComparison.OrdinalIgnoreCase))
+        if (page.Items is not [var blob] || blob.Id != id
+            || !blob.Sha256.Equals(sha256, StringComparison.OrdinalIgnoreCase))
         {
             return null;
         }
 
-        return new PutBlobResponse(id, blob.Size, blob.Sha256, blob.Chunks, blob.Index, blob.CreatedAt == blob.ModifiedAt);
+        return new PutBlobResponse(
+            id, blob.Size, blob.Sha256, blob.Chunks, blob.Index, blob.CreatedAt == blob.ModifiedAt);
     }
 
     private static HttpRequestMessage PartRequest(BlobTarget target, BlobPart part)

@@ -21,7 +21,8 @@ public sealed partial class QuorateClient
     }
 
     /// <summary>Lists the subjects that are named after a Kafka topic in its system's Schema Registry.</summary>
-    public Task<TopicSubjects> ListTopicSubjectsAsync(string system, string topic, CancellationToken cancellation = default) =>
+    public Task<TopicSubjects> ListTopicSubjectsAsync(
+        string system, string topic, CancellationToken cancellation = default) =>
         GetAsync<TopicSubjects>(Routes.OfSystem(system, "topics", topic, "subjects"), cancellation);
 
     /// <summary>Reads a version of one of a topic's subjects, with an example of its data.</summary>
@@ -32,7 +33,8 @@ public sealed partial class QuorateClient
         CancellationToken cancellation = default)
     {
         var path = Routes.OfSystem(system, "topics", topic, "subjects", subject);
-        return GetAsync<SubjectVersion>(WithQuery(path, ("version", Text(version)), ("message", message)), cancellation);
+        return GetAsync<SubjectVersion>(
+            WithQuery(path, ("version", Text(version)), ("message", message)), cancellation);
     }
 
     /// <summary>Returns the next batch for a consumer group. It is delivered again unless <see cref="AckRecordsAsync"/> is called in time.</summary>

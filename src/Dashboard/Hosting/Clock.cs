@@ -45,6 +45,22 @@ public sealed class Clock(TimeProvider time)
         DateTime.TryParseExact(text, FieldFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local)
         && local.Year is > 2000 and < 3000 ? new DateTimeOffset(local, _zone.GetUtcOffset(local)) : null;
 
+    /// <summary>Gives a typed time the viewer's zone, because the API reads one without a zone as UTC.</summary>
+    /// <returns>The trimmed text if it is no such time.</returns>
+    internal string WithZone(string typed)
+    {
+        var text = typed.Trim();
+        var isLocal = DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local)
+            && local is { Kind: DateTimeKind.Unspecified, Year: > 1970 and < 3000 }
+            && text is [_, _, _, _, '-', _, _, '-', _, _, 'T' or ' ', ..];
+        if (!isLocal)
+        {
+            return text;
+        }
+
+        return new DateTimeOffset(local, _zone.GetUtcOffset(local)).ToString("O", CultureInfo.InvariantCulture);
+    }
+
     /// <summary>The day that it falls into.</summary>
     public DateTime Day(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, _zone).Date;
 

@@ -80,7 +80,8 @@ public sealed class BlobFailoverTests : MethodTestBase, IDisposable
     {
         public HashSet<long> Lost { get; } = [];
 
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancel)
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancel)
         {
             var response = await base.SendAsync(request, cancel);
             if (request.Content?.Headers.ContentRange?.From is not { } from || !Lost.Add(from))

@@ -60,7 +60,8 @@ public sealed class QueueOverflowProperties
             replica.Advance(random.Next(8));
             if (random.Next(3) > 0)
             {
-                CheckEnqueue(replica, settings, [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Any(random))], seen);
+                CheckEnqueue(
+                    replica, settings, [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Any(random))], seen);
             }
             else if (random.Next(8) == 0)
             {
@@ -69,7 +70,8 @@ public sealed class QueueOverflowProperties
             else
             {
                 string[] kinds = ["dequeue", "dequeue", "nack", "redrive", "requeue", "purge"];
-                var other = new ScriptStep(kinds[random.Next(kinds.Length)], 0, random.Next(99), 1 + (3 * random.Next(30)), 0);
+                var other = new ScriptStep(
+                    kinds[random.Next(kinds.Length)], 0, random.Next(99), 1 + (3 * random.Next(30)), 0);
                 replica.Apply(QueueSteps.Resolve(other, replica.State)!);
             }
         }
@@ -92,7 +94,8 @@ public sealed class QueueOverflowProperties
         }
 
         var ids = Assert.IsType<QueueResult.Enqueued>(result).Messages;
-        var added = ids.Zip(messages, (id, message) => new Item(id.Id, message.Priority, message.Body.Length, IsNew: true));
+        var added = ids.Zip(
+            messages, (id, message) => new Item(id.Id, message.Priority, message.Body.Length, IsNew: true));
         List<Item> all = [.. old.Concat(added).OrderBy(item => item.Priority).ThenBy(item => item.Id)];
         var kept = Survivors(all, limits);
         Assert.Equal(kept.Select(item => item.Id).Order(), Waiting(replica).Select(message => message.Id));
@@ -106,7 +109,9 @@ public sealed class QueueOverflowProperties
         }
     }
 
-    /// <summary>The longest suffix of the drop order that fits. A new message that does not fit costs no other.</summary>
+    /// <summary>
+    /// The longest suffix of the drop order that fits. A new message that does not fit costs no other.
+    /// </summary>
     private static List<Item> Survivors(List<Item> inDropOrder, QueueSettings limits)
     {
         var kept = new List<Item>();
@@ -145,7 +150,8 @@ public sealed class QueueOverflowProperties
     private static List<QueueMessage> Waiting(Replica replica)
     {
         var queue = replica.State.Queues.Get(Name)!;
-        return [.. queue.Browse(MessageState.Ready).Concat(queue.Browse(MessageState.Delayed)).OrderBy(each => each.Id)];
+        return [.. queue.Browse(MessageState.Ready).Concat(queue.Browse(MessageState.Delayed)).OrderBy(
+            each => each.Id)];
     }
 
     private sealed record Item(long Id, byte Priority, long Size, bool IsNew);

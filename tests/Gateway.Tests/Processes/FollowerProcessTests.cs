@@ -56,7 +56,8 @@ public sealed class FollowerProcessTests : IDisposable
         await source.PutBlobAsync("logo", new MemoryStream(content));
         using var http = new HttpClient { BaseAddress = replica.Address };
         await Eventually.HoldsAsync(
-            async () => (await replica.Api.SendAsync(HttpMethod.Head, Routes.Blob("logo"))).Status == HttpStatusCode.OK);
+            async () =>
+                (await replica.Api.SendAsync(HttpMethod.Head, Routes.Blob("logo"))).Status == HttpStatusCode.OK);
 
         Assert.Equal(content, await http.GetByteArrayAsync(Routes.Blob("logo")));
         Assert.Equal("logo", Assert.Single((await new QuorateClient(http).ListBlobsAsync()).Items).Id);

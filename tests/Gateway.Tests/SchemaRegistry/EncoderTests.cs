@@ -22,7 +22,8 @@ public sealed class EncoderTests
     [InlineData(Millis, "'1970-01-01T01:00:00.001+01:00'", "02")]
     [InlineData(Millis, "1", "02")]
     [InlineData("{'type':'int','logicalType':'time-millis'}", "'00:00:00.002'", "04")]
-    [InlineData("{'type':'fixed','name':'D','size':12,'logicalType':'duration'}", "'P1M2DT0.003S'", "010000000200000003000000")]
+    [InlineData(
+        "{'type':'fixed','name':'D','size':12,'logicalType':'duration'}", "'P1M2DT0.003S'", "010000000200000003000000")]
     public void Avro_EncodesAValue(string type, string json, string hex) => Assert.Equal(hex, Avro(type, json));
 
     [Theory]
@@ -47,16 +48,20 @@ public sealed class EncoderTests
     [InlineData("['int','string']", "true", ".f fits no branch")]
     [InlineData("{'type':'array','items':['null','R']}", "[null,{'g':1}]", ".f[1].g is not a field of R")]
     [InlineData("{'type':'map','values':'R'}", "{'k':{}}", ".f.k.f is required")]
-    public void Avro_NamesAnInvalidField(string type, string json, string error) => Assert.StartsWith(error, Avro(type, json));
+    public void Avro_NamesAnInvalidField(string type, string json, string error) =>
+        Assert.StartsWith(error, Avro(type, json));
 
     [Theory]
     [InlineData("int32 b = 2; int32 a = 1; string c = 3;", "{'b':-1,'c':'','a':1}", "080110FFFFFFFFFFFFFFFFFF01")]
     [InlineData("optional int32 a = 1; M m = 2;", "{'a':0,'m':null}", "0800")]
-    [InlineData("repeated int32 a_b = 1; repeated int32 c = 2 [packed = false];", "{'aB':[1,2],'c':[3]}", "0A0201021003")]
-    [InlineData("map<bool, E> a = 1; enum E { option allow_alias = true; X = 0; Y = 0; }", "{'a':{'true':'Y'}}", "0A0408011000")]
+    [InlineData(
+        "repeated int32 a_b = 1; repeated int32 c = 2 [packed = false];", "{'aB':[1,2],'c':[3]}", "0A0201021003")]
+    [InlineData("map<bool, E> a = 1; enum E { option allow_alias = true; X = 0; Y = 0; }", "{'a':{'true':'Y'}}",
+        "0A0408011000")]
     [InlineData("confluent.type.Decimal a = 1;", "{'a':'1.50'}", "0A080A02009610031802")]
     [InlineData("google.protobuf.FieldMask a = 1;", "{'a':'x,y'}", "0A060A01780A0179")]
-    public void Protobuf_EncodesAsGeneratedCodeDoes(string fields, string json, string hex) => Assert.Equal(hex, Proto(fields, json));
+    public void Protobuf_EncodesAsGeneratedCodeDoes(string fields, string json, string hex) =>
+        Assert.Equal(hex, Proto(fields, json));
 
     [Theory]
     [InlineData("uint64 a = 1;", "{'a':-1}", ".a must be an integer from 0 to 18446744073709551615")]
@@ -72,7 +77,8 @@ public sealed class EncoderTests
     [InlineData("google.protobuf.Duration a = 1;", "{'a':'0.0000000001s'}", ".a must be a duration")]
     [InlineData("int32 a = 1;", "{'@unknown':'CAE='}", ".@unknown must be the encoding of fields")]
     [InlineData("M a = 1 [features.message_encoding = DELIMITED];", "{}", " cannot be encoded")]
-    public void Protobuf_NamesAnInvalidField(string fields, string json, string error) => Assert.StartsWith(error, Proto(fields, json));
+    public void Protobuf_NamesAnInvalidField(string fields, string json, string error) =>
+        Assert.StartsWith(error, Proto(fields, json));
 
     [Fact]
     public void Encoding_IsBounded()
@@ -100,9 +106,28 @@ public sealed class EncoderTests
         Assert.Equal("""{"id":1,"kind":"a","tags":[]}""", json.ToElement().GetRawText());
     }
 
-    private static string RecordOf(string type) => $"{{'type':'record','name':'R','fields':[{{'name':'f','type':{type}}}]}}".Replace('\'', '"');
+    [Theory]
+    [InlineData("{'@map':{'@string':'x'}}")]
+    [InlineData("{'@map':{'string':'x'}}")]
+    public void Map_WhoseKeyNamesABranch_IsShownExactly(string json)
+    {
+        const string Union = "['null','string',{'type':'map','values':'string'}]";
+        var write = new AvroSchema([new("", RecordOf(Union))], new()).Select(new(default)).Write;
+        using var plain = new BoundedJson(BoundedJson.MaxCost);
+        using var exact = new BoundedJson(BoundedJson.MaxCost) { IsExact = true };
 
-    private static string Avro(string type, string json) => Encode(new AvroSchema([new("", RecordOf(type))], new()), $"{{'f':{json}}}");
+        write(Convert.FromHexString(Avro(Union, json)), plain);
+        write(Convert.FromHexString(Avro(Union, json)), exact);
+
+        Assert.True(plain.NeedsExact);
+        Assert.Equal(json.Replace('\'', '"'), exact.ToElement().GetProperty("f").GetRawText());
+    }
+
+    private static string RecordOf(string type) =>
+        $"{{'type':'record','name':'R','fields':[{{'name':'f','type':{type}}}]}}".Replace('\'', '"');
+
+    private static string Avro(string type, string json) =>
+        Encode(new AvroSchema([new("", RecordOf(type))], new()), $"{{'f':{json}}}");
 
     private static string Proto(string fields, string json) =>
         Encode(new ProtoSchema([new("", $"syntax = 'proto3'; message M {{ {fields} }}")], new()), json);

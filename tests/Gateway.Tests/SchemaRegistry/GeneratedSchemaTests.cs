@@ -3,7 +3,9 @@ using Quorate.Gateway.SchemaRegistry;
 
 namespace Quorate.Gateway.Tests.SchemaRegistry;
 
-/// <summary><c>avsc</c> and <c>protobufjs</c> judge the gateway's bytes. <c>SCHEMA_SEED</c> selects other cases.</summary>
+/// <summary>
+/// <c>avsc</c> and <c>protobufjs</c> judge the gateway's bytes. <c>SCHEMA_SEED</c> selects other cases.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class GeneratedSchemaTests
 {
@@ -15,7 +17,8 @@ public sealed class GeneratedSchemaTests
         using var folder = new TempDirectory();
         var file = Path.Combine(folder.Path, "cases.json");
         await EncodedRecords.RunAsync("generate", Seed, file);
-        var cases = JsonSerializer.Deserialize<List<Case>>(await File.ReadAllTextAsync(file), JsonSerializerOptions.Web)!;
+        var cases = JsonSerializer.Deserialize<List<Case>>(
+            await File.ReadAllTextAsync(file), JsonSerializerOptions.Web)!;
 
         var produced = Path.Combine(folder.Path, "produced.json");
         await File.WriteAllTextAsync(produced, JsonSerializer.Serialize(cases.Select(Produce)));
@@ -27,7 +30,8 @@ public sealed class GeneratedSchemaTests
     private static List<byte[]> Produce(Case given)
     {
         List<SchemaSource> sources = [new("", given.Schema)];
-        IRecordSchema schema = given.Type == SchemaTypes.Avro ? new AvroSchema(sources, new()) : new ProtoSchema(sources, new());
+        IRecordSchema schema = given.Type == SchemaTypes.Avro ? new AvroSchema(sources, new()) : new ProtoSchema(
+            sources, new());
         var (framing, written) = Encode(given.Json);
         Assert.Equal(given.Index switch { null => [], 0 => [0], _ => [2, (byte)(2 * given.Index)] }, framing);
         var write = schema.Select(new(framing)).Write;

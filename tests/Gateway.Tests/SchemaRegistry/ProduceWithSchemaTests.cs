@@ -87,7 +87,8 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
     [InlineData("""{"value":"AA==","encoding":"base64","schema":{}}""", "records[1].encoding")]
     [InlineData("""{"value":null,"schema":{"id":7}}""", "records[1].value")]
     [InlineData("""{"value":{"id":1},"schema":{},"headers":{"__value_schema_id":"other"}}""", "records[1].schema")]
-    public Task InvalidRecord_NamesItsField_AndNothingIsSent(string record, string field) => WithRegistryAsync(async registry =>
+    public Task InvalidRecord_NamesItsField_AndNothingIsSent(string record, string field) =>
+        WithRegistryAsync(async registry =>
     {
         registry.Register($"{Topic}-value", 1, 5, Order);
         registry.Add(7, """["null","int"]""");
@@ -105,8 +106,10 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         const string Body = """{"records":[{"value":1,"partition":0,"schema":{}}]}""";
         registry.IsDown = true;
 
-        (await Api.PostAsync(Routes.OfSystem(Name, "records", Topic), Body)).Problem(HttpStatusCode.FailedDependency, ErrorCodes.SystemUnavailable);
-        (await Api.PostAsync(Route, Body)).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "records[0].schema");
+        (await Api.PostAsync(Routes.OfSystem(Name, "records", Topic), Body)).Problem(
+            HttpStatusCode.FailedDependency, ErrorCodes.SystemUnavailable);
+        (await Api.PostAsync(Route, Body)).Problem(
+            HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "records[0].schema");
 
         Assert.Equal(0, End(0));
         Assert.False((await First.ListTopicSubjectsAsync(Events, Topic)).HasRegistry);
@@ -129,13 +132,15 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         Assert.Equal((3, 6, Order, """{"id":0}"""), (latest.Version, latest.Id, latest.Schema, latest.Example));
         Assert.Equal(["A", "B"], paid.Messages);
         Assert.Equal("""{"n":0}""", paid.Example);
-        var other = await Assert.ThrowsAsync<QuorateException>(() => First.GetTopicSubjectAsync(Name, Topic, $"{Topic}-secret-value"));
+        var other = await Assert.ThrowsAsync<QuorateException>(
+            () => First.GetTopicSubjectAsync(Name, Topic, $"{Topic}-secret-value"));
         Assert.Equal(ErrorCodes.NotFound, other.Code);
     });
 
     private static JsonElement Json(string text) => JsonElement.Parse(text);
 
-    private static string? Hex(JsonElement? bytes) => bytes is { } given ? Convert.ToHexString(given.GetBytesFromBase64()) : null;
+    private static string? Hex(JsonElement? bytes) =>
+        bytes is { } given ? Convert.ToHexString(given.GetBytesFromBase64()) : null;
 
     private static NewRecord AsBytes(EncodedRecords.Sample sample) => new(
         JsonSerializer.SerializeToElement(sample.Value),
@@ -146,7 +151,8 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
     private static NewRecord AsJson(SystemRecord record)
     {
         var decoded = record.DecodedValue!;
-        var schema = int.TryParse(decoded.SchemaId, out var id) ? new SchemaChoice(Id: id) : new(SchemaGuid: decoded.SchemaId);
+        var schema = int.TryParse(decoded.SchemaId, out var id) ? new SchemaChoice(Id: id) : new(
+            SchemaGuid: decoded.SchemaId);
         return new(decoded.ExactJson ?? decoded.Json!.Value, RawHeaders: record.RawHeaders, Partition: 0)
         {
             Schema = schema with { Message = decoded.SchemaType == SchemaTypes.Protobuf ? decoded.MessageName : null },
@@ -155,13 +161,15 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
 
     private async Task<List<SystemRecord>> ReadAsync(int offset, int count)
     {
-        var options = new TailOptions($"0:{offset}", Partition: 0, Until: TailOptions.End, Encoding: RecordEncodings.Base64);
+        var options = new TailOptions(
+            $"0:{offset}", Partition: 0, Until: TailOptions.End, Encoding: RecordEncodings.Base64);
         List<SystemRecord> records = [];
 
         // On a loaded machine, a read can end before the schemas arrive.
         await Eventually.HoldsAsync(async () =>
         {
-            records = await First.TailRecordsAsync(Name, Topic, options, Deadline).SelectMany(message => message.Records).ToListAsync();
+            records = await First.TailRecordsAsync(Name, Topic, options, Deadline).SelectMany(
+                message => message.Records).ToListAsync();
             return records.Count == count && records.TrueForAll(record => record.DecodedValue?.Error is null);
         });
         return records;

@@ -122,6 +122,24 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
 
     [Fact]
     [Trait("Category", "Slow")]
+    public async Task Team_ActsOnItsGroup_BeforeAPollHasSeenIt()
+    {
+        foreach (var (group, topic) in new[] { ("new", Own), ("mixed", Own), ("mixed", Other), ("foreign", Other) })
+        {
+            _kafka.Groups[group] = new(0);
+            _kafka.Commits[(group, topic, 0)] = 0;
+        }
+
+        await ActAsync(SystemActions.ResetOffsets, "new", new(Own, "latest"));
+        await RefusedAsync(ErrorCodes.Forbidden, ActAsync(SystemActions.DeleteGroup, "mixed", new()));
+        await RefusedAsync(ErrorCodes.Forbidden, ActAsync(SystemActions.DeleteGroup, "foreign", new()));
+        await RefusedAsync(ErrorCodes.Forbidden, _team.GetSystemGroupAsync(Name, "foreign"));
+
+        Assert.Equal(2, _kafka.Commits[("new", Own, 0)]);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
     public async Task ApprovalOfActions_IsGivenWithinTheTeam_AndAlsoGuardsAttaching()
     {
         await using var strict = await ClusterFixture.JoinAsync(

@@ -69,6 +69,8 @@ public sealed class TopicActionTests(GuardedFixture gateways) : IAsyncLifetime
         var epochMs = $"{DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}";
         Assert.Contains(
             "beyond the end", await FailsAsync(ErrorCodes.InvalidArgument, DeleteRecords, new(To: epochMs)));
+        Assert.Contains(
+            "zone", await FailsAsync(ErrorCodes.InvalidArgument, DeleteRecords, new(To: "2026-05-01T08:00:00")));
         Says(await PreviewAsync(ResetOffsets, new(_topic, epochMs), _kafka.Group), "beyond the end of partition 0");
 
         var first = await ActAsync(DeleteRecords, new(To: "2"));

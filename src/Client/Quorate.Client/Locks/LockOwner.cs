@@ -52,5 +52,6 @@ internal sealed record LockOwner(string Name)
         return options with { Owner = Name };
     }
 
-    private static bool IsExclusive(LockRequestPart part) => part is { Permits: null, Mode: null or LockModes.Exclusive };
+    private static bool IsExclusive(LockRequestPart part) =>
+        part is { Permits: null, Mode: null or LockModes.Exclusive };
 }

@@ -40,7 +40,8 @@ public sealed class PartDraft
 
     internal string? Sent => Encoding == None ? null : Content ?? "";
 
-    internal string? SentAsBase64 => Encoding == RecordEncodings.Text ? Convert.ToBase64String(new RecordPart(Sent, false).Bytes()) : Sent;
+    internal string? SentAsBase64 =>
+        Encoding == RecordEncodings.Text ? Convert.ToBase64String(new RecordPart(Sent, false).Bytes()) : Sent;
 
     /// <param name="isOneLine">A one-line field would drop line breaks, so such a part is edited in base64.</param>
     internal static PartDraft Of(RecordPart part, bool isOneLine, string name = "") => part switch
@@ -49,10 +50,13 @@ public sealed class PartDraft
         { Decoded: { Error: null, SchemaId: not null } decoded } => OfDecoded(part, decoded),
         { IsBinary: false } when isOneLine && part.Content.Any(char.IsControl) =>
             new() { Name = name, Encoding = RecordEncodings.Base64, Content = Convert.ToBase64String(part.Bytes()) },
-        _ => new() { Name = name, Encoding = !isOneLine && part.Kind == "json" ? RecordEncodings.Json : part.Encoding, Content = part.Content },
+        _ => new() { Name = name, Encoding = !isOneLine
+            && part.Kind == "json" ? RecordEncodings.Json : part.Encoding, Content = part.Content },
     };
 
-    /// <summary>Switches between JSON with a schema and plain content. An unedited copy switches to its bytes and back.</summary>
+    /// <summary>
+    /// Switches between JSON with a schema and plain content. An unedited copy switches to its bytes and back.
+    /// </summary>
     internal void Use(SchemaChoice? schema)
     {
         Schema = schema;
@@ -73,7 +77,8 @@ public sealed class PartDraft
     {
         if (Schema is null)
         {
-            return (JsonSerializer.SerializeToElement(Sent), Encoding == RecordEncodings.Base64 ? Encoding : null, null);
+            return (
+                JsonSerializer.SerializeToElement(Sent), Encoding == RecordEncodings.Base64 ? Encoding : null, null);
         }
 
         if (Schema == Original?.Schema && Content == Original.Json)

@@ -1,7 +1,9 @@
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>The capabilities of one system. Each throws <see cref="SystemFailure"/> if the system does not respond or denies a request.</summary>
-/// <param name="parts">The capabilities and the connections that they share. They are disposed in this order. Null is skipped.</param>
+/// <param name="parts">
+/// The capabilities and the connections that they share. They are disposed in this order. Null is skipped.
+/// </param>
 internal sealed class AttachedSystem(params object?[] parts) : IDisposable
 {
     /// <returns>Null if this kind of system lacks the capability.</returns>

@@ -29,7 +29,8 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         {
             // The cache's clock also limits its requests to the registry.
             var registry = new RegistryClient(address);
-            var schemas = new SchemaCache(registry.LoadAsync, RealTime.Clock, budget.Stopping) { Deadlines = budget.Deadlines };
+            var schemas = new SchemaCache(
+                registry.LoadAsync, RealTime.Clock, budget.Stopping) { Deadlines = budget.Deadlines };
             decoder = new RegistryDecoder(schemas);
             subjects = new RegistrySubjects(registry, schemas, budget.Stopping);
         }

@@ -48,6 +48,17 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
         return new(sorted?.Take(MaxAcls).ToList(), [.. reading.Gaps]);
     }
 
+    public async Task<List<string>> ListCommittedTopicsAsync(string group)
+    {
+        if (kafka.IsOld || group.Contains('\0'))
+        {
+            return [];
+        }
+
+        var commits = await new Reading(default).OrGapAsync(groups.CommitsAsync(group, null));
+        return commits?.Keys.Select(partition => partition.Topic).Distinct().ToList() ?? [];
+    }
+
     public async Task<SystemGroup?> DescribeGroupAsync(string group, IReadOnlyList<SystemLag> polled)
     {
         if (await DescribeMembersAsync(group, polled.Count > 0) is not { } described)

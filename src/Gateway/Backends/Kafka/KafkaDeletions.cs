@@ -109,6 +109,9 @@ internal sealed class KafkaDeletions(
     {
         if (OffsetRequests.TimeOf(to) is { } time)
         {
+            // A wrong guess of the zone would delete hours of records.
+            var hasZone = DateTime.Parse(to, CultureInfo.InvariantCulture).Kind != DateTimeKind.Unspecified;
+            ActionRequests.Require(hasZone, "to", $"must end with Z or a zone such as +01:00, but is '{to}'");
             return await topics.OffsetsAtAsync(source, time, "to");
         }
 
@@ -139,6 +142,11 @@ internal sealed class KafkaDeletions(
         var recent = await topics.OffsetsAtAsync(source, since, "target");
         var hasGrown = monitor.HasGrown(topic, source.Ranges.Values.Sum(range => range.High), since);
         var last = newest is { } at ? $" Its newest record has the timestamp {OffsetRequests.TextOf(at)}." : "";
+        if (source.OpenTransactions.Any())
+        {
+            last = " A transaction is open, so its newest records cannot be read.";
+        }
+
         if (recent.Any(each => each.Value < source.Ranges[each.Key].High) || hasGrown)
         {
             return $"The topic was written within the last hour.{last} "

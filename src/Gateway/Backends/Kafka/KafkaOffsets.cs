@@ -260,8 +260,9 @@ internal sealed class KafkaOffsets(
         {
             return
             [
-                $"The group has committed recently without members, last seen at {OffsetRequests.TextOf(at)}. "
-                + "If that consumer is still running, its next commit overwrites this change. Stop it first.",
+                $"The group has committed recently while no poll saw a member, last at {OffsetRequests.TextOf(at)}. "
+                + "The consumer either left between two polls, or assigns its partitions. "
+                + "If it is still running, its next commit overwrites this change. Stop it first.",
             ];
         }
 

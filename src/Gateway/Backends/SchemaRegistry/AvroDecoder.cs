@@ -70,7 +70,8 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
         return $"P{months}M{days}DT{seconds}{BoundedJson.FractionOf(millis * 1_000_000)}S";
     }
 
-    private void Write(AvroType type)
+    /// <param name="union">The union of which the type is a branch.</param>
+    private void Write(AvroType type, AvroType? union = null)
     {
         json.Step();
         type = type.Target ?? type;
@@ -96,7 +97,7 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
                 break;
             case "map":
                 json.Writer.WriteStartObject();
-                WriteBlocks(type.Parts[0], hasKeys: true);
+                WriteBlocks(type.Parts[0], hasKeys: true, union);
                 json.Writer.WriteEndObject();
                 break;
             default:
@@ -112,9 +113,11 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
         var isTopNull = branch.Kind == "null" && json.Writer.CurrentDepth == 0;
         var needsName = isTopNull || AvroUnions.NeedsName(union, branch, json);
         json.NeedsExact |= needsName;
-        if (!needsName || !json.IsExact)
+
+        // Whether a map's key looks like the name of a branch is not known yet.
+        if (!json.IsExact || !(needsName || branch.Kind == "map"))
         {
-            Write(branch);
+            Write(branch, union);
             return;
         }
 
@@ -124,7 +127,7 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
         json.Writer.WriteEndObject();
     }
 
-    private void WriteBlocks(AvroType item, bool hasKeys)
+    private void WriteBlocks(AvroType item, bool hasKeys, AvroType? union = null)
     {
         while (data.Zigzag() is not 0 and var count)
         {
@@ -134,7 +137,12 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
             {
                 if (hasKeys)
                 {
-                    json.Writer.WritePropertyName(WireReader.TextOf(data.Take(data.Zigzag())));
+                    var key = WireReader.TextOf(data.Take(data.Zigzag()));
+                    json.Writer.WritePropertyName(key);
+
+                    // Only the first key can be the only one.
+                    json.NeedsExact |= union is not null && AvroUnions.NamesBranch(union, key);
+                    union = null;
                 }
 
                 Write(item);

@@ -66,10 +66,12 @@ internal sealed class AvroEncoder(ValueWalk walk, bool isDefault = false)
                 data.Zigzag(AvroLogicalTypes.IntegerOf(type, value));
                 break;
             case "float":
-                data.Fixed(BitConverter.SingleToUInt32Bits(JsonScalars.Floating<float>(value, isDefault)), sizeof(float));
+                data.Fixed(
+                    BitConverter.SingleToUInt32Bits(JsonScalars.Floating<float>(value, isDefault)), sizeof(float));
                 break;
             case "double":
-                data.Fixed(BitConverter.DoubleToUInt64Bits(JsonScalars.Floating<double>(value, isDefault)), sizeof(double));
+                data.Fixed(
+                    BitConverter.DoubleToUInt64Bits(JsonScalars.Floating<double>(value, isDefault)), sizeof(double));
                 break;
             case "string":
                 WriteSized(isDefault ? JsonScalars.Utf8(value) : AvroLogicalTypes.StringOf(type, value), data);
@@ -113,7 +115,8 @@ internal sealed class AvroEncoder(ValueWalk walk, bool isDefault = false)
             }
             else
             {
-                var fallback = type.Defaults[position] ?? throw new InvalidDataException("is required, because it has no default");
+                var fallback = type.Defaults[position]
+                    ?? throw new InvalidDataException("is required, because it has no default");
                 new AvroEncoder(walk, isDefault: true).Write(type.Parts[position], fallback, data);
             }
 
@@ -180,7 +183,8 @@ internal sealed class AvroEncoder(ValueWalk walk, bool isDefault = false)
         if (fitting.Count == 0)
         {
             var names = Listed(union.Parts.Select(AvroUnions.NameOf));
-            throw new InvalidDataException($"fits no branch of its union: {names}. Name one to see why, as in {{\"@name\": …}}");
+            throw new InvalidDataException(
+                $"fits no branch of its union: {names}. Name one to see why, as in {{\"@name\": …}}");
         }
 
         data.Raw(fitting[0].Bytes);

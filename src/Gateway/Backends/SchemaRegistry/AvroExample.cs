@@ -2,10 +2,14 @@ using System.Text;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>Builds the bytes of a valid Avro value, with zeros and empty strings. The decoder turns them into an example.</summary>
+/// <summary>
+/// Builds the bytes of a valid Avro value, with zeros and empty strings. The decoder turns them into an example.
+/// </summary>
 internal sealed class AvroExample(BoundedJson budget)
 {
-    /// <summary>Below this depth, a union is null if it can be, and a collection is empty. That ends a recursive type.</summary>
+    /// <summary>
+    /// Below this depth, a union is null if it can be, and a collection is empty. That ends a recursive type.
+    /// </summary>
     private const int DetailedDepth = 4;
 
     private readonly WireWriter _data = new();

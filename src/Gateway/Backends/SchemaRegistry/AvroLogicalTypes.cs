@@ -62,8 +62,10 @@ internal static partial class AvroLogicalTypes
         {
             "date" => JsonScalars.Instant($"{text}T00:00:00", hasZone: false) ?? throw Expected("a date", "2026-05-01"),
             "time" => JsonScalars.Instant($"1970-01-01T{text}", hasZone: false) ?? throw Expected("a time", "12:30:00"),
-            "local" => JsonScalars.Instant(text, hasZone: false) ?? throw Expected("a time without a zone", "2026-05-01T12:30:00"),
-            _ => JsonScalars.Instant(text, hasZone: true) ?? throw Expected("a time with a zone", "2026-05-01T12:30:00Z"),
+            "local" => JsonScalars.Instant(text, hasZone: false)
+                ?? throw Expected("a time without a zone", "2026-05-01T12:30:00"),
+            _ => JsonScalars.Instant(text, hasZone: true)
+                ?? throw Expected("a time with a zone", "2026-05-01T12:30:00Z"),
         };
     }
 

@@ -78,7 +78,8 @@ internal sealed class AvroSchema : IRecordSchema
     public void WriteExample(string? message, BoundedJson json) =>
         new AvroDecoder(new(AvroExample.Of(_root, json)), json).Run(_root);
 
-    private static JsonElement? DefaultOf(JsonElement field) => field.TryGetProperty("default", out var value) ? value : null;
+    private static JsonElement? DefaultOf(JsonElement field) =>
+        field.TryGetProperty("default", out var value) ? value : null;
 
     private static JsonElement Member(JsonElement owner, string name) =>
         owner.TryGetProperty(name, out var member) ? member : throw new InvalidDataException($"'{name}' is missing.");

@@ -25,10 +25,24 @@ internal static class AvroUnions
     public static bool NeedsName(AvroType union, AvroType branch, BoundedJson json)
     {
         json.Step(union.Parts.Length / 8);
+        if (IsRecord(branch.Resolved) && branch.Resolved.Names is [var field] && NamesBranch(union, field))
+        {
+            return true;
+        }
+
         return union.Parts.Any(other => other != branch && Overlap(branch.Resolved, other.Resolved));
     }
 
-    /// <summary>Whether the decoder could have written a value of this form for the branch. The content is not checked.</summary>
+    /// <summary>Whether the encoder would read an object with only this member as the name of a branch.</summary>
+    public static bool NamesBranch(AvroType union, string member)
+    {
+        var name = member.StartsWith(Mark, StringComparison.Ordinal) ? member[Mark.Length..] : member;
+        return union.Parts.Any(branch => NameOf(branch) == name);
+    }
+
+    /// <summary>
+    /// Whether the decoder could have written a value of this form for the branch. The content is not checked.
+    /// </summary>
     public static bool MayHold(AvroType branch, JsonElement value)
     {
         if (!FormsOf(branch).HasFlag(FormOf(value)))
@@ -47,7 +61,8 @@ internal static class AvroUnions
         }
 
         // Only a number that JavaScript would round is written as a string.
-        return value.ValueKind == JsonValueKind.Number || System.Numerics.BigInteger.Abs(number) > BoundedJson.MaxSafeInteger;
+        return value.ValueKind == JsonValueKind.Number
+            || System.Numerics.BigInteger.Abs(number) > BoundedJson.MaxSafeInteger;
     }
 
     public static bool IsRecord(AvroType type) => type.Kind is "record" or "error";

@@ -4,10 +4,14 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>A decimal number without rounding: <c>Digits × 10^Exponent</c>, with no trailing zero in the digits.</summary>
+/// <summary>
+/// A decimal number without rounding: <c>Digits × 10^Exponent</c>, with no trailing zero in the digits.
+/// </summary>
 internal readonly partial record struct ExactNumber(BigInteger Digits, int Exponent)
 {
-    /// <summary>Parsing takes quadratic time. The longest decimal that a decoder shows has about 620 characters.</summary>
+    /// <summary>
+    /// Parsing takes quadratic time. The longest decimal that a decoder shows has about 620 characters.
+    /// </summary>
     private const int MaxLength = 800;
 
     public int Precision => BigInteger.Abs(Digits).ToString(CultureInfo.InvariantCulture).Length;
@@ -30,7 +34,8 @@ internal readonly partial record struct ExactNumber(BigInteger Digits, int Expon
 
         var power = match.Groups["power"];
         var exponent = power.Success ? int.Parse(power.Value, CultureInfo.InvariantCulture) : 0;
-        return new(BigInteger.Parse(digits, CultureInfo.InvariantCulture), exponent - fraction.Length + all.Length - digits.Length);
+        return new(BigInteger.Parse(digits, CultureInfo.InvariantCulture),
+            exponent - fraction.Length + all.Length - digits.Length);
     }
 
     /// <returns>The number times 10 to the power of the scale; null if that is not an integer.</returns>
@@ -45,7 +50,9 @@ internal readonly partial record struct ExactNumber(BigInteger Digits, int Expon
         return shift is >= 0 and <= 2 * MaxLength ? Digits * BigInteger.Pow(10, (int)shift) : null;
     }
 
-    /// <summary>Whether a binary number prints as this one, with as many digits. 0.1 does, and 16777217 as a float does not.</summary>
+    /// <summary>
+    /// Whether a binary number prints as this one, with as many digits. 0.1 does, and 16777217 as a float does not.
+    /// </summary>
     public bool IsHeldBy<T>(T binary)
         where T : IBinaryFloatingPointIeee754<T>
     {

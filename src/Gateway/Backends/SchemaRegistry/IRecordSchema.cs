@@ -10,7 +10,9 @@ internal interface IRecordSchema
     /// <returns>The name of the type, and a function that converts the data.</returns>
     (string? Name, Action<ReadOnlyMemory<byte>, BoundedJson> Write) Select(WireReader framing);
 
-    /// <summary>The full names of the Protobuf messages that a record can have, beginning with the default one.</summary>
+    /// <summary>
+    /// The full names of the Protobuf messages that a record can have, beginning with the default one.
+    /// </summary>
     IReadOnlyList<string> Messages => [];
 
     /// <summary>Whether JSON's null is a value of the schema. It is otherwise a tombstone.</summary>

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>A JSON Schema. Its records are JSON text, which is shown and produced as written, and is not validated.</summary>
+/// <summary>
+/// A JSON Schema. Its records are JSON text, which is shown and produced as written, and is not validated.
+/// </summary>
 internal sealed class JsonRecordSchema(string text) : IRecordSchema
 {
     private const int MaxSchemaDepth = 256;

@@ -90,7 +90,8 @@ internal static partial class JsonScalars
         }
 
         var type = typeof(T) == typeof(float) ? "float" : "double";
-        throw new InvalidDataException(string.Create(CultureInfo.InvariantCulture, $"would be rounded to {nearest} as a {type}"));
+        throw new InvalidDataException(
+            string.Create(CultureInfo.InvariantCulture, $"would be rounded to {nearest} as a {type}"));
     }
 
     /// <summary>Reads an RFC 3339 time, as nanoseconds since 1970.</summary>
@@ -106,7 +107,8 @@ internal static partial class JsonScalars
         }
 
         var whole = match.Groups["time"].Value + (hasZone ? zone.Value : "Z");
-        if (!DateTimeOffset.TryParseExact(whole, "yyyy-MM-ddTHH:mm:ssK", CultureInfo.InvariantCulture, default, out var time))
+        if (!DateTimeOffset.TryParseExact(
+            whole, "yyyy-MM-ddTHH:mm:ssK", CultureInfo.InvariantCulture, default, out var time))
         {
             return null;
         }

@@ -2,7 +2,9 @@ using System.Text.Json;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>Derives an example from the common keywords of a JSON Schema. It does not follow a pattern or another schema.</summary>
+/// <summary>
+/// Derives an example from the common keywords of a JSON Schema. It does not follow a pattern or another schema.
+/// </summary>
 internal sealed class JsonSchemaExample(JsonElement root, BoundedJson json)
 {
     /// <summary>Below this depth, an object has only its required properties. That ends a recursive schema.</summary>
@@ -17,12 +19,14 @@ internal sealed class JsonSchemaExample(JsonElement root, BoundedJson json)
             throw new InvalidDataException("The schema has no finite value.");
         }
 
-        var given = Member(schema, "const") ?? First(schema, "examples") ?? Member(schema, "default") ?? First(schema, "enum");
+        var given = Member(schema, "const") ?? First(schema, "examples") ?? Member(schema, "default")
+            ?? First(schema, "enum");
         if (given is { } value)
         {
             value.WriteTo(json.Writer);
         }
-        else if ((Referenced(schema) ?? First(schema, "oneOf") ?? First(schema, "anyOf")) is { } other && TypeOf(schema) is null)
+        else if ((Referenced(schema) ?? First(schema, "oneOf") ?? First(schema, "anyOf")) is { } other
+            && TypeOf(schema) is null)
         {
             Write(other, depth + 1);
         }
@@ -33,17 +37,20 @@ internal sealed class JsonSchemaExample(JsonElement root, BoundedJson json)
     }
 
     private static JsonElement? Member(JsonElement? owner, string name) =>
-        owner is { ValueKind: JsonValueKind.Object } found && found.TryGetProperty(name, out var member) ? member : null;
+        owner is { ValueKind: JsonValueKind.Object } found
+            && found.TryGetProperty(name, out var member) ? member : null;
 
     private static List<JsonElement> Items(JsonElement owner, string name) =>
         Member(owner, name) is { ValueKind: JsonValueKind.Array } list ? [.. list.EnumerateArray()] : [];
 
-    private static JsonElement? First(JsonElement owner, string name) => Items(owner, name) is [var first, ..] ? first : null;
+    private static JsonElement? First(JsonElement owner, string name) =>
+        Items(owner, name) is [var first, ..] ? first : null;
 
     private static double? Number(JsonElement schema, string name) =>
         Member(schema, name) is { ValueKind: JsonValueKind.Number } number ? number.GetDouble() : null;
 
-    private static int Count(JsonElement schema, string name) => (int)Math.Clamp(Number(schema, name) ?? 0, 0, MaxLength);
+    private static int Count(JsonElement schema, string name) =>
+        (int)Math.Clamp(Number(schema, name) ?? 0, 0, MaxLength);
 
     private static string? TypeOf(JsonElement schema) => (First(schema, "type") ?? Member(schema, "type"))?.ToString();
 

@@ -51,10 +51,12 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
         _ => null,
     };
 
-    public static WireType WireTypeOf(ProtoField field) => field.Type is { } type ? type.Symbols is null ? WireType.Delimited : WireType.Varint
+    public static WireType WireTypeOf(ProtoField field) =>
+        field.Type is { } type ? type.Symbols is null ? WireType.Delimited : WireType.Varint
         : ProtoValue.WireTypeOf(field.TypeName) ?? WireType.Delimited;
 
-    public static bool IsUndefined(ProtoField field) => field.Type is null && ProtoValue.WireTypeOf(field.TypeName) is null;
+    public static bool IsUndefined(ProtoField field) =>
+        field.Type is null && ProtoValue.WireTypeOf(field.TypeName) is null;
 
     /// <summary>Without a type, a value is either bytes or a number.</summary>
     private static object Untyped(ProtoValue value) => value.As(value.Wire is WireType.Delimited or WireType.Absent ? "bytes" : "uint64");

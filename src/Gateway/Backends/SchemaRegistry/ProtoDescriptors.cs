@@ -63,7 +63,8 @@ internal sealed class ProtoDescriptors(FileDescriptorProto descriptor, ProtoType
         {
             IsRepeated = field.Label == Label.Repeated,
             IsRequired = field.Label == Label.Required || features?.FieldPresence == FieldPresence.LegacyRequired,
-            IsGroup = field.Type == FieldDescriptorProto.Types.Type.Group || (IsDelimited(field) && message.Options?.MapEntry != true),
+            IsGroup = field.Type == FieldDescriptorProto.Types.Type.Group
+                || (IsDelimited(field) && message.Options?.MapEntry != true),
             IsPacked = field.Options?.HasPacked == true ? field.Options.Packed : descriptor.Syntax is "proto3" or "editions",
             HasDefault = isImplicit && !field.HasOneofIndex && !field.Proto3Optional,
             Oneof = field.HasOneofIndex ? message.OneofDecl[field.OneofIndex].Name : null,

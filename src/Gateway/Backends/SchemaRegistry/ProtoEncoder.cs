@@ -58,7 +58,8 @@ internal sealed class ProtoEncoder(ProtoTypes types, ValueWalk walk)
 
     /// <summary>In Protobuf's JSON, null leaves a field unset, unless null is a value of its type.</summary>
     private static bool IsUnset(ProtoField field, JsonElement value) => value.ValueKind == JsonValueKind.Null
-        && (field.IsRepeated || field.Type?.Name is not (ProtoTypes.Google + "Value" or ProtoTypes.Google + "NullValue"));
+        && (field.IsRepeated
+            || field.Type?.Name is not (ProtoTypes.Google + "Value" or ProtoTypes.Google + "NullValue"));
 
     private static byte[] UnknownOf(ProtoType type, JsonElement value)
     {
@@ -120,7 +121,8 @@ internal sealed class ProtoEncoder(ProtoTypes types, ValueWalk walk)
         }
 
         walk.Step(type.Fields.Count);
-        if (type.Fields.FirstOrDefault(each => each.Value.IsRequired && !fields.ContainsKey(each.Key)).Value is { } missing)
+        if (type.Fields.FirstOrDefault(
+            each => each.Value.IsRequired && !fields.ContainsKey(each.Key)).Value is { } missing)
         {
             walk.Enter($".{missing.Name}");
             throw new InvalidDataException("is required");
@@ -210,7 +212,8 @@ internal sealed class ProtoEncoder(ProtoTypes types, ValueWalk walk)
     {
         if (ProtoDecoder.IsUndefined(field))
         {
-            throw new InvalidDataException($"has the type {field.TypeName}, which the schema and its references do not define");
+            throw new InvalidDataException(
+                $"has the type {field.TypeName}, which the schema and its references do not define");
         }
 
         return field.Type switch

@@ -1,6 +1,8 @@
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>Builds the bytes of a valid message in which each field has its zero. The decoder turns them into an example.</summary>
+/// <summary>
+/// Builds the bytes of a valid message in which each field has its zero. The decoder turns them into an example.
+/// </summary>
 internal static class ProtoExample
 {
     /// <summary>Below this depth, a message has only its required fields. That ends a recursive type.</summary>

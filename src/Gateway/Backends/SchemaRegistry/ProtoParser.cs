@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>Reads the messages and enums of one .proto file: proto2, proto3 or an edition. It skips what the wire format does not need.</summary>
+/// <summary>
+/// Reads the messages and enums of one .proto file: proto2, proto3 or an edition. It skips what the wire format does
+/// not need.
+/// </summary>
 internal sealed partial class ProtoParser(string source, ProtoTypes types)
 {
     private const int MaxNesting = 32;

@@ -4,7 +4,9 @@ using System.Text.Json;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>Converts JSON scalars to Protobuf's scalars and enums, and to the messages that JSON writes as strings.</summary>
+/// <summary>
+/// Converts JSON scalars to Protobuf's scalars and enums, and to the messages that JSON writes as strings.
+/// </summary>
 internal static class ProtoScalars
 {
     /// <summary>The range of a duration, in seconds: about 10,000 years.</summary>
@@ -75,7 +77,8 @@ internal static class ProtoScalars
     private static byte[] TimestampOf(JsonElement value)
     {
         const string What = "a time with a zone, such as \"2026-05-01T12:30:00Z\"";
-        var instant = JsonScalars.Instant(JsonScalars.Text(value, What), hasZone: true) ?? throw JsonScalars.Expected(What);
+        var instant = JsonScalars.Instant(JsonScalars.Text(value, What), hasZone: true)
+            ?? throw JsonScalars.Expected(What);
 
         // Nanoseconds count forward, also before 1970.
         var nanos = ((instant % JsonScalars.NanosPerSecond) + JsonScalars.NanosPerSecond) % JsonScalars.NanosPerSecond;
@@ -115,7 +118,9 @@ internal static class ProtoScalars
         return data.ToArray();
     }
 
-    /// <summary>The scale is the number of digits that were written after the point, as for Java's <c>BigDecimal</c>.</summary>
+    /// <summary>
+    /// The scale is the number of digits that were written after the point, as for Java's <c>BigDecimal</c>.
+    /// </summary>
     private static byte[] DecimalOf(JsonElement value)
     {
         var number = JsonScalars.Number(value) ?? throw JsonScalars.Expected("a decimal, such as \"12.50\"");

@@ -20,11 +20,14 @@ internal class ProtoType(string name)
 
     public bool IsMapEntry { get; set; }
 
-    /// <summary>The numbers of the fields by their names, and by their names in lower camel case, as in Protobuf's JSON.</summary>
+    /// <summary>
+    /// The numbers of the fields by their names, and by their names in lower camel case, as in Protobuf's JSON.
+    /// </summary>
     public Dictionary<string, int> FieldNumbers => field ??= IndexFields();
 
     private static string CamelCaseOf(string name) => string.Concat(
-        name.Split('_').Select((word, place) => place == 0 || word == "" ? word : char.ToUpperInvariant(word[0]) + word[1..]));
+        name.Split('_').Select(
+            (word, place) => place == 0 || word == "" ? word : char.ToUpperInvariant(word[0]) + word[1..]));
 
     private Dictionary<string, int> IndexFields()
     {

@@ -21,7 +21,9 @@ internal sealed class ProtoTypes(SchemaSize size, ProtoTypes? inherited)
     /// <summary>A registry lists no reference for the files that it has built in.</summary>
     public static ProtoTypes BuiltIn { get; } = ReadBuiltIn();
 
-    /// <summary>Whether a file's text sets the feature <c>message_encoding</c>, which the text parser does not follow.</summary>
+    /// <summary>
+    /// Whether a file's text sets the feature <c>message_encoding</c>, which the text parser does not follow.
+    /// </summary>
     public bool HasUnreadEncoding { get; set; }
 
     public ProtoType? Find(string name) => inherited?.Find(name) ?? _named.GetValueOrDefault(name);
@@ -32,7 +34,8 @@ internal sealed class ProtoTypes(SchemaSize size, ProtoTypes? inherited)
 
     /// <returns>A name such as <c>Timestamp</c>; null if the type is not one of Google's.</returns>
     public string? WellKnownNameOf(ProtoType type) =>
-        type.Name.StartsWith(Google, StringComparison.Ordinal) && Find(type.Name) == type ? type.Name[Google.Length..] : null;
+        type.Name.StartsWith(Google, StringComparison.Ordinal)
+            && Find(type.Name) == type ? type.Name[Google.Length..] : null;
 
     public ProtoType Define(ProtoType owner, string name)
     {

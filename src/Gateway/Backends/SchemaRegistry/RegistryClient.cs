@@ -16,7 +16,9 @@ internal sealed record SchemaLookup(string? Type, IRecordSchema? Schema, string?
     /// <summary>How long the registry asked not to be called.</summary>
     public TimeSpan Pause { get; init; }
 
-    /// <summary>Whether the registry responded, and the schema is missing or not usable. A retry would not help.</summary>
+    /// <summary>
+    /// Whether the registry responded, and the schema is missing or not usable. A retry would not help.
+    /// </summary>
     public bool IsRejected { get; init; }
 }
 
@@ -119,7 +121,9 @@ internal sealed class RegistryClient(ConnectionString address)
         return new(HasRegistry: true, subjects, Math.Max(0, names.Count - MaxSubjects));
     }
 
-    /// <summary>A record's name has no hyphen, so a subject with a further one belongs to a topic with a longer name.</summary>
+    /// <summary>
+    /// A record's name has no hyphen, so a subject with a further one belongs to a topic with a longer name.
+    /// </summary>
     public static bool IsOfTopic(string? subject, string topic) =>
         subject?.StartsWith($"{topic}-", StringComparison.Ordinal) == true && subject.LastIndexOf('-') == topic.Length;
 

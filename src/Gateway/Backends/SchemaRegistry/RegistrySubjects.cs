@@ -8,7 +8,8 @@ namespace Quorate.Gateway.SchemaRegistry;
 
 /// <summary>Finds the subjects and schemas that a request names. It only reads from the registry.</summary>
 /// <remarks>Subjects are not cached, because a producer expects the version that it has just registered.</remarks>
-internal sealed class RegistrySubjects(RegistryClient registry, SchemaCache schemas, CancellationToken stopping) : IDisposable
+internal sealed class RegistrySubjects(
+    RegistryClient registry, SchemaCache schemas, CancellationToken stopping) : IDisposable
 {
     private const int ExampleBudget = 256 << 10;
 
@@ -73,13 +74,15 @@ internal sealed class RegistrySubjects(RegistryClient registry, SchemaCache sche
             schema.WriteExample(message, json);
             return json.ToElement().GetRawText();
         }
-        catch (Exception error) when (error is InvalidDataException or JsonException or InvalidOperationException or OverflowException)
+        catch (Exception error) when (
+            error is InvalidDataException or JsonException or InvalidOperationException or OverflowException)
         {
             return null;
         }
     }
 
-    private static RefusedRequestException Unavailable(string why) => new(new ProblemResult(SystemProblems.Unavailable, why));
+    private static RefusedRequestException Unavailable(string why) =>
+        new(new ProblemResult(SystemProblems.Unavailable, why));
 
     private async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> request)
     {
@@ -88,7 +91,8 @@ internal sealed class RegistrySubjects(RegistryClient registry, SchemaCache sche
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
-            using var admitted = await SystemTopics.AdmitAsync(_requests, "requests to the Schema Registry", deadline.Token);
+            using var admitted = await SystemTopics.AdmitAsync(
+                _requests, "requests to the Schema Registry", deadline.Token);
             return await request(deadline.Token);
         }
         catch (RegistryException error)

@@ -41,7 +41,8 @@ internal sealed class SchemaBatch(RegistrySubjects? registry, string topic)
         return plain with { Headers = [.. headers] };
     }
 
-    private static InvalidArgumentException Invalid(string field, string rule) => new(field, $"'{field}' {rule.TrimEnd('.')}.");
+    private static InvalidArgumentException Invalid(string field, string rule) =>
+        new(field, $"'{field}' {rule.TrimEnd('.')}.");
 
     private static void RequireJson(string? encoding, string field)
     {
@@ -53,7 +54,8 @@ internal sealed class SchemaBatch(RegistrySubjects? registry, string topic)
 
     private static void Validate(SchemaChoice choice, string field)
     {
-        bool[] ways = [choice.Subject is not null || choice.Version is not null, choice.Id is not null, choice.SchemaGuid is not null];
+        bool[] ways = [choice.Subject is not null
+            || choice.Version is not null, choice.Id is not null, choice.SchemaGuid is not null];
         if (ways.Count(isUsed => isUsed) > 1)
         {
             throw Invalid(field, "must name the schema in one way: by subject and version, by id, or by schemaGuid");
@@ -110,7 +112,8 @@ internal sealed class SchemaBatch(RegistrySubjects? registry, string topic)
     {
         Validate(choice, part.SchemaField);
         var subjects = registry
-            ?? throw Invalid(part.SchemaField, "needs a Schema Registry. Add the option 'registry' to a Kafka's connection string");
+            ?? throw Invalid(
+                part.SchemaField, "needs a Schema Registry. Add the option 'registry' to a Kafka's connection string");
         var source = choice with { Subject = choice.Subject ?? $"{topic}-{part.Suffix}", Message = null };
         if (!_chosen.ContainsKey(source))
         {
@@ -142,7 +145,8 @@ internal sealed class SchemaBatch(RegistrySubjects? registry, string topic)
             if (number is null)
             {
                 var version = source.Version is null ? "" : $"version {source.Version} of ";
-                throw Invalid(field, $"names {version}the subject '{source.Subject}', which the Schema Registry does not have");
+                throw Invalid(
+                    field, $"names {version}the subject '{source.Subject}', which the Schema Registry does not have");
             }
 
             id = new($"{number}", source.Subject);
@@ -170,7 +174,8 @@ internal sealed class SchemaBatch(RegistrySubjects? registry, string topic)
             _spent += walk.Cost;
             if (_spent > RegistryDecoder.MaxBatchCost)
             {
-                throw new InvalidDataException($"takes the request beyond {RegistryDecoder.MaxBatchCost >> 20} MiB of encoding");
+                throw new InvalidDataException(
+                    $"takes the request beyond {RegistryDecoder.MaxBatchCost >> 20} MiB of encoding");
             }
 
             return Frame([.. chosen.Prefix, .. framing], data, part, headers);

@@ -28,7 +28,8 @@ internal static class SubjectEndpoints
     }
 
     /// <summary>Lists the subjects that are named after a topic, with their versions.</summary>
-    private static async Task<Ok<TopicSubjects>> ListTopicSubjects(SegmentName name, SegmentName topic, SystemSet systems)
+    private static async Task<Ok<TopicSubjects>> ListTopicSubjects(
+        SegmentName name, SegmentName topic, SystemSet systems)
     {
         if (systems.Require(name.Value).Attached.Find<RegistrySubjects>() is not { } registry)
         {

@@ -2,8 +2,12 @@ using System.Text.Json;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>An encoder's place in a JSON value. It names the field of an error, and limits the depth and the work.</summary>
-/// <param name="budget">The limit of <see cref="Cost"/>. Defaults and the branches of unions can multiply the work.</param>
+/// <summary>
+/// An encoder's place in a JSON value. It names the field of an error, and limits the depth and the work.
+/// </summary>
+/// <param name="budget">
+/// The limit of <see cref="Cost"/>. Defaults and the branches of unions can multiply the work.
+/// </param>
 internal sealed class ValueWalk(int budget)
 {
     /// <summary>As for decoding, plus the objects that name the branches of unions.</summary>
@@ -15,13 +19,17 @@ internal sealed class ValueWalk(int budget)
 
     public int Depth => _path.Count;
 
-    /// <summary>The current field, such as <c>.lines[2].sku</c>. After an exception, it is the field that caused it.</summary>
+    /// <summary>
+    /// The current field, such as <c>.lines[2].sku</c>. After an exception, it is the field that caused it.
+    /// </summary>
     public string Path => string.Concat(_path);
 
     /// <summary>Once a limit is reached, no other branch of a union may be tried.</summary>
     public bool IsExhausted { get; private set; }
 
-    /// <summary>Every loop and every recursion of an encoder must call this, directly or through <see cref="Enter"/>.</summary>
+    /// <summary>
+    /// Every loop and every recursion of an encoder must call this, directly or through <see cref="Enter"/>.
+    /// </summary>
     public void Step(int cost = 1)
     {
         Cost = (int)Math.Min((long)Cost + cost, int.MaxValue);

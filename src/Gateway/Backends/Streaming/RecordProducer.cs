@@ -45,7 +45,8 @@ internal static class RecordProducer
             records = await EncodeAsync(schemas, request.Records, records);
         }
 
-        var results = await IdempotentWrite.RunAsync<ProduceResult[]>(context, identity, SendAsync, all => !all.Any(IsUnwritten));
+        var results = await IdempotentWrite.RunAsync<ProduceResult[]>(
+            context, identity, SendAsync, all => !all.Any(IsUnwritten));
         return new(results, results.Count(result => result.Error is not null)) { Warning = schemas.Warning };
 
         async Task<ProduceResult[]> SendAsync(ProduceResult[]? earlier)
@@ -77,7 +78,8 @@ internal static class RecordProducer
         }
     }
 
-    private static async Task<RawRecord[]> EncodeAsync(SchemaBatch schemas, IReadOnlyList<NewRecord> given, RawRecord[] plain)
+    private static async Task<RawRecord[]> EncodeAsync(
+        SchemaBatch schemas, IReadOnlyList<NewRecord> given, RawRecord[] plain)
     {
         var encoded = new RawRecord[plain.Length];
         for (var i = 0; i < encoded.Length; i++)

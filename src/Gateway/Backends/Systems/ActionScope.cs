@@ -12,13 +12,16 @@ internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string t
     private const int MaxOperationsOfTeam = 2;
 
     private readonly ContentMove _move = new(action, target, request);
+    private List<string> _unpolledTopics = [];
 
     private string Level => request.Preview is null ? AccessLevels.Read : AccessLevels.Manage;
 
     /// <summary>An action on a consumer group without a topic changes the offsets in all topics that the group reads.</summary>
     private List<RelatedObject> Related => action.About == ActionObject.ConsumerGroup && Topic is null
-        ? watch.LagOf(target).ConvertAll(row => RelatedObject.TopicOf(target, row.Reads))
+        ? [.. GroupTopics.Select(topic => RelatedObject.TopicOf(target, topic))]
         : [];
+
+    private IEnumerable<string> GroupTopics => watch.LagOf(target).Select(row => row.Reads).Union(_unpolledTopics);
 
     private string? Topic => action.Reads("topic") ? request.Topic : null;
 
@@ -60,6 +63,11 @@ internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string t
             await HistoryOf(context).FindAsync(target, topic);
         }
 
+        if (action.About == ActionObject.ConsumerGroup && !BelongsToTopic(context))
+        {
+            _unpolledTopics = await watch.UnpolledTopicsAsync(target, context);
+        }
+
         Require(context);
     }
 
@@ -70,7 +78,7 @@ internal sealed class ActionScope(SystemWatch watch, ActionInfo action, string t
     public void Require(HttpContext context)
     {
         var rights = context.Rights();
-        if (action.About == ActionObject.ConsumerGroup && !BelongsToTopic(context))
+        if (action.About == ActionObject.ConsumerGroup && _unpolledTopics is [] && !BelongsToTopic(context))
         {
             watch.RequireGroup(target, rights);
         }

@@ -1,3 +1,5 @@
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Systems;
@@ -30,6 +32,32 @@ internal static class SystemAccess
     /// <summary>The lag rows of a consumer group, including those that the caller may not read.</summary>
     public static List<SystemLag> LagOf(this SystemWatch watch, string group) =>
         [.. watch.Picture.Rows[SystemFacets.Lag].OfType<SystemLag>().Where(row => row.Name == group)];
+
+    /// <summary>Asks Kafka for the topics of a group that the last poll does not connect to the caller.</summary>
+    /// <returns>Empty unless the caller may read one of them.</returns>
+    public static async Task<List<string>> UnpolledTopicsAsync(
+        this SystemWatch watch, string group, HttpContext context)
+    {
+        var rights = context.Rights();
+        var name = watch.View.Name;
+        if (watch.View.Kind != ConnectionString.Kafka || rights.ReadsIn(name, group)
+            || watch.LagOf(group).Exists(rights.Sees))
+        {
+            return [];
+        }
+
+        try
+        {
+            var topics = await watch.UseAsync(
+                system => system.Get<ITopicCatalog>().ListCommittedTopicsAsync(group), context);
+            return topics.Exists(topic => rights.ReadsIn(name, topic)) ? topics : [];
+        }
+        catch (RefusedRequestException)
+        {
+            // The caller has not yet shown a right to the group, so it learns nothing of the failure.
+            return [];
+        }
+    }
 
     /// <summary>A consumer group is visible if its name is within the caller's grants, or if it reads one of the caller's topics.</summary>
     /// <exception cref="RefusedRequestException">The group is not visible. The error is the same whether or not the group exists.</exception>

@@ -6,12 +6,15 @@ namespace Quorate.Gateway.Systems;
 /// <param name="Rows">By facet, each by id.</param>
 internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow> Rows)
 {
-    /// <summary>Rows of a facet that metrics and live topics have: so many that do not work, and so many others.</summary>
+    /// <summary>
+    /// Rows of a facet that metrics and live topics have: so many that do not work, and so many others.
+    /// </summary>
     public const int Followed = 100;
 
     /// <summary>The worst of each facet, the largest first among equals.</summary>
     public ILookup<string, SystemRow> Worst { get; } = Rows
-        .SelectMany(facet => WorstFirst(facet).GroupBy(row => SystemStates.Rank(row.State) > 1).SelectMany(rows => rows.Take(Followed)))
+        .SelectMany(facet =>
+            WorstFirst(facet).GroupBy(row => SystemStates.Rank(row.State) > 1).SelectMany(rows => rows.Take(Followed)))
         .ToLookup(row => SystemFacets.Of(row.GetType()));
 
     /// <inheritdoc cref="Reading.RawRows"/>
@@ -22,6 +25,7 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
 
     public static IEnumerable<SystemRow> WorstFirst(IEnumerable<SystemRow> rows) =>
         rows.OrderByDescending(row => SystemStates.Rank(row.State)).ThenBy(row => row.State == SystemStates.Stopped)
-            .ThenByDescending(row => (row as SystemLag)?.Behind ?? (row as SystemQueue)?.Backlog ?? (row as SystemQueue)?.Depth)
+            .ThenByDescending(
+                row => (row as SystemLag)?.Behind ?? (row as SystemQueue)?.Backlog ?? (row as SystemQueue)?.Depth)
             .ThenByDescending(row => (row as SystemQueue)?.Depth);
 }

@@ -60,7 +60,11 @@ internal static class TopicEndpoints
         var watch = systems.Require(name.Value);
         await watch.LookAsync();
         var rights = context.Rights();
-        watch.RequireGroup(group.Value, rights);
+        if (await watch.UnpolledTopicsAsync(group.Value, context) is [])
+        {
+            watch.RequireGroup(group.Value, rights);
+        }
+
         var lag = watch.LagOf(group.Value);
         var found = await ReadAsync(watch, "group", group.Value, catalog => catalog.DescribeGroupAsync(group.Value, lag), context);
         return TypedResults.Ok(found with

@@ -72,7 +72,9 @@ public sealed record NewRecord(
     IReadOnlyList<RawRecordHeader>? RawHeaders = null,
     int? Partition = null)
 {
-    /// <summary>Encodes the JSON value with a schema of the system's Schema Registry, in Confluent's wire format.</summary>
+    /// <summary>
+    /// Encodes the JSON value with a schema of the system's Schema Registry, in Confluent's wire format.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SchemaChoice? Schema { get; init; }
 

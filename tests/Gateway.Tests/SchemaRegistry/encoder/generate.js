@@ -11,7 +11,7 @@ let seed = Number(firstSeed);
 const random = below => (seed = (seed * 48271) % 2147483647) % below;
 const pick = list => list[random(list.length)];
 const some = (create, most = 3) => Array.from({ length: random(most + 1) }, (_, index) => create(index));
-const text = () => some(() => pick(["a", "5", "\"", "\0", "ж", "😀", "AA==", "S0"])).join("");
+const text = () => some(() => pick(["a", "5", "\"", "\0", "ж", "😀", "AA==", "S0", "string"])).join("");
 const bytes = (length = random(4)) => Buffer.from(Array.from({ length }, () => random(256)));
 const signed = bits => BigInt.asIntN(bits, pick([0n, -1n, 5n, 1n << BigInt(bits - 1), bytes(8).readBigInt64LE() >> BigInt(random(60))]));
 const shown = number => (BigInt.asIntN(53, number) === number ? Number(number) : `${number}`);

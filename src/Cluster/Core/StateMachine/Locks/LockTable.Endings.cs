@@ -95,7 +95,8 @@ public sealed partial class LockTable
         before.Token == hold.Token && before.Session is null ? before with { ExpiresAt = Due(before.TtlMs, context) } : before;
 
     /// <summary>Notes in the lock's history that a write with this fence was rejected.</summary>
-    internal void RecordStale(Fence fence, in ApplyContext context) => RecordStale(fence.Lock, "", fence.Token, context);
+    internal void RecordStale(Fence fence, in ApplyContext context) =>
+        RecordStale(fence.Lock, "", fence.Token, context);
 
     internal override void ExpireDue(in ApplyContext context)
     {
