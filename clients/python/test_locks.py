@@ -52,6 +52,16 @@ class LockTests(GatewayTest):
                 pass
         last.result()
 
+    def test_sibling_locks_share_the_first_ttl_and_mode(self):
+        with self.client.lock(f"{self.name}/outer", ttl=LONG_TTL) as outer:
+            with outer.lock(self.name, ttl=LONG_TTL, shared=True):
+                with outer.lock(self.name, ttl=2 * LONG_TTL, shared=True) as second:
+                    self.assertEqual(LONG_TTL, second._ttl)
+                with self.assertRaises(ValueError), outer.lock(self.name):
+                    pass
+            with outer.lock(self.name):
+                self.assert_held(self.name)
+
     def test_nested_lock_does_not_upgrade(self):
         with self.client.lock(self.name, shared=True) as outer, self.assertRaises(ValueError), outer.lock(self.name):
             pass

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import count
-from threading import TIMEOUT_MAX, Event
+from threading import TIMEOUT_MAX, Event, RLock
 from time import monotonic
 from typing import Any, TypeVar
 from uuid import uuid4
@@ -50,12 +50,13 @@ class Locks(Loops):
 
 @dataclass(frozen=True)
 class Owner:
-    """An owner, with the locks that the enclosing blocks hold and their TTLs."""
+    """An owner, with the locks that all its blocks hold or wait for."""
 
     client: Loops
     name: str
     is_shared: bool
-    held: Mapping[str, tuple[api.LockRequestPart, float]] = field(default_factory=dict)
+    claims: dict[object, tuple[list[api.LockRequestPart], float]] = field(default_factory=dict)
+    guard: RLock = field(default_factory=RLock)
 
     def hold_one(
         self, name: str, ttl: float, wait: float, shared: bool, permits: int | None, take: int | None,
@@ -63,25 +64,23 @@ class Owner:
         path = f"locks/{segment(name)}"
         mode: Any = "shared" if shared else None
         part = api.LockRequestPart(name=name, mode=mode, permits=permits, take=take)
-        ttl = self._ttl_for([part], ttl)
-        request = api.AcquireLockRequest(owner=self.name, ttlMs=ms(ttl), mode=mode, permits=permits, take=take)
 
         def keep(grant: api.AcquireLockResponse, asked_at: float) -> tuple[Lock, object]:
             held = api.RenewLockRequest(owner=self.name, fencingToken=grant["fencingToken"])
             renew = partial(self.client._post, OutageLog(f"Renewing the lock {name!r}"), f"{path}/renew", held)
             lock = Lock(name, ttl, asked_at, renew, grant["fencingToken"])
-            lock._nested = self._holding([part], ttl)
+            lock._nested = replace(self, is_shared=True)
             return lock, held
 
-        yield from self._hold(f"the lock {name!r}", f"{path}/", request, wait, keep)
+        with self._claim([part], ttl) as ttl:
+            request = api.AcquireLockRequest(owner=self.name, ttlMs=ms(ttl), mode=mode, permits=permits, take=take)
+            yield from self._hold(f"the lock {name!r}", f"{path}/", request, wait, keep)
 
     def hold_all(self, locks: LockNames, ttl: float, wait: float) -> Iterator[LockSet]:
         if isinstance(locks, str):
             raise TypeError("locks must be a list of names, not one string.")
         parts = [api.LockRequestPart(name=each) if isinstance(each, str) else each for each in locks]
         names = ", ".join(part["name"] for part in parts)
-        ttl = self._ttl_for(parts, ttl)
-        request = api.AcquireLocksRequest(owner=self.name, locks=parts, ttlMs=ms(ttl))
 
         def keep(grant: api.AcquireLocksResponse, asked_at: float) -> tuple[LockSet, object]:
             tokens = {each["name"]: each["fencingToken"] for each in grant["locks"]}
@@ -89,10 +88,12 @@ class Owner:
             held = api.HeldLocksRequest(owner=self.name, locks=fences)
             renew = partial(self._renew_all, OutageLog(f"Renewing the locks {names!r}"), held)
             lock_set = LockSet(names, ttl, asked_at, renew, tokens)
-            lock_set._nested = self._holding(parts, ttl)
+            lock_set._nested = replace(self, is_shared=True)
             return lock_set, held
 
-        yield from self._hold(f"the locks {names!r}", "locks:", request, wait, keep)
+        with self._claim(parts, ttl) as ttl:
+            request = api.AcquireLocksRequest(owner=self.name, locks=parts, ttlMs=ms(ttl))
+            yield from self._hold(f"the locks {names!r}", "locks:", request, wait, keep)
 
     def _hold(
         self, what: str, prefix: str, request: Mapping[str, object], wait: float,
@@ -134,20 +135,28 @@ class Owner:
             if not lock["ok"]:
                 raise QuorateError(f"The lock {lock['name']!r} is no longer held.", 409, code="stale_token")
 
-    def _holding(self, parts: list[api.LockRequestPart], ttl: float) -> "Owner":
-        added = {part["name"]: (part, ttl) for part in parts}
-        return replace(self, is_shared=True, held={**added, **self.held})
+    @contextmanager
+    def _claim(self, parts: list[api.LockRequestPart], ttl: float) -> Iterator[float]:
+        """Registers a block, and yields its TTL."""
+        key = object()
+        with self.guard:
+            ttl = min((self._ttl_of(part, ttl) for part in parts), default=ttl)
+            self.claims[key] = parts, ttl
+        try:
+            yield ttl
+        finally:
+            del self.claims[key]
 
-    def _ttl_for(self, parts: list[api.LockRequestPart], ttl: float) -> float:
+    def _ttl_of(self, part: api.LockRequestPart, ttl: float) -> float:
         """The cluster renews a reentered lock for its first TTL."""
-        for part in parts:
-            if part["name"] not in self.held:
-                continue
-            outer, outer_ttl = self.held[part["name"]]
-            # The cluster would issue a new token, and the outer block could neither renew nor release the lock.
-            if terms_of(outer) not in (EXCLUSIVE, terms_of(part)):
-                raise ValueError(f"The lock {part['name']!r} is already held with another mode or other permits.")
-            ttl = min(ttl, outer_ttl)
+        for parts, first_ttl in self.claims.copy().values():
+            for first in parts:
+                if first["name"] != part["name"]:
+                    continue
+                # The cluster would issue a new token, and the first block could neither renew nor release the lock.
+                if terms_of(first) not in (EXCLUSIVE, terms_of(part)):
+                    raise ValueError(f"The lock {part['name']!r} is already held with another mode or other permits.")
+                return first_ttl
         return ttl
 
 

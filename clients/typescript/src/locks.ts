@@ -60,11 +60,11 @@ export interface HeldLocks extends Nesting {
 type Work<Held, T> = (held: Held) => T | Promise<T>;
 type LockNames = readonly (string | api.LockRequestPart)[];
 
-/** An owner, with the locks that the enclosing calls hold. */
+/** An owner, with the locks that all its calls hold or wait for. */
 interface Owner {
   name: string;
   isShared: boolean;
-  held: ReadonlyMap<string, { part: api.LockRequestPart; ttlMs: number }>;
+  claims: Set<{ parts: api.LockRequestPart[]; ttlMs: number }>;
 }
 
 /** What differs between the requests for one lock and those for several. */
@@ -122,10 +122,24 @@ export class Locks extends Loops {
   }
 
   async #hold<Granted, T>(owner: Owner, options: LockSetOptions, acquisition: Acquisition<Granted, T>): Promise<T> {
+    const { parts } = acquisition;
+    const wanted = options.ttlMs ?? TTL_MS;
+    const ttls = parts.map(part => ttlOf(owner, part, wanted));
+    const claim = { parts, ttlMs: ttls.length > 0 ? Math.min(...ttls) : wanted };
+    owner.claims.add(claim);
+    try {
+      return await this.#holdClaimed(owner, claim.ttlMs, options, acquisition);
+    } finally {
+      owner.claims.delete(claim);
+    }
+  }
+
+  async #holdClaimed<Granted, T>(
+    owner: Owner, ttlMs: number, options: LockSetOptions, acquisition: Acquisition<Granted, T>,
+  ): Promise<T> {
     const { waitMs = Infinity, signal, onError = this.onError } = options;
-    const { what, prefix, parts } = acquisition;
-    const ttlMs = ttlFor(owner, parts, options.ttlMs ?? TTL_MS);
-    const inner = holding(owner, parts, ttlMs);
+    const { what, prefix } = acquisition;
+    const inner = { ...owner, isShared: true };
     const report = reporter(what, onError);
     const request = { ...acquisition.request, owner: owner.name, ttlMs };
     const end = performance.now() + waitMs;
@@ -176,26 +190,21 @@ export class Locks extends Loops {
 }
 
 function ownerNamed(name: string | undefined): Owner {
-  return { name: name ?? identity(), isShared: name !== undefined, held: new Map() };
-}
-
-function holding(owner: Owner, parts: api.LockRequestPart[], ttlMs: number): Owner {
-  const added = parts.map(part => [part.name, { part, ttlMs }] as const);
-  return { name: owner.name, isShared: true, held: new Map([...added, ...owner.held]) };
+  return { name: name ?? identity(), isShared: name !== undefined, claims: new Set() };
 }
 
 /** The cluster renews a reentered lock for its first TTL. */
-function ttlFor(owner: Owner, parts: api.LockRequestPart[], ttlMs: number): number {
-  for (const part of parts) {
-    const outer = owner.held.get(part.name);
-    if (!outer) continue;
-    // The cluster would issue a new token, and the outer call could neither renew nor release the lock.
-    if (![termsOf({ name: part.name }), termsOf(part)].includes(termsOf(outer.part))) {
+function ttlOf(owner: Owner, part: api.LockRequestPart, wanted: number): number {
+  for (const { parts, ttlMs } of owner.claims) {
+    const first = parts.find(each => each.name === part.name);
+    if (!first) continue;
+    // The cluster would issue a new token, and the first call could neither renew nor release the lock.
+    if (![termsOf({ name: part.name }), termsOf(part)].includes(termsOf(first))) {
       throw new TypeError(`The lock '${part.name}' is already held with another mode or other permits.`);
     }
-    ttlMs = Math.min(ttlMs, outer.ttlMs);
+    return ttlMs;
   }
-  return ttlMs;
+  return wanted;
 }
 
 function termsOf({ mode, permits, take }: api.LockRequestPart): string {

@@ -12,7 +12,7 @@ export const TTL_MS = 30_000;
 export const LONGEST_WAIT_MS = 50_000;
 export const OUTAGE_PAUSE_MS = 1_000;
 /** Work that a frozen gateway has received must be claimed at the next one before its lease ends. */
-const POLL_MS = 2_000;
+export const POLL_MS = 2_000;
 const GIVE_BACK_MS = 2_000;
 
 export interface Polling {

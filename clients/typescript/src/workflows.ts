@@ -6,13 +6,13 @@ import { generatorError, isGenerator, rejectGeneratorFunction } from "./generato
 import { stringify } from "./json.js";
 import { hold } from "./lease.js";
 import { Locks } from "./locks.js";
-import { afterGrace, identity, isCausedBy, LONGEST_WAIT_MS, OUTAGE_PAUSE_MS, TTL_MS } from "./loops.js";
+import { afterGrace, identity, isCausedBy, LONGEST_WAIT_MS, OUTAGE_PAUSE_MS, POLL_MS, TTL_MS } from "./loops.js";
 import { segment, withQuery } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
 
-/** A task whose response is already on its way must arrive, so that the stopping worker can release it. */
-const TAKE_AFTER_STOP_MS = 250;
+/** A stopping worker lets its poll end. A task that was granted to an aborted poll would lose an attempt. */
+const TAKE_AFTER_STOP_MS = 2 * POLL_MS;
 /** How long a stopping worker tries to deliver its last report. */
 const REPORT_AFTER_STOP_MS = 5_000;
 const LONGEST_ERROR = 1_000;

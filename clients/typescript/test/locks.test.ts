@@ -50,6 +50,16 @@ it("calls that wait with one owner each have a hold", async () => {
   await Promise.all(calls);
 });
 
+it("concurrent nested calls do not upgrade each other's lock", async () => {
+  const name = randomUUID();
+  await client.lock(randomUUID(), async ({ lock }) => {
+    const shared = lock(name, () => {}, { mode: "shared" });
+    await rejects(lock(name, () => {}), TypeError);
+    await shared;
+    await lock(name, () => assertHeld(name));
+  });
+});
+
 it("a set is acquired, fenced and released together", async () => {
   const [a, b, c] = [randomUUID(), randomUUID(), randomUUID()];
   await client.lockAll([b, { name: a, mode: "shared" }], held => held.lockAll([c], async () => {

@@ -51,6 +51,22 @@ public sealed class NestedLockTests(MethodGateway shared) : MethodTestBase(share
     }
 
     [Fact]
+    public async Task SiblingLocks_ShareTheFirstTtlAndMode_WhileTheFirstIsHeld()
+    {
+        await using var outer = await Client.Locks.AcquireAsync($"{Name}/outer", Patient);
+        var shared = Patient with { Mode = LockModes.Shared };
+        await using (await outer.Locks.AcquireAsync(Name, shared))
+        {
+            await using var second = await outer.Locks.AcquireAsync(Name, shared with { Ttl = TimeSpan.FromHours(9) });
+            Assert.InRange(second.Remaining, TimeSpan.Zero, Patient.Ttl);
+            await Assert.ThrowsAsync<ArgumentException>(() => outer.Locks.AcquireAsync(Name));
+        }
+
+        await using var exclusive = await outer.Locks.AcquireAsync(Name, Patient);
+        Assert.True(exclusive.IsHeld);
+    }
+
+    [Fact]
     public async Task NestedLock_RejectsAnUpgrade_AndAnotherOwner()
     {
         await using var outer = await Client.Locks.AcquireAsync(Name, Patient with { Mode = LockModes.Shared });

@@ -24,13 +24,14 @@ public sealed class LockClient
     {
         options ??= new LockOptions();
         LockRequestPart[] parts = [new(name, options.Mode, options.Permits, options.Take)];
-        options = _outer?.Nest(parts, options) ?? options;
+        var owner = _outer ?? new LockOwner(OwnerOf(options));
+        using var claim = owner.Begin(parts, options);
+        options = claim.Options;
         options.Validate();
-        var owner = OwnerOf(options);
-        using var turn = new WaitTurn((owner, name));
+        using var turn = new WaitTurn((owner.Name, name));
         var wait = await turn.TakeAsync(options.Wait, _clock, cancellation);
         var request = new AcquireLockRequest(
-            owner,
+            owner.Name,
             options.Mode,
             (long)Math.Max(options.Ttl.TotalMilliseconds, options.AtLeast.TotalMilliseconds),
             (long)wait.TotalMilliseconds,
@@ -38,10 +39,8 @@ public sealed class LockClient
             Take: options.Take);
         var sentAt = _clock.GetTimestamp();
         var granted = await GrantedAsync(_client.AcquireLockAsync(name, request, cancellation), name);
-        var handle = new LockHandle(_client, _clock, granted, options, sentAt)
-        {
-            Locks = Within(granted.Owner, parts, options),
-        };
+        var handle = new LockHandle(_client, _clock, granted, options, sentAt) { Locks = new(_client, _clock, owner) };
+        claim.Handle = handle;
         await StartedAsync(handle, cancellation);
         handle.WasHandedOut = true;
         return handle;
@@ -70,20 +69,22 @@ public sealed class LockClient
         options ??= new LockOptions();
         LockRequestPart[] parts =
             [.. locks.Select(each => each with { Mode = each.Mode ?? (each.Permits is null ? options.Mode : null) })];
-        options = _outer?.Nest(parts, options) ?? options;
+        var owner = _outer ?? new LockOwner(OwnerOf(options));
+        using var claim = owner.Begin(parts, options);
+        options = claim.Options;
         options.Validate();
-        var owner = OwnerOf(options);
         var names = string.Join(", ", locks.Select(each => each.Name));
-        using var turn = new WaitTurn((owner, names));
+        using var turn = new WaitTurn((owner.Name, names));
         var wait = await turn.TakeAsync(options.Wait, _clock, cancellation);
         var request = new AcquireLocksRequest(
-            parts, owner, (long)options.Ttl.TotalMilliseconds, (long)wait.TotalMilliseconds);
+            parts, owner.Name, (long)options.Ttl.TotalMilliseconds, (long)wait.TotalMilliseconds);
         var sentAt = _clock.GetTimestamp();
         var granted = await GrantedAsync(_client.AcquireLocksAsync(request, cancellation), names);
         var handle = new LockSetHandle(_client, _clock, granted, options, sentAt)
         {
-            Locks = Within(granted.Owner, parts, options),
+            Locks = new(_client, _clock, owner),
         };
+        claim.Handle = handle;
         return await StartedAsync(handle, cancellation);
     }
 
@@ -102,13 +103,10 @@ public sealed class LockClient
 
         var handle = new LockHandle(_client, candidate, term, options, sentAt)
         {
-            Locks = Within(term.Owner, [], options),
+            Locks = new(_client, _clock, _outer ?? new LockOwner(term.Owner)),
         };
         return await StartedAsync(handle, cancellation);
     }
-
-    private LockClient Within(string owner, LockRequestPart[] held, LockOptions options) =>
-        new(_client, _clock, (_outer ?? new LockOwner(owner)).Holding(held, options.Ttl));
 
     private async Task<T> GrantedAsync<T>(Task<T> answer, string name)
     {

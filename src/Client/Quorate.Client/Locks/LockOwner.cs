@@ -1,57 +1,66 @@
-using System.Collections.Immutable;
-
 namespace Quorate.Client;
 
-/// <summary>The owner of a handle, with the locks that it and the handles around it hold.</summary>
-internal sealed record LockOwner(string Name)
+/// <summary>The owner of a handle and of all handles nested in it, with the locks that they hold or wait for.</summary>
+internal sealed class LockOwner(string name)
 {
-    private ImmutableDictionary<string, (LockRequestPart Part, TimeSpan Ttl)> Held { get; init; } =
-        ImmutableDictionary<string, (LockRequestPart, TimeSpan)>.Empty;
+    private readonly List<Claim> _claims = [];
 
-    public LockOwner Holding(IEnumerable<LockRequestPart> parts, TimeSpan ttl)
-    {
-        var held = Held;
-        foreach (var part in parts.Where(part => !Held.ContainsKey(part.Name)))
-        {
-            held = held.SetItem(part.Name, (part, ttl));
-        }
+    public string Name => name;
 
-        return this with { Held = held };
-    }
-
-    /// <summary>The options with which this owner acquires further locks.</summary>
+    /// <summary>Registers an acquisition, and adapts it to the owner's other ones.</summary>
     /// <exception cref="ArgumentException">The options name another owner, or would upgrade a lock.</exception>
-    public LockOptions Nest(IEnumerable<LockRequestPart> parts, LockOptions options)
+    public Claim Begin(LockRequestPart[] parts, LockOptions options)
     {
-        if (options.Owner is not null && options.Owner != Name)
+        if (options.Owner is not null && options.Owner != name)
         {
             throw new ArgumentException("A nested lock has the owner of its outer lock. Omit Owner.", nameof(options));
         }
 
-        foreach (var part in parts)
+        lock (_claims)
         {
-            if (!Held.TryGetValue(part.Name, out var outer))
+            _claims.RemoveAll(each => each.IsOver);
+            var ttl = parts.Select(part => TtlOf(part, options)).DefaultIfEmpty(options.Ttl).Min();
+            var claim = new Claim(parts, options with { Ttl = ttl });
+            _claims.Add(claim);
+            return claim;
+        }
+    }
+
+    private static bool IsExclusive(LockRequestPart part) =>
+        part is { Permits: null, Mode: null or LockModes.Exclusive };
+
+    /// <summary>The cluster renews a reentered lock for its first TTL.</summary>
+    private TimeSpan TtlOf(LockRequestPart part, LockOptions options)
+    {
+        foreach (var claim in _claims)
+        {
+            if (Array.Find(claim.Parts, each => each.Name == part.Name) is not { } first)
             {
                 continue;
             }
 
-            // The cluster would issue a new token, and the outer handle could neither renew nor release the lock.
-            if (!IsExclusive(outer.Part) && outer.Part != part)
+            // The cluster would issue a new token, and the first handle could neither renew nor release the lock.
+            if (!IsExclusive(first) && first != part)
             {
                 throw new ArgumentException(
                     $"The lock '{part.Name}' is already held with another mode or other permits.", nameof(options));
             }
 
-            // The cluster renews a reentered lock for its first TTL.
-            if (outer.Ttl < options.Ttl)
-            {
-                options = options with { Ttl = outer.Ttl };
-            }
+            return claim.Options.Ttl;
         }
 
-        return options with { Owner = Name };
+        return options.Ttl;
     }
 
-    private static bool IsExclusive(LockRequestPart part) =>
-        part is { Permits: null, Mode: null or LockModes.Exclusive };
+    /// <summary>Lasts until it is disposed, and then for as long as its handle is held.</summary>
+    internal sealed record Claim(LockRequestPart[] Parts, LockOptions Options) : IDisposable
+    {
+        private volatile bool _hasReturned;
+
+        public Lease? Handle { get; set; }
+
+        public bool IsOver => _hasReturned && Handle?.IsHeld != true;
+
+        public void Dispose() => _hasReturned = true;
+    }
 }
