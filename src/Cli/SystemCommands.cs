@@ -95,7 +95,10 @@ internal static class SystemCommands
         }
         catch (Exception error) when (!isSingle && ExitException.CodeOf(error) is { } code)
         {
-            throw new ExitException(code, $"{error.Message.TrimEnd('.')}. Stopped at this point; records written: {written}.");
+            // Each record is a request of its own, so the gateway's index is always 0.
+            var message = error.Message.Replace("'records[0]", $"'records[{written}]", StringComparison.Ordinal);
+            throw new ExitException(
+                code, $"{message.TrimEnd('.')}. Stopped at this point; records written: {written}.");
         }
     }
 

@@ -1,7 +1,6 @@
 using Quorate.Gateway;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Kafka.Worker;
-using Quorate.Gateway.Replication;
 using Quorate.Node.Transport;
 
 // Some 350 are open before it serves anybody; ConnectionLimit then counts them.

@@ -6,10 +6,11 @@ using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Http;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Replication;
 using Quorate.Node;
 using Quorate.Node.Replication;
 
-namespace Quorate.Gateway.Replication;
+namespace Quorate.Gateway;
 
 /// <summary>
 /// A follower as a process of its own: pulls from a gateway, and serves documents and blobs from its copy. Writes

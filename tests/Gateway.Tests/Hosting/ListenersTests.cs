@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Replication;
 
 namespace Quorate.Gateway.Tests.Hosting;
 

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.Options;
 using Quorate.Client;
+using Quorate.Gateway.Api;
 using Quorate.Gateway.Http;
 using Quorate.Gateway.Tests.Access;
 

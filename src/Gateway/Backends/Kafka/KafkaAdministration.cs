@@ -15,15 +15,28 @@ internal sealed class KafkaAdministration(
         _ when kafka.IsOld => throw Plan.Refuse($"This broker is too old for the action {action}."),
         _ when target.StartsWith("__", StringComparison.Ordinal) => throw Plan.Refuse("Names that begin with '__' belong to Kafka's internal topics."),
         SystemActions.CreateTopic => PlanCreateAsync(target, request),
-        SystemActions.AddPartitions => PlanAddPartitionsAsync(target, request.Partitions!.Value),
-        SystemActions.SetRetention => PlanSettingsAsync(target, request, showsSources: false),
-        _ when target == "_schemas" || target.StartsWith("_confluent", StringComparison.Ordinal) =>
-            throw Plan.Refuse($"'{target}' is an internal topic of Schema Registry or of Confluent Platform."),
+        SystemActions.AddPartitions => WarnAsync(target, PlanAddPartitionsAsync(target, request.Partitions!.Value)),
+        SystemActions.SetRetention => WarnAsync(target, PlanSettingsAsync(target, request, showsSources: false)),
+        _ when NoticeOf(target) is { } notice => throw Plan.Refuse(notice),
         SystemActions.ConfigureTopic => PlanSettingsAsync(target, request, showsSources: true),
         SystemActions.DeleteRecords => deletions.PlanRecordsAsync(target, request),
         SystemActions.DeleteTopic => deletions.PlanTopicAsync(target),
         _ => throw Plan.Unplanned(action),
     };
+
+    private static string? NoticeOf(string topic) =>
+        topic == "_schemas" || topic.StartsWith("_confluent", StringComparison.Ordinal)
+            ? $"'{topic}' is an internal topic of Schema Registry or of Confluent Platform."
+            : null;
+
+    /// <summary>A release allowed these actions on such a topic, so they only warn.</summary>
+    private static async Task<Plan> WarnAsync(string topic, Task<Plan> planning)
+    {
+        var plan = await planning;
+        return NoticeOf(topic) is { } notice
+            ? plan with { Consequences = [$"{notice} This change can break that service.", .. plan.Consequences] }
+            : plan;
+    }
 
     private async Task<Plan> PlanCreateAsync(string topic, SystemActionRequest request)
     {

@@ -91,6 +91,7 @@ internal sealed class KafkaOffsets(
             Consequences =
             [
                 $"The group keeps its offsets in other topics. If it reads '{topic}' again, it {AsConfigured}.",
+                .. ReplayNotice(group),
                 .. await ActivityAsync(group, before, history),
                 history.Notice,
             ],
@@ -122,6 +123,7 @@ internal sealed class KafkaOffsets(
         string[] effects =
         [
             $"The committed offsets are deleted. If the group is used again, it {AsConfigured}.",
+            .. ReplayNotice(group),
             .. await ActivityAsync(group, committed, history),
             $"{history.Notice} An undo restores one topic, and needs allow={SystemActions.ResetOffsets}.",
         ];
@@ -252,6 +254,10 @@ internal sealed class KafkaOffsets(
 
         return times.Max();
     }
+
+    private static string[] ReplayNotice(string group) => group == ReplayCheckpoints.Group
+        ? ["The cluster also stores the progress of replays, and they continue from it. To restart one, reset its offsets."]
+        : [];
 
     private async Task<string[]> ActivityAsync(string group, Offsets commits, OffsetHistory history)
     {

@@ -83,7 +83,7 @@ internal sealed class SettingLosses(KafkaTopics topics, TopicGroups groups, Time
         if (consequences is [])
         {
             consequences.Add(change.Names.All(name => name is RetentionMs or RetentionBytes)
-                ? "The change deletes no records. The topic can use more disk space."
+                ? "The change deletes no records. A higher limit can use more disk space."
                 : "The gateway knows of no loss from this change.");
         }
 

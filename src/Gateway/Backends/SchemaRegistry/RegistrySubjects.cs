@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Threading.RateLimiting;
 using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Streaming;
-using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
@@ -82,7 +80,7 @@ internal sealed class RegistrySubjects(
     }
 
     private static RefusedRequestException Unavailable(string why) =>
-        new(new ProblemResult(SystemProblems.Unavailable, why));
+        new(new ProblemResult(SystemFailure.Kind, why));
 
     private async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> request)
     {
@@ -91,8 +89,13 @@ internal sealed class RegistrySubjects(
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
-            using var admitted = await SystemTopics.AdmitAsync(
-                _requests, "requests to the Schema Registry", deadline.Token);
+            using var admitted = await _requests.AcquireAsync(1, deadline.Token);
+            if (!admitted.IsAcquired)
+            {
+                throw new RefusedRequestException(
+                    ApiProblems.Overload("Too many requests wait for the Schema Registry."));
+            }
+
             return await request(deadline.Token);
         }
         catch (RegistryException error)

@@ -2,9 +2,10 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.SchemaRegistry;
 using Quorate.Gateway.Systems;
 
-namespace Quorate.Gateway.SchemaRegistry;
+namespace Quorate.Gateway.Streaming;
 
 /// <summary>The subjects of a Kafka topic in its system's Schema Registry. They are read-only.</summary>
 internal static class SubjectEndpoints

@@ -22,7 +22,9 @@ internal static class SystemInput
             .Rejects("idempotencyKey atomic transactional transactionalId maxLen maxLength minId")
             .AcceptsBack(Rows)
             .AcceptsBack(typeof(SystemValue), typeof(SystemKeyElement), typeof(SystemLock), typeof(SystemLockGrant))
-            .AcceptsBack(typeof(SystemConflict), typeof(SystemGroup), typeof(SystemLeader), typeof(SystemTopicSetting));
+            .AcceptsBack(typeof(SystemConflict), typeof(SystemGroup), typeof(SystemLeader), typeof(SystemTopicSetting))
+            .AcceptsBack(typeof(HealthProblem))
+            .Ignores("messages subject version");
         routes.Operations("consumeRecords")
             .Rejects(Behaviors, Lifetimes, Selections,
                 "key header field text partition position offset start from newest until to")

@@ -12,8 +12,15 @@ internal sealed class PlantedFactAttribute() : ServerFactAttribute(RedisServer.P
 [Collection(nameof(PlantedWorld))]
 public sealed partial class LeakTests(PlantedWorld world)
 {
-    /// <summary>Routes that need Byzantine mode, a read replica or an unfinished upload. They are called, but have nothing to return.</summary>
-    private static readonly string[] WithoutObjects = ["/api/v1/consortium", "/_api/cluster/sync/", "/api/v1/blobs/{id}/upload"];
+    /// <summary>
+    /// Routes that need Byzantine mode, a read replica, an unfinished upload or a Schema Registry. They are called, but
+    /// have nothing to return.
+    /// </summary>
+    private static readonly string[] WithoutObjects =
+    [
+        "/api/v1/consortium", "/_api/cluster/sync/", "/api/v1/blobs/{id}/upload",
+        "/api/v1/systems/{name}/topics/{topic}/subjects/{subject}",
+    ];
 
     [PlantedFact]
     public void EveryReadOperation_IsExercised()

@@ -122,6 +122,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
             // These select only the keys and pending entries of an attached system.
             "type", "delimiter", "element", "consumer",
 
+            // These select only the schema of a subject.
+            "version", "message",
+
             // These select only the records of a tail. Callers of 0.2.0 may send them to other operations.
             "header", "field", "partition", "newest", "encoding",
         ];

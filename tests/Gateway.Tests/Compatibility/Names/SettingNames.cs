@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Replication;
 using Quorate.Gateway.Settings;
 using Quorate.Gateway.Tests.Compatibility.Names;
 

@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using System.Text;
-using Quorate.Gateway.Http;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;

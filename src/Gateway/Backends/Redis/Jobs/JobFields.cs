@@ -1,5 +1,4 @@
 using System.Text;
-using Quorate.Gateway.Http;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;

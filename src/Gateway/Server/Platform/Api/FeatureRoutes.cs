@@ -1,6 +1,5 @@
 using Microsoft.Net.Http.Headers;
 using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Api;
 

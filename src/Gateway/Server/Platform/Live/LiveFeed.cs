@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Quorate.Gateway.Http;
 using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
 

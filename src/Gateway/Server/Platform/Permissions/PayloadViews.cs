@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Http;
 using static Quorate.Contracts.PayloadPolicies;
 
 namespace Quorate.Gateway.Permissions;

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Records;
 

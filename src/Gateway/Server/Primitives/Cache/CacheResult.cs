@@ -1,6 +1,5 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
-using Quorate.Gateway.Http;
 using Quorate.Gateway.Kv;
 
 namespace Quorate.Gateway.Cache;

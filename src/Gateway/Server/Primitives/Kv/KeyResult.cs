@@ -1,7 +1,6 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Kv;
 

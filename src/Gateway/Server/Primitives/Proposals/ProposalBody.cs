@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Approvals;
-using Quorate.Gateway.Http;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Transactions;
 

@@ -1,7 +1,6 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Queues;
 

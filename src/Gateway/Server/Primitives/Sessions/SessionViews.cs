@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Quorate.Core.StateMachine.Sessions;
-using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Sessions;
 

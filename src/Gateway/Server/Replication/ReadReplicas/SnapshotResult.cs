@@ -2,7 +2,6 @@ using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Gateway.Documents;
-using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Replication;
 

@@ -1,5 +1,4 @@
 using Microsoft.OpenApi;
-using Quorate.Gateway.Http;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
 namespace Quorate.Gateway.Api.OpenApi;

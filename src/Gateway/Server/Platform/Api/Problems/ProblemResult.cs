@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Serialization;
 using Microsoft.Net.Http.Headers;
-using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Api.Problems;
 
