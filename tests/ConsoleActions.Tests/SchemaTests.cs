@@ -45,7 +45,7 @@ public sealed class SchemaTests(OneNode gateway) : SystemTest(gateway), IClassFi
         Choose("produce-value-schema-version", "1");
         SeeNo("produce-schema-warning");
         Submit(("produce-value", """{"id":"seven"}"""));
-        SeeText("value.id' must be an integer");
+        See("confirm-error", "value.id' must be an integer");
         Confirm(("produce-value", """{"id":7}"""));
 
         See("produce-result", "0:1");

@@ -33,7 +33,6 @@ public sealed class PartDraft
     internal bool IsValid => Encoding switch
     {
         RecordEncodings.Base64 => Base64.IsValid(Sent),
-        RecordEncodings.Json when Schema is not null && string.IsNullOrWhiteSpace(Sent) => false,
         RecordEncodings.Json => new JsonText(Sent!).Error is null,
         _ => true,
     };

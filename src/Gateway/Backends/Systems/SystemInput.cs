@@ -24,7 +24,7 @@ internal static class SystemInput
             .AcceptsBack(typeof(SystemValue), typeof(SystemKeyElement), typeof(SystemLock), typeof(SystemLockGrant))
             .AcceptsBack(typeof(SystemConflict), typeof(SystemGroup), typeof(SystemLeader), typeof(SystemTopicSetting))
             .AcceptsBack(typeof(HealthProblem))
-            .Ignores("messages subject version");
+            .Ignores("records.messages records.subject records.version");
         routes.Operations("consumeRecords")
             .Rejects(Behaviors, Lifetimes, Selections,
                 "key header field text partition position offset start from newest until to")

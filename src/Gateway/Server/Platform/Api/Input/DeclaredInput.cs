@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using System.Reflection;
 using System.Text.Json.Serialization;
 
 namespace Quorate.Gateway.Api.Input;
 
 /// <summary>The declarations of <see cref="RouteInput"/> that apply to one operation.</summary>
-internal sealed class DeclaredInput(IEnumerable<object> metadata)
+internal sealed partial class DeclaredInput(IEnumerable<object> metadata)
 {
     /// <summary>These also ask for something with 0, false or an empty string.</summary>
     private static readonly HashSet<string> WithAnyValue =
@@ -31,9 +32,14 @@ internal sealed class DeclaredInput(IEnumerable<object> metadata)
         return _rejected.Contains(stem) && (value == InputValue.Other || WithAnyValue.Contains(stem));
     }
 
-    public bool Ignores(string name) => _ignored.Count > 0 && _ignored.Contains(NameSimilarity.Stem(name));
+    /// <param name="name">A path, such as <c>records[0].version</c>. It is declared without its indexes.</param>
+    public bool Ignores(string name) =>
+        _ignored.Count > 0 && _ignored.Contains(NameSimilarity.Stem(ArrayIndex().Replace(name, "")));
 
     public bool AcceptsBack(string name) => Array.Exists(Shapes, shape => shape.Names.Contains(name));
+
+    [GeneratedRegex(@"\[[0-9]+\]")]
+    private static partial Regex ArrayIndex();
 
     public sealed record Rejected(string[] Words);
 
