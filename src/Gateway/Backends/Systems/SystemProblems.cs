@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Systems;
 internal static class SystemProblems
 {
     public static readonly ProblemKind NotFound = new(ErrorCodes.SystemNotFound, StatusCodes.Status404NotFound, "The system does not exist");
-    public static readonly ProblemKind Unavailable = SystemFailure.Kind;
+    public static ProblemKind Unavailable => SystemFailure.Kind;
     public static readonly ProblemKind NotAllowed = new(ErrorCodes.ActionNotAllowed, StatusCodes.Status409Conflict, "The action is not allowed for this system");
     public static readonly ProblemKind[] OfReads =
         [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, NotFound, Unavailable];
