@@ -38,7 +38,12 @@ internal static class Probes
     private static bool IsCallable(MethodDefinition method) =>
         method is { IsPublic: true, HasBody: true, SemanticsAttributes: MethodSemanticsAttributes.None }
         && !IsGenerated(method)
+        && CanSucceed(method)
         && (IsVisible(method.DeclaringType) || method.IsVirtual);
+
+    /// <summary>A method that only throws, such as <c>Seek</c> of a download, has no success to record.</summary>
+    private static bool CanSucceed(MethodDefinition method) =>
+        method.Body.Instructions.Any(instruction => instruction.OpCode == OpCodes.Ret);
 
     private static bool IsVisible(TypeDefinition type) => type.IsPublic || (type.IsNestedPublic && IsVisible(type.DeclaringType));
 
