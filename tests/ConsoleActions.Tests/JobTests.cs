@@ -52,6 +52,27 @@ public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixtu
         Assert.Equal("0", (await redis.SayAsync("LLEN bull:mail:wait")).Trim());
     }
 
+    [RedisFact]
+    public async Task Schedule_IsRemoved_AndAProcessIsQuieted()
+    {
+        var redis = await StartRedisAsync();
+        await redis.SayAsync(
+            "HSET bull:mail:meta version bullmq:6.0.0", "ZADD bull:mail:repeat 5000 nightly",
+            "HSET bull:mail:repeat:nightly name send every 1000 ic 1",
+            "SADD queues mail", "SADD processes web:1",
+            """HSET web:1 info {"identity":"web:1","queues":["mail"]}""");
+        await AttachAsync($"redis://{redis.Address}", QuietWorker, RemoveSchedule);
+
+        await OpenAsync(Dashboard.Model.JobPlaces.OfSystem(Name, "schedules"));
+        Act("act-remove-schedule");
+        SeeNo("job-schedule-row");
+        Assert.Equal("0", (await redis.SayAsync("ZCARD bull:mail:repeat")).Trim());
+
+        await OpenAsync(Dashboard.Model.JobPlaces.OfSystem(Name, "workers"));
+        Act("act-quiet-worker");
+        Assert.Equal("TSTP", (await redis.SayAsync("LRANGE web:1-signals 0 -1")).Trim());
+    }
+
     private async Task AssertReadyAfterAsync(string state, string action)
     {
         var redis = await OpenQueueAsync(state);

@@ -39,8 +39,11 @@ if $PROGRAM_NAME == __FILE__
           ready: Sidekiq::Queue.new("mail").size, delayed: Sidekiq::ScheduledSet.new.size, active: Sidekiq::WorkSet.new.size,
           failed: Sidekiq::DeadSet.new.size, workers: Sidekiq::ProcessSet.new.size
         }
+      when "quieted"
+        Sidekiq::ProcessSet.new.count(&:stopping?)
       when "start"
-        worker = spawn("sidekiq", "-r", File.expand_path(__FILE__), "-q", "mail", "-c", "2", in: File::NULL, out: :err)
+        queues = request.fetch("queues", ["mail"]).flat_map { |name| ["-q", name] }
+        worker = spawn("sidekiq", "-r", File.expand_path(__FILE__), *queues, "-c", "2", in: File::NULL, out: :err)
       when "quiet"
         Process.kill("TSTP", worker)
       when "stop"

@@ -81,7 +81,7 @@ internal static class SystemUseEndpoints
     /// and <c>delete-offsets</c> and <c>delete-group</c> (consumer group).
     /// The queue of a job library has <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>, <c>pause-queue</c> and <c>resume-queue</c>.
     /// It also has <c>add-job</c>, <c>edit-job</c> (retry a failed job with new data) and <c>rerun-jobs</c> (run completed jobs
-    /// again).
+    /// again). Sidekiq has <c>quiet-worker</c>, and BullMQ has <c>remove-schedule</c>.
     /// </summary>
     private static async Task<Ok<SystemPreview>> PreviewSystemAction(
         SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, HttpContext context)

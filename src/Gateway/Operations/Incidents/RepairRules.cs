@@ -22,7 +22,7 @@ internal static class RepairRules
         || problem.Target.Series?.Name.Split('_').Any(word => word is "memory" or "evictions" or "keys") == true;
 
     public static bool FreesMemory(ActionInfo action) =>
-        action is { IsDestructive: true, About: ActionObject.Key or ActionObject.JobQueue };
+        action is { IsDestructive: true } and ({ About: ActionObject.Key } or { SelectsJobs: true });
 
     /// <summary>For an action on an attached system.</summary>
     public static bool Repairs(AppliedAction applied, HealthProblem problem)
@@ -119,7 +119,8 @@ internal static class RepairRules
         {
             var retries =
                 action.Declared.Repairs == RepairCondition.FailedJobs || action.States.Contains(JobStates.Failed);
-            return (retries || action.IsDestructive) && applied.JobState is null or JobStates.Failed;
+            return (retries || action is { IsDestructive: true, SelectsJobs: true })
+                && applied.JobState is null or JobStates.Failed;
         }
 
         if (action.Declared.Repairs == RepairCondition.PausedQueue)

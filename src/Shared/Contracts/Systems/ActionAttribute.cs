@@ -7,6 +7,8 @@ internal enum AllowGroup
     None,
     RepairJobs,
     ChangeJobs,
+    QuietWorkers,
+    RemoveSchedules,
     RepairStreams,
     ReadData,
     ChangeKeys,

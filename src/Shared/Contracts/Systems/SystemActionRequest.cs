@@ -162,6 +162,14 @@ public sealed record SystemActionRequest(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Probe)]
     public IReadOnlyDictionary<string, string>? Filter { get; init; }
+
+    /// <summary>For <c>quiet-worker</c>: the id of a Sidekiq process that serves the queue.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
+    public string? Worker { get; init; }
+
+    /// <summary>For <c>remove-schedule</c>: the id of a job scheduler of the queue.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
+    public string? Schedule { get; init; }
 }
 
 /// <summary>The changes that an action makes.</summary>

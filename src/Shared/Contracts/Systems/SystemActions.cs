@@ -165,5 +165,15 @@ public static class SystemActions
     [Action(ActionObject.Topic, Kafka = DeleteTopics, Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string DeleteTopic = "delete-topic";
 
+    /// <summary>Makes a Sidekiq process take no new jobs until it is restarted.</summary>
+    [Action(ActionObject.JobQueue, Redis = QuietWorkers, Requires = "worker", Audits = "worker",
+        Shows = Names, MovesTo = Nowhere, Effect = Changes)]
+    public const string QuietWorker = "quiet-worker";
+
+    /// <summary>Removes a job scheduler of BullMQ, and its next delayed job.</summary>
+    [Action(ActionObject.JobQueue, Redis = RemoveSchedules, Requires = "schedule", Audits = "schedule",
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
+    public const string RemoveSchedule = "remove-schedule";
+
     public static readonly IReadOnlyList<string> All = [.. ActionInfo.All.Select(action => action.Name)];
 }

@@ -88,6 +88,9 @@ internal interface IJobLibrary
     /// <summary>The actions that the library has for a job in this state.</summary>
     string[] ActionsOf(string state);
 
+    /// <summary>The library's actions on a queue that select no jobs, other than pausing and adding.</summary>
+    string[] QueueActions => [];
+
     /// <summary>The value of <c>job.data</c> in the <see cref="Script"/>.</summary>
     RedisValue DataOf(Job job) => job.Hint;
 }

@@ -176,6 +176,7 @@ internal static class PayloadViews
 
     private static JobSchedule Hide(JobSchedule each) => new(each.Queue, each.Id, each.Name, each.NextRunAt, each.LastRunAt)
     {
+        Library = each.Library,
         Cron = each.Cron,
         EveryMs = each.EveryMs,
         TimeZone = each.TimeZone,

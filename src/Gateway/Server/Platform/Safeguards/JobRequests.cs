@@ -36,6 +36,8 @@ internal static class JobRequests
         Require(request.Text is null || request.Jobs is null, "text", "does not apply to 'jobs'");
         Require(request.Text is null or { Length: > 0 and <= Names.MaxBytes }, "text", $"must have 1 to {Names.MaxBytes} characters");
         RequireErrorGroup(request.ErrorGroup);
+        RequireId(request.Worker, "worker");
+        RequireId(request.Schedule, "schedule");
     }
 
     public static string? RequireErrorGroup(string? group)
@@ -43,6 +45,10 @@ internal static class JobRequests
         Require(group is null || (group.Length == 16 && group.All(char.IsAsciiHexDigitLower)), "errorGroup", "must be the id of an error group");
         return group;
     }
+
+    private static void RequireId(string? id, string member) =>
+        Require(id is null or { Length: > 0 and <= Names.MaxBytes }, member,
+            $"must have 1 to {Names.MaxBytes} characters");
 
     private static void ValidateData(SystemActionRequest request)
     {

@@ -10,6 +10,9 @@ internal sealed record RelatedObject(string Name, string Relation)
 
     public static RelatedObject ChildOf(string job, string queue) => new(queue, $"The job {job} has a child in a queue");
 
+    public static RelatedObject QueueOf(string worker, string queue) =>
+        new(queue, $"The worker '{worker}' also serves a queue");
+
     public static RelatedObject TopicOf(string group, string topic) => new(topic, $"The group '{group}' has offsets in a topic");
 
     /// <exception cref="RefusedRequestException">

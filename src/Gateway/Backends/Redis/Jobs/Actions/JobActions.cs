@@ -27,7 +27,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
         }
 
         await writer.PrimaryAsync(queue);
-        if (action != SystemActions.DeleteJobs && queue.Store.Primary.IsFull)
+        if (!ActionInfo.Of(action).IsDestructive && queue.Store.Primary.IsFull)
         {
             throw Plan.Refuse($"{queue.Store.Primary.Address} has reached maxmemory and rejects writes.");
         }
@@ -35,6 +35,16 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
         if (action is SystemActions.PauseQueue or SystemActions.ResumeQueue)
         {
             return await PlanPauseAsync(queue, action);
+        }
+
+        if (action == SystemActions.QuietWorker)
+        {
+            return await new SidekiqQuieting(queue, request.Worker!, writer).PlanAsync();
+        }
+
+        if (action == SystemActions.RemoveSchedule)
+        {
+            return await new SchedulerRemoval(queue, request.Schedule!, writer).PlanAsync();
         }
 
         if (action is SystemActions.AddJob or SystemActions.EditJob)
@@ -115,14 +125,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             Consequences = action == SystemActions.PauseQueue ? ["Active jobs continue. Workers take no further job until the queue is resumed."] : [],
         };
 
-        async Task ChangeAsync(bool isPreview)
-        {
-            var outcome = await new JobScript(queue, action, writer).ChangeQueueAsync(isPreview);
-            if (!outcome.IsChanged)
-            {
-                throw Plan.Refuse(outcome.Reason);
-            }
-        }
+        Task ChangeAsync(bool isPreview) => new JobScript(queue, action, writer).RequireChangeAsync(isPreview);
     }
 
     private async Task<Plan> PlanListedAsync(JobQueue queue, string action, string[] ids, string? state)

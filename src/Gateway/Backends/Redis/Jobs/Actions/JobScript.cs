@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Gateway.Adapters;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
@@ -112,7 +113,19 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
     }
 
     /// <summary>Runs an action that has no job, such as a pause.</summary>
-    public async Task<JobOutcome> ChangeQueueAsync(bool isPreview)
+    /// <exception cref="RefusedRequestException">The script has returned a reason to change nothing.</exception>
+    public async Task<JobOutcome> RequireChangeAsync(bool isPreview)
+    {
+        var outcome = await ChangeQueueAsync(isPreview);
+        if (!outcome.IsChanged)
+        {
+            throw Plan.Refuse(outcome.Reason);
+        }
+
+        return outcome;
+    }
+
+    private async Task<JobOutcome> ChangeQueueAsync(bool isPreview)
     {
         var primary = await writer.PrimaryAsync(queue);
         var arguments = ArgumentsOf(isPreview, NoJob);

@@ -94,6 +94,7 @@ internal static class BullSchedules
         var finishedAt = JobData.TimeOf(last?.Number);
         return schedule with
         {
+            Library = place.Queue.Library.Name,
             NextRunAt = hasNext ? JobData.TimeOf(place.Entry.Number) : null,
             LastRunAt = startedAt ?? finishedAt,
             LastJob = last is null || finishedAt < startedAt ? null : new(schedule.Queue, last.Text) { State = last.Set.State },

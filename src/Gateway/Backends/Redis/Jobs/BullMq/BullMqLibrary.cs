@@ -21,6 +21,8 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
 
     public IJobEditor Editor { get; } = new BullEditor(null);
 
+    public string[] QueueActions => [SystemActions.RemoveSchedule];
+
     protected override bool HasFlows => true;
 
     protected override bool IsCandidate(string queue) => queue.LastIndexOf(':') is > 0 and var colon && colon < queue.Length - 1;

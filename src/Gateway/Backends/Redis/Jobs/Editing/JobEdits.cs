@@ -26,9 +26,9 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
 
     public static string[] ActionsOf(IJobLibrary library) => library.Editor switch
     {
-        null => [],
-        { EditScript: null } => [SystemActions.AddJob],
-        _ => [SystemActions.AddJob, SystemActions.EditJob],
+        null => library.QueueActions,
+        { EditScript: null } => [SystemActions.AddJob, .. library.QueueActions],
+        _ => [SystemActions.AddJob, SystemActions.EditJob, .. library.QueueActions],
     };
 
     /// <summary>Why a library lacks an action, as a sentence after a space; otherwise empty.</summary>
@@ -55,7 +55,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
             Transitions = $"{queue.Library.Script}\n{editor.AddScript}{AddOnce}",
             Data = IJobEditor.Json(new[] { $"{nonce:N}", given }),
         };
-        RequireChanged(await script.ChangeQueueAsync(isPreview: true));
+        await script.RequireChangeAsync(isPreview: true);
         List<SystemChange> changes =
             [new(id, null, JobStates.Ready), new("Name", null, name), new("Data", null, Shown(request.Value!))];
         if (job.Options.Count > 0)
@@ -66,7 +66,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
         var dropped = editor.OwnOptions.Where(option => template?.Options.GetValueOrDefault(option).AsText() is not (null or "0"))
             .Select(editor.PublicNameOf).Distinct().ToList();
         string[] losses = dropped is [] ? [] : [$"These options of the template are not copied: {string.Join(", ", dropped)}."];
-        return new(changes, async () => RequireChanged(await script.ChangeQueueAsync(isPreview: false)))
+        return new(changes, () => script.RequireChangeAsync(isPreview: false))
         {
             IdSuffix = $"-{nonce:N}",
             Consequences = [editor.AddConsequence, .. losses],

@@ -110,6 +110,7 @@ internal sealed class HangfireInspector : IJobInspector
                let queue = any.RowOf(call.TextOf("Queue") ?? call.TextOf("q") ?? fields["Queue"] ?? HangfireJob.DefaultQueue)
                select new JobSchedule(queue, each.Item.Item.Id, name, fields.Time("NextExecution"), fields.Time("LastExecution"))
                {
+                   Library = JobLibraries.Hangfire,
                    Cron = JobData.Cut(fields["Cron"], Job.ListedBytes),
                    TimeZone = JobData.Cut(fields["TimeZoneId"], Job.ListedBytes),
                    LastJob = lastJobs[fields["LastJobId"] ?? ""].FirstOrDefault(),

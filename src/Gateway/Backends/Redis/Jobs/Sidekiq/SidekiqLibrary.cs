@@ -38,6 +38,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
 
     public IJobEditor Editor { get; } = new SidekiqEditor();
 
+    public string[] QueueActions => [SystemActions.QuietWorker];
+
     public string PayloadMember => "args";
 
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
