@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using Quorate.Gateway.Tests.Compatibility.Names;
 
 namespace Quorate.Gateway.Tests.Live;
 
-/// <summary>The example of the manual, run with Microsoft's client for JavaScript as it stands there.</summary>
+/// <summary>The examples of the manual and the README, run with Microsoft's client for JavaScript.</summary>
 [Trait("Category", "Slow")]
 public sealed partial class JavaScriptTests
 {
@@ -87,6 +88,52 @@ public sealed partial class JavaScriptTests
             foreach (var line in lines)
             {
                 Assert.Equal(line, await node.StandardOutput.ReadLineAsync().WaitAsync(Limit));
+            }
+        }
+    }
+
+    [NodeFact]
+    public async Task ReadmeSubscription_PrintsTheLocks_AndTheirChanges()
+    {
+        await InstallAsync();
+        await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
+        var readme = await File.ReadAllTextAsync(Path.Combine(NameList.Repository, "README.md"));
+        var example = Assert.Single(Example().Matches(readme)).Groups[1].Value;
+        var address = cluster.Address.GetLeftPart(UriPartial.Authority);
+        var script = Path.Combine(Folder, "readme.js");
+        var source = example.Replace("http://localhost:5080", address, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(script, source);
+
+        await AcquireAsync("first");
+        using var node = Process.Start(new ProcessStartInfo("node", [script])
+        {
+            RedirectStandardOutput = true,
+            Environment = { ["QUORATE_TOKEN"] = cluster.Token, ["FORCE_COLOR"] = "0" },
+        })!;
+        try
+        {
+            Assert.Equal("snapshot [ 'first' ] []", await ReadMessageAsync());
+            await AcquireAsync("second");
+            Assert.Equal("delta [ 'second' ] []", await ReadMessageAsync());
+        }
+        finally
+        {
+            node.Kill();
+        }
+
+        async Task AcquireAsync(string name) =>
+            (await cluster.Api.PostAsync($"{Routes.Lock(name)}/acquire", """{"owner":"me","ttlMs":600000}""")).Ok();
+
+        // Skips the log lines of the SignalR client, which begin with a time in brackets.
+        async Task<string?> ReadMessageAsync()
+        {
+            while (true)
+            {
+                var line = await node.StandardOutput.ReadLineAsync().WaitAsync(Limit);
+                if (line is null || !line.StartsWith('['))
+                {
+                    return line;
+                }
             }
         }
     }
