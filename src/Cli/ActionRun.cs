@@ -43,7 +43,8 @@ internal sealed class ActionRun(Call call, string system, ActionInfo action, str
         Warn(result);
         if (result.Operation is null)
         {
-            call.Print(result, result.Remaining is { } remaining ? $"Applied. Up to {remaining} remain." : "Applied.");
+            var applied = result.Remaining is { } remaining ? $"Applied. Up to {remaining} remain." : "Applied.";
+            call.Print(result, string.Join(' ', [applied, .. result.Outcome ?? []]));
             return;
         }
 

@@ -73,6 +73,30 @@ public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixtu
         Assert.Equal("TSTP", (await redis.SayAsync("LRANGE web:1-signals 0 -1")).Trim());
     }
 
+    [RedisFact]
+    public async Task CeleryTask_IsRevoked_AfterTheQueuesPageHasEnabledTheWatch()
+    {
+        var redis = await StartRedisAsync();
+        await redis.ExecuteAsync("SADD", "_kombu.binding.celery", "celery\u0006\u0016\u0006\u0016celery");
+        await redis.ExecuteAsync("LPUSH", "celery", """{"body":"","headers":{"id":"t1","task":"send"},"properties":{}}""");
+        await AttachAsync($"redis://{redis.Address}", RevokeJobs);
+        var page = Dashboard.Model.Addresses.JobQueue($"{Name}/celery:celery", JobStates.Ready);
+        await OpenAsync(page);
+        See("jobs-not-watched");
+        Click("action-enable", SystemCapabilities.WatchCelery);
+        Submit();
+
+        await Eventually.HoldsAsync(async () =>
+            (await Api.ListSystemRowsAsync<SystemQueue>(Name)).Items.Any(row => row.Jobs?.Workers == 0));
+        await OpenAsync(page);
+        See("row-caveat", "worker_send_task_events", key: SystemCaveats.NoTaskEvents);
+        Click("job-row");
+        Act("job-revoke-jobs");
+
+        SeeResult("No worker of this queue has confirmed.");
+        Assert.Equal("0", (await redis.SayAsync("LLEN celery")).Trim());
+    }
+
     private async Task AssertReadyAfterAsync(string state, string action)
     {
         var redis = await OpenQueueAsync(state);

@@ -89,6 +89,12 @@ internal sealed class ScriptedJobDriver : JobDriver
 
     /// <param name="prefix">Only for Bull, BullMQ and Celery. For BullMQ, a hash tag means that the server is a cluster.</param>
     public ScriptedJobDriver(string library, int port, string prefix = "bull")
+        : this(library, null, [library, $"{port}", prefix])
+    {
+    }
+
+    /// <param name="ownScript">Replaces the library's usual program.</param>
+    public ScriptedJobDriver(string library, string? ownScript, string[] arguments)
     {
         var root = new DirectoryInfo(AppContext.BaseDirectory);
         while (!Directory.Exists(Path.Combine(root.FullName, "tests", "JobDrivers")))
@@ -102,7 +108,7 @@ internal sealed class ScriptedJobDriver : JobDriver
             Celery or Rq => (Environment.GetEnvironmentVariable("JOB_PYTHON") ?? "/usr/bin/python3", "python_driver.py"),
             _ => ("node", "bull_driver.mjs"),
         };
-        _process = Process.Start(new ProcessStartInfo(program, [Path.Combine(root.FullName, "tests", "JobDrivers", script), library, $"{port}", prefix])
+        _process = Process.Start(new ProcessStartInfo(program, [Path.Combine(root.FullName, "tests", "JobDrivers", ownScript ?? script), .. arguments])
         {
             WorkingDirectory = Folder,
             RedirectStandardInput = true,

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Redis;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Incidents;
@@ -227,6 +228,7 @@ internal sealed class SimulatedDay
             Jobs("mail", _mail, At(_oldestMail), Fault == RealFault.JobFails ? 1 : 0, workers),
             Jobs("reports", reports, At(BatchAt), failed: 0, workers: 2),
             Jobs("hooks", pending, Now.AddHours(-1), failed: 0, workers: 2),
+            .. CeleryRows(),
             new SystemLag("senders", "group", SystemStates.Ok, "outbox", "records", 1, [stream]) { Pending = pending },
             .. _streamGroups.Select(group => group.RowAt(_midnight, _second)),
         ];
@@ -236,6 +238,34 @@ internal sealed class SimulatedDay
             {
                 Jobs = new(JobLibraries.BullMq, name, ready, Delayed: 0, Active: 0, failed, IsPaused: false, workers),
             };
+    }
+
+    /// <summary>
+    /// Celery records no enqueue times. The prefork workers stop for each deployment. The solo worker is silent during
+    /// a task of 20 minutes in each hour, and one more task arrives in its last 3 minutes.
+    /// </summary>
+    private IEnumerable<SystemQueue> CeleryRows()
+    {
+        var intoHour = _second % 3600;
+        var isSoloBusy = intoHour < 1200;
+        CeleryWorker[] workers = [new("solo") { Queues = ["video"], Replies = isSoloBusy ? 0 : 1 }];
+        if (!IsDeploying)
+        {
+            workers = [.. workers, new("prefork") { Queues = ["celery"], Replies = 1 }];
+        }
+
+        var roster = new CeleryRoster(workers, Silent: isSoloBusy ? 1 : 0);
+        yield return Row("celery", IsDeploying ? _second % 50 : 0);
+        yield return Row("video", isSoloBusy && intoHour > 1020 ? 1 : 0);
+
+        SystemQueue Row(string queue, long ready)
+        {
+            var count = roster.CountOf(queue);
+            return new($"celery:{queue}", JobLibraries.Celery, SystemStates.Ok, ready, null)
+            {
+                Jobs = new(JobLibraries.Celery, queue, ready, Delayed: 3, Active: count, Failed: 0, IsPaused: null, count),
+            };
+        }
     }
 
     private sealed record Period(int Start, int Length)

@@ -39,6 +39,9 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     /// <summary>Returns the progress of an applied action on jobs. Its argument is called when an action that is still running ends.</summary>
     public Func<Action, JobOperation>? Follow { get; init; }
 
+    /// <summary>Filled by <see cref="Apply"/>, if others must confirm the action.</summary>
+    public PlanOutcome? Outcome { get; init; }
+
     /// <summary>States what a limit leaves for a later action, as a number and as a sentence.</summary>
     /// <param name="what">Follows "Remaining" in the sentence, such as <c>pending entries</c>.</param>
     public Plan Leaving(long remaining, string what, bool isAtMost = false)
@@ -60,4 +63,12 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
 
     /// <summary>A declared action that lacks its planner must not run as another action.</summary>
     public static RefusedRequestException Unplanned(string action) => Refuse($"This system cannot plan the action {action}.");
+}
+
+/// <summary>What is known only after an action has been applied.</summary>
+internal sealed class PlanOutcome
+{
+    public List<string> Sentences { get; } = [];
+
+    public IReadOnlyList<string> ConfirmedBy { get; set; } = [];
 }

@@ -14,14 +14,16 @@ internal sealed class RedisBackend(SharedStamps stamps) : IBackend
         var topology = new RedisTopology(address, redis);
         var locks = new RedisLocks(address, redis, topology);
         var scripts = new RedisScripts(redis);
-        var jobs = new JobQueues(address, redis, topology);
+        var pace = new ScanPace(budget.Time, budget.Stopping);
+        var celery = CeleryNames.Of(address) is { } names ? new CeleryHost(names, address, budget, redis, pace) : null;
+        var jobs = new JobQueues(address, redis, topology) { Celery = celery };
         var guard = new JobKeyGuard(jobs, budget.Time);
         var catalog = new JobCatalog(jobs, budget.Time, budget.Stopping);
         var writer = new JobWriter(address, budget, redis, topology);
         var previews = new JobPreviews(writer, stamps, budget.Time);
         var jobActions = new JobActions(catalog, writer, previews, budget.Stopping);
         var queues = new RedisQueues(address, redis, new RedisStreams(redis));
-        var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, new ScanPace(budget.Time, budget.Stopping));
+        var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, pace);
         topology.IsKnownList = key => queues.IsKnownList(key) || jobs.OwnerOf(key) is { HasIds: false };
         redis.IsExpectedRedirect = topology.IsExpectedRedirect;
         var data = new RedisDataPath(address, redis, topology, guard, budget.Stopping);
@@ -42,6 +44,7 @@ internal sealed class RedisBackend(SharedStamps stamps) : IBackend
             new RedisStreamLog(data),
             data,
             guard,
+            celery,
             redis);
     }
 }

@@ -8,7 +8,8 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Sends commands to chosen servers of one Redis, whatever their role.</summary>
-internal sealed partial class RedisServers(ConnectionString address, Budget budget) : IDisposable
+/// <param name="database">Replaces the database of the connection string.</param>
+internal sealed partial class RedisServers(ConnectionString address, Budget budget, int? database = null) : IDisposable
 {
     private const int PerRequest = 250;
 
@@ -16,7 +17,7 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     private static readonly string[] ServerCommands = ["INFO", "HELLO", "CLUSTER", "SENTINEL", "PUBSUB", "SLOWLOG", "CLIENT"];
 
     private readonly ConcurrentDictionary<string, ConnectionMultiplexer> _connections = new();
-    private readonly int _database = int.Parse(address.Path ?? "0", CultureInfo.InvariantCulture);
+    private readonly int _database = database ?? int.Parse(address.Path ?? "0", CultureInfo.InvariantCulture);
 
     /// <inheritdoc cref="Budget.Time"/>
     public TimeProvider Time => budget.Time;

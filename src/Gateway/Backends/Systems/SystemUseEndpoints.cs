@@ -81,7 +81,7 @@ internal static class SystemUseEndpoints
     /// and <c>delete-offsets</c> and <c>delete-group</c> (consumer group).
     /// The queue of a job library has <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>, <c>pause-queue</c> and <c>resume-queue</c>.
     /// It also has <c>add-job</c>, <c>edit-job</c> (retry a failed job with new data) and <c>rerun-jobs</c> (run completed jobs
-    /// again). Sidekiq has <c>quiet-worker</c>, and BullMQ has <c>remove-schedule</c>.
+    /// again). Sidekiq has <c>quiet-worker</c>, BullMQ has <c>remove-schedule</c>, and Celery has <c>revoke-jobs</c>.
     /// </summary>
     private static async Task<Ok<SystemPreview>> PreviewSystemAction(
         SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, HttpContext context)
@@ -209,6 +209,7 @@ internal static class SystemUseEndpoints
                     await operations.ShareAsync(watch.View, system.Get<IJobCatalog>(), operation, WriteHeaders.AuditOf(context));
                 }
 
+                var outcome = request.Preview is null ? null : plan.Outcome;
                 return TypedResults.Ok(new SystemPreview(id, plan.Changes)
                 {
                     Consequences = plan.Consequences is [] ? null : plan.Consequences,
@@ -216,6 +217,8 @@ internal static class SystemUseEndpoints
                     Skipped = plan.Skipped is [] ? null : plan.Skipped,
                     Remaining = plan.Remaining > 0 ? plan.Remaining : null,
                     Operation = operation,
+                    Outcome = outcome?.Sentences,
+                    ConfirmedBy = outcome?.ConfirmedBy,
                 });
             },
             context);

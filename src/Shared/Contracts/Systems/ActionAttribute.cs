@@ -7,6 +7,8 @@ internal enum AllowGroup
     None,
     RepairJobs,
     ChangeJobs,
+    WatchCelery,
+    RevokeTasks,
     QuietWorkers,
     RemoveSchedules,
     RepairStreams,

@@ -202,6 +202,14 @@ public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Change
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Remaining { get; init; }
+
+    /// <summary>After <c>revoke-jobs</c>: sentences about what the action has achieved, and what it has not; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Outcome { get; init; }
+
+    /// <summary>After <c>revoke-jobs</c>: the workers of the queue that have confirmed; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ConfirmedBy { get; init; }
 }
 
 /// <param name="Subject">A partition, a member or a message.</param>

@@ -175,5 +175,10 @@ public static class SystemActions
         Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string RemoveSchedule = "remove-schedule";
 
+    /// <summary>Tells Celery's workers to discard unfinished tasks, and removes those that are ready.</summary>
+    [Action(ActionObject.JobQueue, Redis = RevokeTasks, Requires = "jobs", Accepts = "state",
+        States = "ready delayed reserved active", Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
+    public const string RevokeJobs = "revoke-jobs";
+
     public static readonly IReadOnlyList<string> All = [.. ActionInfo.All.Select(action => action.Name)];
 }

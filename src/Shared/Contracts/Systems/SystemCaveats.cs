@@ -30,6 +30,30 @@ public static class SystemCaveats
     /// <summary>The gateway may not run CLIENT LIST, which shows the workers of BullMQ and Bull, or Redis has over 10,000 clients.</summary>
     public const string WorkersUnknown = "workers_unknown";
 
+    /// <summary>A Celery worker that may serve this queue does not reply, so its workers and active jobs are null.</summary>
+    public const string WorkersSilent = "workers_silent";
+
+    /// <summary>The gateway is scanning Celery's results, so failed tasks can be missing.</summary>
+    public const string ScanningResults = "scanning_results";
+
+    /// <summary>The database of the option <c>results</c> has no result of Celery.</summary>
+    public const string NoResults = "no_results";
+
+    /// <summary>Some results of Celery are not JSON. The gateway never decodes them.</summary>
+    public const string ResultsNotJson = "results_not_json";
+
+    /// <summary>Celery's results lack the name, arguments and queue that <c>result_extended</c> adds.</summary>
+    public const string ResultsNotExtended = "results_not_extended";
+
+    /// <summary>No Celery worker has sent a task event, so a failed task with <c>ignore_result</c> is not listed.</summary>
+    public const string NoTaskEvents = "no_task_events";
+
+    /// <summary>The row lists the failed Celery tasks whose queue is not recorded.</summary>
+    public const string QueueNotRecorded = "queue_not_recorded";
+
+    /// <summary>The Celery queue has the most failed tasks that are listed. Further ones are not counted.</summary>
+    public const string FailuresCapped = "failures_capped";
+
     /// <summary>The gateway may not read this topic. Timestamps are unknown, and transaction markers and aborted records count as lag.</summary>
     public const string ReadDenied = "read_denied";
 

@@ -80,6 +80,15 @@ internal interface IJobLibrary
     /// </summary>
     Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth);
 
+    /// <summary>The entries of a set that <see cref="JobSet.IsAsked"/>.</summary>
+    Task<List<JobEntry>> AskForAsync(JobSet set) => Task.FromResult<List<JobEntry>>([]);
+
+    /// <summary>The number of leading entries to read at once, if their large parts are not in <see cref="PartsOf"/>.</summary>
+    Task<int> CountFittingAsync(List<JobEntry> entries, int maxBytes) => Task.FromResult(entries.Count);
+
+    /// <summary>Effects of an action on the jobs of one state that a user might not expect.</summary>
+    string? ConsequenceOf(string action, string state) => null;
+
     /// <summary>
     /// What else is lost with a deleted job, if its entry records that. The <see cref="Script"/> names all other losses.
     /// </summary>
@@ -113,6 +122,18 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
 
     /// <summary>One of <see cref="SystemCaveats"/>.</summary>
     public string? Caveat { get; init; }
+
+    /// <summary>Further values of <see cref="SystemCaveats"/>.</summary>
+    public string[] Caveats { get; init; } = [];
+
+    /// <summary>The size of the set that <see cref="JobSet.IsAsked"/>; null if a worker has not replied.</summary>
+    public long? AskedJobs { get; init; }
+
+    /// <summary>The most failed jobs that their set takes; null for no limit.</summary>
+    public long? MaxFailed { get; init; }
+
+    /// <summary>Whether an empty set of failed jobs proves nothing.</summary>
+    public bool MayMissFailures { get; init; }
 
     /// <summary>The value of <c>option</c> in the library's script.</summary>
     public string Option { get; init; } = "";

@@ -12,6 +12,8 @@ internal sealed record Job(JobEntry Entry, string Id)
 
     public const string UnknownPrefix = "unknown-";
 
+    public const string UnknownFormat = "The job does not have a format that the gateway knows. It can only be deleted.";
+
     private const int MaxHeadline = 300;
     private const string OptionsDetail = "options";
 
@@ -91,6 +93,12 @@ internal sealed record Job(JobEntry Entry, string Id)
     /// <summary>Whether the entry does not have its library's format. Such a job is shown as data, and can only be deleted.</summary>
     public bool IsUnknown { get; init; }
 
+    /// <summary>Why this failed job cannot be retried, although others of its library can; otherwise null.</summary>
+    public string? WhyNoRetry { get; init; }
+
+    /// <summary>The bytes that a retry sends to Redis beside the entry.</summary>
+    public int CopiedBytes { get; init; }
+
     /// <summary>What the library's script needs to know about the job.</summary>
     public string Hint { get; init; } = "";
 
@@ -121,7 +129,16 @@ internal sealed record Job(JobEntry Entry, string Id)
     public IEnumerable<string> DescendantsIn(JobQueue queue) =>
         Flow?.Descendants.Where(entry => entry.Set.Queue == queue.Name).Select(entry => entry.Text) ?? [];
 
-    public bool Allows(string action) => !IsUnknown || action == SystemActions.DeleteJobs;
+    public bool Allows(string action) => ObstacleTo(action) is null;
+
+    /// <summary>Why the job's own data prevents an action; otherwise null.</summary>
+    public string? ObstacleTo(string action) => action switch
+    {
+        SystemActions.DeleteJobs => null,
+        _ when IsUnknown => UnknownFormat,
+        SystemActions.RetryJobs => WhyNoRetry,
+        _ => null,
+    };
 
     /// <summary>The text that all jobs of one of this job's groups have in common.</summary>
     public string TitleOf(string? errorGroup) => errorGroup == PatternGroup ? Pattern : Headline;

@@ -39,6 +39,9 @@ internal sealed class JobQueues : IJobKeys
 
     public IReadOnlyList<string> Patterns { get; }
 
+    /// <summary>Null unless the connection string allows watching Celery.</summary>
+    public CeleryHost? Celery { get; init; }
+
     /// <summary>Every queue that has been read.</summary>
     public IEnumerable<JobQueue> All => _sites.SelectMany(site => site.Queues);
 
@@ -151,6 +154,11 @@ internal sealed class JobQueues : IJobKeys
         var groups = _topology.Groups.ToHashSet();
         lock (_gate)
         {
+            foreach (var gone in _sites.Where(site => !groups.Contains(site.Group)))
+            {
+                gone.Celery?.Dispose();
+            }
+
             _sites = Array.FindAll(_sites, site => groups.Contains(site.Group));
         }
 
@@ -217,7 +225,8 @@ internal sealed class JobQueues : IJobKeys
             if (Array.Find(_sites, site => site.Group == group) is not { } known)
             {
                 var store = StoreOn(primary);
-                known = new(group, store, LibrariesOn(store));
+                var libraries = LibrariesOn(store);
+                known = new(group, store, libraries) { Celery = primary.IsCluster ? null : Celery?.Watch(libraries, store) };
                 _sites = [.. _sites, known];
             }
 

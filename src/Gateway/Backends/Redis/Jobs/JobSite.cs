@@ -27,6 +27,9 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
 
     public string Group => group;
 
+    /// <summary>Null unless the system watches Celery.</summary>
+    public CeleryWatch? Celery { get; init; }
+
     public JobStore Store => store;
 
     public IEnumerable<IJobLibrary> Libraries => libraries;
@@ -39,6 +42,10 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
     public Task RecognizeAsync(IEnumerable<string> scanned, bool hasScanned, Reading reading) => InTurnAsync(async () =>
     {
         var own = new Reading(reading.At);
+
+        // A test of a connection string must not write, and must not leave loops running.
+        var celery = reading.Checkpoints is null ? null : Celery;
+        await (celery?.PollAsync(reading) ?? Task.CompletedTask);
         var registries = await own.OrGapAsync(FindRegistriesAsync()) ?? [];
         var existing = await own.OrGapAsync(FindMarkersAsync([.. scanned.Where(key => !IsOfListedQueue(key))], own));
         HashSet<string> found = [.. registries, .. existing ?? []];
@@ -46,6 +53,8 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
         {
             await own.OrGapAsync(each.RecognizeAsync(each.IsFull ? registries : found, reading));
         }
+
+        celery?.Start(hasAllBindings: hasScanned && own.Gaps.Count == 0);
 
         // These two are no gaps of the system: the scan reports its own, and a denied registry may not exist.
         reading.Gaps.UnionWith(own.Gaps);

@@ -131,6 +131,8 @@ internal static class PayloadViews
         Count = preview.Count,
         Skipped = preview.Skipped,
         Remaining = preview.Remaining,
+        Outcome = preview.Outcome,
+        ConfirmedBy = preview.ConfirmedBy,
         Operation = preview.Operation is { } operation ? Hide(operation) : null,
         PayloadsHidden = policy,
     };

@@ -60,6 +60,9 @@ internal sealed class SystemNames(SystemView view, string connection, ILookup<st
     private static bool IsSidekiqSet(string name) =>
         name.Split(':') is ["dead" or "retry" or "schedule"] or [_, .., "work" or "workers"];
 
+    private static bool IsOfAnyCeleryQueue(string key, string prefix) =>
+        key == prefix + "unacked" || Begins(key, prefix + "quorate:celery:");
+
     private IEnumerable<string> QueuesOf(string key) =>
         Lists.Where(list => Begins(key, list.Key)).Select(list => list.Row + key[list.Key.Length..]);
 
@@ -68,7 +71,8 @@ internal sealed class SystemNames(SystemView view, string connection, ILookup<st
     [
         .. Prefixes(JobLibraries.Sidekiq, ":", "").Where(prefix => Begins(key, prefix) && IsSidekiqSet(key[prefix.Length..]))
             .Select(prefix => prefix + "sidekiq:"),
-        .. Prefixes(JobLibraries.Celery, "", "").Where(prefix => key == prefix + "unacked").Select(prefix => prefix + "celery:"),
+        .. Prefixes(JobLibraries.Celery, "", "").Where(prefix => IsOfAnyCeleryQueue(key, prefix))
+            .Select(prefix => prefix + "celery:"),
         .. Prefixes(JobLibraries.Rq, ":", "rq:").Where(prefix => Begins(key, prefix)),
         .. Prefixes(JobLibraries.Hangfire, "", "{hangfire}:", "hangfire:").Where(prefix => Begins(key, prefix))
             .Select(prefix => prefix == "{hangfire}:" ? "hangfire:" : prefix + "hangfire:"),

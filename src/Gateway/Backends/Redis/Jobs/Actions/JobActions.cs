@@ -37,6 +37,11 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             return await PlanPauseAsync(queue, action);
         }
 
+        if (action == SystemActions.RevokeJobs && queue.Library is CeleryLibrary { Watch: { } watch })
+        {
+            return await new CeleryRevocation(queue, watch, writer).PlanAsync(request);
+        }
+
         if (action == SystemActions.QuietWorker)
         {
             return await new SidekiqQuieting(queue, request.Worker!, writer).PlanAsync();
@@ -79,8 +84,9 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
     private static string? WhyNot(JobQueue queue, string action, string state) =>
         queue.ActionsOf(state).Contains(action) ? null : $"{action} does not apply to {state} jobs of {queue.Library.Title}.";
 
-    private static List<string> ConsequencesOf(JobQueue queue, string action) =>
+    private static List<string> ConsequencesOf(JobQueue queue, string action, params string[] states) =>
     [
+        .. states.Select(state => queue.Library.ConsequenceOf(action, state)).OfType<string>(),
         .. new[]
         {
             queue.Layout.ConsequenceOf(action),
@@ -111,7 +117,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             Consequences =
             [
                 "Jobs that arrive or fail after this preview are left unchanged.",
-                .. counted?.Findings.Effects ?? [], .. ConsequencesOf(queue, action),
+                .. counted?.Findings.Effects ?? [], .. ConsequencesOf(queue, action, filter.State),
             ],
         };
     }
@@ -148,7 +154,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             {
                 null => new(state is null ? "The queue has no such job." : $"The queue has no such {state} job."),
                 _ when outcomes.TryGetValue(id, out var outcome) => outcome,
-                var job => new(WhyNot(queue, action, job.State) ?? JobRun.UnknownFormat),
+                var job => new(WhyNot(queue, action, job.State) ?? job.ObstacleTo(action)!),
             });
         }
 
@@ -171,7 +177,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             Count = new(jobs.Sum(job => job.Weight), findings.SkippedCount, ids.Length, ids.Length, IsComplete: true),
             Skipped = findings.Skipped,
             Objects = findings.OtherQueues,
-            Consequences = [.. findings.Effects, .. ConsequencesOf(queue, action)],
+            Consequences = [.. findings.Effects, .. ConsequencesOf(queue, action, states)],
             Follow = _ => run!.Progress,
         };
 

@@ -77,7 +77,7 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
             var jobs = (await _script.NextAsync(walk)).FindAll(job => job.Matches(filter));
             foreach (var job in jobs.Where(job => !job.Allows(action)))
             {
-                _findings.Add(job.Id, new(JobRun.UnknownFormat));
+                _findings.Add(job.Id, new(job.ObstacleTo(action)!));
             }
 
             jobs.RemoveAll(job => !job.Allows(action));

@@ -5,8 +5,6 @@ namespace Quorate.Gateway.Redis;
 /// <summary>One executed action on jobs, and its progress.</summary>
 internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, long total)
 {
-    public const string UnknownFormat = "The job does not have a format that the gateway knows. It can only be deleted.";
-
     public JobOperation Progress { get; private set; } =
         new(Guid.NewGuid().ToString("N")[..16], action, queue.Name, JobOperation.Running, total, 0, 0, 0,
             queue.Store.Time.GetUtcNow(), null)

@@ -54,7 +54,7 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
         var bytes = 0L;
         foreach (var job in jobs.Take(limit))
         {
-            bytes += job.Entry.Member.Length;
+            bytes += job.Entry.Member.Length + job.CopiedBytes;
             if (bytes > MaxBytes && batch.Count > 0)
             {
                 break;

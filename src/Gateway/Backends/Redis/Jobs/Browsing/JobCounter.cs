@@ -37,7 +37,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
 
     public async Task<List<JobQueue>> CountAsync(List<JobLayout> layouts, DateTimeOffset now)
     {
-        var sets = layouts.SelectMany(layout => layout.Sets).Where(set => !set.IsShared).Distinct();
+        var sets = layouts.SelectMany(layout => layout.Sets).Where(set => !set.IsShared && !set.IsAsked).Distinct();
         var own = await store.ReadEachAsync(
             sets, set => set.Expires ? [set.CountCommand, ["ZCOUNT", set.Key, 0, now.ToUnixTimeSeconds()]] : [set.CountCommand], omitsDenied: true);
         var sizes = own.ToDictionary(each => each.Item, each => (long?)each.Replies[0] - (each.Item.Expires ? (long?)each.Replies[1] : 0));
@@ -91,9 +91,10 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
                 .Select(set => $"The key '{set.Key}' does not have the type that {library.Title} uses.").FirstOrDefault();
         string[] pausing = layout.CanPause ? [SystemActions.PauseQueue, SystemActions.ResumeQueue] : [];
         var actions = states.SelectMany(library.ActionsOf).Concat(pausing).Concat(JobEdits.ActionsOf(library));
+        var failed = Count(JobStates.Failed);
         var jobs = new JobQueueView(
-            library.Name, layout.Queue, Count(JobStates.Ready), Count(JobStates.Delayed), Count(JobStates.Active), Count(JobStates.Failed), layout.IsPaused,
-            layout.Workers)
+            library.Name, layout.Queue, Count(JobStates.Ready), Count(JobStates.Delayed), Count(JobStates.Active),
+            failed == 0 && layout.MayMissFailures ? null : failed, layout.IsPaused, layout.Workers)
         {
             Retrying = Count(JobStates.Retrying),
             Blocked = Count(JobStates.Blocked),
@@ -105,7 +106,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             ReadOnlyReason = readOnly,
         };
         var isCounting = layout.Sets.Any(set => _tallies.GetValueOrDefault(set)?.IsCounting == true);
-        string[] caveats = [.. new[] { layout.Caveat, isCounting ? SystemCaveats.Counting : null }.OfType<string>()];
+        var limit = failed >= layout.MaxFailed ? SystemCaveats.FailuresCapped : null;
+        string?[] reasons = [limit, layout.Caveat, isCounting ? SystemCaveats.Counting : null];
+        string[] caveats = [.. reasons.OfType<string>(), .. layout.Caveats];
         var oldest = next.Select(job => job.ReadyAt ?? job.CreatedAt).Where(time => time <= now + MaxClockSkew).Min();
         return new(layout.Name, library.Name, SystemStates.Ok, jobs.Ready, oldest > now ? now : oldest)
         {
@@ -115,7 +118,8 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         };
 
         long? Count(string state) => !states.Contains(state) ? null
-            : layout.Sets.Where(set => set.State == state).Aggregate((long?)0, (sum, set) => sum + Size(set));
+            : layout.Sets.Where(set => set.State == state).Aggregate((long?)0, (sum, set) =>
+                sum + (set.IsAsked ? layout.AskedJobs : Size(set)));
 
         long? Size(JobSet set) => sizes.GetValueOrDefault(set) is not { } size ? null
             : set.IsShared ? _tallies.GetValueOrDefault(set)?.Counts?.GetValueOrDefault(layout.Queue)

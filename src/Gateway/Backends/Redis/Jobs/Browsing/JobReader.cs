@@ -34,7 +34,9 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
 
     /// <inheritdoc cref="PagesAsync"/>
     public async Task<EntryPage> PageAsync(JobSet set, RedisRange range, bool abbreviates, string? sought = null) =>
-        (await PagesAsync([(set, range)], abbreviates, sought))[0];
+        set.IsAsked
+            ? new(await library.AskForAsync(set), null)
+            : (await PagesAsync([(set, range)], abbreviates, sought))[0];
 
     /// <param name="abbreviates">Whether large entries can lack most of their payload. An action needs the exact entry.</param>
     /// <param name="sought">An entry that contains this text is exact.</param>
@@ -91,6 +93,8 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
     /// <param name="least">The number of entries that are returned whatever their sizes.</param>
     public async Task<List<JobEntry>> FitAsync(List<JobEntry> entries, JobDepth depth, int least = 1)
     {
+        var limit = await library.CountFittingAsync(entries, MaxBytes);
+        entries = [.. entries.Take(Math.Max(limit, least))];
         var parts = entries.SelectMany((entry, index) => library.PartsOf(entry, depth).Select(part => (Index: index, Part: part))).ToList();
         var sizes = await SizesAsync(parts.ConvertAll(each => each.Part));
         var measured = parts.Zip(sizes, (each, size) => new MeasuredPart(each.Index, each.Part, size, depth))

@@ -20,6 +20,7 @@ internal static class JobSearch
     {
         var sets = queue.SetsOf(filter.State);
         var actions = queue.ActionsOf(filter.State);
+        var ofAll = Array.FindAll(actions, action => ActionInfo.Of(action).SelectsJobs);
         var began = RealTime.Clock.GetTimestamp();
         var (at, items, scanned, bytes) = (Position.Parse(cursor), new List<JobView>(), 0, 0L);
         var depth = filter.Text is null ? JobDepth.Listed : JobDepth.Full;
@@ -39,7 +40,7 @@ internal static class JobSearch
                 {
                     var index = entries.IndexOf(job.Entry);
                     var rest = isHash ? at with { Skip = at.Skip + index } : at with { From = at.From + (ulong)index };
-                    return new(items, rest.Text, scanned + index, actions);
+                    return new(items, rest.Text, scanned + index, ofAll);
                 }
 
                 items.Add(job.ViewOf(Job.ListedBytes, actions));
@@ -51,7 +52,7 @@ internal static class JobSearch
             batch = JobReader.BatchAfter(entries.Count);
         }
 
-        return new(items, at.Set < sets.Length ? at.Text : null, scanned, actions);
+        return new(items, at.Set < sets.Length ? at.Text : null, scanned, ofAll);
     }
 
     /// <summary>Finds jobs in some states, which are searched in their order.</summary>
@@ -68,6 +69,13 @@ internal static class JobSearch
 
             // The entry of an active job can also name its execution.
             sets.RemoveAll(set => set.State != JobStates.Active);
+        }
+        else if (sets.Exists(set => set.HasIds))
+        {
+            var indexed = await LookUpAsync(queue, ids, sets.FindAll(set => set.HasIds));
+            var stored = await queue.Reader.ReadAllAsync(indexed, depth);
+            sets.RemoveAll(set => set.HasIds);
+            Add(stored);
         }
 
         // JSON can escape other characters, so that an entry does not contain its id.

@@ -1,11 +1,9 @@
-using System.Text;
+using Quorate.Gateway.Adapters;
 using static Quorate.Gateway.Safeguards.ActionRequests;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>
-/// Writes a message of task protocol 2. The empty exchange lets Celery restore it to its queue without a binding.
-/// </summary>
+/// <summary>Writes a message of task protocol 2.</summary>
 internal sealed class CeleryEditor : IJobEditor
 {
     public string AddScript => "local function add(given) write('LPUSH', given.list, given.message) end";
@@ -20,6 +18,11 @@ internal sealed class CeleryEditor : IJobEditor
 
     public (string Id, object Given) Create(NewJob job)
     {
+        if (job.Queue.Layout.Queue == CeleryRoutes.UnknownQueue)
+        {
+            throw Plan.Refuse($"'{job.Queue.Name}' is not a queue. It lists the failed tasks whose queue is not recorded.");
+        }
+
         var parts = job.Data.Elements();
         Require(
             parts is [{ ValueKind: JsonValueKind.Array }, { ValueKind: JsonValueKind.Object }, .. var rest]
@@ -27,29 +30,18 @@ internal sealed class CeleryEditor : IJobEditor
             "value",
             "must be [args, kwargs] for Celery, such as [[1, 2], {}], without a chain, a chord or callbacks");
         var id = $"{job.Nonce}";
-        var route = new { exchange = "", routing_key = job.Queue.Layout.Queue };
         var headers = job.OptionsWith(
             new() { ["lang"] = "py", ["task"] = job.RequiredName, ["id"] = id, ["root_id"] = id, ["retries"] = 0, ["origin"] = "quorate" });
         headers.Remove("priority", out var priority);
         headers.Remove("link", out var callbacks);
         headers.Remove("link_error", out var errbacks);
         var body = IJobEditor.Json(new object[] { parts[0], parts[1], new { callbacks, errbacks } });
-        var message = new Dictionary<string, object>
-        {
-            ["body"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(body)),
-            ["content-encoding"] = "utf-8",
-            ["content-type"] = "application/json",
-            ["headers"] = headers,
-            ["properties"] = new
-            {
-                correlation_id = id, delivery_mode = 2, delivery_info = route, priority = priority ?? 0, body_encoding = "base64",
-                delivery_tag = id,
-            },
-        };
+        var route = new CeleryRoute(job.Queue.Layout.Queue, priority ?? 0);
+        var message = CeleryMessage.Write(id, route, headers, body);
 
         // The priority steps are not recorded, so only a ready template shows which list workers read for its priority.
         var list = job.Template is { State: JobStates.Ready } template ? template.Entry.Set : job.Queue.Layout.Sets[0];
-        return (id, new { list = list.Key, message = IJobEditor.Json(message) });
+        return (id, new { list = list.Key, message });
     }
 
     private static bool HasNoWorkflow(JsonElement options) =>

@@ -1,9 +1,8 @@
 namespace Quorate.Gateway.Redis;
 
-/// <summary>
-/// Celery's broker has no workers and no finished tasks. If the same Redis stores results, it has the error of a retried task.
-/// </summary>
-internal sealed class CeleryInspector : IJobInspector
+/// <summary>Celery's broker has no workers and no finished tasks. The result backend has the error of a retried task.</summary>
+/// <param name="watch">Without it, only results in the broker's database are read.</param>
+internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
 {
     public async Task DescribeAsync(JobQueue queue, Job job, JobRecords records)
     {
@@ -12,26 +11,83 @@ internal sealed class CeleryInspector : IJobInspector
             records.Parents.Add(new(null, parent));
         }
 
-        var key = $"{queue.Layout.Base}celery-task-meta-{job.Id}";
-        var replies = await queue.Store.ReadAsync([["STRLEN", key], ["GETRANGE", key, 0, JobRecords.MaxBytes - 1]]);
-        records.Limit("Bytes of the stored result", JobRecords.MaxBytes, (long?)replies[0] ?? 0);
-        var stored = JobData.Json((byte[]?)replies[1]);
-        var result = stored.Member("result");
-        if (result.TextOf("exc_type") is { } type)
+        if (job.State == JobStates.Failed)
         {
-            var message = string.Join(", ", result.Member("exc_message").Elements().Select(each => each.AsText()));
-            records.Attempts.Add(
-                new(JobData.TimeOf(stored.TextOf("date_done")), $"{type}: {message}", stored.TextOf("traceback")));
+            DescribeFailure(job, records);
+            return;
         }
-        else if (stored.TextOf("status") == "SUCCESS")
+
+        var key = $"{watch?.Names.ResultPrefix ?? queue.Layout.Base + "celery-task-meta-"}{job.Id}";
+        object[][] commands = [["STRLEN", key], ["GETRANGE", key, 0, JobRecords.MaxBytes - 1]];
+        var replies = await (watch?.Results.SendAsync(commands) ?? queue.Store.ReadAsync(commands));
+        records.Limit("Bytes of the stored result", JobRecords.MaxBytes, (long?)replies[0] ?? 0);
+        var stored = CeleryResult.Parse((byte[]?)replies[1] ?? [], [], null);
+        if (stored.Status == "SUCCESS")
         {
-            records.Result = result.AsBytes();
+            records.Result = stored["result"].AsBytes();
+        }
+        else if (stored.Error is { } error)
+        {
+            records.Attempts.Add(new(stored.DoneAt, error, stored["traceback"].AsText()));
         }
     }
 
-    public Task AddWorkersAsync(IReadOnlyList<JobQueue> queues, WorkerList workers)
+    public async Task AddWorkersAsync(IReadOnlyList<JobQueue> queues, WorkerList workers)
     {
-        workers.AddGap("Celery does not record its workers in Redis.");
-        return Task.CompletedTask;
+        if (watch is null)
+        {
+            workers.AddGap($"Celery does not record its workers in Redis. Allow {SystemCapabilities.WatchCelery} to ask them.");
+            return;
+        }
+
+        await watch.Workers.ReadAsync();
+        var roster = watch.Workers.Current;
+        if (watch.Workers.Gap is { } gap)
+        {
+            workers.AddGap($"{gap.Request}: {gap.Why}");
+        }
+        else if (roster.Silent > 0)
+        {
+            workers.AddGap(
+                $"Connected workers that have not replied: {roster.Silent}. A solo worker does not reply while it runs a "
+                + "task. Replies are read only if task_serializer is json.");
+        }
+
+        foreach (var worker in workers.Limit(roster.Workers.ToArray()))
+        {
+            workers.Add(ViewOf(worker, queues[0], watch.Routes));
+        }
+    }
+
+    private static void DescribeFailure(Job job, JobRecords records)
+    {
+        if (job.WhyNoRetry is { } why)
+        {
+            records.AddGap("Retry", why);
+        }
+
+        if (job is { StackTrace: null, CopiedBytes: 0, Error: not null })
+        {
+            records.AddGap(
+                "Traceback", $"A traceback that only an event had is kept for the first {CeleryFailureIndex.MaxWithTexts} failures of a queue.");
+        }
+    }
+
+    private static JobWorker ViewOf(CeleryWorker worker, JobQueue any, CeleryRoutes routes)
+    {
+        var state = worker.Replies == 0 ? JobWorkerStates.Unknown : WorkerList.StateOf(isQuiet: false, isBusy: worker.Tasks is not []);
+        var rows = (worker.Queues ?? []).Select(queue => any.RowOf(queue));
+        return new(JobLibraries.Celery, worker.Name, worker.Name.Split('@')[^1], state, [.. rows])
+        {
+            Concurrency = worker.Concurrency,
+            HeartbeatAt = worker.HeardAt,
+            Jobs = [.. worker.Tasks.Select(LinkOf)],
+        };
+
+        JobLink LinkOf(JsonElement task)
+        {
+            var job = CeleryRoster.JobOf(new(new(JobStates.Active, "", JobSetKind.Hash), task.AsBytes()));
+            return JobLinks.Active(any.RowOf(CeleryRoster.QueueOf(task, worker, routes)), job);
+        }
     }
 }

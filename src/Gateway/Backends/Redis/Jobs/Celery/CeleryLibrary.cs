@@ -1,23 +1,22 @@
 using System.IO.Compression;
-using System.IO.Enumeration;
 using System.Text.RegularExpressions;
 using Quorate.Gateway.Adapters;
+using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
 /// <summary>
 /// Celery's Redis transport. The bindings of each exchange name its queues, and a queue has one list for each priority. A worker keeps the messages that
 /// it has received in the hash <c>unacked</c>, and holds a delayed task there until it is due. The broker records no workers, active or failed tasks.
+/// A <see cref="CeleryWatch"/> adds them.
 /// </summary>
 internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
 {
-    private const string Separator = "\x06\x16";
+    private const string Separator = CeleryBinding.DefaultSeparator;
     private const int Priorities = 10;
 
     /// <summary>An exchange with this many bindings is read in pages.</summary>
     private const int FewBindings = 100;
-
-    private const int MaxSeparator = 4;
 
     private static readonly string[] Fixed = ["unacked", "unacked_index", "unacked_mutex"];
 
@@ -50,10 +49,14 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     public bool HasIds => false;
 
-    /// <summary>The only action is to delete a message, which the frame does.</summary>
-    public string Script => "local function change(job) end";
+    public string Prefix => prefix;
 
-    public IJobInspector Inspector { get; } = new CeleryInspector();
+    /// <summary>Null unless the connection string allows <c>watch-celery</c>, and names this prefix.</summary>
+    public CeleryWatch? Watch { get; set; }
+
+    public string Script => CeleryFailedTasks.Script;
+
+    public IJobInspector Inspector => new CeleryInspector(Watch);
 
     public IJobEditor Editor { get; } = new CeleryEditor();
 
@@ -68,7 +71,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         // Remote control and events use temporary queues, which hold no tasks.
         var exchanges = found.Select(key => JobData.After(key, _bindings)).OfType<string>()
             .Where(exchange => exchange != "celeryev" && !exchange.EndsWith(".pidbox", StringComparison.Ordinal));
-        var bindings = new List<Binding>();
+        var bindings = new List<CeleryBinding>();
         var replies = await store.ReadEachAsync(
             _known.Bindings.Select(binding => binding.Exchange).Union(exchanges),
             exchange => [["SRANDMEMBER", _bindings + exchange, FewBindings]]);
@@ -76,28 +79,51 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         {
             var some = JobData.Strings(reply[0]);
             var all = some.Length < FewBindings ? [.. some] : await store.MembersAsync(_bindings + exchange);
-            bindings.AddRange(all.Select(text => Binding.Parse(exchange, text)));
+            bindings.AddRange(all.Select(text => CeleryBinding.Parse(exchange, text)));
         }
 
         var queues = bindings.DistinctBy(binding => binding.Queue).ToDictionary(binding => binding.Queue, binding => binding.Separator);
         _known = new(bindings, queues, [.. queues.SelectMany(queue => ListsOf(queue.Key, queue.Value))]);
-        return queues.Keys;
+        if (Watch is null)
+        {
+            return queues.Keys;
+        }
+
+        Watch.Routes.Bindings = bindings;
+        return [.. queues.Keys.Union(Watch.Queues)];
     }
 
-    public JobLayout LayoutOf(string queue) => new(
-        $"{prefix}celery:{queue}", queue, prefix,
-        [
-            .. ListsOf(queue, _known.Separators.GetValueOrDefault(queue, Separator))
-                .Select(key => new JobSet(JobStates.Ready, key, JobSetKind.List, IsReversed: true)),
-            .. _unacked,
-        ])
+    public Task RefreshAsync(IReadOnlyCollection<string> queues) =>
+        Watch is { IsStarted: true } ? Watch.Workers.ReadAsync() : Task.CompletedTask;
+
+    public JobLayout LayoutOf(string queue)
     {
-        ConsequenceOf = action => action != SystemActions.DeleteJobs ? null
-            : "As after a purge, the result of a deleted task stays pending, and its chain or chord does not continue.",
+        var lists = ListsOf(queue, _known.Separators.GetValueOrDefault(queue, Separator));
+        var ready = lists.Select(key => new JobSet(JobStates.Ready, key, JobSetKind.List, IsReversed: true));
+        var layout = new JobLayout($"{prefix}celery:{queue}", queue, prefix, [.. ready, .. _unacked]);
+        return Watch?.AddTo(layout) ?? layout;
+    }
+
+    public string? ConsequenceOf(string action, string state) => (action, state) switch
+    {
+        (SystemActions.DeleteJobs, JobStates.Ready) =>
+            "As after a purge, the result of a deleted task stays pending, and its chain or chord does not continue.",
+        (SystemActions.DeleteJobs, JobStates.Failed) => CeleryFailedTasks.DismissalConsequence,
+        (SystemActions.RetryJobs, _) => CeleryFailedTasks.RetryConsequence,
+        _ => null,
     };
 
-    public bool Owns(string key) => (_known.Bindings is not [] || _hasUnacked) && JobData.After(key, prefix) is { } name
-        && (_known.Lists.Contains(key) || IsBookkeeping(name));
+    public bool Owns(string key)
+    {
+        if (JobData.After(key, prefix) is not { } name)
+        {
+            return false;
+        }
+
+        var isRecognized = _known.Bindings is not [] || _hasUnacked;
+        return name.StartsWith(CeleryNames.OwnKeys, StringComparison.Ordinal)
+            || (isRecognized && (_known.Lists.Contains(key) || IsBookkeeping(name)));
+    }
 
     /// <summary>A task names its route. The list is a queue if the route leads to it, or if the route's bindings are not all known.</summary>
     public bool OwnsList(string key, byte[] next, bool isPrefixGuessed)
@@ -136,8 +162,38 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         : isThorough || name == "celery" || name.Contains(Separator, StringComparison.Ordinal) ? [_bindings + name.Split(Separator)[0], .. Registries]
         : [];
 
-    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
-        Task.FromResult(entries.Select(entry => JobOf(entry, depth)).ToList());
+    public async Task<List<JobEntry>> AskForAsync(JobSet set)
+    {
+        await Watch!.Workers.ReadAsync();
+        var tasks = Watch.Workers.Current.TasksOf(set.Key, Watch.Routes);
+        return [.. tasks.Select(task => new JobEntry(set, task.AsBytes()))];
+    }
+
+    public async Task<int> CountFittingAsync(List<JobEntry> entries, int maxBytes)
+    {
+        if (!entries.Exists(entry => entry.Set.HasIds))
+        {
+            return entries.Count;
+        }
+
+        return await Watch!.Failed.CountFittingAsync(entries, maxBytes);
+    }
+
+    public async Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth)
+    {
+        var ids = entries.Where(entry => entry.Set.HasIds).ToList();
+        var failed = new Queue<Job>(ids is [] ? [] : await Watch!.Failed.ReadAsync(ids));
+        return [.. entries.Select(Decode)];
+
+        Job Decode(JobEntry entry) => entry.Set switch
+        {
+            { HasIds: true } => failed.Dequeue(),
+            { IsAsked: true } => CeleryRoster.JobOf(entry),
+            _ => JobOf(entry, depth),
+        };
+    }
+
+    public RedisValue DataOf(Job job) => job.State == JobStates.Failed ? CeleryFailedTasks.RetryOf(job) : job.Hint;
 
     /// <summary>The third part of a body has the signatures that run after the task.</summary>
     public string? LossOf(Job job)
@@ -153,7 +209,14 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
             : $"These tasks follow it, and do not run: {JobData.Cut(string.Join(", ", names), Job.ListedBytes)}.";
     }
 
-    public string[] ActionsOf(string state) => state == JobStates.Ready ? [SystemActions.DeleteJobs] : [];
+    public string[] ActionsOf(string state) => (state, Watch) switch
+    {
+        (JobStates.Ready, null) => [SystemActions.DeleteJobs],
+        (_, null) => [],
+        (JobStates.Ready, _) => [SystemActions.RevokeJobs, SystemActions.DeleteJobs],
+        (JobStates.Failed, _) => [SystemActions.RetryJobs, SystemActions.DeleteJobs],
+        _ => [SystemActions.RevokeJobs],
+    };
 
     [GeneratedRegex(@"celery\.pidbox|/[0-9]+\.celeryev|celery-task(set)?-meta-")]
     private static partial Regex OwnChannel();
@@ -163,7 +226,8 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     private static partial Regex FanoutChannel();
 
     private static bool IsBookkeeping(string name) => Fixed.Contains(name) || name.StartsWith("_kombu.", StringComparison.Ordinal)
-        || name.StartsWith("celery-task", StringComparison.Ordinal) || name.Contains(".celery.pidbox", StringComparison.Ordinal);
+        || name.StartsWith("celery-task", StringComparison.Ordinal) || name.Contains(".celery.pidbox", StringComparison.Ordinal)
+        || name.StartsWith(CeleryNames.OwnKeys, StringComparison.Ordinal);
 
     /// <summary>Adds the signatures in the third part of a body, under the names that <c>apply_async</c> has for them.</summary>
     private static void AddWorkflow(Dictionary<string, JsonElement> options, byte[]? body)
@@ -248,43 +312,5 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         };
     }
 
-    private sealed record Installation(List<Binding> Bindings, Dictionary<string, string> Separators, HashSet<string> Lists);
-
-    /// <param name="Separator">The transport option <c>sep</c>. It also precedes the priority in the name of a list.</param>
-    private sealed record Binding(string Exchange, string Route, string Queue, string Separator)
-    {
-        /// <summary>
-        /// A binding is the routing key, a pattern and the queue, with a separator between them that is not recorded. The pattern is
-        /// empty, or the regular expression of a topic. Any other text is taken to end with the name of a queue, which stays guarded.
-        /// </summary>
-        public static Binding Parse(string exchange, string text)
-        {
-            var guesses =
-                from length in Enumerable.Range(1, MaxSeparator).Reverse()
-                from at in Enumerable.Range(0, Math.Clamp(text.Length - length, 0, Names.MaxBytes))
-                where !char.IsLetterOrDigit(text[at])
-                select text.Substring(at, length);
-            foreach (var separator in guesses.Prepend(":").Prepend(CeleryLibrary.Separator))
-            {
-                if (text.Split(separator) is [var route, var pattern, not "" and var queue]
-                    && (pattern is "" or ['^', .., '$'] || separator == CeleryLibrary.Separator))
-                {
-                    return new(exchange, route, queue, separator);
-                }
-
-                if (separator == ":" && text.Split("::", 2) is [var key, not "" and var name])
-                {
-                    return new(exchange, key, name, separator);
-                }
-            }
-
-            var last = string.Concat(text.Reverse().TakeWhile(letter => char.IsLetterOrDigit(letter) || ".-_".Contains(letter)).Reverse());
-            return new(exchange, "", last, last.Length < text.Length ? $"{text[^(last.Length + 1)]}" : CeleryLibrary.Separator);
-        }
-
-        /// <summary>Ranks the bindings of an exchange for a routing key: the same key, then a topic with the wildcards <c>*</c> and <c>#</c>.</summary>
-        public int Fit(string? routingKey) => Route == routingKey ? 2
-            : FileSystemName.MatchesSimpleExpression(Route.Replace('#', '*'), routingKey, ignoreCase: false) ? 1
-            : 0;
-    }
+    private sealed record Installation(List<CeleryBinding> Bindings, Dictionary<string, string> Separators, HashSet<string> Lists);
 }

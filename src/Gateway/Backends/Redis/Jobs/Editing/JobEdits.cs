@@ -35,6 +35,9 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
     public static string WhyLacking(IJobLibrary library, string action) => action switch
     {
         SystemActions.AddJob or SystemActions.EditJob when library.WhyNoEditor is { } why => " " + why,
+        SystemActions.RetryJobs or SystemActions.RevokeJobs when library.Name == JobLibraries.Celery =>
+            $" The connection string must allow {SystemCapabilities.WatchCelery}.",
+        SystemActions.EditJob when library.Name == JobLibraries.Celery => " Use add-job with the task as its template.",
         SystemActions.EditJob => " It does not keep failed jobs.",
         SystemActions.RerunJobs => " It does not keep completed jobs.",
         _ => "",
@@ -141,6 +144,6 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
     {
         var job = (await JobSearch.FindAsync(queue, [id], states, JobDepth.Full)).FirstOrDefault()
             ?? throw Plan.Refuse($"Job {id}: The queue has no such job in the states {string.Join(", ", states)}.");
-        return job.IsUnknown ? throw Plan.Refuse($"Job {id}: {JobRun.UnknownFormat}") : job;
+        return job.IsUnknown ? throw Plan.Refuse($"Job {id}: {Job.UnknownFormat}") : job;
     }
 }

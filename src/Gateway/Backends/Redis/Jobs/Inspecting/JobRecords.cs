@@ -48,6 +48,8 @@ internal sealed class JobRecords(JobStore store)
         return records.AddTo(job.ViewOf(Job.ShownBytes, queue.ActionsOf(job.State)));
     }
 
+    public void AddGap(string part, string why) => _gaps.Add(new(part, why));
+
     public void Limit(string part, long shown, long total)
     {
         if (shown < total)

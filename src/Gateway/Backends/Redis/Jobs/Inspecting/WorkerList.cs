@@ -12,6 +12,7 @@ internal sealed class WorkerList
     public const int MaxBytes = 16 << 20;
 
     private readonly List<(IReadOnlyList<JobQueue> Queues, SystemGap Gap)> _gaps = [];
+    private readonly List<(IReadOnlyList<JobQueue> Queues, JobWorker Worker)> _unplaced = [];
     private IReadOnlyList<JobQueue> _reading = [];
 
     public List<JobWorker> Items { get; } = [];
@@ -43,6 +44,19 @@ internal sealed class WorkerList
         (_, true) => JobWorkerStates.Busy,
         _ => JobWorkerStates.Idle,
     };
+
+    /// <summary>A worker whose queues are not known can serve any queue of its installation.</summary>
+    public void Add(JobWorker worker)
+    {
+        if (worker.Queues is [])
+        {
+            _unplaced.Add((_reading, worker));
+        }
+        else
+        {
+            Items.Add(worker);
+        }
+    }
 
     public void AddGap(string why) => _gaps.Add((_reading, new($"Workers of {_reading[0].Library.Title}", why)));
 
@@ -85,9 +99,9 @@ internal sealed class WorkerList
     /// <summary>A worker of the chosen queue also shows its other queues and their jobs, if the caller may read them.</summary>
     public JobWorkers ViewOf(JobScope scope)
     {
+        var unplaced = _unplaced.Where(each => scope.IsWholeSystem && each.Queues.Any(queue => scope.Has(queue.Name)));
         var workers =
-            from worker in Items
-            where worker.Queues.Any(scope.Has)
+            from worker in Items.Where(each => each.Queues.Any(scope.Has)).Concat(unplaced.Select(each => each.Worker))
             select worker with
             {
                 Queues = [.. worker.Queues.Where(scope.MayRead)],

@@ -1,0 +1,145 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Presents the entries of the <see cref="CeleryFailureIndex"/> as failed jobs, and retries or dismisses them.</summary>
+internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, CeleryResults results, CeleryWorkers workers)
+{
+    /// <summary>The frame has removed the id from its set, and only one script can do that.</summary>
+    public const string Script = """
+        local function change(job)
+            if job.state ~= 'failed' then return end
+            local record = option .. job.id
+            if not exists(record) then return action == 'retry-jobs' and GONE or nil end
+            write('HSET', record, 'handled', action)
+            write('HDEL', record, 'error', 'traceback', 'args', 'kwargs', 'label')
+            if action == 'retry-jobs' then write('LPUSH', base .. queue, job.data) end
+        end
+        """;
+
+    public const string DismissalConsequence =
+        "The failures are dismissed: they are no longer listed, raise no alert, and cannot be retried. "
+        + "Their stored results stay in Redis until they expire.";
+
+    public const string RetryConsequence =
+        "Each retry is a new task with a new id, at the highest priority. The old id keeps its failed result. "
+        + "Not restored: its chain, chord, group, callbacks, priority, expiry, time limits, custom headers and count "
+        + "of retries. Celery stores the arguments as JSON when a task fails, so they include any change that the "
+        + "task has made to a list or dict.";
+
+    private const string RetryId = "retryId";
+
+    public async Task<int> CountFittingAsync(List<JobEntry> entries, int maxBytes)
+    {
+        var ids = entries.ConvertAll(entry => entry.Set.HasIds ? entry.Text : "");
+        var stored = await results.SizesAsync(ids);
+        var recorded = await store.ReadEachAsync(ids, id => [["HSTRLEN", names.Failures + id, "traceback"]]);
+        var count = 0;
+        var bytes = 0L;
+        while (count < entries.Count && bytes < maxBytes)
+        {
+            bytes += Math.Min(stored[count], CeleryResults.MaxBytes) + ((long?)recorded[count].Replies[0] ?? 0);
+            count++;
+        }
+
+        return count;
+    }
+
+    public async Task<List<Job>> ReadAsync(List<JobEntry> entries)
+    {
+        var records = await store.ReadEachAsync(entries, entry => [["HGETALL", names.Failures + entry.Text]]);
+        var stored = new Dictionary<string, CeleryResult>();
+        await foreach (var (id, result) in results.ReadAsync(entries.ConvertAll(entry => entry.Text)))
+        {
+            stored[id] = result;
+        }
+
+        return records.ConvertAll(each =>
+            JobOf(each.Item, RedisServers.Fields(each.Replies[0]), stored.GetValueOrDefault(each.Item.Text)));
+    }
+
+    /// <summary>The message of the task that retries a failed one.</summary>
+    public static string RetryOf(Job job)
+    {
+        var id = job.Detail(RetryId) ?? "";
+        var headers = new { lang = "py", task = job.Name, id, root_id = id, parent_id = job.Id, retries = 0, origin = "quorate" };
+
+        // The arguments keep their bytes, so that no number is rounded.
+        var body = Encoding.UTF8.GetString(job.Arguments.AsSpan()[..^1]) + ",{}]";
+        return CeleryMessage.Write(id, new(job.Queue ?? "", 0), headers, body);
+    }
+
+    private static string? WhyNoRetry(CeleryResult result, Dictionary<string, string> record)
+    {
+        if (!result.IsWhole)
+        {
+            return "The result is larger than 1 MiB, or is not valid JSON, so the task's exact arguments are not known.";
+        }
+
+        var hasArguments = result["args"].ValueKind == JsonValueKind.Array && result["kwargs"].ValueKind == JsonValueKind.Object;
+        if (!hasArguments || result["name"].ValueKind != JsonValueKind.String)
+        {
+            return "The result does not have the task's exact arguments. Set result_extended in Celery.";
+        }
+
+        if (record.GetValueOrDefault("evidence") != $"{(int)QueueEvidence.Routed}")
+        {
+            return "No single queue of this broker is bound to the task's routing key.";
+        }
+
+        return null;
+    }
+
+    /// <summary>It depends only on the failure, so the failed task can name its retry in advance.</summary>
+    private static string RetryIdOf(JobEntry entry)
+    {
+        var digest = SHA256.HashData(Encoding.UTF8.GetBytes($"{entry.Text} {entry.Score}"));
+        return $"{new Guid(digest.AsSpan(0, 16))}";
+    }
+
+    private Job JobOf(JobEntry entry, Dictionary<string, string> record, CeleryResult? result)
+    {
+        var label = record.GetValueOrDefault("label");
+        var name = record.GetValueOrDefault("name") ?? workers.Current.Registered(label);
+        var job = new Job(entry, entry.Text)
+        {
+            Queue = record.GetValueOrDefault("queue"),
+            Name = name,
+            Arguments = CeleryRoster.CallOf(record.GetValueOrDefault("args"), record.GetValueOrDefault("kwargs")),
+            FinishedAt = JobData.TimeOf(entry.Number),
+            Error = record.GetValueOrDefault("error"),
+            StackTrace = record.GetValueOrDefault("traceback"),
+            Details = [("worker", record.GetValueOrDefault("worker")), ("shadow", name is null ? label : null)],
+            WhyNoRetry = "The task has no stored JSON result, so its exact arguments are not known. "
+                + "Set result_extended, and for a task with ignore_result also task_store_errors_even_if_ignored.",
+        };
+        if (result is not { HasFailed: true })
+        {
+            return record.ContainsKey("backend") ? job with { WhyNoRetry = "The result has expired or changed." } : job;
+        }
+
+        var why = WhyNoRetry(result, record);
+        var hasArguments = result.Members.ContainsKey("kwargs");
+        byte[] call = [(byte)'[', .. result["args"].AsBytes(), (byte)',', .. result["kwargs"].AsBytes(), (byte)']'];
+        return job with
+        {
+            Name = result["name"].AsText() ?? name,
+            Arguments = hasArguments ? call : job.Arguments,
+            Attempts = JobData.NumberOf(result["retries"].AsText()) + 1,
+            FinishedAt = result.DoneAt ?? job.FinishedAt,
+            Error = result.Error,
+            StackTrace = result["traceback"].AsText(),
+            Details =
+            [
+                ("worker", result["worker"].AsText() ?? job.Detail("worker")),
+                ("shadow", result.IsExtended ? null : job.Detail("shadow")),
+                ("parent", result["parent_id"].AsText()),
+                ("group", result["group_id"].AsText()),
+                (RetryId, why is null ? RetryIdOf(entry) : null),
+            ],
+            WhyNoRetry = why,
+            CopiedBytes = call.Length,
+        };
+    }
+}

@@ -1,0 +1,115 @@
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>The reply of one worker to a command.</summary>
+/// <param name="IsLate">Whether it belongs to an earlier call.</param>
+internal sealed record WorkerReply(string Method, string Worker, JsonElement Value, bool IsLate);
+
+/// <param name="Listeners">The connections that have received the commands. Each worker has one.</param>
+/// <param name="Mailboxes">The workers that have a mailbox. A killed worker leaves its mailbox behind.</param>
+internal sealed record WorkerReplies(int Listeners, List<WorkerReply> Replies, List<string> Mailboxes)
+{
+    public List<WorkerReply> To(string method) => Replies.FindAll(reply => reply.Method == method && !reply.IsLate);
+}
+
+/// <summary>
+/// Celery's remote control. The gateway publishes commands, and workers push their replies to a list that is bound to
+/// an exchange of this gateway. The binding expires before the list, so a late reply never leaves a key behind.
+/// </summary>
+internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNames names)
+{
+    private const string Suffix = ".celery.pidbox";
+
+    /// <summary>ARGV: the channel, the binding and the commands. The list's last element holds its expiry.</summary>
+    private const string Send = """
+        if redis.call('EXISTS', KEYS[2]) == 0 then redis.call('RPUSH', KEYS[2], '') end
+        redis.call('EXPIRE', KEYS[2], 120)
+        redis.call('DEL', KEYS[1])
+        redis.call('SADD', KEYS[1], ARGV[2])
+        redis.call('EXPIRE', KEYS[1], 60)
+        local listeners
+        for at = 3, #ARGV do listeners = redis.call('PUBLISH', ARGV[1], ARGV[at]) end
+        return listeners
+        """;
+
+    private const string Receive = """
+        local replies, bytes = {}, 0
+        while bytes < 1048576 and #replies < 1000 and redis.call('LLEN', KEYS[1]) > 1 do
+            replies[#replies + 1] = redis.call('LPOP', KEYS[1])
+            bytes = bytes + #replies[#replies]
+        end
+        return replies
+        """;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(400);
+
+    /// <summary>How long a worker that was silent before can take.</summary>
+    private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(150);
+
+    private readonly string _id = $"{Guid.NewGuid():N}";
+    private string _separator = CeleryBinding.DefaultSeparator;
+
+    private string Exchange => $"quorate.{_id}.pidbox";
+
+    private string List => $"{CeleryNames.OwnKeys}replies:{_id}";
+
+    /// <summary>Sends commands, and waits until every listener has replied to each. Calls must not overlap.</summary>
+    /// <param name="destination">The workers that reply; null for all.</param>
+    /// <param name="silent">The listeners that get only a short time.</param>
+    public async Task<WorkerReplies> CallAsync(
+        (string Method, object Arguments)[] commands, string[]? destination, TimeSpan patience, int silent = 0)
+    {
+        var mailboxes = await ReadMailboxesAsync();
+        var ticket = $"{Guid.NewGuid():N}";
+        var messages = commands.Select(each => MessageOf(each.Method, each.Arguments, destination, ticket));
+        var binding = string.Join(_separator, _id, "", List);
+        var sent = await redis.EvaluateAsync(
+            store.Primary.Address, Send, [names.Bindings + Exchange, names.Prefix + List], [names.Commands, binding, .. messages]);
+        var call = new WorkerReplies((int)sent, [], mailboxes);
+        var missing = destination?.Length ?? call.Listeners;
+        var expected = missing;
+        var began = RealTime.Clock.GetTimestamp();
+        var pause = FirstPause;
+        while (missing > 0 && RealTime.Clock.GetElapsedTime(began) < (missing > silent ? patience : ShortWait))
+        {
+            await Task.Delay(pause, RealTime.Clock);
+            pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+            var replies = await redis.EvaluateAsync(store.Primary.Address, Receive, [names.Prefix + List], []);
+            call.Replies.AddRange(RedisServers.Items(replies).SelectMany(reply => Parse((byte[])reply!, ticket)));
+            missing = expected - commands.Min(each => call.To(each.Method).Count);
+        }
+
+        return call;
+    }
+
+    private static IEnumerable<WorkerReply> Parse(byte[] reply, string ticket)
+    {
+        var message = JobData.Json(reply);
+        if (message.Member("headers").TextOf("ticket")?.Split(' ') is not [var call, var method])
+        {
+            return [];
+        }
+
+        var byWorker = CeleryMessage.BodyOf(message).MembersExcept();
+        return byWorker.Select(each => new WorkerReply(method, each.Key, each.Value, IsLate: call != ticket));
+    }
+
+    private string MessageOf(string method, object arguments, string[]? destination, string ticket)
+    {
+        var replyTo = new { exchange = Exchange, routing_key = _id };
+        var body = IJobEditor.Json(new { method, arguments, destination, ticket = $"{ticket} {method}", reply_to = replyTo });
+        return CeleryMessage.Write($"{Guid.NewGuid()}", new("", 0, "celery.pidbox"), new { clock = 1 }, body);
+    }
+
+    /// <summary>A worker can only parse a binding that has the separator of its own bindings.</summary>
+    private async Task<List<string>> ReadMailboxesAsync()
+    {
+        var replies = await store.ReadAsync([["SRANDMEMBER", names.Bindings + "celery.pidbox", WorkerList.MaxWorkers]]);
+        var bindings = Array.ConvertAll(JobData.Strings(replies[0]), text => CeleryBinding.Parse("", text));
+        _separator = bindings.FirstOrDefault()?.Separator ?? _separator;
+        var mailboxes = bindings.Select(binding => binding.Queue).Where(queue => queue.EndsWith(Suffix, StringComparison.Ordinal));
+        return [.. mailboxes.Select(queue => queue[..^Suffix.Length])];
+    }
+}

@@ -1,0 +1,143 @@
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Plans <c>revoke-jobs</c>. Workers keep revoked ids in memory, so a ready task is also removed from its list.</summary>
+internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWriter writer)
+{
+    private const string Forgetting = "A worker keeps a revocation in memory, for 3 hours by default. If it restarts "
+        + "without --statedb, it can forget the revocation, and run a delayed or reserved task.";
+
+    private readonly JobScript _deletion = new(queue, SystemActions.DeleteJobs, writer);
+
+    public async Task<Plan> PlanAsync(SystemActionRequest request)
+    {
+        string[] ids = [.. request.Jobs!.Distinct()];
+
+        // A task with acks_late is both active and reserved. The ready lists can be long.
+        string[] revocable = [JobStates.Active, JobStates.Delayed, JobStates.Reserved, JobStates.Ready];
+        var states = revocable.Intersect(queue.States).Where(state => (request.State ?? state) == state);
+        var jobs = (await JobSearch.FindAsync(queue, ids, states, JobDepth.Listed)).FindAll(job => !job.IsUnknown);
+        var missing = ids.Except(jobs.Select(job => job.Id));
+        List<SystemGap> skipped = [.. missing.Select(id => new SystemGap($"Job {id}", "The queue has no such unfinished task."))];
+        if (jobs is [])
+        {
+            throw Plan.Refuse($"{skipped[0].Request}: {skipped[0].Why}");
+        }
+
+        await watch.Workers.ReadAsync();
+        if (watch.Workers.Gap is { } gap)
+        {
+            throw new SystemFailure(gap);
+        }
+
+        var ready = jobs.FindAll(job => job.State == JobStates.Ready);
+        var roster = watch.Workers.Current;
+        if (ready.Count < jobs.Count && roster.Silent == 0 && roster.Workers.All(worker => worker.Replies == 0))
+        {
+            throw Plan.Refuse("No worker is connected, so none would remember the revocation. Start a worker first.");
+        }
+
+        await _deletion.PreviewAsync(ready);
+        var outcome = new PlanOutcome();
+        return new([.. jobs.Select(job => new SystemChange(job.Id, job.State, "revoked"))], () => ApplyAsync(jobs, ready, outcome))
+        {
+            Count = new(jobs.Count, skipped.Count, ids.Length, ids.Length, IsComplete: true),
+            Skipped = skipped,
+            Consequences = [.. ConsequencesOf(jobs, roster)],
+            Outcome = outcome,
+        };
+    }
+
+    private IEnumerable<string> ConsequencesOf(List<Job> jobs, CeleryRoster roster)
+    {
+        if (jobs.Exists(job => job.State == JobStates.Ready))
+        {
+            yield return "A ready task is removed from its queue.";
+        }
+
+        if (jobs.Exists(job => job.State == JobStates.Active))
+        {
+            yield return "A running task is not stopped. Only its automatic retries are discarded.";
+        }
+
+        if (jobs.Exists(job => job.State == JobStates.Reserved))
+        {
+            yield return "A reserved task that starts before its worker reads the revocation is not stopped.";
+        }
+
+        foreach (var job in jobs.Where(job => job.State != JobStates.Active))
+        {
+            if (queue.Library.LossOf(job) is { } loss)
+            {
+                yield return $"Job {job.Id}: {loss}";
+            }
+        }
+
+        if (roster.Silent > 0)
+        {
+            yield return $"Connected workers that do not reply now: {roster.Silent}. They may not confirm.";
+        }
+
+        yield return Forgetting;
+    }
+
+    private async Task ApplyAsync(List<Job> jobs, List<Job> ready, PlanOutcome outcome)
+    {
+        var primary = await writer.PrimaryAsync(queue);
+        var removed = 0;
+        for (var done = 0; done < ready.Count;)
+        {
+            var outcomes = await _deletion.ApplyAsync(primary, JobScript.BatchOf(ready.Skip(done), JobScript.MaxJobs));
+            removed += outcomes.Count(each => each.IsChanged);
+            done += outcomes.Length;
+        }
+
+        var call = await watch.Workers.RevokeAsync([.. jobs.Select(job => job.Id)], watch.Patience);
+        await writer.ConfirmAsync(queue, primary);
+        if (call.Listeners == 0 && removed == 0)
+        {
+            throw Plan.Refuse("No worker has received the revocation. Nothing was changed.");
+        }
+
+        if (ready is not [])
+        {
+            outcome.Sentences.Add($"Removed from the queue: {removed} of {JobFindings.Jobs(ready.Count, "ready ")}.");
+        }
+
+        Report(call, outcome);
+    }
+
+    /// <summary>Names only the workers of this queue, because the caller may not be allowed to see the others.</summary>
+    private void Report(WorkerReplies call, PlanOutcome outcome)
+    {
+        var roster = watch.Workers.Current;
+        var confirmed = call.To("revoke").FindAll(reply => reply.Value.TextOf("ok") is not null).ConvertAll(reply => reply.Worker);
+        var own = confirmed.Where(name => roster.Find(name)?.MayServe(queue.Layout.Queue) != false);
+        outcome.ConfirmedBy = [.. own.Distinct().Order(StringComparer.Ordinal)];
+        if (outcome.ConfirmedBy is [])
+        {
+            outcome.Sentences.Add("No worker of this queue has confirmed.");
+        }
+        else
+        {
+            outcome.Sentences.Add($"Confirmed by {string.Join(", ", outcome.ConfirmedBy)}.");
+        }
+
+        var serving = roster.Workers.Where(worker => worker.Queues?.Contains(queue.Layout.Queue) == true);
+        var silent = serving.Select(worker => worker.Name).Except(confirmed).ToList();
+        if (silent is not [])
+        {
+            outcome.Sentences.Add($"Not confirmed by {string.Join(", ", silent)}.");
+        }
+
+        if (call.Listeners > confirmed.Count)
+        {
+            outcome.Sentences.Add(
+                $"Connected workers that have not replied: {call.Listeners - confirmed.Count}. A busy solo worker can "
+                + "start a task that it has already received before it reads the revocation.");
+        }
+
+        outcome.Sentences.Add(Forgetting);
+    }
+}

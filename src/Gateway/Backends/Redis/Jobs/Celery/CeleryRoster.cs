@@ -1,0 +1,82 @@
+using System.Text;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>What the gateway knows about the workers with one name.</summary>
+internal sealed record CeleryWorker(string Name)
+{
+    /// <summary>The last heartbeat or reply; null if only its mailbox is known.</summary>
+    public DateTimeOffset? HeardAt { get; init; }
+
+    /// <summary>Null until the worker has replied.</summary>
+    public string[]? Queues { get; init; }
+
+    /// <summary>The names of the functions that it can run; null until it has replied.</summary>
+    public HashSet<string>? Registered { get; init; }
+
+    public int? Concurrency { get; init; }
+
+    /// <summary>The processes that have replied to the last call. Several can share a name.</summary>
+    public int Replies { get; init; }
+
+    /// <summary>The running tasks in those replies.</summary>
+    public JsonElement[] Tasks { get; init; } = [];
+
+    /// <summary>The calls that it has ignored while it sent heartbeats.</summary>
+    public int Ignored { get; init; }
+
+    public bool MayServe(string queue) => Queues?.Contains(queue) != false;
+}
+
+/// <summary>The workers of a Celery application, as of the last call to them.</summary>
+/// <param name="Silent">The connected workers that have not replied; null if the call has failed.</param>
+internal sealed record CeleryRoster(IReadOnlyList<CeleryWorker> Workers, int? Silent)
+{
+    public IEnumerable<string> Queues => Workers.SelectMany(worker => worker.Queues ?? []).Distinct();
+
+    /// <summary>Shortened arguments, as Celery prints them.</summary>
+    public static byte[] CallOf(string? args, string? kwargs) => Encoding.UTF8.GetBytes($"{args} {kwargs}".Trim());
+
+    /// <summary>The member <c>name</c> can be a shadow name, which is free text. <c>type</c> names the function.</summary>
+    public static Job JobOf(JobEntry entry)
+    {
+        var task = JobData.Json(entry.Member);
+        return new(entry, task.TextOf("id") ?? "")
+        {
+            Name = task.TextOf("type"),
+            Arguments = CallOf(task.TextOf("args"), task.TextOf("kwargs")),
+            StartedAt = JobData.TimeOf(task.NumberOf("time_start")),
+            Details = [("worker", task.TextOf("hostname")), ("pid", task.TextOf("worker_pid"))],
+        };
+    }
+
+    public static string QueueOf(JsonElement task, CeleryWorker worker, CeleryRoutes routes) =>
+        routes.QueueOf(task.Member("delivery_info").TextOf("routing_key"), worker.Queues).Queue;
+
+    public CeleryWorker? Find(string? name) => Workers.FirstOrDefault(worker => worker.Name == name);
+
+    /// <returns>The name from an event, unless it can be a shadow name.</returns>
+    public string? Registered(string? name) =>
+        name is not null && Workers.Any(worker => worker.Registered?.Contains(name) == true) ? name : null;
+
+    public IEnumerable<JsonElement> TasksOf(string queue, CeleryRoutes routes) =>
+        Workers.SelectMany(worker => worker.Tasks.Where(task => QueueOf(task, worker, routes) == queue));
+
+    /// <summary>
+    /// Returns null if a silent worker may serve the queue. A worker that has lost its connection counts as silent
+    /// only for a queue that has no other worker.
+    /// </summary>
+    public int? CountOf(string queue)
+    {
+        var silent = Workers.Where(worker => worker.Replies == 0).ToList();
+        if (Silent is null || Silent > silent.Count)
+        {
+            return null;
+        }
+
+        var replying = Workers.Where(worker => worker.MayServe(queue)).Sum(worker => worker.Replies);
+        var suspects = silent.FindAll(worker => worker.MayServe(queue));
+        var mayBeAlive = Silent > 0 || replying == 0 || suspects.Exists(worker => worker.Ignored > 1);
+        return suspects is not [] && mayBeAlive ? null : replying;
+    }
+}
