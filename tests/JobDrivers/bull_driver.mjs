@@ -59,6 +59,17 @@ const commands = {
     flows ??= new bull.FlowProducer({ prefix, connection: connect() });
     return (await flows.add(node("mail", [node("mail", waiting)]))).job.id;
   },
+  async failingFlow() {
+    const failing = { name: "send", queueName: "mail", data: { label: "child", error: "boom" }, opts: { failParentOnFailure: true } };
+    flows ??= new bull.FlowProducer({ prefix, connection: connect() });
+    const children = [failing, { name: "send", queueName: "sign" }];
+    const tree = await flows.add({ name: "send", queueName: "mail", data: { label: "parent", error: "" }, children });
+    return [tree.job.id, tree.children[0].job.id];
+  },
+  async flowFrom({ parents }) {
+    flows ??= new bull.FlowProducer({ prefix, connection: connect() });
+    await flows.add({ name: "send", queueName: parents, children: [{ name: "send", queueName: "mail", opts: { delay: 3_600_000 } }] });
+  },
   async remaining() {
     const other = new bull.Queue("pdf", { prefix, connection: connect() });
     const count = (await other.count()) + (await queue.count());

@@ -96,19 +96,13 @@ internal sealed class ScriptedJobDriver : JobDriver
     /// <param name="ownScript">Replaces the library's usual program.</param>
     public ScriptedJobDriver(string library, string? ownScript, string[] arguments)
     {
-        var root = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!Directory.Exists(Path.Combine(root.FullName, "tests", "JobDrivers")))
-        {
-            root = root.Parent ?? throw new DirectoryNotFoundException("tests/JobDrivers");
-        }
-
         var (program, script) = library switch
         {
             Sidekiq => ("ruby", "sidekiq_driver.rb"),
-            Celery or Rq => (Environment.GetEnvironmentVariable("JOB_PYTHON") ?? "/usr/bin/python3", "python_driver.py"),
+            Celery or Rq => (Python, "python_driver.py"),
             _ => ("node", "bull_driver.mjs"),
         };
-        _process = Process.Start(new ProcessStartInfo(program, [Path.Combine(root.FullName, "tests", "JobDrivers", ownScript ?? script), .. arguments])
+        _process = Process.Start(new ProcessStartInfo(program, [PathOf(ownScript ?? script), .. arguments])
         {
             WorkingDirectory = Folder,
             RedirectStandardInput = true,
@@ -118,6 +112,19 @@ internal sealed class ScriptedJobDriver : JobDriver
         })!;
         _process.ErrorDataReceived += (_, line) => _errors.Enqueue(line.Data);
         _process.BeginErrorReadLine();
+    }
+
+    public static string Python => Environment.GetEnvironmentVariable("JOB_PYTHON") ?? "/usr/bin/python3";
+
+    public static string PathOf(string script)
+    {
+        var root = new DirectoryInfo(AppContext.BaseDirectory);
+        while (!Directory.Exists(Path.Combine(root.FullName, "tests", "JobDrivers")))
+        {
+            root = root.Parent ?? throw new DirectoryNotFoundException("tests/JobDrivers");
+        }
+
+        return Path.Combine(root.FullName, "tests", "JobDrivers", script);
     }
 
     /// <summary>Why a test of this library is skipped; null when it runs.</summary>

@@ -1,5 +1,8 @@
 namespace Quorate.Gateway.Adapters;
 
+/// <summary>A consequence that names parts of a topic or queue which the action does not change.</summary>
+internal sealed record ObjectNote(string Name, string Sentence);
+
 /// <param name="Apply">Carries out these changes.</param>
 internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Apply)
 {
@@ -17,6 +20,9 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
 
     /// <summary>Sentences about effects that the changes do not show. They may differ between the preview and the action.</summary>
     public IReadOnlyList<string> Consequences { get; init; } = [];
+
+    /// <summary>Further consequences. A caller sees those about the objects that it may read.</summary>
+    public IReadOnlyList<ObjectNote> Notes { get; init; } = [];
 
     /// <summary>The parts of the target that the action leaves out.</summary>
     public IReadOnlyList<SystemGap> Skipped { get; init; } = [];

@@ -58,9 +58,9 @@ internal sealed class TopicGroups(KafkaGroups groups, KafkaMonitor monitor)
     public async Task<FoundGroups> ReadAsync(string topic, TopicRanges source)
     {
         var reading = new Reading(default);
-        var polled = monitor.Readers[topic].ToDictionary(row => row.Name, row => row.Members);
+        var polled = monitor.Readers[topic].Select(row => row.Name).ToHashSet();
         var listed = await reading.OrGapAsync(groups.ListAsync());
-        var names = polled.Keys.Union(listed?.Keys.Order(StringComparer.Ordinal).ToList() ?? []).ToList();
+        var names = polled.Union(listed?.Keys.Order(StringComparer.Ordinal).ToList() ?? []).ToList();
         var found = new FoundGroups(source, [], []);
         var unread = names.Count;
         foreach (var batch in names.Take(MaxGroups).Chunk(GroupsPerCall))
@@ -72,12 +72,17 @@ internal sealed class TopicGroups(KafkaGroups groups, KafkaMonitor monitor)
             }
 
             unread -= batch.Length;
+
+            // The list lacks the members of a KIP-848 group.
+            var described = await reading.OrGapAsync(groups.DescribeMissingAsync(listed, batch));
             foreach (var (name, commits) in read)
             {
-                // The list lacks the members of a KIP-848 group, which the poll has.
-                var current = listed?.GetValueOrDefault(name);
-                var members = current?.Members ?? polled.GetValueOrDefault(name);
-                var isAssigned = current?.Topics.Contains(topic) == true || (members > 0 && polled.ContainsKey(name));
+                var current = described?.GetValueOrDefault(name) ?? listed?.GetValueOrDefault(name);
+                var members = current?.Members;
+
+                // Members have no assignment during a rebalance.
+                var isRebalancing = current is { Members: > 0, Topics: [] } && polled.Contains(name);
+                var isAssigned = current?.Topics.Contains(topic) == true || isRebalancing;
                 if (commits.Count > 0 || isAssigned)
                 {
                     found.Groups.Add(new(name, members, commits));

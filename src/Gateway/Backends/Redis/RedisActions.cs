@@ -24,15 +24,22 @@ internal sealed class RedisActions(
 
     private async Task<Plan> PlanReplayAsync(string key, SystemActionRequest request)
     {
-        var check = await guard.RequireAppendableAsync(request.To!, source: key);
-        return await queues.PlanReplayAsync(key, request, check);
+        var admit = await guard.RequireAppendableAsync(request.To!, source: key);
+        return await queues.PlanReplayAsync(key, request, admit);
     }
 
     private async Task<Plan> PlanPublishAsync(string key, SystemActionRequest request)
     {
-        var check = await guard.RequireAppendableAsync(key);
-        check(Encoding.UTF8.GetBytes(request.Value!));
-        return await queues.PlanPublishAsync(key, request);
+        var admit = await guard.RequireAppendableAsync(key);
+        var given = Encoding.UTF8.GetBytes(request.Value!);
+        var admitted = admit(given);
+        if (admitted == given)
+        {
+            return await queues.PlanPublishAsync(key, request);
+        }
+
+        var plan = await queues.PlanPublishAsync(key, request with { Value = Encoding.UTF8.GetString(admitted) });
+        return plan with { Consequences = [RedisReplay.Readdressed, .. plan.Consequences] };
     }
 
     private async Task<Plan> PlanJobsAsync(string action, string queue, SystemActionRequest request)

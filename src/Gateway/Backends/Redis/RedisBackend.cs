@@ -21,7 +21,7 @@ internal sealed class RedisBackend(SharedStamps stamps) : IBackend
         var catalog = new JobCatalog(jobs, budget.Time, budget.Stopping);
         var writer = new JobWriter(address, budget, redis, topology);
         var previews = new JobPreviews(writer, stamps, budget.Time);
-        var jobActions = new JobActions(catalog, writer, previews, budget.Stopping);
+        var jobActions = new JobActions(catalog, jobs, writer, previews, scripts, budget.Stopping);
         var queues = new RedisQueues(address, redis, new RedisStreams(redis));
         var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, pace);
         topology.IsKnownList = key => queues.IsKnownList(key) || jobs.OwnerOf(key) is { HasIds: false };

@@ -8,7 +8,7 @@ internal sealed class RedisFailover(RedisServers redis, RedisTopology topology)
     public async Task<Plan> PlanAsync(string name)
     {
         var sentinel = Array.Find(topology.Up, server => server.Role == "sentinel" && Array.Exists(topology.Up, each => each.Watched == name))?.Address
-            ?? throw Plan.Refuse($"No sentinel monitors '{name}'.");
+            ?? throw Plan.Refuse($"No sentinel monitors '{name}', as of the last poll.");
         var primary = RedisServers.Fields(await redis.AskAsync(sentinel, "SENTINEL MASTER", name));
         if (primary["flags"].Contains("failover_in_progress"))
         {

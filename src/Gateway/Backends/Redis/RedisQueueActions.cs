@@ -10,17 +10,17 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
     /// <summary>ARGV: the command.</summary>
     private const string Append = "redis.call(unpack(ARGV)) return 1";
 
-    /// <param name="check">Throws if the target must not receive an element of a list.</param>
-    public async Task<Plan> PlanReplayAsync(string key, SystemActionRequest request, Action<byte[]> check)
+    /// <param name="admit">Returns what the target receives for an element of a list, or throws.</param>
+    public async Task<Plan> PlanReplayAsync(string key, SystemActionRequest request, Func<byte[], byte[]> admit)
     {
         var to = request.To!;
         var keepsSource = request.KeepSource == true;
         var (server, type) = await RequireQueueAsync(key);
-        RedisScripts.RequireMemory(server);
+        await scripts.RequireMemoryAsync(server);
         ActionRequests.Require(request.Filter is null || type == "stream", "filter", "does not apply to a list");
         var replay = new RedisReplay(redis, scripts, server, key, to, isStream: type == "stream");
         var plan = await replay.PlanAsync(
-            request.Count ?? Plan.DefaultCount, keepsSource, check, RecordFilter.Of(request.Filter));
+            request.Count ?? Plan.DefaultCount, keepsSource, admit, RecordFilter.Of(request.Filter));
         string[][] writes = type == "stream" ? [["XADD", to, "*", "f", "v"], ["XDEL", key, "0-0"]] : [["RPUSH", to, "v"], ["LTRIM", key, "0", "-1"]];
         await scripts.RequireScriptAsync(server, [key, to], keepsSource ? writes[..1] : writes);
 
@@ -38,7 +38,7 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
     public async Task<Plan> PlanPublishAsync(string key, SystemActionRequest request)
     {
         var (server, type) = await RequireQueueAsync(key);
-        RedisScripts.RequireMemory(server);
+        await scripts.RequireMemoryAsync(server);
         string[] command = type == "stream" ? ["XADD", key, "*", request.Key ?? "value", request.Value!] : ["RPUSH", key, request.Value!];
         SystemChange[] changes = [new(key, null, request.Value)];
         try

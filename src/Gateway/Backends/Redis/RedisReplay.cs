@@ -7,6 +7,9 @@ namespace Quorate.Gateway.Redis;
 /// <summary>Moves or copies the oldest messages of a stream or list. Each script handles one batch, which is bounded by bytes.</summary>
 internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, RedisNode server, string key, string to, bool isStream)
 {
+    public const string Readdressed =
+        "A job that names another queue is changed to name its new queue, so that its retries go there too.";
+
     private const int MaxBatchBytes = 1 << 20;
     private const int SearchedPerPage = 100;
 
@@ -28,21 +31,30 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         return 1
         """;
 
-    /// <summary>ARGV: the offset as above, then the SHA-1 of each element. The first LTRIM has no effect, and proves the permission.</summary>
+    /// <summary>
+    /// ARGV: the offset as above, then the SHA-1 and the <see cref="Splice"/> of each element. The first LTRIM has no
+    /// effect, and proves the permission.
+    /// </summary>
     private const string MoveElements = """
-        local moves, from, count = ARGV[1] == '', tonumber(ARGV[1]) or 0, #ARGV - 1
+        local moves, from, count = ARGV[1] == '', tonumber(ARGV[1]) or 0, (#ARGV - 1) / 4
         local head = redis.call('LRANGE', KEYS[1], from, from + count - 1)
-        for i = 1, count do if not head[i] or redis.sha1hex(head[i]) ~= ARGV[i + 1] then return 0 end end
+        for i = 1, count do
+            local digest, start, removed, inserted = unpack(ARGV, 4 * i - 2, 4 * i + 1)
+            if not head[i] or redis.sha1hex(head[i]) ~= digest then return 0 end
+            if removed ~= '0' or inserted ~= '' then
+                head[i] = string.sub(head[i], 1, start) .. inserted .. string.sub(head[i], start + removed + 1)
+            end
+        end
         if moves and not redis.acl_check_cmd then redis.call('LTRIM', KEYS[1], 0, -1) end
         redis.call('RPUSH', KEYS[2], unpack(head))
         if moves then redis.call('LTRIM', KEYS[1], count, -1) end
         return 1
         """;
 
-    /// <param name="check">Throws if the target must not receive an element of a list.</param>
-    public async Task<Plan> PlanAsync(int count, bool keepsSource, Action<byte[]> check, RecordFilter? filter)
+    /// <param name="admit">Returns what the target receives for an element of a list, or throws.</param>
+    public async Task<Plan> PlanAsync(int count, bool keepsSource, Func<byte[], byte[]> admit, RecordFilter? filter)
     {
-        var (messages, scanned) = await SelectAsync(count, check, filter);
+        var (messages, scanned) = await SelectAsync(count, admit, filter);
         var remaining = (long)await redis.AskAsync(server.Address, isStream ? "XLEN" : "LLEN", key) - scanned;
         if (messages is [])
         {
@@ -56,10 +68,16 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         var summary = keepsSource
             ? $"The replay copies {many} to '{to}'. '{key}' keeps them, so another replay copies them again."
             : $"The replay moves {many} to '{to}', and deletes them from '{key}'.";
+        List<string> consequences = [summary];
+        if (messages.Exists(message => message.Edit is not null))
+        {
+            consequences.Add(Readdressed);
+        }
+
         var plan = new Plan([new(which, key, to)], () => ApplyAsync(messages, keepsSource))
         {
             Seen = ids.Concat(losses?.Groups ?? []).ToList(),
-            Consequences = losses is null ? [summary] : [summary, .. await losses.OfEntriesAsync(ids)],
+            Consequences = losses is null ? consequences : [.. consequences, .. await losses.OfEntriesAsync(ids)],
         };
         return plan.Leaving(remaining, $"messages in '{key}'", isAtMost: filter is not null);
     }
@@ -85,7 +103,7 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
     }
 
     private async Task<(List<Message> Messages, int Scanned)> SelectAsync(
-        int count, Action<byte[]> check, RecordFilter? filter)
+        int count, Func<byte[], byte[]> admit, RecordFilter? filter)
     {
         List<Message> messages = [];
         var scanned = 0;
@@ -111,8 +129,9 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
                     continue;
                 }
 
-                check((byte[])row[0]!);
-                messages.Add(new(Convert.ToHexStringLower(SHA1.HashData((byte[])row[0]!)), bytes));
+                var element = (byte[])row[0]!;
+                var digest = Convert.ToHexStringLower(SHA1.HashData(element));
+                messages.Add(new(digest, bytes, Splice.Between(element, admit(element))));
             }
 
             next = page.Next;
@@ -130,7 +149,7 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         {
             foreach (var batch in Batches(messages))
             {
-                string[] arguments = [keepsSource ? $"{done}" : "", .. batch.Select(message => message.Id)];
+                object[] arguments = [keepsSource ? $"{done}" : "", .. batch.SelectMany(ArgumentsOf)];
                 await scripts.RunAsync(server, isStream ? MoveEntries : MoveElements, [key, to], arguments);
                 done += batch.Count;
             }
@@ -145,6 +164,39 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         }
     }
 
+    private object[] ArgumentsOf(Message message)
+    {
+        if (isStream)
+        {
+            return [message.Id];
+        }
+
+        var edit = message.Edit ?? new(0, 0, []);
+        return [message.Id, edit.Start, edit.Removed, edit.Inserted];
+    }
+
     /// <param name="Id">An entry's id, or the SHA-1 of a list element.</param>
-    private sealed record Message(string Id, long Bytes);
+    private sealed record Message(string Id, long Bytes, Splice? Edit = null);
+
+    /// <summary>The changed part of an element. A plan does not keep whole elements, which can be large.</summary>
+    private sealed record Splice(int Start, int Removed, byte[] Inserted)
+    {
+        /// <returns>Null if nothing is changed.</returns>
+        public static Splice? Between(byte[] before, byte[] after)
+        {
+            if (before.AsSpan().SequenceEqual(after))
+            {
+                return null;
+            }
+
+            var start = before.AsSpan().CommonPrefixLength(after);
+            var kept = 0;
+            while (start + kept < Math.Min(before.Length, after.Length) && before[^(kept + 1)] == after[^(kept + 1)])
+            {
+                kept++;
+            }
+
+            return new(start, before.Length - start - kept, after[start..^kept]);
+        }
+    }
 }

@@ -21,9 +21,16 @@ internal sealed class RedisScripts(RedisServers redis)
     public static RefusedRequestException Changed(RedisNode server, string key) =>
         Plan.Refuse($"'{key}' changed at {server.Address} after the preview. The action was not applied on that server.");
 
-    public static void RequireMemory(RedisNode server)
+    /// <summary>Reads the memory again, because the last poll can be 30 seconds old.</summary>
+    public async Task RequireMemoryAsync(RedisNode server)
     {
-        if (server.IsFull)
+        if (!server.HasInfo)
+        {
+            return;
+        }
+
+        var info = RedisServers.Pairs($"{await redis.AskAsync(server.Address, "INFO")}", "\r\n", ':');
+        if (new RedisNode(server.Address) { Info = info }.IsFull)
         {
             throw Plan.Refuse($"{server.Address} has reached maxmemory and rejects writes.");
         }

@@ -210,9 +210,11 @@ internal static class SystemUseEndpoints
                 }
 
                 var outcome = request.Preview is null ? null : plan.Outcome;
+                var notes = plan.Notes.Where(note => context.Rights().ReadsIn(watch.View.Name, note.Name));
+                List<string> consequences = [.. plan.Consequences, .. notes.Select(note => note.Sentence)];
                 return TypedResults.Ok(new SystemPreview(id, plan.Changes)
                 {
-                    Consequences = plan.Consequences is [] ? null : plan.Consequences,
+                    Consequences = consequences is [] ? null : consequences,
                     Count = plan.Count,
                     Skipped = plan.Skipped is [] ? null : plan.Skipped,
                     Remaining = plan.Remaining > 0 ? plan.Remaining : null,

@@ -73,6 +73,7 @@ public sealed partial class PlantedWorld : IAsyncLifetime
         {
             await PlantInRedisAsync(team);
             await PlantJobsAsync(team);
+            await PlantFreeTextAsync(team);
             await PlantInKafkaAsync(team);
             await _etcd.SayAsync($"put {Name(team, "setting")} {Payload(team, "setting")}");
             await _etcd.LockAsync(Name(team, "lease"), Payload(team, "lease"));

@@ -38,6 +38,7 @@ internal sealed partial class ReadSweep(PlantedWorld world)
     private static readonly string[] Bodies =
     [
         "{}", """{"all":true,"state":"failed"}""", """{"jobs":["1"]}""", """{"value":"1"}""", """{"element":"0","value":"1"}""",
+        """{"all":true,"state":"delayed"}""",
         $$"""{"to":"earliest","topic":"{{NameOf(Red, "topic")}}"}""", $$"""{"group":"{{NameOf(Red, "readers")}}","count":1}""",
     ];
 

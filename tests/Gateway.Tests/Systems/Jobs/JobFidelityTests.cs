@@ -78,7 +78,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
         Assert.DoesNotContain("secret", JsonSerializer.Serialize(reads));
         Assert.Empty((await queue.ListAsync(JobStates.Failed, text: "secret")).Items);
         await queue.ActAsync(SystemActions.DeleteJobs, AllFailed, preview);
-        Assert.Equal("secret", (await gateways.Admin.GetJobAsync(queue.System.Name, "rq:pay", "a")).Name);
+        Assert.Equal("secret()", (await gateways.Admin.GetJobAsync(queue.System.Name, "rq:pay", "a")).Details["call"]);
     }
 
     [RedisFact]
@@ -221,7 +221,7 @@ public sealed class JobFidelityTests(GuardedFixture gateways)
         await sidekiq.ActAsync(SystemActions.AddJob, new(Value: Mail) { Jobs = ["1"] }, preview);
         var copy = JsonElement.Parse(await redis.SayAsync("LINDEX queue:mail 0"));
         Assert.Equal(
-            ["args", "cattr", "class", "created_at", "enqueued_at", "jid", "queue", "retry_for", "wrapped"],
+            ["args", "cattr", "class", "created_at", "enqueued_at", "jid", "queue", "retry", "retry_for", "wrapped"],
             copy.EnumerateObject().Select(member => member.Name).Order(StringComparer.Ordinal));
         Assert.Equal("Wrapper", copy.GetProperty("class").GetString());
         Assert.Contains("acme", preview.Changes[^1].After);

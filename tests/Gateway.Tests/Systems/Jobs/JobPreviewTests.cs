@@ -23,7 +23,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
         await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
         await queue.RowAsync(jobs => jobs.Blocked == 1);
         var blocked = await queue.PreviewAsync(SystemActions.DeleteJobs, new() { All = true, State = JobStates.Blocked });
-        Assert.Equal("2 jobs", Assert.Single(blocked.Changes).Subject);
+        Assert.Equal([new("1 job", "blocked", null), new("1 job in bull:mail", "ready", null)], blocked.Changes);
         var orphaning = await queue.PreviewAsync(SystemActions.DeleteJobs, AllReady);
         Assert.Contains(orphaning.Consequences!, each => each.StartsWith($"Job {child}: Its parent", StringComparison.Ordinal));
 

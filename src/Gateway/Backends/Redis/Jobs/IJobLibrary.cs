@@ -48,6 +48,9 @@ internal interface IJobLibrary
     /// <summary>Reads again what the library records for each of these queues alone. It never overlaps with a recognition.</summary>
     Task RefreshAsync(IReadOnlyCollection<string> queues) => Task.CompletedTask;
 
+    /// <summary>Replaces a count of workers that <see cref="RefreshAsync"/> can have taken from a cache.</summary>
+    Task RecountWorkersAsync() => Task.CompletedTask;
+
     JobLayout LayoutOf(string queue);
 
     /// <summary>Whether a key belongs to what was last recognised. Locks are included.</summary>
@@ -58,6 +61,9 @@ internal interface IJobLibrary
 
     /// <summary>Whether a value is a whole job that a worker could take from this key. An id is not a job.</summary>
     bool IsJobFor(string key, byte[] value) => false;
+
+    /// <summary>A valid job, changed so that its retries also go to the queue of this key.</summary>
+    byte[] AddressTo(string key, byte[] job) => job;
 
     /// <summary>Whether the library's workers or clients listen on a channel. They do not validate its messages.</summary>
     bool OwnsChannel(string channel) => false;

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 using System.Text;
 using StackExchange.Redis;
 
@@ -73,7 +74,24 @@ internal static class JobData
     }
 
     public static byte[] AsBytes(this JsonElement value) =>
-        value.ValueKind == JsonValueKind.Undefined ? [] : System.Runtime.InteropServices.JsonMarshal.GetRawUtf8Value(value).ToArray();
+        value.ValueKind == JsonValueKind.Undefined ? [] : JsonMarshal.GetRawUtf8Value(value).ToArray();
+
+    /// <summary>An object with one member set to this JSON. All other bytes stay as they are.</summary>
+    public static byte[] With(this JsonElement value, string name, byte[] json)
+    {
+        var text = JsonMarshal.GetRawUtf8Value(value);
+        if (value.TryGetProperty(name, out var member))
+        {
+            // Both spans are parts of the parsed document.
+            var old = JsonMarshal.GetRawUtf8Value(member);
+            text.Overlaps(old, out var start);
+            return [.. text[..start], .. json, .. text[(start + old.Length)..]];
+        }
+
+        var separator = value.GetPropertyCount() == 0 ? ""u8 : ","u8;
+        var quoted = JsonSerializer.SerializeToUtf8Bytes(name);
+        return [(byte)'{', .. quoted, (byte)':', .. json, .. separator, .. text[1..]];
+    }
 
     public static string? TextOf(this JsonElement value, string name) => value.Member(name).AsText();
 

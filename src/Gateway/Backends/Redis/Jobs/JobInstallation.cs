@@ -68,6 +68,16 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
     public Task ReadNowAsync(string name) => ReadAsync(
         [.. Known.Where(queue => name.EndsWith(queue, StringComparison.Ordinal) && RowNameOf(queue) == name)], store.Time.GetUtcNow());
 
+    /// <summary>Reads a queue again, and what its library records for all queues, such as the workers.</summary>
+    public async Task RereadAsync(JobQueue queue)
+    {
+        await RecognizeAsync(new HashSet<string>(), null);
+        List<string> names = [.. _queues.Where(each => each.Value.Name == queue.Name).Select(each => each.Key)];
+        await library.RefreshAsync(names);
+        await library.RecountWorkersAsync();
+        await CountAsync(names, store.Time.GetUtcNow());
+    }
+
     public void MarkUnknown()
     {
         foreach (var (name, queue) in _queues)
@@ -86,6 +96,11 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
         }
 
         await library.RefreshAsync(names);
+        await CountAsync(names, now);
+    }
+
+    private async Task CountAsync(List<string> names, DateTimeOffset now)
+    {
         foreach (var (name, queue) in names.Zip(await Counter.CountAsync(names.ConvertAll(library.LayoutOf), now)))
         {
             if (queue.Layout.Sets is [])

@@ -25,9 +25,9 @@ internal sealed class JobKeyGuard(JobQueues jobs, TimeProvider time)
 
     /// <summary>For actions that append to a list. Whole jobs may be added to a library's queue, or moved between its queues.</summary>
     /// <param name="source">The list that the values are taken from, if any.</param>
-    /// <returns>A check that the caller must apply to each value.</returns>
+    /// <returns>A function that checks each value, and returns what the caller must append instead.</returns>
     /// <exception cref="RefusedRequestException">A key belongs to a library that accepts no such values.</exception>
-    public async Task<Action<byte[]>> RequireAppendableAsync(string target, string? source = null)
+    public async Task<Func<byte[], byte[]>> RequireAppendableAsync(string target, string? source = null)
     {
         var owner = await jobs.FindOwnerAsync(target);
         var giver = source is null ? null : await jobs.FindOwnerAsync(source);
@@ -48,6 +48,8 @@ internal sealed class JobKeyGuard(JobQueues jobs, TimeProvider time)
                 throw Plan.Refuse(
                     $"'{target}' belongs to {owner!.Library.Title}, and a value is not a job that its workers can take from that key.{owner.Advice}");
             }
+
+            return owner?.Library.AddressTo(target, value) ?? value;
         };
     }
 

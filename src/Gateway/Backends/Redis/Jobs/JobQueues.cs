@@ -123,6 +123,15 @@ internal sealed class JobQueues : IJobKeys
         }
     }
 
+    /// <inheritdoc cref="JobInstallation.RereadAsync"/>
+    public async Task RereadAsync(JobQueue queue)
+    {
+        foreach (var site in _sites.Where(site => site.Store == queue.Store))
+        {
+            await site.RereadAsync(queue);
+        }
+    }
+
     public IJobLibrary? OwnerOfChannel(string channel) =>
         _sites.SelectMany(site => site.Libraries).Concat(_templates).FirstOrDefault(library => library.OwnsChannel(channel));
 

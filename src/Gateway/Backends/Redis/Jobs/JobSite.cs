@@ -121,6 +121,10 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
         }
     });
 
+    /// <inheritdoc cref="JobInstallation.RereadAsync"/>
+    public Task RereadAsync(JobQueue queue) =>
+        InTurnAsync(() => _installations.First(each => each.Library == queue.Library).RereadAsync(queue));
+
     /// <summary>Whether a route can carry the name of a queue.</summary>
     public static bool IsUsable(string name) => name != "" && Encoding.UTF8.GetByteCount(name) <= Names.MaxBytes && !name.Any(char.IsControl);
 

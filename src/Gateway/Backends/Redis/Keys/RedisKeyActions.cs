@@ -54,7 +54,7 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
         };
         if (after is not null)
         {
-            RedisScripts.RequireMemory(server);
+            await scripts.RequireMemoryAsync(server);
         }
 
         await scripts.RequireScriptAsync(server, [], renamed is null ? KeyCommand.Samples(name, commands) : [["RENAME", name, request.To!]]);

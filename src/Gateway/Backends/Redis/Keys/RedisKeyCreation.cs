@@ -20,7 +20,7 @@ internal sealed class RedisKeyCreation(RedisServers redis, RedisTopology topolog
 
         var server = topology.Stores.Where(primary => primary.Owns(Encoding.UTF8.GetString(key))).ToList() is [var only] ? only
             : throw Plan.Refuse($"No single reachable primary is responsible for '{name}'.");
-        RedisScripts.RequireMemory(server);
+        await scripts.RequireMemoryAsync(server);
         KeyCommand[] commands = request.TtlMs is { } ms ? [.. edit.Commands, new("PEXPIRE", ms)] : edit.Commands;
         await scripts.RequireScriptAsync(server, [], KeyCommand.Samples(name, commands));
         var subject = request.Element is null ? name : $"{name} [{request.Element}]";

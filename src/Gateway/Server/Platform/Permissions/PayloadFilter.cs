@@ -19,7 +19,8 @@ internal sealed class PayloadFilter(Type? response, IReadOnlyList<string> search
     private static readonly string[] ObjectParameters = ["topic", "queue", "stream", "key", "channel", "target"];
 
     /// <summary>On a route without a queue, these responses cover the job queues that the caller may read.</summary>
-    private static readonly Type?[] AcrossQueues = [typeof(JobPage), typeof(JobFailures), typeof(Page<JobSchedule>)];
+    private static readonly Type?[] AcrossQueues =
+        [typeof(JobPage), typeof(JobFailures), typeof(Page<JobSchedule>), typeof(JobWorkers)];
 
     private readonly bool _hasPayloads = response is null || !PayloadViews.WithoutPayloads.Contains(response);
     private readonly Func<object, string, IResult>? _redact =
@@ -129,6 +130,7 @@ internal sealed class PayloadFilter(Type? response, IReadOnlyList<string> search
         _ when ProbeIn(call) is not null => true,
         Ok<SystemPreview> => ShowsPayloads(call.HttpContext),
         Ok<SystemEntries> { Value.Type: "clients" } or Ok<JobOperation> or Ok<Page<JobOperation>> => false,
+        Ok<JobWorkers> { Value: { } workers } => PayloadViews.HasFreeText(workers),
         _ => _hasPayloads,
     };
 

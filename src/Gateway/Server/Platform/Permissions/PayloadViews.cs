@@ -15,7 +15,7 @@ internal static class PayloadViews
     /// <summary>The responses that contain no payloads. A system's settings are not payloads.</summary>
     public static readonly FrozenSet<Type> WithoutPayloads =
     [
-        typeof(SystemConnection), typeof(SystemView), typeof(SystemTopic), typeof(SystemGroup), typeof(JobWorkers),
+        typeof(SystemConnection), typeof(SystemView), typeof(SystemTopic), typeof(SystemGroup),
         typeof(SystemStreamView), typeof(Page<SystemConsumer>), typeof(Page<SystemPendingEntry>), typeof(SystemKeyPage),
         typeof(ProduceResponse), typeof(AckRecordsResponse), typeof(PublishToChannelResponse),
         typeof(SystemValueWritten), typeof(DeletedResponse), typeof(SystemLockGrant), typeof(SystemLockReleased),
@@ -31,6 +31,7 @@ internal static class PayloadViews
         Declare<JobView>(Hide),
         Declare<JobPage>(Hide),
         Declare<JobFailures>(Hide),
+        Declare<JobWorkers>((workers, _) => Hide(workers)),
         Declare<Page<JobSchedule>>((page, _) => new([.. page.Items.Select(Hide)], page.NextCursor) { Missing = page.Missing }),
         Declare<JobOperation>((operation, _) => Hide(operation)),
         Declare<Page<JobOperation>>((page, _) => new([.. page.Items.Select(Hide)], page.NextCursor)),
@@ -66,6 +67,11 @@ internal static class PayloadViews
             foreach (var member in JsonElement.Parse(body).EnumerateObject().Where(each => each.Value.ValueKind != JsonValueKind.Null))
             {
                 var isSafe = SafeMembers.Contains(member.Name) || (namesKey && member.Name == "key");
+                if (member.Name.Equals("jobName", StringComparison.OrdinalIgnoreCase))
+                {
+                    isSafe = CodeNames.OrPlaceholder(member.Value.ToString()) != Placeholder;
+                }
+
                 shown[member.Name] = isSafe ? JsonNode.Parse(member.Value.GetRawText()) : Placeholder;
             }
 
@@ -85,6 +91,13 @@ internal static class PayloadViews
             conflict with { Claims = [.. conflict.Claims.Select(claim => $"{claim.Split(": ")[0]}: {Placeholder}")] },
         _ => row,
     };
+
+    public static bool HasFreeText(JobWorkers workers)
+    {
+        var jobs = workers.Items.SelectMany(worker => worker.Jobs).Concat(workers.Unassigned);
+        var names = workers.Items.Select(worker => worker.Name).Concat(jobs.Select(job => job.Name));
+        return names.Any(name => CodeNames.OrPlaceholder(name) != name);
+    }
 
     /// <summary>Hides the values before and after an action that shows <see cref="ActionPreview.Payloads"/>.</summary>
     public static SystemPreview HideChanges(SystemPreview preview) => preview with
@@ -137,7 +150,8 @@ internal static class PayloadViews
         PayloadsHidden = policy,
     };
 
-    private static JobView Hide(JobView job, string policy) => new(job.Id, job.State, job.Name, Null, RecordEncodings.Json, job.Bytes)
+    private static JobView Hide(JobView job, string policy) => new(
+        job.Id, job.State, CodeNames.OrPlaceholder(job.Name), Null, RecordEncodings.Json, job.Bytes)
     {
         Attempts = job.Attempts,
         MaxAttempts = job.MaxAttempts,
@@ -148,8 +162,8 @@ internal static class PayloadViews
         Error = job.Error is null ? null : Placeholder,
         Actions = job.Actions,
         Queue = job.Queue,
-        Parents = job.Parents,
-        Children = job.Children,
+        Parents = job.Parents?.Select(Hide).ToList(),
+        Children = job.Children?.Select(Hide).ToList(),
         Gaps = job.Gaps,
         PayloadsHidden = policy,
     };
@@ -176,13 +190,37 @@ internal static class PayloadViews
         };
     }
 
-    private static JobSchedule Hide(JobSchedule each) => new(each.Queue, each.Id, each.Name, each.NextRunAt, each.LastRunAt)
+    private static JobLink Hide(JobLink job) => new(job.Queue, job.Id)
+    {
+        Name = CodeNames.OrPlaceholder(job.Name),
+        State = job.State,
+        StartedAt = job.StartedAt,
+    };
+
+    private static JobWorkers Hide(JobWorkers workers) => workers with
+    {
+        Items = [.. workers.Items.Select(Hide)],
+        Unassigned = [.. workers.Unassigned.Select(Hide)],
+    };
+
+    private static JobWorker Hide(JobWorker worker) =>
+        worker with { Name = CodeNames.OrPlaceholder(worker.Name), Jobs = [.. worker.Jobs.Select(Hide)] };
+
+    /// <summary>The id of a repeatable job has at least four parts, and begins with the name of its jobs.</summary>
+    private static string IdOf(JobSchedule schedule)
+    {
+        var hasText = CodeNames.OrPlaceholder(schedule.Name) == Placeholder && schedule.Id.Count(':') >= 3;
+        return hasText ? Placeholder : schedule.Id;
+    }
+
+    private static JobSchedule Hide(JobSchedule each) => new(
+        each.Queue, IdOf(each), CodeNames.OrPlaceholder(each.Name), each.NextRunAt, each.LastRunAt)
     {
         Library = each.Library,
         Cron = each.Cron,
         EveryMs = each.EveryMs,
         TimeZone = each.TimeZone,
-        LastJob = each.LastJob,
+        LastJob = each.LastJob is null ? null : Hide(each.LastJob),
         Error = each.Error is null ? null : Placeholder,
     };
 

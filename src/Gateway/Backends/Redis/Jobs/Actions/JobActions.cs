@@ -4,7 +4,9 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Plans the actions on job queues. A preview runs the library's script on every selected job without its writes.</summary>
-internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPreviews previews, CancellationToken stop)
+internal sealed class JobActions(
+    JobCatalog catalog, JobQueues queues, JobWriter writer, JobPreviews previews, RedisScripts scripts,
+    CancellationToken stop)
 {
     /// <summary>How long a request waits for a bulk action before it returns the progress.</summary>
     private static readonly TimeSpan BulkWait = TimeSpan.FromSeconds(2);
@@ -14,7 +16,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
 
     public async Task<Plan> PlanAsync(string action, string target, SystemActionRequest request)
     {
-        var queue = catalog.Find(target) ?? throw Plan.Refuse($"No job library has a queue '{target}' in this system. Use the name of the queue's row.");
+        var queue = await ReadNowAsync(target);
         if (queue.ReadOnlyReason is { } reason)
         {
             throw Plan.Refuse($"'{target}' is read-only. {reason}");
@@ -26,10 +28,9 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
                 $"{queue.Library.Title} has no operation for {action}.{JobEdits.WhyLacking(queue.Library, action)}");
         }
 
-        await writer.PrimaryAsync(queue);
-        if (!ActionInfo.Of(action).IsDestructive && queue.Store.Primary.IsFull)
+        if (!ActionInfo.Of(action).IsDestructive)
         {
-            throw Plan.Refuse($"{queue.Store.Primary.Address} has reached maxmemory and rejects writes.");
+            await scripts.RequireMemoryAsync(queue.Store.Primary);
         }
 
         if (action is SystemActions.PauseQueue or SystemActions.ResumeQueue)
@@ -103,23 +104,65 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
         return run.Progress;
     }
 
+    /// <summary>One line for each queue and state. A deletion also reaches the jobs' descendants.</summary>
+    private static List<SystemChange> LinesOf(
+        JobQueue queue, string action, JobFilter filter, long count, CountedJobs? counted)
+    {
+        if (counted is null)
+        {
+            // The preview's id has only the total.
+            var canHaveFlows = action == SystemActions.DeleteJobs && queue.Library.Name == JobLibraries.BullMq;
+            return [new(JobFindings.Jobs(count), canHaveFlows ? "as previewed" : filter.State, After(action))];
+        }
+
+        var others = counted.Findings.Descendants.ToDictionary();
+        others.Remove((queue.Name, filter.State), out var alike);
+        var own = count - others.Values.Sum();
+        var subject = JobFindings.Jobs(own);
+        if (filter.ErrorGroup is not null && counted.Title is { } error)
+        {
+            subject += alike == 0 ? $": {error}" : $", of which {JobFindings.Jobs(own - alike)}: {error}";
+        }
+
+        List<SystemChange> lines = [new(subject, filter.State, After(action))];
+        foreach (var (place, number) in others.OrderBy(each => each.Key))
+        {
+            lines.Add(new($"{JobFindings.Jobs(number)} in {place.Queue}", place.State, After(action)));
+        }
+
+        return lines;
+    }
+
     private static Plan BulkPlan(JobQueue queue, string action, JobFilter filter, JobSelection selection, CountedJobs? counted)
     {
-        var title = filter.ErrorGroup is not null && counted?.Title is { } error ? $": {error}" : "";
         var scanned = counted?.Scanned ?? 0;
-        return new([new(JobFindings.Jobs(selection.Count) + title, filter.State, After(action))], () => Task.CompletedTask)
+        return new(LinesOf(queue, action, filter, selection.Count, counted), () => Task.CompletedTask)
         {
             Seen = selection.Suffix,
             IdSuffix = selection.Suffix,
             Count = new(selection.Count, selection.Skipped, scanned, scanned, IsComplete: true),
             Skipped = counted?.Findings.Skipped ?? [],
             Objects = counted?.Findings.OtherQueues ?? [],
+            Notes = counted?.Findings.Notes ?? [],
             Consequences =
             [
                 "Jobs that arrive or fail after this preview are left unchanged.",
                 .. counted?.Findings.Effects ?? [], .. ConsequencesOf(queue, action, filter.State),
             ],
         };
+    }
+
+    /// <summary>A preview must not state the pause, workers or version of the last poll.</summary>
+    private async Task<JobQueue> ReadNowAsync(string name)
+    {
+        if (catalog.Find(name) is { } polled)
+        {
+            await writer.PrimaryAsync(polled);
+            await queues.RereadAsync(polled);
+        }
+
+        return catalog.Find(name) ?? throw Plan.Refuse(
+            $"No job library has a queue '{name}' in this system. Use the name of the queue's row.");
     }
 
     private async Task<Plan> PlanPauseAsync(JobQueue queue, string action)
@@ -177,6 +220,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             Count = new(jobs.Sum(job => job.Weight), findings.SkippedCount, ids.Length, ids.Length, IsComplete: true),
             Skipped = findings.Skipped,
             Objects = findings.OtherQueues,
+            Notes = findings.Notes,
             Consequences = [.. findings.Effects, .. ConsequencesOf(queue, action, states)],
             Follow = _ => run!.Progress,
         };

@@ -1,3 +1,5 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>What a preview has found out about its jobs. It counts all skips and effects, and names the first of them.</summary>
@@ -8,7 +10,14 @@ internal sealed class JobFindings(int maxNamed)
     private readonly List<SystemGap> _skipped = [];
     private readonly List<string> _effects = [];
     private readonly SortedDictionary<string, RelatedObject> _otherQueues = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Queue, string State), long> _descendants = [];
+    private readonly List<ObjectNote> _notes = [];
     private long _effectCount;
+
+    /// <summary>The number of jobs in each queue and state that are deleted with their parents.</summary>
+    public IReadOnlyDictionary<(string Queue, string State), long> Descendants => _descendants;
+
+    public IReadOnlyList<ObjectNote> Notes => _notes;
 
     /// <summary>The other queues in which the action changes parents or children.</summary>
     public IReadOnlyList<RelatedObject> OtherQueues => [.. _otherQueues.Values];
@@ -38,6 +47,14 @@ internal sealed class JobFindings(int maxNamed)
             _otherQueues.TryAdd(other.Name, other);
         }
 
+        if (outcome is { IsChanged: true, Flow: { } flow })
+        {
+            foreach (var place in flow.Descendants.Select(entry => (entry.Set.Queue, entry.Set.State)))
+            {
+                _descendants[place] = _descendants.GetValueOrDefault(place) + 1;
+            }
+        }
+
         if (!outcome.IsChanged)
         {
             _reasons[outcome.Reason] = _reasons.GetValueOrDefault(outcome.Reason) + 1;
@@ -52,6 +69,7 @@ internal sealed class JobFindings(int maxNamed)
             if (_effectCount <= maxNamed)
             {
                 _effects.Add($"Job {id}: {outcome.Note}");
+                _notes.AddRange(outcome.NotesOn(id));
             }
         }
     }

@@ -6,7 +6,8 @@ namespace Quorate.Gateway.Redis;
 /// permission and the key type of every write, removes the job from its set, and applies the writes only if the job was there.
 /// <para>
 /// The frame counts its work in visited list elements, and returns early when it has spent its budget. The reply has a reason,
-/// a note, the key of the changed parent and the flow for each job that it has reached. A skipped job's note does not name that parent.
+/// a note, the key of the changed parent, the flow and the keys of failed children for each job that it has reached.
+/// A skipped job's note does not name that parent.
 /// </para>
 /// </summary>
 internal static class JobFrame
@@ -25,7 +26,7 @@ internal static class JobFrame
         local GONE = 'The job has left this state.'
         local SIZES = {hash = 'HLEN', list = 'LLEN', set = 'SCARD', zset = 'ZCARD', stream = 'XLEN'}
         local spent, writes, remark, obstacle = 0, {}, '', nil
-        local changedParent, flow = '', {}
+        local changedParent, flow, failedChildren = '', {}, {}
 
         local function read(...)
             spent = spent + COMMAND
@@ -121,6 +122,12 @@ internal static class JobFrame
             return at
         end
 
+        -- In a very long list, a search reaches only the jobs near its ends.
+        local function hasLeftList(job)
+            local length = read('LLEN', job.set)
+            return (length <= 2 * REACH or job.position > length - REACH) and not locate(job, length)
+        end
+
         local function removeFromList(job)
             local length = read('LLEN', job.set)
             local at = locate(job, length)
@@ -157,6 +164,10 @@ internal static class JobFrame
             -- The keys of a job with an unknown format could belong to something else, so only its entry is removed.
             local reason = not job.isUnknown and change(job) or obstacle
             for _, command in ipairs(writes) do reason = reason or check(command) end
+
+            -- A worker can have taken the job since it was read. Its new state is then no finding.
+            local hasFinding = reason or (isPreview and remark ~= '')
+            if isListed and hasFinding and reason ~= GONE and hasLeftList(job) then return GONE end
             if reason or isPreview then return reason end
             reason = isListed and removeFromList(job)
             if reason then return reason end
@@ -166,7 +177,7 @@ internal static class JobFrame
         local outcomes = {}
         for at = 7, #ARGV, 10 do
             writes, remark, obstacle = {}, '', nil
-            changedParent, flow = '', {}
+            changedParent, flow, failedChildren = '', {}, {}
             local isDone, reason = pcall(run, {
                 set = ARGV[at], member = ARGV[at + 1], score = ARGV[at + 2], from = tonumber(ARGV[at + 3]), id = ARGV[at + 4],
                 state = ARGV[at + 5], data = ARGV[at + 6], position = tonumber(ARGV[at + 7]), created = tonumber(ARGV[at + 8]),
@@ -179,7 +190,8 @@ internal static class JobFrame
                 end
                 reason = WRONG_TYPE
             end
-            outcomes[#outcomes + 1] = {reason or '', reason and changedParent ~= '' and '' or remark, changedParent, flow}
+            if reason == GONE or (reason and changedParent ~= '') then remark = '' end
+            outcomes[#outcomes + 1] = {reason or '', remark, changedParent, flow, failedChildren}
             if spent > BUDGET * (isPreview and 2 or 1) then break end
         end
         if sweep then redis.call('LREM', sweep.set, sweep.side * sweep.count, TOMBSTONE) end

@@ -13,6 +13,21 @@ internal sealed record JobOutcome(string Reason, string Note = "")
 
     public JobFlow? Flow { get; init; }
 
+    /// <summary>Some children that a retried parent needs, and that have failed.</summary>
+    public JobLink[] FailedChildren { get; init; } = [];
+
+    public ObjectNote[] NotesOn(string job)
+    {
+        List<ObjectNote> notes = [];
+        foreach (var children in FailedChildren.GroupBy(child => child.Queue ?? "", child => child.Id))
+        {
+            var ids = string.Join(", ", children.Order(StringComparer.Ordinal));
+            notes.Add(new(children.Key, $"Job {job}: First retry its failed children in {children.Key}: {ids}."));
+        }
+
+        return [.. notes];
+    }
+
     /// <summary>The other queues, each with its relation to the job.</summary>
     public RelatedObject[] RelatedTo(string job) => Array.ConvertAll(
         OtherQueues,
@@ -147,7 +162,11 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
         var words = JobData.Strings(reply[3]);
         var descendants = words.Skip(1).Chunk(3)
             .Select(each => new JobEntry(new(each[2], each[0], JobSetKind.List), Encoding.UTF8.GetBytes(each[1]))).ToList();
-        var outcome = new JobOutcome($"{reply[0]}", $"{reply[1]}") { Flow = words is [] ? null : new(words[0], descendants) };
+        var outcome = new JobOutcome($"{reply[0]}", $"{reply[1]}")
+        {
+            Flow = words is [] ? null : new(words[0], descendants),
+            FailedChildren = Array.ConvertAll(JobData.Strings(reply[4]), key => BullMqInspector.LinkOf(queue, key)),
+        };
         var parent = $"{reply[2]}";
         var queues = descendants.ConvertAll(entry => entry.Set.Queue);
         if (parent != "" && !parent.StartsWith(queue.Layout.Base, StringComparison.Ordinal))

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Quorate.Gateway.Adapters;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
@@ -66,7 +67,16 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     public async Task RefreshAsync(IReadOnlyCollection<string> queues)
     {
         await UpdateAsync([.. queues]);
-        _clients = await store.CountClientsAsync(name => name.Split(":w:")[0]);
+        _clients = await store.CountClientsAsync(QueueOfClient);
+    }
+
+    public async Task RecountWorkersAsync()
+    {
+        if (_clients is not null)
+        {
+            var listed = await new Reading(default).OrGapAsync(store.ListClientsAsync(QueueOfClient));
+            _clients = listed?.CountBy(client => QueueOfClient(client["name"])).ToDictionary();
+        }
     }
 
     /// <summary>A queue that is gone has no sets.</summary>
@@ -176,6 +186,8 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     /// <returns>The layouts of the candidates that are queues of this library.</returns>
     protected abstract Task<List<JobLayout>> DescribeAsync(List<string> candidates);
+
+    private static string QueueOfClient(string name) => name.Split(":w:")[0];
 
     /// <summary>Reads which job holds a deduplication id, and whether another one waits to follow it.</summary>
     private object[][] SuccessorCommandsOf(Job job)

@@ -13,6 +13,14 @@ internal static class BullScript
             return created and created >= 1e11 and math.abs(created - job.created) >= 1
         end
 
+        -- The key of a repeatable job begins with the job's name, which can be free text.
+        local function withoutName(schedule, key)
+            local start = (read('HGET', key, 'name') or '') .. ':'
+            local rest = string.sub(schedule, #start + 1)
+            if string.sub(schedule, 1, #start) == start and string.find(rest, ':.*:') then return rest end
+            return schedule
+        end
+
         local SETS = {{'delayed', 'delayed'}, {'prioritized', 'ready'}, {'waiting-children', 'blocked'}, {'failed', 'failed'}, {'completed', 'completed'}}
         local function otherStateOf(job, key)
             for _, set in ipairs(SETS) do
@@ -45,7 +53,7 @@ internal static class BullScript
         local function delete(job, key)
             local repeatable = repeatableOf(job, key)
             if repeatable then
-                note("Deleting it would end '" .. repeatable .. "'.")
+                note("Deleting it would end '" .. withoutName(repeatable, key) .. "'.")
                 return 'The job is the next run of a repeatable job.'
             end
             write('ZREM', base .. 'priority', job.id)
@@ -121,7 +129,10 @@ internal static class BullScript
                 if priority > 0 then insert(list, job.id, priority) else write('LPUSH', list, job.id) end
                 write('HSET', key, 'delay', 0)
                 local repeatable = repeatableOf(job, key)
-                if repeatable then note("It is the next run of '" .. repeatable .. "', which then does not run at its scheduled time.") end
+                if repeatable then
+                    note("It is the next run of '" .. withoutName(repeatable, key)
+                        .. "', which then does not run at its scheduled time.")
+                end
             end
             write('PUBLISH', base .. 'waiting@quorate', job.id)
         end

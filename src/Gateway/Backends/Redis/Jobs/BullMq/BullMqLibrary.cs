@@ -33,18 +33,9 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
             .Select(each => (Name: each.Item, Meta: RedisServers.Items(each.Replies[0]))).ToList();
         var unversioned = queues.Where(queue => queue.Meta[0].IsNull).Select(queue => queue.Name).ToList();
         _sinceVersion5.ExceptWith(candidates.Except(unversioned));
-        await DetectVersion5Async(unversioned);
+        var unknown = unversioned.Except(_sinceVersion5).ToList();
+        _sinceVersion5.UnionWith(await new BullMqVersions(Store).FindSinceVersion5Async(unknown));
         return queues.ConvertAll(queue => Describe(queue.Name, (string?)queue.Meta[0], isPaused: !queue.Meta[1].IsNull));
-    }
-
-    /// <summary>Only the class <c>Queue</c> records the version, and early releases of version 5 do not.</summary>
-    private async Task DetectVersion5Async(List<string> queues)
-    {
-        var ends = await Store.ReadEachAsync(queues.Except(_sinceVersion5), queue => [["TYPE", $"{queue}:marker"], ["ZREVRANGE", $"{queue}:failed", 0, 0]]);
-        var attempts = await Store.ReadEachAsync(
-            ends, each => [.. JobData.Strings(each.Replies[1]).Select(id => (object[])["HEXISTS", $"{each.Item}:{id}", "atm"])]);
-        var detected = attempts.Where(each => $"{each.Item.Replies[0]}" == "zset" || each.Replies.Any(reply => (long?)reply == 1));
-        _sinceVersion5.UnionWith(detected.Select(each => each.Item.Item));
     }
 
     private JobLayout Describe(string queue, string? recorded, bool isPaused)
@@ -64,7 +55,8 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
 
             // The JavaScript client has recorded its version only since version 5. A lower one is that of a client in another language.
             ReadOnlyReason = version is null && !_sinceVersion5.Contains(queue)
-                ? "The queue does not record its BullMQ version, and may be older than version 5."
+                ? "The queue does not record its BullMQ version, and may be older than version 5. "
+                    + "Creating a Queue object for it in the application records the version."
                 : JobLayout.UnknownVersion(Title, version, 1, 6),
         };
     }

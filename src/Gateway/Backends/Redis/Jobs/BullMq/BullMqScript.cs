@@ -135,7 +135,7 @@ internal static class BullMqScript
             if exists(key .. ':lock') then return 'A worker holds the lock of the job.' end
             local scheduler = schedulerOf(job, key)
             if scheduler then
-                note("Deleting it would end '" .. scheduler .. "'.")
+                note("Deleting it would end '" .. withoutName(scheduler, key) .. "'.")
                 return 'The job is the next run of a job scheduler.'
             end
             local reason = exists(key .. ':dependencies') and cancelFlow(job, key)
@@ -169,6 +169,25 @@ internal static class BullMqScript
             makeReady(base, job.id, job.data, keptPriority(priority), 'completed')
         end
 
+        -- As in BullMQ, a retried parent does not wait for its children.
+        local function warnOfChildren(key)
+            local count = read('ZCARD', key .. ':unsuccessful') + read('SCARD', key .. ':dependencies')
+            if count == 0 then return end
+            note(count .. (count == 1 and ' child has' or ' children have') .. ' not succeeded. The job runs without'
+                .. ' their results, and fails again unless they succeed first.')
+            failedChildren = read('ZRANGE', key .. ':unsuccessful', 0, 9)
+            for _, child in ipairs(read('SRANDMEMBER', key .. ':dependencies', 100)) do
+                local q, id = string.match(child, '^(.*:)(.+)$')
+                if isOwn(child) then q, id = base, string.sub(child, #base + 1) end
+
+                -- The user can lack the permission for the child's queue.
+                spent = spent + COMMAND
+                if q and #failedChildren < 10 and type(redis.pcall('ZSCORE', q .. 'failed', id)) == 'string' then
+                    failedChildren[#failedChildren + 1] = child
+                end
+            end
+        end
+
         local function change(job)
             if (read('HGET', base .. 'meta', 'version') or '') ~= option then return 'The BullMQ version of the queue has changed.' end
             if action == 'pause-queue' then
@@ -195,12 +214,16 @@ internal static class BullMqScript
             if action == 'run-jobs' then
                 write('HSET', key, 'delay', 0)
                 local scheduler = schedulerOf(job, key)
-                if scheduler then note("It is the next run of '" .. scheduler .. "', which then does not run at its scheduled time.") end
+                if scheduler then
+                    note("It is the next run of '" .. withoutName(scheduler, key)
+                        .. "', which then does not run at its scheduled time.")
+                end
                 return makeReady(base, job.id, 'LPUSH', tonumber(priority) or 0, 'delayed')
             end
             if isRepeated(job) then
                 note('It is a run of a repeatable job. A worker schedules the next run with its data and options, unless that run exists.')
             end
+            if isPreview then warnOfChildren(key) end
             write('HDEL', key, 'failedReason', 'processedOn', 'finishedOn')
             if parent and exists(parent) and (read('ZSCORE', parent .. ':unsuccessful', key) or read('HEXISTS', parent .. ':failed', key) == 1) then
                 write('ZREM', parent .. ':unsuccessful', key)

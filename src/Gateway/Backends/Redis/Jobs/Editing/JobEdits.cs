@@ -106,6 +106,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
             Seen = new object[] { JobSelection.StampOf(job), SHA256.HashData(job.Arguments) },
             Consequences = outcome.Note == "" ? [] : [outcome.Note],
             Objects = outcome.RelatedTo(job.Id),
+            Notes = outcome.NotesOn(job.Id),
             Follow = _ => run!.Progress,
         };
 

@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Redis;
 internal sealed class RqInspector : IJobInspector
 {
     private static readonly string[] Worker = ["hostname", "queues", "state", "birth", "last_heartbeat", "death", "current_job"];
-    private static readonly string[] Linked = ["origin", "status", "description", "started_at"];
+    private static readonly string[] Linked = ["origin", "status", "started_at"];
 
     public async Task DescribeAsync(JobQueue queue, Job job, JobRecords records)
     {
@@ -90,13 +90,21 @@ internal sealed class RqInspector : IJobInspector
         records.Limit("Results", newest.Count, total);
     }
 
-    private static async Task<IEnumerable<JobLink>> LinksAsync(JobQueue queue, IEnumerable<string> ids) =>
-        from each in await queue.Store.ReadEachAsync(ids, id => [JobFields.Command($"{queue.Layout.Base}job:{id}", Linked)])
-        let job = new JobFields(Linked, each.Replies[0])
-        select new JobLink(queue.RowOf(job["origin"]), each.Item)
+    private static async Task<IEnumerable<JobLink>> LinksAsync(JobQueue queue, IEnumerable<string> ids)
+    {
+        var prefix = queue.Layout.Base;
+        var replies = await queue.Store.ReadEachAsync(ids, id => [JobFields.Command($"{prefix}job:{id}", Linked)]);
+        var found = replies.ConvertAll(each => (Id: each.Item, Fields: new JobFields(Linked, each.Replies[0])));
+        var entries = found.Select(each => new JobEntry(
+            new(JobStates.Ready, $"{prefix}queue:{each.Fields["origin"]}", JobSetKind.List),
+            Encoding.UTF8.GetBytes(each.Id)));
+        var jobs = await queue.Reader.ReadAllAsync(entries, JobDepth.Listed);
+        var names = jobs.ToLookup(job => job.Id, job => job.Name);
+        return found.Select(each => new JobLink(queue.RowOf(each.Fields["origin"]), each.Id)
         {
-            Name = JobData.Cut(job["description"]?.Split('(')[0], Job.ListedBytes),
-            State = RqJob.StateOf(job["status"]),
-            StartedAt = job["status"] == "started" ? job.Time("started_at") : null,
-        };
+            Name = names[each.Id].FirstOrDefault(),
+            State = RqJob.StateOf(each.Fields["status"]),
+            StartedAt = each.Fields["status"] == "started" ? each.Fields.Time("started_at") : null,
+        });
+    }
 }

@@ -109,7 +109,7 @@ internal static class RqJob
         var state = StateOf(job["status"]);
         return new(entry, IdOf(entry))
         {
-            Name = job["description"]?.Split('(')[0],
+            Name = RqFunction.NameIn(job.Bytes("data")),
             Arguments = job.Bytes("data") ?? [],
             Decompress = JobData.Inflate,
             CutBytes = job.CutBytes("data"),

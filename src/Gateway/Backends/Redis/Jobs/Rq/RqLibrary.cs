@@ -25,7 +25,7 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
     public IJobEditor? Editor => null;
 
     public string WhyNoEditor =>
-        "Its jobs are pickles that can call any Python function, and the gateway neither reads nor writes a pickle.";
+        "Its jobs are pickles that can call any Python function, and the gateway neither loads nor writes a pickle.";
 
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {

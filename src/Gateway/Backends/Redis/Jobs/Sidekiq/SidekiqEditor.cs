@@ -19,7 +19,8 @@ internal sealed class SidekiqEditor : IJobEditor
     public string EditScript => "job.data = given.value";
 
     public string AddConsequence =>
-        "The name must be a Sidekiq job class. To add an ActiveJob, use an existing job as the template.";
+        "The name must be a Sidekiq job class. To add an ActiveJob, use an existing job as the template. "
+        + "Unless a template sets 'retry', the job has Sidekiq's default retries, whatever its class sets.";
 
     public (string Id, object Given) Create(NewJob job)
     {
@@ -43,7 +44,10 @@ internal sealed class SidekiqEditor : IJobEditor
         }
 
         RequireEnvelope(job.Template, job.Data);
-        return (id, new { payload = IJobEditor.Json(job.OptionsWith(payload)) });
+
+        // Without this member, a worker that cannot load the class discards the job.
+        job.OptionsWith(payload).TryAdd("retry", true);
+        return (id, new { payload = IJobEditor.Json(payload) });
     }
 
     public string Correct(Job job, JsonElement data, DateTimeOffset now)

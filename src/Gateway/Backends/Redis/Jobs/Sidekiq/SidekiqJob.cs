@@ -42,7 +42,7 @@ internal static class SidekiqJob
         return new(entry, id)
         {
             Queue = outer.TextOf("queue") ?? "default",
-            Name = job.TextOf("display_class") ?? MailOf(job) ?? job.TextOf("wrapped") ?? type,
+            Name = MailOf(job) ?? job.TextOf("wrapped") ?? type,
             Arguments = cut?.Head ?? job.Member("args").AsBytes(),
             CutBytes = cut?.Bytes,
             Options = depth == JobDepth.Full ? job.MembersExcept(OfOneRun) : [],
@@ -55,7 +55,11 @@ internal static class SidekiqJob
             FinishedAt = FailureTimeOf(job),
             Error = ErrorOf(job),
             StackTrace = depth == JobDepth.Full ? TraceOf(job.Member("error_backtrace")) : null,
-            Details = [("tags", job.TextOf("tags")), ("batch", job.TextOf("bid"))],
+            Details =
+            [
+                ("tags", job.TextOf("tags")), ("batch", job.TextOf("bid")),
+                ("displayClass", job.TextOf("display_class")),
+            ],
         };
     }
 
@@ -77,6 +81,31 @@ internal static class SidekiqJob
         var time = job.NumberOf("created_at") >= 1e11 ? now.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)
             : (now.ToUnixTimeMilliseconds() / 1000m).ToString("0.000", CultureInfo.InvariantCulture);
         return [.. text, .. Encoding.UTF8.GetBytes("\"enqueued_at\":" + time + "}")];
+    }
+
+    /// <summary>
+    /// Sidekiq retries a job in its <c>retry_queue</c> or <c>queue</c>, and ActiveJob in its <c>queue_name</c>.
+    /// </summary>
+    public static byte[] InQueue(byte[] stored, string queue)
+    {
+        var job = JobData.Json(stored);
+        if (job.TextOf("queue") == queue)
+        {
+            return stored;
+        }
+
+        var name = JsonSerializer.SerializeToUtf8Bytes(queue);
+        if (job.TextOf("retry_queue") is not null)
+        {
+            job = JobData.Json(job.With("retry_queue", name));
+        }
+
+        if (job.Member("args").Elements() is [var envelope] && envelope.TextOf("job_class") is not null)
+        {
+            job = JobData.Json(job.With("args", [(byte)'[', .. envelope.With("queue_name", name), (byte)']']));
+        }
+
+        return job.With("queue", name);
     }
 
     /// <summary>The entry of an active job wraps the job, usually as a string.</summary>

@@ -96,6 +96,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
             && job.Member("class").ValueKind == JsonValueKind.String && job.Member("args").ValueKind == JsonValueKind.Array;
     }
 
+    public byte[] AddressTo(string key, byte[] job) => SidekiqJob.InQueue(job, JobData.After(key, prefix + "queue:")!);
+
     public IEnumerable<string> CluesFor(string key, bool isThorough) => JobData.After(key, prefix) is not { } name ? []
         : Fixed.Contains(name) || (isThorough && IsBookkeeping(name)) ? Registries
         : name.StartsWith("queue:", StringComparison.Ordinal) ? [prefix + "queues"]
