@@ -83,7 +83,7 @@ public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixtu
         var page = Dashboard.Model.Addresses.JobQueue($"{Name}/celery:celery", JobStates.Ready);
         await OpenAsync(page);
         See("jobs-not-watched");
-        Click("action-enable", SystemCapabilities.WatchCelery);
+        Click("watch-enable");
         Submit();
 
         await Eventually.HoldsAsync(async () =>

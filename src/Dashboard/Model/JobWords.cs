@@ -46,7 +46,7 @@ internal static class JobWords
     /// <summary>The buttons for jobs in a state: the supported actions, and those that a user expects there even if the library lacks them.</summary>
     public static IEnumerable<string> Offered(string state, IReadOnlyList<string> supported) =>
         from action in ActionInfo.All
-        where action.SelectsJobs || action.Name == SystemActions.RevokeJobs
+        where action.Reads("jobs") && !action.Reads("value")
         where supported.Contains(action.Name) || action.Declared.ExpectedIn == state || action.Declared.ExpectedIn == "*"
         orderby action.IsDestructive
         select action.Name;

@@ -139,6 +139,9 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
                 (RetryId, why is null ? RetryIdOf(entry) : null),
             ],
             WhyNoRetry = why,
+
+            // A preview must not cover a task whose result has ceased to be usable.
+            Ties = why ?? RetryId,
             CopiedBytes = call.Length,
         };
     }

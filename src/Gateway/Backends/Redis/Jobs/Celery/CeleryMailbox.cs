@@ -75,7 +75,7 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
         while (missing > 0 && RealTime.Clock.GetElapsedTime(began) < (missing > silent ? patience : ShortWait))
         {
             await Task.Delay(pause, RealTime.Clock);
-            pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+            pause = Backoff.Next(pause, LongestPause);
             var replies = await redis.EvaluateAsync(store.Primary.Address, Receive, [names.Prefix + List], []);
             call.Replies.AddRange(RedisServers.Items(replies).SelectMany(reply => Parse((byte[])reply!, ticket)));
             missing = expected - commands.Min(each => call.To(each.Method).Count);
