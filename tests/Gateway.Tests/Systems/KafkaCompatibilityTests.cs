@@ -79,6 +79,23 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    public async Task Preview_CountsTheMembersThatAGroupHasNow()
+    {
+        _kafka.Create("orders");
+        _kafka.Groups["new"] = new(2, IsNewProtocol: true);
+        _kafka.Commits[("new", "orders", 0)] = 0;
+        _kafka.Grant(DocumentedPermissions.Systems, Monitor, View, SystemActions.DeleteTopic);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{_kafka.Address}?allow=delete-topic");
+        await system.RowAsync<SystemLag>("new", row => row.Members == 2);
+
+        _kafka.Groups["new"] = new(1, IsNewProtocol: true);
+        var preview = await gateways.Admin.PreviewSystemActionAsync(
+            system.Name, SystemActions.DeleteTopic, "orders", new());
+
+        Assert.Contains("Active members: 1.", string.Concat(preview.Consequences!));
+    }
+
+    [Fact]
     public async Task Groups_MoreThanOnePollReads_ArePartialUntilAllWereRead()
     {
         _kafka.Create("orders");
