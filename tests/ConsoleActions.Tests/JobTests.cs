@@ -74,7 +74,7 @@ public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixtu
     }
 
     [RedisFact]
-    public async Task CeleryTask_IsRevoked_AfterTheQueuesPageHasEnabledTheWatch()
+    public async Task CeleryTask_IsRevoked_OnceTheWatchThatItsPageOffersIsEnabled()
     {
         var redis = await StartRedisAsync();
         await redis.ExecuteAsync("SADD", "_kombu.binding.celery", "celery\u0006\u0016\u0006\u0016celery");
@@ -83,9 +83,9 @@ public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixtu
         var page = Dashboard.Model.Addresses.JobQueue($"{Name}/celery:celery", JobStates.Ready);
         await OpenAsync(page);
         See("jobs-not-watched");
-        Click("watch-enable");
-        Submit();
+        SeeRow("watch-enable", SystemCapabilities.WatchCelery);
 
+        await AttachAsync($"redis://{redis.Address}", RevokeJobs, SystemCapabilities.WatchCelery);
         await Eventually.HoldsAsync(async () =>
             (await Api.ListSystemRowsAsync<SystemQueue>(Name)).Items.Any(row => row.Jobs?.Workers == 0));
         await OpenAsync(page);
