@@ -28,8 +28,8 @@ internal static class CeleryPart
                     .. string.rep('File app.py, line 1 ', 50) .. '"'
             end
             redis.call('SET', 'celery-task-meta-' .. id, '{"status": ' .. outcome .. ', "children": [], "date_done": '
-                .. '"2026-01-01T00:00:00", "name": "shop.send", "args": [' .. n .. '], "kwargs": {}, "worker": "w@test", '
-                .. '"retries": 0, "queue": "mail", "task_id": "' .. id .. '"}', 'EX', 86400)
+                .. '"2026-01-01T00:00:00", "name": "shop.send", "args": [' .. n .. '], "kwargs": {}, '
+                .. '"worker": "w@test", "retries": 0, "queue": "mail", "task_id": "' .. id .. '"}', 'EX', 86400)
         end
         """;
 
@@ -50,7 +50,8 @@ internal static class CeleryPart
             await redis.ExecuteAsync("EVAL", Populate, 0, first, first + ResultsPerScript - 1, ResultsPerFailure);
         }
 
-        await using var app = new CeleryApp(redis.Port, new { result_backend = $"redis://{redis.Address}", result_extended = true });
+        var settings = new { result_backend = $"redis://{redis.Address}", result_extended = true };
+        await using var app = new CeleryApp(redis.Port, settings);
         app.Driver.IsBroken = true;
         await app.StartAsync("w", CeleryApp.Prefork, CeleryApp.Events);
         await using var peer = new AllInOne(workspace, "celery-", GatewayProcess.SignIn);
@@ -69,10 +70,11 @@ internal static class CeleryPart
             Title,
             [],
             [
-                $"One database is the broker and has {Numbers.Show(results)} extended results, of which 1% are failures. A "
-                + $"prefork worker with events fails a task every 0.5 to 2.5 s for {duration.TotalSeconds} s, while one viewer "
-                + "reads the queue's row. A delay lasts from sending the task until the row counts it. CPU is the share of "
-                + "one core, from INFO, and includes the worker's commands. The longest command is from SLOWLOG.",
+                $"One database is the broker and has {Numbers.Show(results)} extended results, of which 1% are "
+                + "failures. A prefork worker with events fails a task every 0.5 to 2.5 s for "
+                + $"{duration.TotalSeconds} s, while one viewer reads the queue's row. A delay lasts from sending the "
+                + "task until the row counts it. CPU is the share of one core, from INFO, and includes the worker's "
+                + "commands. The longest command is from SLOWLOG.",
             ],
             new Table(
                 ["What", "Figure", "Target"],

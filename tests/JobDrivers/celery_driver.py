@@ -1,4 +1,4 @@
-"""A Celery application for CeleryApp.cs. It reads one JSON request per line. With the argument "worker", it is a worker."""
+"""The application of CeleryApp.cs. It reads one JSON request per line. With the argument "worker", it is a worker."""
 
 import json
 import os

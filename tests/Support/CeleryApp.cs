@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Quorate.Testing;
 
 /// <summary>
-/// A real Celery application with the default queue <c>mail</c>. The first argument of a task is its label. A task whose
-/// label begins with <c>bad</c> fails while <see cref="JobDriver.IsBroken"/>.
+/// A real Celery application with the default queue <c>mail</c>. The first argument of a task is its label. A task
+/// whose label begins with <c>bad</c> fails while <see cref="JobDriver.IsBroken"/>.
 /// </summary>
 /// <param name="settings">Celery's settings, under their own names.</param>
 internal sealed class CeleryApp(int port, object settings) : IAsyncDisposable

@@ -263,7 +263,8 @@ internal sealed class SimulatedDay
             var count = roster.CountOf(queue);
             return new($"celery:{queue}", JobLibraries.Celery, SystemStates.Ok, ready, null)
             {
-                Jobs = new(JobLibraries.Celery, queue, ready, Delayed: 3, Active: count, Failed: 0, IsPaused: null, count),
+                Jobs = new(
+                    JobLibraries.Celery, queue, ready, Delayed: 3, Active: count, Failed: 0, IsPaused: null, count),
             };
         }
     }

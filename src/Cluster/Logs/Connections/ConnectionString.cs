@@ -22,7 +22,8 @@ public sealed partial class ConnectionString
     /// <summary>A closed set: Kafka's library has options that run programs.</summary>
     private static readonly Dictionary<string, (int Port, string[] Options)> Kinds = new()
     {
-        [Redis] = (6379, ["tls", .. Files, "allow", "payloads", "locks", "queues", "jobs", "results", "master", "sentinelPassword"]),
+        [Redis] = (6379,
+            ["tls", .. Files, "allow", "payloads", "locks", "queues", "jobs", "results", "master", "sentinelPassword"]),
         [Kafka] = (9092, ["tls", .. Files, "allow", "payloads", "sasl", "version", "groups", "partitioner", "unsafe", .. KafkaServiceOptions()]),
         [Etcd] = (2379, ["tls", .. Files, "allow", "payloads", "locks", "patroni", "unsafe", "compact"]),
     };
@@ -120,7 +121,7 @@ public sealed partial class ConnectionString
             this["version"] is null || Version.TryParse(this["version"], out _) ? null : "must set 'version' to a Kafka version such as 0.9.0.1",
             List("jobs").All(entry => entry.Split(':', 2) is ["bullmq" or "bull" or "sidekiq" or "celery" or "rq" or "hangfire", not ""]) ? null
                 : "must set 'jobs' to entries of the form library:prefix, where the library is bullmq, bull, sidekiq, celery, rq or hangfire",
-            this["results"] is null || ushort.TryParse(this["results"]!.Split(':')[0], NumberStyles.None, null, out _) ? null
+            ushort.TryParse(this["results"]?.Split(':')[0] ?? "0", NumberStyles.None, null, out _) ? null
                 : "must set 'results' to a database number, which a colon and a key prefix can follow",
             Kind == Redis || User is null == Password is null ? null : "must have both a user and a password, or neither",
             Kind != Redis || Path is null || ushort.TryParse(Path, NumberStyles.None, null, out _) ? null : "must have a database number as its path",

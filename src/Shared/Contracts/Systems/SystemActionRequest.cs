@@ -203,7 +203,9 @@ public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Change
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Remaining { get; init; }
 
-    /// <summary>After <c>revoke-jobs</c>: sentences about what the action has achieved, and what it has not; otherwise absent.</summary>
+    /// <summary>
+    /// After <c>revoke-jobs</c>: sentences about what the action has achieved, and what it has not; otherwise absent.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Outcome { get; init; }
 

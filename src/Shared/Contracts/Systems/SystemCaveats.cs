@@ -30,7 +30,9 @@ public static class SystemCaveats
     /// <summary>The gateway may not run CLIENT LIST, which shows the workers of BullMQ and Bull, or Redis has over 10,000 clients.</summary>
     public const string WorkersUnknown = "workers_unknown";
 
-    /// <summary>A Celery worker that may serve this queue does not reply, so its workers and active jobs are null.</summary>
+    /// <summary>
+    /// A Celery worker that may serve this queue does not reply, so its workers and active jobs are null.
+    /// </summary>
     public const string WorkersSilent = "workers_silent";
 
     /// <summary>The gateway is scanning Celery's results, so failed tasks can be missing.</summary>
@@ -45,7 +47,9 @@ public static class SystemCaveats
     /// <summary>Celery's results lack the name, arguments and queue that <c>result_extended</c> adds.</summary>
     public const string ResultsNotExtended = "results_not_extended";
 
-    /// <summary>No Celery worker has sent a task event, so a failed task with <c>ignore_result</c> is not listed.</summary>
+    /// <summary>
+    /// No Celery worker has sent a task event, so a failed task with <c>ignore_result</c> is not listed.
+    /// </summary>
     public const string NoTaskEvents = "no_task_events";
 
     /// <summary>The row lists the failed Celery tasks whose queue is not recorded.</summary>

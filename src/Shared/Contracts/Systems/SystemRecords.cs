@@ -38,7 +38,9 @@ public static class SystemCapabilities
     [Allow(Redis = AllowGroup.ServeData, Kafka = AllowGroup.ServeRecords)]
     public const string Consume = "consume";
 
-    /// <summary>Lists Celery's workers, running tasks and failed tasks. It sends commands to workers, and writes an index.</summary>
+    /// <summary>
+    /// Lists Celery's workers, running tasks and failed tasks. It sends commands to workers, and writes an index.
+    /// </summary>
     [Allow(Redis = AllowGroup.WatchCelery)]
     public const string WatchCelery = "watch-celery";
 }

@@ -22,7 +22,8 @@ public sealed partial class PlantedWorld
         var celery = Json(new
         {
             body = "",
-            headers = new { id = "1", task = "send", shadow = Payload(team, "shadow"), argsrepr = Payload(team, "repr") },
+            headers = new { id = "1", task = "send", shadow = Payload(team, "shadow"),
+                argsrepr = Payload(team, "repr") },
             properties = new { delivery_tag = "1" },
         });
         var rq = $"{MarkOf(team)}-job";

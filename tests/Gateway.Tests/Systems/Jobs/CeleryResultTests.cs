@@ -46,8 +46,10 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
         var preview = await celery[Mail].PreviewAsync(RetryJobs, new() { All = true, State = JobStates.Failed });
         Assert.Equal((1, 2), (preview.Count!.Selected, preview.Count.Skipped));
         Assert.Equal("KeyError: large", (await celery[Mail].GetAsync("large")).Error);
-        Assert.Contains("routing key", await celery["celery:retired"].RefusalAsync(RetryJobs, new() { Jobs = ["unbound"] }));
-        Assert.Equal([SystemCaveats.QueueNotRecorded], (await celery.RowAsync(Unknown, jobs => jobs.Failed == 1)).Caveats!);
+        Assert.Contains(
+            "routing key", await celery["celery:retired"].RefusalAsync(RetryJobs, new() { Jobs = ["unbound"] }));
+        Assert.Equal(
+            [SystemCaveats.QueueNotRecorded], (await celery.RowAsync(Unknown, jobs => jobs.Failed == 1)).Caveats!);
         Assert.Contains("no such", await celery["celery:video"].RefusalAsync(DeleteJobs, new() { Jobs = ["good"] }));
 
         var all = new SystemActionRequest { All = true, State = JobStates.Failed };

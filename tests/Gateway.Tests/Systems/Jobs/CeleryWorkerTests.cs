@@ -42,9 +42,11 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         app.Driver.IsBroken = false;
         var request = new SystemActionRequest { Jobs = [exact] };
         var preview = await mail.PreviewAsync(RetryJobs, request);
-        Assert.Contains(preview.Consequences!, text => text.Contains("Not restored: its chain", StringComparison.Ordinal));
+        Assert.Contains(
+            preview.Consequences!, text => text.Contains("Not restored: its chain", StringComparison.Ordinal));
         var attempts = await Task.WhenAll(new[] { gateways.Admin, celery.Other, gateways.Admin }.Select(client =>
-            Record.ExceptionAsync(() => client.ActOnSystemAsync(celery.System.Name, RetryJobs, Mail, request with { Preview = preview.Id }, "x"))));
+            Record.ExceptionAsync(() => client.ActOnSystemAsync(
+                celery.System.Name, RetryJobs, Mail, request with { Preview = preview.Id }, "x"))));
         Assert.Single(attempts, error => error is null);
         await mail.ChangeOneAsync(DeleteJobs, chained);
         Assert.Equal(1, (await mail.ActAsync(RetryJobs, new() { ErrorGroup = group.Id }))!.Changed);
@@ -52,7 +54,8 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         await Eventually.HoldsAsync(() => app.Driver.Runs.Length == 2);
         await celery.ReattachAsync();
         await celery.RowAsync(Mail, jobs => jobs is { Failed: 0, Ready: 0, Active: 0 });
-        string[] runs = ["bad1|[9007199254740993, 0.1, 'Müller', {'a': []}]|{'lang': 'de'}", "bad4|None|{'lang': 'de'}"];
+        string[] runs = ["bad1|[9007199254740993, 0.1, 'Müller', {'a': []}]|{'lang': 'de'}",
+            "bad4|None|{'lang': 'de'}"];
         Assert.Equal(runs, app.Driver.Runs);
     }
 
@@ -120,17 +123,20 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         await app.SendAsync("hold2", options: new { queue = "video" });
         await celery.RowAsync("celery:video", jobs => jobs is { Ready: 0, Workers: null, Active: null });
         await celery.ReattachAsync();
-        var workers = await celery.WorkersAsync(all => all.Items is [{ State: JobWorkerStates.Busy, Concurrency: 1 }, _]);
+        var workers = await celery.WorkersAsync(
+            all => all.Items is [{ State: JobWorkerStates.Busy, Concurrency: 1 }, _]);
         Assert.Equal(running, Assert.Single(workers.Items[0].Jobs).Id);
         Assert.Equal(("solo@test", JobWorkerStates.Unknown), (workers.Items[1].Id, workers.Items[1].State));
 
         app.Driver.IsHolding = false;
         await celery.RowAsync(Mail, jobs => jobs is { Active: 0, Reserved: 0, Workers: 1 });
-        await celery.WorkersAsync(all => all.Items is [{ State: JobWorkerStates.Idle }, { State: JobWorkerStates.Idle }]);
+        await celery.WorkersAsync(
+            all => all.Items is [{ State: JobWorkerStates.Idle }, { State: JobWorkerStates.Idle }]);
         Assert.Equal(["hold1", "hold2"], app.Driver.Runs.Select(run => run.Split('|')[0]).Order());
 
         await app.KillAsync("fork");
-        await celery.WorkersAsync(all => all.Items is [{ State: JobWorkerStates.Unknown }, { State: JobWorkerStates.Idle }]);
+        await celery.WorkersAsync(
+            all => all.Items is [{ State: JobWorkerStates.Unknown }, { State: JobWorkerStates.Idle }]);
         await celery.RowAsync(Mail, jobs => jobs.Workers is null);
     }
 

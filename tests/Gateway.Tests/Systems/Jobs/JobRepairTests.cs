@@ -87,12 +87,14 @@ public sealed class JobRepairTests(GuardedFixture gateways)
         await queue.ActAsync(RemoveSchedule, request, preview);
         await queue.AgreeAsync(library, counts => counts is { Ready: 0, Delayed: 0, Active: 0 });
 
-        await library.CallAsync(new { command = "failing", label = "old", options = new { repeat = new { every = 1e9 } } });
+        await library.CallAsync(
+            new { command = "failing", label = "old", options = new { repeat = new { every = 1e9 } } });
         request = new() { Schedule = (await redis.SayAsync("ZRANGE bull:mail:repeat 0 -1")).Trim() };
         Assert.Contains("legacy", await queue.RefusalAsync(RemoveSchedule, request));
     }
 
-    private static Task<string> AddProcessAsync(RedisServer redis, string prefix, string id, string queues) => redis.SayAsync(
+    private static Task<string> AddProcessAsync(RedisServer redis, string prefix, string id, string queues) =>
+        redis.SayAsync(
         $"SADD {prefix}processes {id}", $$"""HSET {{prefix}}{{id}} info {"identity":"{{id}}","queues":[{{queues}}]}""");
 
     private async Task<AttachedQueue> AttachAsync(RedisServer redis, string name, string action, string options = "")

@@ -69,7 +69,8 @@ public sealed class JobTruthTests(GuardedFixture gateways)
 
         var stored = (string[])(await redis.ExecuteAsync("LRANGE", "queue:mail", 0, -1))!;
         Assert.Equal(Enumerable.Repeat(Job.Replace("@", "mail"), 3), stored);
-        Assert.Equal(Message.Replace("@", "\"routing_key\":\"work\",\"exchange\":\"\""), await redis.SayAsync("LPOP work:6"));
+        Assert.Equal(
+            Message.Replace("@", "\"routing_key\":\"work\",\"exchange\":\"\""), await redis.SayAsync("LPOP work:6"));
     }
 
     [JobLibraryFact(BullMq6)]
@@ -89,7 +90,8 @@ public sealed class JobTruthTests(GuardedFixture gateways)
         foreach (var request in (SystemActionRequest[])[AllFailed, new() { Jobs = [$"{ids[0]}"] }])
         {
             var retry = (await queue.PreviewAsync(RetryJobs, request)).Consequences!;
-            Assert.Contains(retry, each => each.StartsWith($"Job {ids[0]}: 2 children have not", StringComparison.Ordinal));
+            Assert.Contains(
+                retry, each => each.StartsWith($"Job {ids[0]}: 2 children have not", StringComparison.Ordinal));
             Assert.Contains($"Job {ids[0]}: First retry its failed children in bull:mail: {ids[1]}.", retry);
         }
 
@@ -110,9 +112,11 @@ public sealed class JobTruthTests(GuardedFixture gateways)
         await queue.System.AsTeamAsync("bull:mail");
 
         var whole = await queue.PreviewAsync(RetryJobs, AllFailed);
-        var limited = await queue.System.Actor.PreviewSystemActionAsync(queue.System.Name, RetryJobs, "bull:mail", AllFailed);
+        var limited = await queue.System.Actor.PreviewSystemActionAsync(
+            queue.System.Name, RetryJobs, "bull:mail", AllFailed);
 
-        Assert.Equal(["Job 1: First retry its failed children in bull:sign: 7."], whole.Consequences!.Except(limited.Consequences!));
+        Assert.Equal(["Job 1: First retry its failed children in bull:sign: 7."],
+            whole.Consequences!.Except(limited.Consequences!));
         Assert.DoesNotContain("bull:sign", string.Concat(limited.Consequences!));
     }
 
@@ -128,8 +132,10 @@ public sealed class JobTruthTests(GuardedFixture gateways)
         var script = new JobScript(queue, DeleteJobs, system.Get<JobWriter>());
         var jobs = await script.NextAsync(new(queue.Reader, queue.SetsOf(JobStates.Ready), JobDepth.Brief));
 
-        await redis.SayAsync("RPOPLPUSH bull:mail:wait bull:mail:active", "RPOP bull:mail:wait", "ZADD bull:mail:completed 1 2");
-        var outcomes = jobs.Zip(await script.PreviewAsync(jobs)).ToDictionary(each => each.First.Id, each => each.Second);
+        await redis.SayAsync(
+            "RPOPLPUSH bull:mail:wait bull:mail:active", "RPOP bull:mail:wait", "ZADD bull:mail:completed 1 2");
+        var outcomes = jobs.Zip(await script.PreviewAsync(jobs)).ToDictionary(
+            each => each.First.Id, each => each.Second);
 
         Assert.All(["1", "2"], id => Assert.Equal((JobFrame.Gone, ""), (outcomes[id].Reason, outcomes[id].Note)));
         Assert.StartsWith("It is also completed", outcomes["3"].Note);
@@ -140,7 +146,8 @@ public sealed class JobTruthTests(GuardedFixture gateways)
     {
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync(
-            "HSET bull:mail:meta version bullmq:6.0.0 paused 1", "HSET bull:mail:1 name a data 1", "ZADD bull:mail:failed 1 1",
+            "HSET bull:mail:meta version bullmq:6.0.0 paused 1", "HSET bull:mail:1 name a data 1",
+            "ZADD bull:mail:failed 1 1",
             "SADD rq:queues rq:queue:mail", "ZADD rq:failed:mail -1 a", "HSET rq:job:a status failed origin mail",
             "SET rq:suspended 1", "RPUSH plain a");
         await using var bull = await AttachAsync(redis, "bull:mail");
@@ -159,7 +166,8 @@ public sealed class JobTruthTests(GuardedFixture gateways)
         Assert.Contains("read-only", await bull.RefusalAsync(RetryJobs, AllFailed));
         Assert.Contains("maxmemory", await rq.RefusalAsync(RetryJobs, AllFailed));
         Assert.Contains(
-            "maxmemory", await bull.System.PreviewFailsAsync(ErrorCodes.ActionRefused, Publish, "plain", new(Value: "b")));
+            "maxmemory",
+            await bull.System.PreviewFailsAsync(ErrorCodes.ActionRefused, Publish, "plain", new(Value: "b")));
 
         static async Task<string> SentencesAsync(AttachedQueue queue) =>
             string.Concat((await queue.PreviewAsync(RetryJobs, AllFailed)).Consequences!);

@@ -16,7 +16,8 @@ internal sealed class WatchedCelery(GuardedFixture gateways, Fronted system, str
 
     public AttachedQueue this[string row] => new(gateways.Admin, system, row);
 
-    public static Task<string> GrantAsync(RedisServer redis) => redis.GrantAsync(DocumentedPermissions.Systems, Purposes);
+    public static Task<string> GrantAsync(RedisServer redis) =>
+        redis.GrantAsync(DocumentedPermissions.Systems, Purposes);
 
     public static async Task<WatchedCelery> AddAsync(GuardedFixture gateways, RedisServer redis, string options = "")
     {
@@ -28,10 +29,12 @@ internal sealed class WatchedCelery(GuardedFixture gateways, Fronted system, str
 
     /// <summary>Writes a failed result as Celery does, without announcing it.</summary>
     /// <param name="members">The JSON members between the time and the id, each followed by a comma.</param>
-    public static Task StoreFailureAsync(RedisServer redis, string id, string members, string at = "2026-01-01T00:00:00")
+    public static Task StoreFailureAsync(
+        RedisServer redis, string id, string members, string at = "2026-01-01T00:00:00")
     {
         var result = $$"""
-            {"status": "FAILURE", "result": {"exc_type": "KeyError", "exc_message": ["{{id}}"]}, "traceback": "Traceback",
+            {"status": "FAILURE", "result": {"exc_type": "KeyError", "exc_message": ["{{id}}"]},
+                "traceback": "Traceback",
             "children": [], "date_done": "{{at}}", {{members}} "task_id": "{{id}}"}
             """;
         return redis.ExecuteAsync("SET", $"celery-task-meta-{id}", result, "EX", 3600);
@@ -76,7 +79,8 @@ internal sealed class WatchedCelery(GuardedFixture gateways, Fronted system, str
         var request = new SystemActionRequest { Jobs = [id] };
         var preview = await this[Mail].PreviewAsync(SystemActions.RevokeJobs, request);
         Assert.Null(preview.Outcome);
-        return await Other.ActOnSystemAsync(system.Name, SystemActions.RevokeJobs, Mail, request with { Preview = preview.Id }, "a test");
+        return await Other.ActOnSystemAsync(
+            system.Name, SystemActions.RevokeJobs, Mail, request with { Preview = preview.Id }, "a test");
     }
 
     public ValueTask DisposeAsync() => system.DisposeAsync();

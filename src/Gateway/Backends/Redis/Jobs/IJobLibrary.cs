@@ -89,7 +89,9 @@ internal interface IJobLibrary
     /// <summary>The entries of a set that <see cref="JobSet.IsAsked"/>.</summary>
     Task<List<JobEntry>> AskForAsync(JobSet set) => Task.FromResult<List<JobEntry>>([]);
 
-    /// <summary>The number of leading entries to read at once, if their large parts are not in <see cref="PartsOf"/>.</summary>
+    /// <summary>
+    /// The number of leading entries to read at once, if their large parts are not in <see cref="PartsOf"/>.
+    /// </summary>
     Task<int> CountFittingAsync(List<JobEntry> entries, int maxBytes) => Task.FromResult(entries.Count);
 
     /// <summary>Effects of an action on the jobs of one state that a user might not expect.</summary>

@@ -12,7 +12,8 @@ internal sealed record Job(JobEntry Entry, string Id)
 
     public const string UnknownPrefix = "unknown-";
 
-    public const string UnknownFormat = "The job does not have a format that the gateway knows. It can only be deleted.";
+    public const string UnknownFormat =
+        "The job does not have a format that the gateway knows. It can only be deleted.";
 
     private const int MaxHeadline = 300;
     private const string OptionsDetail = "options";

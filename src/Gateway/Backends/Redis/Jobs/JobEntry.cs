@@ -52,7 +52,9 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
     /// <summary>Whether the members are ids, although the library's other sets contain whole jobs.</summary>
     public bool HasIds { get; init; }
 
-    /// <summary>Whether the workers report the jobs, and Redis has no such key. The set is read as a hash of one page.</summary>
+    /// <summary>
+    /// Whether the workers report the jobs, and Redis has no such key. The set is read as a hash of one page.
+    /// </summary>
     public bool IsAsked { get; init; }
 
     public object[] CountCommand => [Kind switch { JobSetKind.List => "LLEN", JobSetKind.SortedSet => "ZCARD", _ => "HLEN" }, Key];

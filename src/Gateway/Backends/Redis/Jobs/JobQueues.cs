@@ -235,7 +235,8 @@ internal sealed class JobQueues : IJobKeys
             {
                 var store = StoreOn(primary);
                 var libraries = LibrariesOn(store);
-                known = new(group, store, libraries) { Celery = primary.IsCluster ? null : Celery?.Watch(libraries, store) };
+                var watch = primary.IsCluster ? null : Celery?.Watch(libraries, store);
+                known = new(group, store, libraries) { Celery = watch };
                 _sites = [.. _sites, known];
             }
 

@@ -3,7 +3,9 @@ using System.IO.Enumeration;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>A member of a set <c>_kombu.binding.*</c>, which routes the messages of an exchange to a queue.</summary>
-/// <param name="Separator">The transport option <c>sep</c>. It also precedes the priority in the name of a list.</param>
+/// <param name="Separator">
+/// The transport option <c>sep</c>. It also precedes the priority in the name of a list.
+/// </param>
 internal sealed record CeleryBinding(string Exchange, string Route, string Queue, string Separator)
 {
     public const string DefaultSeparator = "\x06\x16";
@@ -11,8 +13,9 @@ internal sealed record CeleryBinding(string Exchange, string Route, string Queue
     private const int MaxSeparator = 4;
 
     /// <summary>
-    /// A binding is the routing key, a pattern and the queue, with a separator between them that is not recorded. The pattern is
-    /// empty, or the regular expression of a topic. Any other text is taken to end with the name of a queue, which stays guarded.
+    /// A binding is the routing key, a pattern and the queue, with a separator between them that is not recorded. The
+    /// pattern is empty, or the regular expression of a topic. Any other text is taken to end with the name of a queue,
+    /// which stays guarded.
     /// </summary>
     public static CeleryBinding Parse(string exchange, string text)
     {
@@ -35,11 +38,15 @@ internal sealed record CeleryBinding(string Exchange, string Route, string Queue
             }
         }
 
-        var last = string.Concat(text.Reverse().TakeWhile(letter => char.IsLetterOrDigit(letter) || ".-_".Contains(letter)).Reverse());
+        var last = string.Concat(
+            text.Reverse().TakeWhile(letter => char.IsLetterOrDigit(letter) || ".-_".Contains(letter)).Reverse());
         return new(exchange, "", last, last.Length < text.Length ? $"{text[^(last.Length + 1)]}" : DefaultSeparator);
     }
 
-    /// <summary>Ranks the bindings of an exchange for a routing key: the same key, then a topic with the wildcards <c>*</c> and <c>#</c>.</summary>
+    /// <summary>
+    /// Ranks the bindings of an exchange for a routing key: the same key, then a topic with the wildcards <c>*</c> and
+    /// <c>#</c>.
+    /// </summary>
     public int Fit(string? routingKey) => Route == routingKey ? 2
         : FileSystemName.MatchesSimpleExpression(Route.Replace('#', '*'), routingKey, ignoreCase: false) ? 1
         : 0;

@@ -20,7 +20,8 @@ internal sealed class CeleryEditor : IJobEditor
     {
         if (job.Queue.Layout.Queue == CeleryRoutes.UnknownQueue)
         {
-            throw Plan.Refuse($"'{job.Queue.Name}' is not a queue. It lists the failed tasks whose queue is not recorded.");
+            throw Plan.Refuse(
+                $"'{job.Queue.Name}' is not a queue. It lists the failed tasks whose queue is not recorded.");
         }
 
         var parts = job.Data.Elements();

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Presents the entries of the <see cref="CeleryFailureIndex"/> as failed jobs, and retries or dismisses them.</summary>
+/// <summary>
+/// Presents the entries of the <see cref="CeleryFailureIndex"/> as failed jobs, and retries or dismisses them.
+/// </summary>
 internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, CeleryResults results, CeleryWorkers workers)
 {
     /// <summary>The frame has removed the id from its set, and only one script can do that.</summary>
@@ -63,7 +65,10 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
     public static string RetryOf(Job job)
     {
         var id = job.Detail(RetryId) ?? "";
-        var headers = new { lang = "py", task = job.Name, id, root_id = id, parent_id = job.Id, retries = 0, origin = "quorate" };
+        var headers = new
+        {
+            lang = "py", task = job.Name, id, root_id = id, parent_id = job.Id, retries = 0, origin = "quorate",
+        };
 
         // The arguments keep their bytes, so that no number is rounded.
         var body = Encoding.UTF8.GetString(job.Arguments.AsSpan()[..^1]) + ",{}]";
@@ -74,10 +79,11 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
     {
         if (!result.IsWhole)
         {
-            return "The result is larger than 1 MiB, or is not valid JSON, so the task's exact arguments are not known.";
+            return "The result is larger than 1 MiB, or is not valid JSON, so its exact arguments are not known.";
         }
 
-        var hasArguments = result["args"].ValueKind == JsonValueKind.Array && result["kwargs"].ValueKind == JsonValueKind.Object;
+        var hasArguments = result["args"].ValueKind == JsonValueKind.Array
+            && result["kwargs"].ValueKind == JsonValueKind.Object;
         if (!hasArguments || result["name"].ValueKind != JsonValueKind.String)
         {
             return "The result does not have the task's exact arguments. Set result_extended in Celery.";

@@ -84,7 +84,8 @@ internal sealed class CeleryFailureIndex(RedisServers redis, JobStore store, Cel
     private const string Prune = """
         local set, queues = KEYS[1], KEYS[2]
         for at = 3, #ARGV do redis.call('ZREM', set, ARGV[at]) end
-        if redis.call('EXISTS', set) == 0 and tonumber(redis.call('ZSCORE', queues, ARGV[1]) or 0) < tonumber(ARGV[2]) then
+        local failedAt = tonumber(redis.call('ZSCORE', queues, ARGV[1]) or 0)
+        if redis.call('EXISTS', set) == 0 and failedAt < tonumber(ARGV[2]) then
             redis.call('ZREM', queues, ARGV[1])
         end
         for _, key in ipairs(KEYS) do
@@ -130,7 +131,8 @@ internal sealed class CeleryFailureIndex(RedisServers redis, JobStore store, Cel
             var removed = Array.FindAll(ids, ended.Contains);
             var next = _ranks.GetValueOrDefault(queue) + ids.Length - removed.Length;
             _ranks[queue] = ids.Length < count ? 0 : next;
-            calls.Add(redis.EvalArguments(Prune, [names.FailedOf(queue), names.FailedQueues], [queue, forgotten, .. removed]));
+            calls.Add(redis.EvalArguments(
+                Prune, [names.FailedOf(queue), names.FailedQueues], [queue, forgotten, .. removed]));
         }
 
         await redis.AskEachAsync(store.Primary.Address, "EVAL", calls);

@@ -1,6 +1,8 @@
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Celery's broker has no workers and no finished tasks. The result backend has the error of a retried task.</summary>
+/// <summary>
+/// Celery's broker has no workers and no finished tasks. The result backend has the error of a retried task.
+/// </summary>
 /// <param name="watch">Without it, only results in the broker's database are read.</param>
 internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
 {
@@ -36,7 +38,8 @@ internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
     {
         if (watch is null)
         {
-            workers.AddGap($"Celery does not record its workers in Redis. Allow {SystemCapabilities.WatchCelery} to ask them.");
+            workers.AddGap(
+                $"Celery does not record its workers in Redis. Allow {SystemCapabilities.WatchCelery} to ask them.");
             return;
         }
 
@@ -49,8 +52,8 @@ internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
         else if (roster.Silent > 0)
         {
             workers.AddGap(
-                $"Connected workers that have not replied: {roster.Silent}. A solo worker does not reply while it runs a "
-                + "task. Replies are read only if task_serializer is json.");
+                $"Connected workers that have not replied: {roster.Silent}. A solo worker does not reply while it "
+                + "runs a task. Replies are read only if task_serializer is json.");
         }
 
         foreach (var worker in workers.Limit(roster.Workers.ToArray()))
@@ -68,14 +71,15 @@ internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
 
         if (job is { StackTrace: null, CopiedBytes: 0, Error: not null })
         {
-            records.AddGap(
-                "Traceback", $"A traceback that only an event had is kept for the first {CeleryFailureIndex.MaxWithTexts} failures of a queue.");
+            var first = $"the first {CeleryFailureIndex.MaxWithTexts} failures of a queue";
+            records.AddGap("Traceback", $"A traceback that only an event had is kept for {first}.");
         }
     }
 
     private static JobWorker ViewOf(CeleryWorker worker, JobQueue any, CeleryRoutes routes)
     {
-        var state = worker.Replies == 0 ? JobWorkerStates.Unknown : WorkerList.StateOf(isQuiet: false, isBusy: worker.Tasks is not []);
+        var replied = WorkerList.StateOf(isQuiet: false, isBusy: worker.Tasks is not []);
+        var state = worker.Replies == 0 ? JobWorkerStates.Unknown : replied;
         var rows = (worker.Queues ?? []).Select(queue => any.RowOf(queue));
         return new(JobLibraries.Celery, worker.Name, worker.Name.Split('@')[^1], state, [.. rows])
         {

@@ -226,7 +226,8 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     private static partial Regex FanoutChannel();
 
     private static bool IsBookkeeping(string name) => Fixed.Contains(name) || name.StartsWith("_kombu.", StringComparison.Ordinal)
-        || name.StartsWith("celery-task", StringComparison.Ordinal) || name.Contains(".celery.pidbox", StringComparison.Ordinal)
+        || name.StartsWith("celery-task", StringComparison.Ordinal)
+        || name.Contains(".celery.pidbox", StringComparison.Ordinal)
         || name.StartsWith(CeleryNames.OwnKeys, StringComparison.Ordinal);
 
     /// <summary>Adds the signatures in the third part of a body, under the names that <c>apply_async</c> has for them.</summary>
@@ -312,5 +313,6 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         };
     }
 
-    private sealed record Installation(List<CeleryBinding> Bindings, Dictionary<string, string> Separators, HashSet<string> Lists);
+    private sealed record Installation(
+        List<CeleryBinding> Bindings, Dictionary<string, string> Separators, HashSet<string> Lists);
 }

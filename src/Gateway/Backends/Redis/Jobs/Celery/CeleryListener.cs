@@ -9,14 +9,19 @@ namespace Quorate.Gateway.Redis;
 /// <param name="Failed">The event <c>task-failed</c>; undefined if only its result was announced.</param>
 /// <param name="Received">The event <c>task-received</c>; undefined if this gateway has not seen it.</param>
 /// <param name="SentTo">The queue in the event <c>task-sent</c>.</param>
-internal sealed record FailureHint(string Id, JsonElement Failed = default, JsonElement Received = default, string? SentTo = null);
+internal sealed record FailureHint(
+    string Id, JsonElement Failed = default, JsonElement Received = default, string? SentTo = null);
 
-/// <summary>Subscribes to Celery's events, and to the results that its Redis backend publishes as it stores them.</summary>
+/// <summary>
+/// Subscribes to Celery's events, and to the results that its Redis backend publishes as it stores them.
+/// </summary>
 /// <param name="workersChanged">Called when a worker appears or leaves.</param>
 internal sealed class CeleryListener(
     RedisServers redis, JobStore store, CeleryNames names, CeleryWorkers workers, Action workersChanged)
 {
-    /// <summary>The limit of unread messages, of unrecorded failures, and of each generation of remembered tasks.</summary>
+    /// <summary>
+    /// The limit of unread messages, of unrecorded failures, and of each generation of remembered tasks.
+    /// </summary>
     private const int MaxWaiting = 10_000;
 
     private const int MaxRememberedBytes = 4 << 10;
@@ -48,7 +53,8 @@ internal sealed class CeleryListener(
         var reading = Task.CompletedTask;
         try
         {
-            await using var connection = await redis.OpenAsync(server, EndPointCollection.TryParse(server)!, subscribes: true);
+            await using var connection = await redis.OpenAsync(
+                server, EndPointCollection.TryParse(server)!, subscribes: true);
             var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             connection.ConnectionFailed += (_, _) => failed.TrySetResult();
             var subscriber = connection.GetSubscriber();

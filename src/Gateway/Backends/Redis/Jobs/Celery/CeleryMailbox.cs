@@ -66,7 +66,8 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
         var messages = commands.Select(each => MessageOf(each.Method, each.Arguments, destination, ticket));
         var binding = string.Join(_separator, _id, "", List);
         var sent = await redis.EvaluateAsync(
-            store.Primary.Address, Send, [names.Bindings + Exchange, names.Prefix + List], [names.Commands, binding, .. messages]);
+            store.Primary.Address, Send, [names.Bindings + Exchange, names.Prefix + List],
+            [names.Commands, binding, .. messages]);
         var call = new WorkerReplies((int)sent, [], mailboxes);
         var missing = destination?.Length ?? call.Listeners;
         var expected = missing;
@@ -99,7 +100,8 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
     private string MessageOf(string method, object arguments, string[]? destination, string ticket)
     {
         var replyTo = new { exchange = Exchange, routing_key = _id };
-        var body = IJobEditor.Json(new { method, arguments, destination, ticket = $"{ticket} {method}", reply_to = replyTo });
+        var body = IJobEditor.Json(
+            new { method, arguments, destination, ticket = $"{ticket} {method}", reply_to = replyTo });
         return CeleryMessage.Write($"{Guid.NewGuid()}", new("", 0, "celery.pidbox"), new { clock = 1 }, body);
     }
 
@@ -109,7 +111,7 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
         var replies = await store.ReadAsync([["SRANDMEMBER", names.Bindings + "celery.pidbox", WorkerList.MaxWorkers]]);
         var bindings = Array.ConvertAll(JobData.Strings(replies[0]), text => CeleryBinding.Parse("", text));
         _separator = bindings.FirstOrDefault()?.Separator ?? _separator;
-        var mailboxes = bindings.Select(binding => binding.Queue).Where(queue => queue.EndsWith(Suffix, StringComparison.Ordinal));
-        return [.. mailboxes.Select(queue => queue[..^Suffix.Length])];
+        var mailboxes = bindings.Where(binding => binding.Queue.EndsWith(Suffix, StringComparison.Ordinal));
+        return [.. mailboxes.Select(binding => binding.Queue[..^Suffix.Length])];
     }
 }

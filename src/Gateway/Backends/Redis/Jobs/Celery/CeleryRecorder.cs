@@ -1,19 +1,25 @@
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Adds failures to the index, from the hints of a <see cref="CeleryListener"/> and from scans of the results.</summary>
+/// <summary>
+/// Adds failures to the index, from the hints of a <see cref="CeleryListener"/> and from scans of the results.
+/// </summary>
 internal sealed class CeleryRecorder(
     CeleryNames names, CeleryResults results, CeleryFailureIndex index, CeleryWorkers workers, CeleryRoutes routes)
 {
     private const int MaxError = 500;
     private const int MaxTraceback = 8000;
 
-    /// <summary>The lifetime of a failure that only an event has reported. It is Celery's default for results.</summary>
+    /// <summary>
+    /// The lifetime of a failure that only an event has reported. It is Celery's default for results.
+    /// </summary>
     private static readonly TimeSpan EventLifetime = TimeSpan.FromDays(1);
 
     /// <summary>The lifetime of the record of a result that never expires. Each scan renews it.</summary>
     private static readonly TimeSpan RenewedLifetime = TimeSpan.FromDays(30);
 
-    /// <summary>Whether the last result that was read has the members of <c>result_extended</c>; null before the first.</summary>
+    /// <summary>
+    /// Whether the last result that was read has the members of <c>result_extended</c>; null before the first.
+    /// </summary>
     public bool? IsExtended { get; private set; }
 
     /// <returns>The number of failures that no gateway had listed.</returns>
@@ -22,7 +28,8 @@ internal sealed class CeleryRecorder(
         // An event has more facts than the announcement of the same result.
         var byId = hints.Where(hint => JobSite.IsUsable(hint.Id)).GroupBy(hint => hint.Id)
             .ToDictionary(alike => alike.Key, alike => alike.MaxBy(hint => hint.Failed.ValueKind)!);
-        if (byId.Values.Any(hint => hint.Failed.TextOf("hostname") is { } name && workers.Current.Find(name)?.Queues is null))
+        var senders = byId.Values.Select(hint => hint.Failed.TextOf("hostname")).OfType<string>().Distinct();
+        if (senders.Any(name => workers.Current.Find(name)?.Queues is null))
         {
             await workers.ReadAsync();
         }
@@ -45,7 +52,9 @@ internal sealed class CeleryRecorder(
         return await index.AddAsync(notes.Values);
     }
 
-    /// <summary>Reads one result of any status, so that a page can name a missing setting before the first failure.</summary>
+    /// <summary>
+    /// Reads one result of any status, so that a page can name a missing setting before the first failure.
+    /// </summary>
     public async Task SampleAsync(string id)
     {
         await foreach (var (_, result) in results.ReadAsync([id]))
@@ -103,6 +112,7 @@ internal sealed class CeleryRecorder(
         // A result without a time gets a constant one, so that each scan finds the same failure.
         var at = result is null ? JobData.TimeOf(failed.NumberOf("timestamp")) : result.DoneAt;
         var lifetime = result is null ? EventLifetime : result.Lifetime ?? RenewedLifetime;
-        return new(hint.Id, at?.ToUnixTimeMilliseconds() ?? 0, queue, (int)evidence, (long)lifetime.TotalSeconds, fields, texts);
+        var atMs = at?.ToUnixTimeMilliseconds() ?? 0;
+        return new(hint.Id, atMs, queue, (int)evidence, (long)lifetime.TotalSeconds, fields, texts);
     }
 }

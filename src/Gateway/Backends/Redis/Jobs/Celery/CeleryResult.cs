@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>The stored result of a task, as far as it is JSON.</summary>
-/// <param name="IsWhole">False if the value is too large, or has a literal such as <c>NaN</c>. Members are then missing.</param>
+/// <param name="IsWhole">
+/// False if the value is too large, or has a literal such as <c>NaN</c>. Members are then missing.
+/// </param>
 /// <param name="Lifetime">Null if the key does not expire.</param>
 internal sealed partial record CeleryResult(Dictionary<string, JsonElement> Members, bool IsWhole, TimeSpan? Lifetime)
 {
@@ -22,7 +24,9 @@ internal sealed partial record CeleryResult(Dictionary<string, JsonElement> Memb
     /// <summary>Whether <c>result_extended</c> has added the name, the arguments, the queue and the worker.</summary>
     public bool IsExtended => Members.ContainsKey("worker");
 
-    /// <summary>Whether the task itself has failed. Celery also stores a failure for the tasks that were to follow it.</summary>
+    /// <summary>
+    /// Whether the task itself has failed. Celery also stores a failure for the tasks that were to follow it.
+    /// </summary>
     public bool HasFailed => Status == Failure && !IsOfSuccessor;
 
     public string? Error

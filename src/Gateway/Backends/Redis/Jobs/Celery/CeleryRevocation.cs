@@ -2,7 +2,9 @@ using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Plans <c>revoke-jobs</c>. Workers keep revoked ids in memory, so a ready task is also removed from its list.</summary>
+/// <summary>
+/// Plans <c>revoke-jobs</c>. Workers keep revoked ids in memory, so a ready task is also removed from its list.
+/// </summary>
 internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWriter writer)
 {
     private const string Forgetting = "A worker keeps a revocation in memory, for 3 hours by default. If it restarts "
@@ -19,7 +21,7 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
         var states = revocable.Intersect(queue.States).Where(state => (request.State ?? state) == state);
         var jobs = (await JobSearch.FindAsync(queue, ids, states, JobDepth.Listed)).FindAll(job => !job.IsUnknown);
         var missing = ids.Except(jobs.Select(job => job.Id));
-        List<SystemGap> skipped = [.. missing.Select(id => new SystemGap($"Job {id}", "The queue has no such unfinished task."))];
+        var skipped = missing.Select(id => new SystemGap($"Job {id}", "The queue has no such unfinished task.")).ToList();
         if (jobs is [])
         {
             throw Plan.Refuse($"{skipped[0].Request}: {skipped[0].Why}");
@@ -40,7 +42,8 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
 
         await _deletion.PreviewAsync(ready);
         var outcome = new PlanOutcome();
-        return new([.. jobs.Select(job => new SystemChange(job.Id, job.State, "revoked"))], () => ApplyAsync(jobs, ready, outcome))
+        var changes = jobs.ConvertAll(job => new SystemChange(job.Id, job.State, "revoked"));
+        return new(changes, () => ApplyAsync(jobs, ready, outcome))
         {
             Count = new(jobs.Count, skipped.Count, ids.Length, ids.Length, IsComplete: true),
             Skipped = skipped,
@@ -108,11 +111,14 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
         Report(call, outcome);
     }
 
-    /// <summary>Names only the workers of this queue, because the caller may not be allowed to see the others.</summary>
+    /// <summary>
+    /// Names only the workers of this queue, because the caller may not be allowed to see the others.
+    /// </summary>
     private void Report(WorkerReplies call, PlanOutcome outcome)
     {
         var roster = watch.Workers.Current;
-        var confirmed = call.To("revoke").FindAll(reply => reply.Value.TextOf("ok") is not null).ConvertAll(reply => reply.Worker);
+        var accepted = call.To("revoke").FindAll(reply => reply.Value.TextOf("ok") is not null);
+        var confirmed = accepted.ConvertAll(reply => reply.Worker);
         var own = confirmed.Where(name => roster.Find(name)?.MayServe(queue.Layout.Queue) != false);
         outcome.ConfirmedBy = [.. own.Distinct().Order(StringComparer.Ordinal)];
         if (outcome.ConfirmedBy is [])

@@ -37,7 +37,9 @@ internal sealed record CeleryRoster(IReadOnlyList<CeleryWorker> Workers, int? Si
     /// <summary>Shortened arguments, as Celery prints them.</summary>
     public static byte[] CallOf(string? args, string? kwargs) => Encoding.UTF8.GetBytes($"{args} {kwargs}".Trim());
 
-    /// <summary>The member <c>name</c> can be a shadow name, which is free text. <c>type</c> names the function.</summary>
+    /// <summary>
+    /// The member <c>name</c> can be a shadow name, which is free text. <c>type</c> names the function.
+    /// </summary>
     public static Job JobOf(JobEntry entry)
     {
         var task = JobData.Json(entry.Member);

@@ -10,7 +10,9 @@ internal enum QueueEvidence
     Routed,
 }
 
-/// <summary>Finds the queue of a task. Results and workers report only its routing key, and most events not even that.</summary>
+/// <summary>
+/// Finds the queue of a task. Results and workers report only its routing key, and most events not even that.
+/// </summary>
 internal sealed class CeleryRoutes
 {
     /// <summary>Lists the failed tasks whose queue is not recorded.</summary>

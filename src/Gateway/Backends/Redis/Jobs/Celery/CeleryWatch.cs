@@ -12,7 +12,9 @@ internal sealed class CeleryWatch : IDisposable
 {
     private const int MaxHints = 1000;
 
-    /// <summary>Lets the event of a failure arrive after its result, and bounds the requests for a flood of failures.</summary>
+    /// <summary>
+    /// Lets the event of a failure arrive after its result, and bounds the requests for a flood of failures.
+    /// </summary>
     private static readonly TimeSpan HintPause = TimeSpan.FromMilliseconds(300);
 
     private static readonly TimeSpan BatchPause = TimeSpan.FromMilliseconds(500);
@@ -99,8 +101,10 @@ internal sealed class CeleryWatch : IDisposable
     public JobLayout AddTo(JobLayout layout)
     {
         var queue = layout.Queue;
-        var failed = new JobSet(JobStates.Failed, Names.FailedOf(queue), JobSetKind.SortedSet, IsReversed: true) { HasIds = true };
-        var hasSource = _scan.HasResults || _listener.HasTaskEvents || _recorder.IsExtended is not null || _failedQueues is not [];
+        var key = Names.FailedOf(queue);
+        var failed = new JobSet(JobStates.Failed, key, JobSetKind.SortedSet, IsReversed: true) { HasIds = true };
+        var hasSource = _scan.HasResults || _listener.HasTaskEvents || _recorder.IsExtended is not null
+            || _failedQueues is not [];
         layout = layout with
         {
             Option = Names.Failures,
@@ -162,7 +166,9 @@ internal sealed class CeleryWatch : IDisposable
         }
     }
 
-    /// <summary>Repeats a step until the watch ends. A failed step is a gap of the system until a step succeeds.</summary>
+    /// <summary>
+    /// Repeats a step until the watch ends. A failed step is a gap of the system until a step succeeds.
+    /// </summary>
     private Task RepeatAsync(string loop, Func<CancellationToken, Task> step)
     {
         var stop = _stop.Token;
@@ -196,7 +202,9 @@ internal sealed class CeleryWatch : IDisposable
 
     private Task ListenAsync(CancellationToken stop) => _listener.ListenAsync(() => Recover(nameof(ListenAsync)), stop);
 
-    /// <summary>A batch that fails is kept, because no scan can find a failure that only an event has reported.</summary>
+    /// <summary>
+    /// A batch that fails is kept, because no scan can find a failure that only an event has reported.
+    /// </summary>
     private async Task RecordAsync(CancellationToken stop)
     {
         if (_unrecorded is [])

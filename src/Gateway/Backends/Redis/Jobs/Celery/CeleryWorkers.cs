@@ -21,7 +21,9 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     private static readonly TimeSpan Reuse = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReusePerWorker = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A worker that does not accept JSON logs an error for each command, and Redis logs each denial.</summary>
+    /// <summary>
+    /// A worker that does not accept JSON logs an error for each command, and Redis logs each denial.
+    /// </summary>
     private static readonly TimeSpan ReuseIfUseless = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan HeartbeatLifetime = TimeSpan.FromSeconds(5);
@@ -141,13 +143,15 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
         foreach (var alike in replies.GroupBy(reply => (reply.Worker, reply.Method)))
         {
             var values = alike.SelectMany(reply => reply.Value.Elements()).ToList();
+            var queues = values.Select(each => each.TextOf("name")).OfType<string>().Distinct();
+
+            // A name can be followed by options, as in "send [rate_limit=1/s]".
+            var functions = values.Select(each => $"{each.AsText()}".Split(" [")[0]);
             var concurrency = alike.First().Value.Member("pool").NumberOf("max-concurrency");
             Update(alike.Key.Worker, worker => alike.Key.Method switch
             {
-                ActiveQueues => worker with { Queues = [.. values.Select(each => each.TextOf("name")).OfType<string>().Distinct()] },
-
-                // A name can be followed by options, as in "send [rate_limit=1/s]".
-                Registered => worker with { Registered = [.. values.Select(each => $"{each.AsText()}".Split(" [")[0])] },
+                ActiveQueues => worker with { Queues = [.. queues] },
+                Registered => worker with { Registered = [.. functions] },
                 Stats => worker with { Concurrency = (int?)concurrency },
                 _ => worker,
             });

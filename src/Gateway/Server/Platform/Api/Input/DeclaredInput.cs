@@ -1,6 +1,6 @@
-using System.Text.RegularExpressions;
 using System.Reflection;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 
 namespace Quorate.Gateway.Api.Input;
 
