@@ -11,6 +11,9 @@ internal static class JobWords
     public static bool IsLibrary(string type) =>
         type is JobLibraries.BullMq or JobLibraries.Bull or JobLibraries.Sidekiq or JobLibraries.Celery or JobLibraries.Rq or JobLibraries.Hangfire;
 
+    public static bool IsUnwatchedCelery(SystemQueue row) =>
+        row.Jobs is { Library: JobLibraries.Celery } jobs && !jobs.States.Contains(JobStates.Failed);
+
     public static bool HasErrors(string state) => state is JobStates.Failed or JobStates.Retrying;
 
     /// <returns>Null if it is not available.</returns>

@@ -25,7 +25,8 @@ internal sealed class RedisActions(
     private async Task<Plan> PlanReplayAsync(string key, SystemActionRequest request)
     {
         var admit = await guard.RequireAppendableAsync(request.To!, source: key);
-        return await queues.PlanReplayAsync(key, request, admit);
+        var plan = await queues.PlanReplayAsync(key, request, admit);
+        return plan with { Consequences = [.. plan.Consequences, .. await jobQueues.DescribeOtherListsAsync(key)] };
     }
 
     private async Task<Plan> PlanPublishAsync(string key, SystemActionRequest request)

@@ -48,7 +48,7 @@ public static class SystemCaveats
     public const string ResultsNotExtended = "results_not_extended";
 
     /// <summary>
-    /// No Celery worker has sent a task event, so a failed task with <c>ignore_result</c> is not listed.
+    /// A worker of the Celery queue has sent no task event, so a failed task with <c>ignore_result</c> can be missing.
     /// </summary>
     public const string NoTaskEvents = "no_task_events";
 

@@ -51,6 +51,7 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
         Assert.Equal(
             [SystemCaveats.QueueNotRecorded], (await celery.RowAsync(Unknown, jobs => jobs.Failed == 1)).Caveats!);
         Assert.Contains("no such", await celery["celery:video"].RefusalAsync(DeleteJobs, new() { Jobs = ["good"] }));
+        Assert.Equal([DeleteJobs], (await celery[Unknown].ListAsync(JobStates.Failed)).Actions);
 
         var all = new SystemActionRequest { All = true, State = JobStates.Failed };
         var deletion = await celery[Unknown].PreviewAsync(DeleteJobs, all);
@@ -93,6 +94,22 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
         await system.UntilAsync(view => view.Gaps.Count(gap => gap.IsDenied && gap.Request.Contains("Celery")) == 3);
 
         await system.RowAsync<SystemQueue>(Mail, row => row.Jobs is { Ready: 0, Workers: null, Failed: null });
+    }
+
+    [RedisFact]
+    public async Task AReplay_NamesTheTasksOfOtherPriorities()
+    {
+        const string Message = """{"body":"","headers":{"task":"t"},"properties":{"delivery_tag":"1","delivery_info":{}}}""";
+        await using var redis = await StartAsync("mail", "video");
+        await redis.ExecuteAsync("LPUSH", "mail", Message);
+        await redis.ExecuteAsync("LPUSH", "mail\u0006\u00166", Message, Message);
+        await using var queue = await AttachedQueue.AddAsync(gateways, Mail, [redis]);
+        await redis.GrantAsync(DocumentedPermissions.Systems, "Monitor", "replay");
+        await queue.RowAsync(jobs => jobs.Ready == 3);
+
+        var preview = await gateways.Admin.PreviewSystemActionAsync(queue.System.Name, Replay, "mail", new(To: "video"));
+
+        Assert.Contains("Ready jobs with another priority stay in the list 'mail\u0006\u00166': 2.", preview.Consequences!);
     }
 
     [Theory]

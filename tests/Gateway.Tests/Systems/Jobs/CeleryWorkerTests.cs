@@ -1,4 +1,5 @@
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Redis;
 using static Quorate.Contracts.SystemActions;
 using static Quorate.Gateway.Tests.Systems.WatchedCelery;
@@ -97,10 +98,19 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
     public async Task Workers_AreBusy_Idle_OrUnknown_AndConfirmARevocation()
     {
         await using var redis = await RedisServer.StartAsync();
-        await using var app = new CeleryApp(redis.Port, new { worker_prefetch_multiplier = 2 });
+
+        // A worker stops consuming if its separator or its ACL rules make a reply fail.
+        await redis.SayAsync("ACL SETUSER app on >app &* +@all ~mail* ~video* ~unacked* ~_kombu* ~*.celery.pidbox*");
+        var settings = new
+        {
+            broker_url = $"redis://app:app@{redis.Address}",
+            broker_transport_options = new { sep = ":", priority_steps = Enumerable.Range(0, 10) },
+            worker_prefetch_multiplier = 2,
+        };
+        await using var app = new CeleryApp(redis.Port, settings);
         await using var celery = await AddAsync(gateways, redis);
         app.Driver.IsHolding = true;
-        await app.StartAsync("fork", CeleryApp.Prefork);
+        await app.StartAsync("fork", CeleryApp.Prefork, CeleryApp.Events);
         await app.StartAsync("solo", CeleryApp.Solo, "--queues=video");
         var row = await celery.RowAsync("celery:video", jobs => jobs is { Workers: 1, Active: 0 });
         Assert.Null(row.Jobs!.Failed);
@@ -110,6 +120,8 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         var running = await app.SendAsync("hold1", options: new { shadow = "mail to ada" });
         var reserved = await app.SendAsync("reserved");
         await celery.RowAsync(Mail, jobs => jobs is { Active: 1, Delayed: 1, Reserved: 1, Workers: 1 });
+        await celery.RowAsync(Mail, jobs => jobs.Failed == 0);
+        Assert.Contains(SystemCaveats.NoTaskEvents, (await celery.RowAsync("celery:video", _ => true)).Caveats!);
         var active = Assert.Single((await celery[Mail].ListAsync(JobStates.Active)).Items);
         Assert.Equal((running, "shop.send"), (active.Id, active.Name));
         foreach (var id in new[] { delayed, reserved })
@@ -139,6 +151,28 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
             all => all.Items is [{ State: JobWorkerStates.Unknown }, { State: JobWorkerStates.Idle }]);
         await celery.RowAsync(Mail, jobs => jobs.Workers is null);
     }
+
+    [RedisFact]
+    public async Task NoCommandIsSent_WhileRedisWouldRejectTheReply()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        var address = ConnectionString.Parse($"redis://{redis.Address}?allow=watch-celery");
+        using var servers = new RedisServers(address, GatewayTime.CreateBudget());
+        var store = new JobStore(servers, new(address, servers), "0", new(redis.Address));
+        var mailbox = new CeleryMailbox(servers, store, CeleryNames.Of(address)!);
+        await mailbox.CallAsync([("ping", new { })], null, TimeSpan.Zero);
+        await redis.SayAsync("CONFIG SET maxmemory 1", "CONFIG RESETSTAT");
+
+        await Assert.ThrowsAsync<SystemFailure>(() => mailbox.CallAsync([("ping", new { })], null, TimeSpan.Zero));
+
+        Assert.DoesNotContain("cmdstat_publish", await redis.SayAsync("INFO commandstats"));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(0, false)]
+    public void AWorkerThatNeverReplies_HasAnotherSerializer_OnlyIfItIsConnected(int silent, bool expected) =>
+        Assert.Equal(expected, new CeleryRoster([new("w") { Ignored = 2 }], silent).HasOtherSerializer);
 
     [RedisFact]
     public async Task AWorkerWithoutAConnection_IsUnknownForFiveMinutes_AndThenGone()

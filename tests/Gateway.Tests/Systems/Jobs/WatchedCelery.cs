@@ -12,7 +12,7 @@ internal sealed class WatchedCelery(GuardedFixture gateways, Fronted system, str
     public Fronted System => system;
 
     /// <summary>A client of the second gateway.</summary>
-    public QuorateClient Other { get; } = gateways.At(gateways.Strict, gateways.Plain.Token);
+    public QuorateClient Other { get; } = gateways.At(gateways.Strict, gateways.Plain.Token!);
 
     public AttachedQueue this[string row] => new(gateways.Admin, system, row);
 

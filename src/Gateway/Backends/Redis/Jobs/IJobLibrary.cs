@@ -131,6 +131,9 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
     /// <summary>One of <see cref="SystemCaveats"/>.</summary>
     public string? Caveat { get; init; }
 
+    /// <summary>The actions of the library that do not apply to this queue.</summary>
+    public string[] LackingActions { get; init; } = [];
+
     /// <summary>Further values of <see cref="SystemCaveats"/>.</summary>
     public string[] Caveats { get; init; } = [];
 

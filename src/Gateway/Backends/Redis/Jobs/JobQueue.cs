@@ -16,7 +16,8 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
 
     public IEnumerable<string> States => Row.Jobs!.States;
 
-    public string[] ActionsOf(string state) => ReadOnlyReason is null ? Library.ActionsOf(state) : [];
+    public string[] ActionsOf(string state) =>
+        ReadOnlyReason is null ? [.. Library.ActionsOf(state).Except(Layout.LackingActions)] : [];
 
     /// <exception cref="InvalidArgumentException">The library does not record this state.</exception>
     public JobSet[] SetsOf(string state) => States.Contains(state) ? Array.FindAll(Layout.Sets, set => set.State == state)

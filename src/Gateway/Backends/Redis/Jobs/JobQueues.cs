@@ -132,6 +132,21 @@ internal sealed class JobQueues : IJobKeys
         }
     }
 
+    /// <summary>Celery keeps one list for each priority, and an action on one list leaves the others.</summary>
+    public async Task<List<string>> DescribeOtherListsAsync(string key)
+    {
+        if (All.FirstOrDefault(queue => queue.Layout.Sets.Any(set => set.Key == key)) is not { } owner)
+        {
+            return [];
+        }
+
+        var others = owner.Layout.Sets.Where(set => set.State == JobStates.Ready && set.Key != key);
+        var sizes = await owner.Store.ReadEachAsync(others, set => [set.CountCommand], omitsDenied: true);
+        var filled = sizes.FindAll(each => (long?)each.Replies[0] > 0);
+        return filled.ConvertAll(each =>
+            $"Ready jobs with another priority stay in the list '{each.Item.Key}': {each.Replies[0]}.");
+    }
+
     public IJobLibrary? OwnerOfChannel(string channel) =>
         _sites.SelectMany(site => site.Libraries).Concat(_templates).FirstOrDefault(library => library.OwnsChannel(channel));
 

@@ -61,7 +61,7 @@ internal sealed class SystemNames(SystemView view, string connection, ILookup<st
         name.Split(':') is ["dead" or "retry" or "schedule"] or [_, .., "work" or "workers"];
 
     private static bool IsOfAnyCeleryQueue(string key, string prefix) =>
-        key == prefix + "unacked" || Begins(key, prefix + "quorate:celery:");
+        key == prefix + "unacked" || Begins(key, prefix + "quorate:celery:") || Begins(key, prefix + "celery-quorate-");
 
     private IEnumerable<string> QueuesOf(string key) =>
         Lists.Where(list => Begins(key, list.Key)).Select(list => list.Row + key[list.Key.Length..]);

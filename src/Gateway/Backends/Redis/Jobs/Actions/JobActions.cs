@@ -22,6 +22,11 @@ internal sealed class JobActions(
             throw Plan.Refuse($"'{target}' is read-only. {reason}");
         }
 
+        if (queue.Layout.LackingActions.Contains(action))
+        {
+            throw Plan.Refuse($"{action} does not apply to '{target}', because the queue of its jobs is not recorded.");
+        }
+
         if (!queue.Row.Jobs!.Actions.Contains(action))
         {
             throw Plan.Refuse(

@@ -101,7 +101,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             Reserved = Count(JobStates.Reserved),
             Completed = Count(JobStates.Completed),
             States = states,
-            Actions = readOnly is null ? [.. JobRequests.Actions.Intersect(actions)] : [],
+            Actions = readOnly is null ? [.. JobRequests.Actions.Intersect(actions).Except(layout.LackingActions)] : [],
             Version = JobData.Cut(layout.Version, 40),
             ReadOnlyReason = readOnly,
         };

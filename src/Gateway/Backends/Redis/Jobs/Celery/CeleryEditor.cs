@@ -1,4 +1,3 @@
-using Quorate.Gateway.Adapters;
 using static Quorate.Gateway.Safeguards.ActionRequests;
 
 namespace Quorate.Gateway.Redis;
@@ -18,12 +17,6 @@ internal sealed class CeleryEditor : IJobEditor
 
     public (string Id, object Given) Create(NewJob job)
     {
-        if (job.Queue.Layout.Queue == CeleryRoutes.UnknownQueue)
-        {
-            throw Plan.Refuse(
-                $"'{job.Queue.Name}' is not a queue. It lists the failed tasks whose queue is not recorded.");
-        }
-
         var parts = job.Data.Elements();
         Require(
             parts is [{ ValueKind: JsonValueKind.Array }, { ValueKind: JsonValueKind.Object }, .. var rest]

@@ -28,7 +28,8 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
         "Each retry is a new task with a new id, at the highest priority. The old id keeps its failed result. "
         + "Not restored: its chain, chord, group, callbacks, priority, expiry, time limits, custom headers and count "
         + "of retries. Celery stores the arguments as JSON when a task fails, so they include any change that the "
-        + "task has made to a list or dict.";
+        + "task has made to a list or dict. The retry is JSON too: a worker that does not accept JSON discards it, "
+        + "and the arguments of a pickled task can have lost their types.";
 
     private const string RetryId = "retryId";
 
@@ -75,7 +76,7 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
         return CeleryMessage.Write(id, new(job.Queue ?? "", 0), headers, body);
     }
 
-    private static string? WhyNoRetry(CeleryResult result, Dictionary<string, string> record)
+    private string? WhyNoRetry(CeleryResult result, Dictionary<string, string> record)
     {
         if (!result.IsWhole)
         {
@@ -92,6 +93,11 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
         if (record.GetValueOrDefault("evidence") != $"{(int)QueueEvidence.Routed}")
         {
             return "No single queue of this broker is bound to the task's routing key.";
+        }
+
+        if (workers.Current.HasOtherSerializer)
+        {
+            return "A worker does not reply in JSON, so it could discard the retry. Set task_serializer to json.";
         }
 
         return null;

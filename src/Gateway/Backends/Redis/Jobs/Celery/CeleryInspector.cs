@@ -8,7 +8,8 @@ internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
 {
     public async Task DescribeAsync(JobQueue queue, Job job, JobRecords records)
     {
-        if (job.Detail("parent") is { } parent)
+        // An automatic retry names the task itself as its parent.
+        if (job.Detail("parent") is { } parent && parent != job.Id)
         {
             records.Parents.Add(new(null, parent));
         }

@@ -121,8 +121,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         }
 
         var isRecognized = _known.Bindings is not [] || _hasUnacked;
-        return name.StartsWith(CeleryNames.OwnKeys, StringComparison.Ordinal)
-            || (isRecognized && (_known.Lists.Contains(key) || IsBookkeeping(name)));
+        return CeleryNames.IsOwn(name) || (isRecognized && (_known.Lists.Contains(key) || IsBookkeeping(name)));
     }
 
     /// <summary>A task names its route. The list is a queue if the route leads to it, or if the route's bindings are not all known.</summary>
@@ -227,8 +226,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     private static bool IsBookkeeping(string name) => Fixed.Contains(name) || name.StartsWith("_kombu.", StringComparison.Ordinal)
         || name.StartsWith("celery-task", StringComparison.Ordinal)
-        || name.Contains(".celery.pidbox", StringComparison.Ordinal)
-        || name.StartsWith(CeleryNames.OwnKeys, StringComparison.Ordinal);
+        || name.Contains(".celery.pidbox", StringComparison.Ordinal) || CeleryNames.IsOwn(name);
 
     /// <summary>Adds the signatures in the third part of a body, under the names that <c>apply_async</c> has for them.</summary>
     private static void AddWorkflow(Dictionary<string, JsonElement> options, byte[]? body)

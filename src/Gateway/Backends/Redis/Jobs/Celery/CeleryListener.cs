@@ -42,8 +42,6 @@ internal sealed class CeleryListener(
     /// <summary>Changes whenever messages can have been missed.</summary>
     public int Interruptions => Volatile.Read(ref _interruptions);
 
-    public bool HasTaskEvents { get; private set; }
-
     /// <summary>Returns when the primary has changed.</summary>
     /// <exception cref="SystemFailure">The subscription was refused, or the connection is lost.</exception>
     public async Task ListenAsync(Action subscribed, CancellationToken stop)
@@ -142,7 +140,11 @@ internal sealed class CeleryListener(
     private void OnTask(string type, string id, JsonElement task)
     {
         // A producer sends task-sent, whether or not the workers send events.
-        HasTaskEvents |= type != "task-sent";
+        if (type != "task-sent" && task.TextOf("hostname") is { } worker)
+        {
+            workers.NoteTaskEvent(worker);
+        }
+
         var known = _unfinished.GetValueOrDefault(id) ?? _older.GetValueOrDefault(id) ?? new(id);
         switch (type)
         {

@@ -14,22 +14,27 @@ internal sealed record WorkerReplies(int Listeners, List<WorkerReply> Replies, L
 }
 
 /// <summary>
-/// Celery's remote control. The gateway publishes commands, and workers push their replies to a list that is bound to
-/// an exchange of this gateway. The binding expires before the list, so a late reply never leaves a key behind.
+/// Celery's remote control. The gateway publishes commands, and workers push their replies to a list of this gateway.
+/// A worker that fails to reply stops consuming, so a reply must always be possible. The empty exchange needs no
+/// binding, which a worker with another separator could not parse. The list is named like Celery's own reply lists,
+/// which the workers' ACL rules allow. No command is sent while Redis rejects writes, or is about to.
 /// </summary>
 internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNames names)
 {
     private const string Suffix = ".celery.pidbox";
 
-    /// <summary>ARGV: the channel, the binding and the commands. The list's last element holds its expiry.</summary>
+    /// <summary>The share of <c>maxmemory</c> above which a reply could be rejected.</summary>
+    private const double MaxMemoryShare = 0.95;
+
+    /// <summary>
+    /// ARGV: the channel and the commands. Redis checks its memory only at a script's first write. The list's last
+    /// element holds its expiry, so that even a very late reply leaves no key behind.
+    /// </summary>
     private const string Send = """
-        if redis.call('EXISTS', KEYS[2]) == 0 then redis.call('RPUSH', KEYS[2], '') end
-        redis.call('EXPIRE', KEYS[2], 120)
-        redis.call('DEL', KEYS[1])
-        redis.call('SADD', KEYS[1], ARGV[2])
-        redis.call('EXPIRE', KEYS[1], 60)
+        if redis.call('LPUSH', KEYS[1], '') > 1 then redis.call('LPOP', KEYS[1]) end
+        redis.call('EXPIRE', KEYS[1], 8 * 86400)
         local listeners
-        for at = 3, #ARGV do listeners = redis.call('PUBLISH', ARGV[1], ARGV[at]) end
+        for at = 2, #ARGV do listeners = redis.call('PUBLISH', ARGV[1], ARGV[at]) end
         return listeners
         """;
 
@@ -48,12 +53,7 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
     /// <summary>How long a worker that was silent before can take.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(150);
 
-    private readonly string _id = $"{Guid.NewGuid():N}";
-    private string _separator = CeleryBinding.DefaultSeparator;
-
-    private string Exchange => $"quorate.{_id}.pidbox";
-
-    private string List => $"{CeleryNames.OwnKeys}replies:{_id}";
+    private readonly string _list = $"{CeleryNames.OwnReplies}{Guid.NewGuid():N}.reply{Suffix}";
 
     /// <summary>Sends commands, and waits until every listener has replied to each. Calls must not overlap.</summary>
     /// <param name="destination">The workers that reply; null for all.</param>
@@ -61,13 +61,12 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
     public async Task<WorkerReplies> CallAsync(
         (string Method, object Arguments)[] commands, string[]? destination, TimeSpan patience, int silent = 0)
     {
+        RequireMemory();
         var mailboxes = await ReadMailboxesAsync();
         var ticket = $"{Guid.NewGuid():N}";
         var messages = commands.Select(each => MessageOf(each.Method, each.Arguments, destination, ticket));
-        var binding = string.Join(_separator, _id, "", List);
         var sent = await redis.EvaluateAsync(
-            store.Primary.Address, Send, [names.Bindings + Exchange, names.Prefix + List],
-            [names.Commands, binding, .. messages]);
+            store.Primary.Address, Send, [names.Prefix + _list], [names.Commands, .. messages]);
         var call = new WorkerReplies((int)sent, [], mailboxes);
         var missing = destination?.Length ?? call.Listeners;
         var expected = missing;
@@ -77,7 +76,7 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
         {
             await Task.Delay(pause, RealTime.Clock);
             pause = Backoff.Next(pause, LongestPause);
-            var replies = await redis.EvaluateAsync(store.Primary.Address, Receive, [names.Prefix + List], []);
+            var replies = await redis.EvaluateAsync(store.Primary.Address, Receive, [names.Prefix + _list], []);
             call.Replies.AddRange(RedisServers.Items(replies).SelectMany(reply => Parse((byte[])reply!, ticket)));
             missing = expected - commands.Min(each => call.To(each.Method).Count);
         }
@@ -99,18 +98,27 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
 
     private string MessageOf(string method, object arguments, string[]? destination, string ticket)
     {
-        var replyTo = new { exchange = Exchange, routing_key = _id };
+        var replyTo = new { exchange = "", routing_key = _list };
         var body = IJobEditor.Json(
             new { method, arguments, destination, ticket = $"{ticket} {method}", reply_to = replyTo });
         return CeleryMessage.Write($"{Guid.NewGuid()}", new("", 0, "celery.pidbox"), new { clock = 1 }, body);
     }
 
-    /// <summary>A worker can only parse a binding that has the separator of its own bindings.</summary>
+    private void RequireMemory()
+    {
+        var server = store.Primary;
+        var limit = server["maxmemory_policy"] == "noeviction" ? server.Number("maxmemory") : null;
+        if (limit > 0 && server.Number("used_memory") > limit * MaxMemoryShare)
+        {
+            throw new SystemFailure(
+                new($"PUBLISH at {server.Address}", "Redis is nearly out of memory, and could reject the replies."));
+        }
+    }
+
     private async Task<List<string>> ReadMailboxesAsync()
     {
         var replies = await store.ReadAsync([["SRANDMEMBER", names.Bindings + "celery.pidbox", WorkerList.MaxWorkers]]);
         var bindings = Array.ConvertAll(JobData.Strings(replies[0]), text => CeleryBinding.Parse("", text));
-        _separator = bindings.FirstOrDefault()?.Separator ?? _separator;
         var mailboxes = bindings.Where(binding => binding.Queue.EndsWith(Suffix, StringComparison.Ordinal));
         return [.. mailboxes.Select(binding => binding.Queue[..^Suffix.Length])];
     }

@@ -11,6 +11,9 @@ internal sealed record CeleryNames(string Prefix, int Database, int ResultDataba
     /// <summary>What the keys that the gateway writes begin with, after the prefix.</summary>
     public const string OwnKeys = "quorate:celery:";
 
+    /// <summary>The same for the lists that workers write their replies to.</summary>
+    public const string OwnReplies = "celery-quorate-";
+
     public string Own => Prefix + OwnKeys;
 
     /// <summary>Precedes the id of a task in the key of its failure.</summary>
@@ -52,6 +55,11 @@ internal sealed record CeleryNames(string Prefix, int Database, int ResultDataba
 
         return new(prefix, NumberOf(database), NumberOf(results[0]), resultPrefix + "celery-task-meta-");
     }
+
+    /// <param name="name">A key without the prefix.</param>
+    public static bool IsOwn(string name) =>
+        name.StartsWith(OwnKeys, StringComparison.Ordinal)
+        || (name.StartsWith(OwnReplies, StringComparison.Ordinal) && name.EndsWith(".pidbox", StringComparison.Ordinal));
 
     public string FailedOf(string queue) => $"{Own}failed:{queue}";
 

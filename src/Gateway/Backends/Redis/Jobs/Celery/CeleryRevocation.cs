@@ -64,6 +64,11 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
             yield return "A running task is not stopped. Only its automatic retries are discarded.";
         }
 
+        if (jobs.Exists(job => job.State is JobStates.Delayed or JobStates.Reserved))
+        {
+            yield return "A delayed or reserved task stays listed until it is due, when its worker discards it.";
+        }
+
         if (jobs.Exists(job => job.State == JobStates.Reserved))
         {
             yield return "A reserved task that starts before its worker reads the revocation is not stopped.";

@@ -25,6 +25,12 @@ internal sealed record CeleryWorker(string Name)
     /// <summary>The calls that it has ignored while it sent heartbeats.</summary>
     public int Ignored { get; init; }
 
+    /// <summary>Whether a task event of this worker has arrived.</summary>
+    public bool SendsEvents { get; init; }
+
+    /// <summary>Whether it runs, but has never replied in JSON.</summary>
+    public bool IsDeaf => Queues is null && Ignored > 1;
+
     public bool MayServe(string queue) => Queues?.Contains(queue) != false;
 }
 
@@ -54,6 +60,19 @@ internal sealed record CeleryRoster(IReadOnlyList<CeleryWorker> Workers, int? Si
 
     public static string QueueOf(JsonElement task, CeleryWorker worker, CeleryRoutes routes) =>
         routes.QueueOf(task.Member("delivery_info").TextOf("routing_key"), worker.Queues).Queue;
+
+    /// <summary>
+    /// A connected worker that never replies rejects JSON or uses another serializer. One without remote control is
+    /// not among the connected workers.
+    /// </summary>
+    public bool HasOtherSerializer => Silent > 0 && Workers.Any(worker => worker.IsDeaf);
+
+    /// <summary>Whether the queue has workers, and each has sent a task event.</summary>
+    public bool HasEvents(string queue)
+    {
+        var serving = Workers.Where(worker => worker.HeardAt is not null && worker.MayServe(queue)).ToList();
+        return serving is not [] && serving.TrueForAll(worker => worker.SendsEvents);
+    }
 
     public CeleryWorker? Find(string? name) => Workers.FirstOrDefault(worker => worker.Name == name);
 

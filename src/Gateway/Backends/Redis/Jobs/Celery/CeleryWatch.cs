@@ -78,6 +78,8 @@ internal sealed class CeleryWatch : IDisposable
     /// <summary>The queues that have workers or failures, whether or not they have a binding.</summary>
     public IEnumerable<string> Queues => _failedQueues.Union(Workers.Current.Queues);
 
+    private bool HasResults => _scan.HasResults || _recorder.IsExtended is not null;
+
     /// <summary>Reads the workers and the queues with failures. Call it before the library's recognition.</summary>
     public async Task PollAsync(Reading reading)
     {
@@ -103,8 +105,9 @@ internal sealed class CeleryWatch : IDisposable
         var queue = layout.Queue;
         var key = Names.FailedOf(queue);
         var failed = new JobSet(JobStates.Failed, key, JobSetKind.SortedSet, IsReversed: true) { HasIds = true };
-        var hasSource = _scan.HasResults || _listener.HasTaskEvents || _recorder.IsExtended is not null
-            || _failedQueues is not [];
+        var roster = Workers.Current;
+        var hasEvents = roster.HasEvents(queue);
+        var hasSource = HasResults || hasEvents || _failedQueues.Contains(queue);
         layout = layout with
         {
             Option = Names.Failures,
@@ -113,10 +116,10 @@ internal sealed class CeleryWatch : IDisposable
         };
         if (queue == CeleryRoutes.UnknownQueue)
         {
-            return layout with { Sets = [failed], Caveats = [SystemCaveats.QueueNotRecorded] };
+            string[] lacking = [SystemActions.RetryJobs, SystemActions.AddJob];
+            return layout with { Sets = [failed], Caveats = [SystemCaveats.QueueNotRecorded], LackingActions = lacking };
         }
 
-        var roster = Workers.Current;
         var workers = roster.CountOf(queue);
         var active = new JobSet(JobStates.Active, queue, JobSetKind.Hash) { IsAsked = true };
         return layout with
@@ -124,7 +127,7 @@ internal sealed class CeleryWatch : IDisposable
             Sets = [.. layout.Sets, active, failed],
             Workers = workers,
             AskedJobs = workers is null ? null : roster.TasksOf(queue, Routes).Count(),
-            Caveats = [.. CaveatsOf(workers)],
+            Caveats = [.. CaveatsOf(workers, hasEvents)],
         };
     }
 
@@ -134,7 +137,7 @@ internal sealed class CeleryWatch : IDisposable
         _stop.Dispose();
     }
 
-    private IEnumerable<string> CaveatsOf(int? workers)
+    private IEnumerable<string> CaveatsOf(int? workers, bool hasEvents)
     {
         if (workers is null)
         {
@@ -145,7 +148,7 @@ internal sealed class CeleryWatch : IDisposable
         {
             yield return SystemCaveats.ScanningResults;
         }
-        else if (!_scan.HasResults && _recorder.IsExtended is null)
+        else if (!HasResults)
         {
             yield return SystemCaveats.NoResults;
         }
@@ -160,7 +163,7 @@ internal sealed class CeleryWatch : IDisposable
             yield return SystemCaveats.ResultsNotExtended;
         }
 
-        if (!_listener.HasTaskEvents)
+        if (!hasEvents)
         {
             yield return SystemCaveats.NoTaskEvents;
         }

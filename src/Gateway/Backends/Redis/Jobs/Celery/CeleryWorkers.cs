@@ -21,10 +21,11 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     private static readonly TimeSpan Reuse = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReusePerWorker = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>
-    /// A worker that does not accept JSON logs an error for each command, and Redis logs each denial.
-    /// </summary>
-    private static readonly TimeSpan ReuseIfUseless = TimeSpan.FromMinutes(1);
+    /// <summary>A worker that does not accept JSON logs an error for each command.</summary>
+    private static readonly TimeSpan ReuseIfDeaf = TimeSpan.FromMinutes(10);
+
+    /// <summary>Redis logs each denial.</summary>
+    private static readonly TimeSpan ReuseIfDenied = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan HeartbeatLifetime = TimeSpan.FromSeconds(5);
 
@@ -48,8 +49,16 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
         get
         {
             var workers = Current.Workers;
-            var areDeaf = workers.Count > 0 && workers.All(each => each is { Queues: null, Ignored: >= MaxIgnored });
-            return areDeaf || Gap?.IsDenied == true ? ReuseIfUseless : Reuse + (ReusePerWorker * workers.Count);
+
+            // A solo worker that has begun a long task stops its heartbeats, and must be asked again.
+            var now = time.GetUtcNow();
+            var isRunning = _workers.Values.All(each => now - each.HeardAt < HeartbeatLifetime);
+            if (isRunning && workers.Count > 0 && workers.All(each => each is { IsDeaf: true, Ignored: >= MaxIgnored }))
+            {
+                return ReuseIfDeaf;
+            }
+
+            return Gap?.IsDenied == true ? ReuseIfDenied : Reuse + (ReusePerWorker * workers.Count);
         }
     }
 
@@ -75,6 +84,14 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
         var hasChanged = isKnown != _workers.ContainsKey(name);
         _hasChanged |= hasChanged;
         return hasChanged;
+    }
+
+    public void NoteTaskEvent(string name)
+    {
+        if (_workers.GetValueOrDefault(name)?.SendsEvents != true)
+        {
+            Update(name, worker => worker with { SendsEvents = true, HeardAt = time.GetUtcNow() });
+        }
     }
 
     /// <summary>Updates <see cref="Current"/>, unless that is recent. A failure makes every worker silent.</summary>
