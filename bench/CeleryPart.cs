@@ -64,7 +64,6 @@ internal static class CeleryPart
         var scan = await RedisLoad.MeasureAsync(redis, ScanAsync);
         var viewing = new JobViewing(redis, duration, FailAsync);
         var viewed = await viewing.MeasureAsync(1, TimeSpan.FromMilliseconds(100), ReadFailedAsync, cancel);
-        var longest = Math.Max(scan.LongestMs, viewed.Load.LongestMs);
         var delays = Figures.Median(viewed.Delays);
         return new Section(
             Title,
@@ -82,7 +81,8 @@ internal static class CeleryPart
                     ["First scan", $"{Numbers.Show(scan.Seconds)} s at {Numbers.Show(scan.CpuPercent)}% of a core", ""],
                     ["CPU of Redis without a gateway", $"{Numbers.Show(alone.CpuPercent)}%", ""],
                     Row("CPU of Redis after the first scan", viewed.Load.CpuPercent, MaxCpuPercent, "%"),
-                    Row("Longest command", longest, MaxCommandMs, " ms"),
+                    Row("Longest command of the first scan", scan.LongestMs, MaxCommandMs, " ms"),
+                    Row("Longest command afterwards", viewed.Load.LongestMs, MaxCommandMs, " ms"),
                     Row("Failure until shown, median", delays.Typical, MaxDelaySeconds, " s"),
                     Row("Failure until shown, longest", delays.Most, MaxDelaySeconds, " s"),
                 ]));

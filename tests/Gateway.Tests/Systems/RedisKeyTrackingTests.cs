@@ -103,9 +103,9 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
             Assert.True(await watch.ReadAsync());
         }
 
-        // A pass has four steps of four searches, and may begin every 2.4 s.
+        // A pass has four steps, each with four commands of four searches, and may begin every 2.4 s.
         var scans = int.Parse((await redis.SayAsync("INFO commandstats")).Split("cmdstat_scan:calls=")[1].Split(',')[0], null);
-        Assert.InRange(scans, 1, 16 * (1 + (int)(watch.Time.GetElapsedTime(began).TotalSeconds / 2.4)));
+        Assert.InRange(scans, 1, 64 * (1 + (int)(watch.Time.GetElapsedTime(began).TotalSeconds / 2.4)));
     }
 
     [RedisFact]

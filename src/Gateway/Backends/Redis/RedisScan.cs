@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
@@ -18,6 +19,9 @@ internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList
     private const int KeysPerStep = 2000;
     private const int StepsPerPoll = 4;
     private const int KeysPerRescanStep = 1000;
+
+    /// <summary>Among a million keys that expire, Redis needs about 3 microseconds for each.</summary>
+    private const int KeysPerCommand = 500;
 
     /// <summary>The pause before each step of a repeated pass. It limits the load, whatever the number of keys or polls.</summary>
     private static readonly TimeSpan RescanPause = TimeSpan.FromMilliseconds(400);
@@ -60,10 +64,10 @@ internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList
         _background = _cursors.Count == 0 ? Task.CompletedTask : Task.Run(() => FinishAsync(server));
     }
 
-    private static object[] ArgumentsOf(KeySearch search, string cursor, int count) =>
+    private static object[] CommandOf(KeySearch search, string cursor) =>
     [
-        cursor, .. search.Glob is null ? [] : (object[])["MATCH", search.Glob], .. search.Type is null ? [] : (object[])["TYPE", search.Type],
-        "COUNT", count,
+        "SCAN", cursor, .. search.Glob is null ? [] : (object[])["MATCH", search.Glob], .. search.Type is null ? [] : (object[])["TYPE", search.Type],
+        "COUNT", KeysPerCommand,
     ];
 
     private async Task FinishAsync(string server)
@@ -84,19 +88,34 @@ internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList
         }
     }
 
-    private async Task StepAsync(string server, int count, bool isBackground)
+    /// <returns>The cursors of the searches that have not ended.</returns>
+    private async Task<Dictionary<KeySearch, string>> AdvanceAsync(
+        Func<object[], Task<RedisResult>> send, Dictionary<KeySearch, string> cursors, int rounds)
     {
-        var open = _cursors.ToList();
-        var pages = await redis.AskEachAsync(server, "SCAN", open.Select(each => ArgumentsOf(each.Key, each.Value, count)));
-        foreach (var (search, page) in open.Select(each => each.Key).Zip(pages))
+        for (var round = 0; round < rounds && cursors.Count > 0; round++)
         {
-            Array.ForEach(RedisServers.Items(page[1]), key => found(search, (byte[])key!));
-            if ((_cursors[search] = $"{page[0]}") == "0")
+            var pages = await Task.WhenAll(cursors.Select(each => send(CommandOf(each.Key, each.Value))));
+            var next = new Dictionary<KeySearch, string>();
+            foreach (var (search, page) in cursors.Keys.Zip(pages))
             {
-                _cursors.Remove(search);
+                Array.ForEach(RedisServers.Items(page[1]), key => found(search, (byte[])key!));
+                if ($"{page[0]}" != "0")
+                {
+                    next[search] = $"{page[0]}";
+                }
             }
+
+            cursors = next;
         }
 
+        return cursors;
+    }
+
+    private async Task StepAsync(string server, int count, bool isBackground)
+    {
+        var open = new Dictionary<KeySearch, string>(_cursors);
+        var rounds = count / KeysPerCommand;
+        _cursors = await redis.ConverseAsync(server, "SCAN", send => AdvanceAsync(send, open, rounds), rounds * open.Count);
         _keys += count;
         if (_cursors.Count == 0)
         {

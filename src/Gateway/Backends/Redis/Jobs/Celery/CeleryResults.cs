@@ -8,14 +8,14 @@ namespace Quorate.Gateway.Redis;
 /// <param name="Heads">For each task: <see cref="CeleryResult.StatusIn"/>.</param>
 internal sealed record ResultPage(string Cursor, List<(string Id, string? Status)> Heads);
 
-/// <summary>Reads the result backend with plain commands, each of which touches one key or 1,000 names.</summary>
+/// <summary>Reads the result backend with plain commands, each of which touches one key or 500 names.</summary>
 /// <param name="redis">Connected to the database of the results.</param>
 internal sealed class CeleryResults(RedisServers redis, JobStore store, CeleryNames names)
 {
     public const int MaxBytes = 1 << 20;
 
     private const string Request = "Reading Celery's results";
-    private const int NamesPerScan = 1000;
+    private const int NamesPerScan = 500;
     private const int TailBytes = 2048;
     private const int BytesPerRequest = 4 << 20;
 

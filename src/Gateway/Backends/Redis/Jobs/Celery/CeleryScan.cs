@@ -7,7 +7,8 @@ namespace Quorate.Gateway.Redis;
 internal sealed class CeleryScan(
     CeleryResults results, CeleryRecorder recorder, CeleryListener listener, JobStore store, ScanPace pace)
 {
-    private const int ScansOfFirstStep = 4;
+    private const int ScansOfFirstStep = 8;
+    private const int ScansOfLaterStep = 2;
 
     /// <summary>Measuring, reading and recording the failures of a step are one request each.</summary>
     private const int RequestsToRecord = 3;
@@ -49,7 +50,7 @@ internal sealed class CeleryScan(
             Begin();
         }
 
-        var page = await results.ScanAsync(_cursor, HasCompleted ? 1 : ScansOfFirstStep);
+        var page = await results.ScanAsync(_cursor, HasCompleted ? ScansOfLaterStep : ScansOfFirstStep);
         var added = await RecordAsync(page);
         _cursor = page.Cursor;
         if (_cursor != "0")

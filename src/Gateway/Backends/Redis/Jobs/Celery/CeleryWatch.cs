@@ -25,7 +25,7 @@ internal sealed class CeleryWatch : IDisposable
     private static readonly TimeSpan DeniedPause = TimeSpan.FromMinutes(1);
 
     /// <summary>The least time between two polls that changes cause.</summary>
-    private static readonly TimeSpan ChangePause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ChangePause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The same while changes keep coming.</summary>
     private static readonly TimeSpan BusyChangePause = TimeSpan.FromSeconds(5);
