@@ -140,6 +140,16 @@ public sealed class JobRulesTests
         Assert.Empty(Poll(1, _ => Idle));
     }
 
+    [Fact]
+    public void JobsUnattended_IsKept_WhileTheWorkersAreUnknown_UntilAJobIsTaken()
+    {
+        _open.Add(UnknownRuleTests.Firing(ProblemKinds.JobsUnattended, "shop/bull:a/b", Start));
+        Poll(3, _ => Celery with { Ready = 5, Workers = 0 });
+
+        Assert.Contains(Poll(2, _ => Celery with { Ready = 5 }), each => each.Kind == ProblemKinds.JobsUnattended);
+        Assert.Empty(Poll(1, _ => Celery with { Ready = 4 }));
+    }
+
     /// <returns>The problems after the last poll.</returns>
     private IReadOnlyList<HealthProblem> Poll(int times, Func<int, JobQueueView> read, TimeSpan? oldest = null, string state = SystemStates.Ok)
     {

@@ -25,8 +25,16 @@ internal sealed class RedisActions(
     private async Task<Plan> PlanReplayAsync(string key, SystemActionRequest request)
     {
         var admit = await guard.RequireAppendableAsync(request.To!, source: key);
-        var plan = await queues.PlanReplayAsync(key, request, admit);
-        return plan with { Consequences = [.. plan.Consequences, .. await jobQueues.DescribeOtherListsAsync(key)] };
+        var others = await jobQueues.DescribeOtherListsAsync(key);
+        try
+        {
+            var plan = await queues.PlanReplayAsync(key, request, admit);
+            return plan with { Consequences = [.. plan.Consequences, .. others] };
+        }
+        catch (RefusedRequestException refusal) when (others is not [] && refusal.Problem.Kind == Plan.Refused)
+        {
+            throw Plan.Refuse(string.Join(' ', [refusal.Message, .. others]));
+        }
     }
 
     private async Task<Plan> PlanPublishAsync(string key, SystemActionRequest request)

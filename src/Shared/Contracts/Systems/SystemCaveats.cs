@@ -31,7 +31,7 @@ public static class SystemCaveats
     public const string WorkersUnknown = "workers_unknown";
 
     /// <summary>
-    /// A Celery worker that may serve this queue does not reply, so its workers and active jobs are null.
+    /// A Celery worker that may serve this queue does not reply, so its active jobs are null.
     /// </summary>
     public const string WorkersSilent = "workers_silent";
 

@@ -110,6 +110,9 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
         var preview = await gateways.Admin.PreviewSystemActionAsync(queue.System.Name, Replay, "mail", new(To: "video"));
 
         Assert.Contains("Ready jobs with another priority stay in the list 'mail\u0006\u00166': 2.", preview.Consequences!);
+        await redis.SayAsync("DEL mail");
+        var refusal = await queue.System.PreviewFailsAsync(ErrorCodes.ActionRefused, Replay, "mail", new(To: "video"));
+        Assert.Contains("another priority", refusal);
     }
 
     [Theory]

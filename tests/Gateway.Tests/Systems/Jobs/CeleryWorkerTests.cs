@@ -149,7 +149,7 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         await app.KillAsync("fork");
         await celery.WorkersAsync(
             all => all.Items is [{ State: JobWorkerStates.Unknown }, { State: JobWorkerStates.Idle }]);
-        await celery.RowAsync(Mail, jobs => jobs.Workers is null);
+        await celery.RowAsync(Mail, jobs => jobs is { Workers: null, Active: null });
     }
 
     [RedisFact]
@@ -166,6 +166,28 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         await Assert.ThrowsAsync<SystemFailure>(() => mailbox.CallAsync([("ping", new { })], null, TimeSpan.Zero));
 
         Assert.DoesNotContain("cmdstat_publish", await redis.SayAsync("INFO commandstats"));
+    }
+
+    [JobLibraryFact(ScriptedJobDriver.Celery)]
+    public async Task DuringAWarmShutdown_TheRunningTaskIsUnknown_AndThenTheWorkerIsGone()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var app = new CeleryApp(redis.Port, new { task_acks_late = true });
+        await using var celery = await AddAsync(gateways, redis);
+        app.Driver.IsHolding = true;
+        await app.StartAsync("w", CeleryApp.Prefork, CeleryApp.Events);
+        var id = await app.SendAsync("hold");
+        await celery.RowAsync(Mail, jobs => jobs is { Active: 1, Reserved: 1 });
+        var preview = await celery[Mail].PreviewAsync(RevokeJobs, new() { Jobs = [id], State = JobStates.Reserved });
+        Assert.Equal(JobStates.Active, Assert.Single(preview.Changes).Before);
+
+        var stopping = app.StopAsync("w");
+        await celery.RowAsync(Mail, jobs => jobs is { Active: null, Workers: 0 });
+        app.Driver.IsHolding = false;
+        await stopping;
+
+        await celery.RowAsync(Mail, jobs => jobs is { Active: 0, Workers: 0 });
+        await celery.WorkersAsync(all => all.Items is []);
     }
 
     [Theory]

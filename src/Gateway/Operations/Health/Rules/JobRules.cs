@@ -70,7 +70,16 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         public override bool IsUnknown(HealthProblem problem)
         {
             var row = problem.Target.Row;
-            var jobs = Queues.FirstOrDefault(queue => queue.Row.Id == row)?.Jobs;
+            var facts = Queues.FirstOrDefault(queue => queue.Row.Id == row);
+            var jobs = facts?.Jobs;
+
+            // While the workers are unknown, only a decrease of the ready jobs proves that one has arrived.
+            if (problem.Kind == ProblemKinds.JobsUnattended && jobs is { Ready: > 0, Workers: null, IsPaused: not true }
+                && (facts!.IsFirstWait || facts.FellAt <= problem.Since))
+            {
+                return true;
+            }
+
             var count = problem.Kind == ProblemKinds.JobsFailed ? jobs?.Failed : jobs?.Ready;
             return (jobs is not null && count is null) || Systems.IsUnknown(problem);
         }

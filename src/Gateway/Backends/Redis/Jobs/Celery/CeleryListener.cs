@@ -123,14 +123,14 @@ internal sealed class CeleryListener(
             }
             else if (type.StartsWith("worker-", StringComparison.Ordinal) && each.TextOf("hostname") is { } worker)
             {
-                OnWorker(type, worker);
+                OnWorker(type, worker, (int)each.NumberOf("active").GetValueOrDefault());
             }
         }
     }
 
-    private void OnWorker(string type, string worker)
+    private void OnWorker(string type, string worker, int running)
     {
-        var hasChanged = workers.Hear(worker, type);
+        var hasChanged = workers.Hear(worker, type, running);
         if (hasChanged)
         {
             workersChanged();
@@ -142,7 +142,7 @@ internal sealed class CeleryListener(
         // A producer sends task-sent, whether or not the workers send events.
         if (type != "task-sent" && task.TextOf("hostname") is { } worker)
         {
-            workers.NoteTaskEvent(worker);
+            workers.NoteTaskEvent(worker, hasEnded: type is "task-succeeded" or "task-failed" or "task-retried");
         }
 
         var known = _unfinished.GetValueOrDefault(id) ?? _older.GetValueOrDefault(id) ?? new(id);

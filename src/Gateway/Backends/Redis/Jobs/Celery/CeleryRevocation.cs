@@ -18,7 +18,13 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
 
         // A task with acks_late is both active and reserved. The ready lists can be long.
         string[] revocable = [JobStates.Active, JobStates.Delayed, JobStates.Reserved, JobStates.Ready];
-        var states = revocable.Intersect(queue.States).Where(state => (request.State ?? state) == state);
+        string[] wanted = request.State switch
+        {
+            null => revocable,
+            JobStates.Reserved => [JobStates.Active, JobStates.Reserved],
+            var state => [state],
+        };
+        var states = wanted.Intersect(queue.States);
         var jobs = (await JobSearch.FindAsync(queue, ids, states, JobDepth.Listed)).FindAll(job => !job.IsUnknown);
         var missing = ids.Except(jobs.Select(job => job.Id));
         var skipped = missing.Select(id => new SystemGap($"Job {id}", "The queue has no such unfinished task.")).ToList();
@@ -61,7 +67,8 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
 
         if (jobs.Exists(job => job.State == JobStates.Active))
         {
-            yield return "A running task is not stopped. Only its automatic retries are discarded.";
+            yield return "A running task is not stopped, but its automatic retries are discarded. In Celery 5.6, its "
+                + "result is REVOKED until it ends, so a caller that waits for it gets TaskRevokedError.";
         }
 
         if (jobs.Exists(job => job.State is JobStates.Delayed or JobStates.Reserved))

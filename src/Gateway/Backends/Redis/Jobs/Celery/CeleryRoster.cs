@@ -25,11 +25,14 @@ internal sealed record CeleryWorker(string Name)
     /// <summary>The calls that it has ignored while it sent heartbeats.</summary>
     public int Ignored { get; init; }
 
+    /// <summary>The tasks that it still runs after it has gone offline, and no longer replies; otherwise null.</summary>
+    public int? Finishing { get; init; }
+
     /// <summary>Whether a task event of this worker has arrived.</summary>
     public bool SendsEvents { get; init; }
 
     /// <summary>Whether it runs, but has never replied in JSON.</summary>
-    public bool IsDeaf => Queues is null && Ignored > 1;
+    public bool IsDeaf => Queues is null && Ignored > 1 && Finishing is null;
 
     public bool MayServe(string queue) => Queues?.Contains(queue) != false;
 }
@@ -83,13 +86,24 @@ internal sealed record CeleryRoster(IReadOnlyList<CeleryWorker> Workers, int? Si
     public IEnumerable<JsonElement> TasksOf(string queue, CeleryRoutes routes) =>
         Workers.SelectMany(worker => worker.Tasks.Where(task => QueueOf(task, worker, routes) == queue));
 
+    /// <summary>Returns null if any worker that may serve the queue has not replied.</summary>
+    public int? CountRunning(string queue, CeleryRoutes routes)
+    {
+        if (CountOf(queue) is null || Workers.Any(worker => worker.Replies == 0 && worker.MayServe(queue)))
+        {
+            return null;
+        }
+
+        return TasksOf(queue, routes).Count();
+    }
+
     /// <summary>
     /// Returns null if a silent worker may serve the queue. A worker that has lost its connection counts as silent
     /// only for a queue that has no other worker.
     /// </summary>
     public int? CountOf(string queue)
     {
-        var silent = Workers.Where(worker => worker.Replies == 0).ToList();
+        var silent = Workers.Where(worker => worker is { Replies: 0, Finishing: null }).ToList();
         if (Silent is null || Silent > silent.Count)
         {
             return null;

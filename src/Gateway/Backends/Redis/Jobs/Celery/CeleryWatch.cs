@@ -107,7 +107,7 @@ internal sealed class CeleryWatch : IDisposable
         var failed = new JobSet(JobStates.Failed, key, JobSetKind.SortedSet, IsReversed: true) { HasIds = true };
         var roster = Workers.Current;
         var hasEvents = roster.HasEvents(queue);
-        var hasSource = HasResults || hasEvents || _failedQueues.Contains(queue);
+        var hasSource = (HasResults && !_scan.HasUnreadable) || hasEvents || _failedQueues.Contains(queue);
         layout = layout with
         {
             Option = Names.Failures,
@@ -120,14 +120,14 @@ internal sealed class CeleryWatch : IDisposable
             return layout with { Sets = [failed], Caveats = [SystemCaveats.QueueNotRecorded], LackingActions = lacking };
         }
 
-        var workers = roster.CountOf(queue);
+        var running = roster.CountRunning(queue, Routes);
         var active = new JobSet(JobStates.Active, queue, JobSetKind.Hash) { IsAsked = true };
         return layout with
         {
             Sets = [.. layout.Sets, active, failed],
-            Workers = workers,
-            AskedJobs = workers is null ? null : roster.TasksOf(queue, Routes).Count(),
-            Caveats = [.. CaveatsOf(workers, hasEvents)],
+            Workers = roster.CountOf(queue),
+            AskedJobs = running,
+            Caveats = [.. CaveatsOf(running, hasEvents)],
         };
     }
 
@@ -137,9 +137,9 @@ internal sealed class CeleryWatch : IDisposable
         _stop.Dispose();
     }
 
-    private IEnumerable<string> CaveatsOf(int? workers, bool hasEvents)
+    private IEnumerable<string> CaveatsOf(int? running, bool hasEvents)
     {
-        if (workers is null)
+        if (running is null)
         {
             yield return SystemCaveats.WorkersSilent;
         }

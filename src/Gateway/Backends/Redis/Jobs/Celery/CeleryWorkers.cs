@@ -62,35 +62,40 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
         }
     }
 
+    /// <summary>A worker goes offline when its warm shutdown begins, and then finishes its running tasks.</summary>
+    /// <param name="running">The number of running tasks in the event.</param>
     /// <returns>Whether a worker has appeared or left.</returns>
-    public bool Hear(string name, string type)
+    public bool Hear(string name, string type, int running = 0)
     {
         var isKnown = _workers.ContainsKey(name);
         var hasLeft = type == "worker-offline";
-        if (hasLeft)
-        {
-            _workers.TryRemove(name, out _);
-        }
-        else
-        {
-            Update(name, worker => worker with { HeardAt = time.GetUtcNow() });
-        }
-
+        Update(name, worker => worker with { HeardAt = time.GetUtcNow(), Finishing = hasLeft ? running : null });
         if (type == "worker-online")
         {
             Update(name, worker => worker with { Registered = null });
         }
 
-        var hasChanged = isKnown != _workers.ContainsKey(name);
+        var hasChanged = hasLeft || isKnown != _workers.ContainsKey(name);
         _hasChanged |= hasChanged;
         return hasChanged;
     }
 
-    public void NoteTaskEvent(string name)
+    /// <summary>A task event adds no worker, because it can follow the worker's last heartbeat.</summary>
+    /// <param name="hasEnded">Whether the event ends a run of a task.</param>
+    public void NoteTaskEvent(string name, bool hasEnded)
     {
-        if (_workers.GetValueOrDefault(name)?.SendsEvents != true)
+        if (_workers.GetValueOrDefault(name) is not { } known)
         {
-            Update(name, worker => worker with { SendsEvents = true, HeardAt = time.GetUtcNow() });
+            return;
+        }
+
+        if (hasEnded && known.Finishing > 0)
+        {
+            Update(name, worker => worker with { Finishing = worker.Finishing - 1 });
+        }
+        else if (!known.SendsEvents)
+        {
+            Update(name, worker => worker with { SendsEvents = true });
         }
     }
 
@@ -117,7 +122,8 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
         }
 
         _askedAt = time.GetTimestamp();
-        Current = new([.. _workers.Values.OrderBy(worker => worker.Name, StringComparer.Ordinal)], silent);
+        var present = _workers.Values.Where(worker => worker.Finishing != 0);
+        Current = new([.. present.OrderBy(worker => worker.Name, StringComparer.Ordinal)], silent);
         return Current;
     });
 
@@ -127,6 +133,12 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     /// <returns>The number of connected workers that have not replied.</returns>
     private async Task<int> AskAsync()
     {
+        // A worker that has left is removed only now. Otherwise its reply to the previous call could add it again.
+        foreach (var gone in _workers.Values.Where(worker => worker.Finishing == 0))
+        {
+            _workers.TryRemove(gone.Name, out _);
+        }
+
         // With 'safe', a worker returns shortened arguments.
         var call = await mailbox.CallAsync(
             [(ActiveQueues, new { }), (Active, new { safe = true })], null, Patience, Current.Silent ?? 0);
@@ -143,7 +155,7 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
             unheard.ForEach(name => Update(name, worker => worker));
         }
 
-        var strangers = _workers.Values.Where(worker => worker is { Replies: > 0, Registered: null });
+        var strangers = _workers.Values.Where(worker => worker is { Replies: > 0, Registered: null, Finishing: null });
         string[] names = [.. strangers.Select(worker => worker.Name)];
         if (names is not [])
         {
