@@ -137,7 +137,7 @@ public sealed class JobEditTests(GuardedFixture gateways)
 
         if (jobs.Library is JobLibraries.Rq or JobLibraries.Celery)
         {
-            Assert.Matches("pickle|does not keep failed", await queue.RefusalAsync(SystemActions.EditJob, edit));
+            Assert.Matches("pickle|Use add-job", await queue.RefusalAsync(SystemActions.EditJob, edit));
         }
         else
         {
