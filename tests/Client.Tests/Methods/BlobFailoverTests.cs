@@ -55,6 +55,7 @@ public sealed class BlobFailoverTests : MethodTestBase, IDisposable
         await download.ReadExactlyAsync(read.AsMemory(0, 1000));
 
         _first.Stop();
+        download.Flush();
         download.ReadExactly(read, 1000, read.Length - 1000);
 
         Assert.True(Content.AsSpan().SequenceEqual(read));
