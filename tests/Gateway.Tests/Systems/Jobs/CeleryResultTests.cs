@@ -84,6 +84,22 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task TheAdviceToExtendResults_EndsWithTheFirstExtendedFailure()
+    {
+        await using var redis = await StartAsync("mail");
+        await StoreFailureAsync(redis, "old", "");
+        await using var celery = await AddAsync(gateways, redis);
+        await celery.UntilAsync(Mail, row => row.Caveats?.Contains(SystemCaveats.ResultsNotExtended) == true);
+
+        await StoreFailureAsync(redis, "new", Extended(), at: "2026-01-02T00:00:00");
+        await celery.UntilAsync(Mail, row => row.Caveats?.Contains(SystemCaveats.ResultsNotExtended) != true);
+        await StoreFailureAsync(redis, "older", "", at: "2025-01-01T00:00:00");
+
+        var last = await celery.RowAsync(Mail, jobs => jobs.Failed == 3);
+        Assert.DoesNotContain(SystemCaveats.ResultsNotExtended, last.Caveats!);
+    }
+
+    [RedisFact]
     public async Task ADeniedWatch_IsAGap_AndNeverAnEmptyList()
     {
         await using var redis = await StartAsync("mail");

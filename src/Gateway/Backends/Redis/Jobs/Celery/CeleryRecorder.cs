@@ -17,8 +17,11 @@ internal sealed class CeleryRecorder(
     /// <summary>The lifetime of the record of a result that never expires. Each scan renews it.</summary>
     private static readonly TimeSpan RenewedLifetime = TimeSpan.FromDays(30);
 
+    private readonly Lock _newest = new();
+    private DateTimeOffset _newestAt;
+
     /// <summary>
-    /// Whether the last result that was read has the members of <c>result_extended</c>; null before the first.
+    /// Whether the newest result that was read has the members of <c>result_extended</c>; null before the first.
     /// </summary>
     public bool? IsExtended { get; private set; }
 
@@ -39,7 +42,7 @@ internal sealed class CeleryRecorder(
         {
             if (result.HasFailed)
             {
-                IsExtended = result.IsExtended;
+                Observe(result);
                 notes[id] = NoteOf(byId[id], result);
             }
         }
@@ -59,7 +62,7 @@ internal sealed class CeleryRecorder(
     {
         await foreach (var (_, result) in results.ReadAsync([id]))
         {
-            IsExtended = result.IsExtended;
+            Observe(result);
         }
     }
 
@@ -83,6 +86,20 @@ internal sealed class CeleryRecorder(
         }
 
         return $"{printed[..open]}: {message}";
+    }
+
+    /// <summary>Each scan reads the old results again, which say nothing about the present settings.</summary>
+    private void Observe(CeleryResult result)
+    {
+        lock (_newest)
+        {
+            var doneAt = result.DoneAt.GetValueOrDefault();
+            if (doneAt >= _newestAt)
+            {
+                _newestAt = doneAt;
+                IsExtended = result.IsExtended;
+            }
+        }
     }
 
     /// <param name="result">Null if only an event has reported the failure.</param>
