@@ -64,7 +64,7 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
         var taken = await us.DequeueAsync("parcels", new DequeueRequest(Max: 2));
         await us.NackAsync("parcels", new NackRequest([.. taken.Messages.Select(message => message.Receipt)]));
 
-        await using var tab = await OpenIncidentAsync("2 dead letters");
+        await using var tab = await OpenIncidentAsync("parcels has dead letters");
         await Expect(tab.Row("incident-figure", "dead")).ToHaveTextAsync("2");
         await Expect(tab.TestId("incident-dead-letter")).ToContainTextAsync("Dead letter");
         await Axe.InspectAsync(tab, "incident-dead-letters");

@@ -33,7 +33,7 @@ public sealed class FilterTests(Chromium browser)
         await tab.ShootAsync("filter-stream");
 
         await redis.SayAsync("CONFIG SET maxmemory 1");
-        await Expect(tab.QuorumSentence).ToHaveTextAsync("1 critical incident");
+        await Expect(tab.QuorumSentence).ToHaveTextAsync("1 open incident");
         await Expect(tab.TestId("nav-topology-badge")).ToHaveTextAsync("1");
         await Expect(tab.TestId("nav-leaders-badge")).ToHaveCountAsync(0);
         await us.ActOnNodeAsync("n1", FaultActions.Stop);

@@ -64,6 +64,12 @@ public sealed class SidebarTests(Chromium browser)
         await tab.TestId("nav-activity").ClickAsync();
         await FollowAsync(tab, "[data-testid=nav-changes]", "/changes", reached);
 
+        await tab.TestId("nav-overview").ClickAsync();
+        await tab.TestId("view-chooser").GetByRole(AriaRole.Button).ClickAsync();
+        await tab.TestId("view-manage").ClickAsync();
+        await Expect(tab.TestId("nav-views")).ToHaveAttributeAsync("aria-current", "page");
+        reached.Add("/views");
+
         Assert.Empty(Lists.Except(reached));
         foreach (var address in Lists.Concat(Others.Select(other => other.Address)).Concat(OfRedis))
         {

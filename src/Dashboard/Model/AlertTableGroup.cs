@@ -14,6 +14,12 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
     /// <summary>The number of its incidents, including those that a search hides.</summary>
     public int IncidentCount { get; init; }
 
+    /// <summary>Whether it is pending or a notice. Neither counts as an open incident.</summary>
+    public bool StandsApart => State != AlertStates.Firing || View.Severity == ProblemSeverities.Info;
+
+    /// <summary>The first alert of each incident.</summary>
+    public IEnumerable<AlertView> Leads => Alerts.DistinctBy(alert => alert.IncidentId);
+
     /// <summary>Null unless all alerts are silenced.</summary>
     public DateTimeOffset? SilencedUntil => Alerts.Any(alert => alert.SilencedUntil is null) ? null : Alerts.Min(alert => alert.SilencedUntil);
 
@@ -38,7 +44,7 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
 
         string Searched(AlertView alert) => string.Join(
             '\n', alert.Rule, alert.Problem.Subject, alert.Problem.Region, alert.Problem.Severity, alert.AcknowledgedBy,
-            alert.IncidentId, text.Of(alert.Problem));
+            alert.IncidentId, text.Of(alert.Problem), text.Title(IncidentRows.ViewOf(alert.Problem)));
     }
 
     private static IEnumerable<AlertTableGroup> InState(string state, IReadOnlyList<AlertView> alerts, IEnumerable<HealthProblem> unlisted)
@@ -50,7 +56,7 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
                where listed.Count > 0
                select new AlertTableGroup(
                    state,
-                   new(each.Key, each.Severity, each.Since, each.Message, each.Members.Count, [each.Cause], each.Consequences.Count, [], each.Nodes),
+                   IncidentRows.ViewOf(each),
                    listed)
                {
                    IncidentCount = listed.Select(alert => alert.IncidentId).OfType<string>().Distinct().Count(),

@@ -7,13 +7,12 @@ internal sealed record BarStatus(string Tone, string Words, string Address)
     /// <param name="health">The health of the cluster and of the attached systems.</param>
     public static BarStatus Of(QuorumSentence health, ProblemsView? problems, Text text)
     {
-        var critical = problems is null ? 0 : IncidentRows.Count(problems, ProblemSeverities.Critical);
-        if (critical > 0)
+        var open = IncidentRows.Summary(problems, text);
+        if (problems is not null && IncidentRows.Count(problems, ProblemSeverities.Critical) > 0)
         {
-            return new(RowSeverities.Critical, text.Count("Incident.CriticalCount", critical), Addresses.Alerts);
+            return new(RowSeverities.Critical, open!.Sentence, Addresses.Alerts);
         }
 
-        var open = IncidentRows.Summary(problems, text);
         if (health.Severity is Severity.Critical or Severity.Unknown || (open is null && health.Severity != Severity.Healthy))
         {
             return new(health.Severity.Name(), health.Brief ?? health.Sentence, Addresses.Overview);

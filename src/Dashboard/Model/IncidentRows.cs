@@ -3,7 +3,7 @@ namespace Quorate.Dashboard.Model;
 /// <summary>Arranges firing problems as the rows of the list of open incidents. The list and its badge both use it.</summary>
 internal static class IncidentRows
 {
-    /// <summary>More incidents of one rule share a row that unfolds, as on the overview.</summary>
+    /// <summary>More incidents of one rule are listed under one heading.</summary>
     private const int MaxSeparate = 3;
 
     public static IReadOnlyList<ProblemGroup> Of(IEnumerable<HealthProblem> problems)
@@ -13,15 +13,37 @@ internal static class IncidentRows
         return [.. incidents.Concat(groups[true]).OrderBy(group => ProblemGrouping.Order(group.Severity))];
     }
 
-    /// <summary>The open incidents. A group of problems that has no incident yet counts as one.</summary>
+    /// <summary>Divides the overview's groups into incidents. A group that lists only some problems stays one row.</summary>
+    public static List<ProblemGroupView> Split(IReadOnlyList<ProblemGroupView> groups)
+    {
+        var isDivisible = groups.ToLookup(
+            group => IsComplete(group) && group.Items.Concat(group.Related).All(each => each.IncidentId is not null));
+        var problems = isDivisible[true].SelectMany(group => group.Items.Concat(group.Related));
+        var incidents = problems.GroupBy(problem => problem.IncidentId!).Select(Join).Select(ViewOf);
+        return [.. incidents.Concat(isDivisible[false]).OrderBy(group => ProblemGrouping.Order(group.Severity))];
+    }
+
+    public static bool IsComplete(ProblemGroupView group) =>
+        group.Count == group.Items.Count && group.RelatedCount == group.Related.Count;
+
+    public static ProblemGroupView ViewOf(HealthProblem problem) => ViewOf(ProblemGrouping.LedByFirst([problem]));
+
+    public static ProblemGroupView ViewOf(ProblemGroup group) => new(
+        group.Key, group.Severity, group.Since, group.Message, group.Members.Count, group.Members,
+        group.Consequences.Count, group.Consequences, group.Nodes);
+
+    /// <summary>The open incidents, without notices. A group of problems that has no incident yet counts as one.</summary>
     /// <param name="severity">Null for all.</param>
     public static int Count(ProblemsView view, string? severity = null)
     {
-        var problems = view.Items.Where(problem => severity is null || problem.Severity == severity).ToList();
+        var problems = view.Items.Where(problem => IsCounted(problem.Severity)).ToList();
         var incidents = problems.Select(problem => problem.IncidentId).OfType<string>().Distinct().Count();
-        var groups = ProblemGrouping.Group(problems);
-        var unlisted = severity is null ? ProblemGrouping.Count(view) - groups.Count : 0;
-        return incidents + groups.Count(group => group.All.All(problem => problem.IncidentId is null)) + unlisted;
+        var unassigned = ProblemGrouping.Group(problems).Count(group => group.All.All(each => each.IncidentId is null));
+        var unlisted = view.Counts.Count(count => IsCounted(count.Severity)
+            && !problems.Exists(problem => problem.Kind == count.Kind && problem.Severity == count.Severity));
+        return incidents + unassigned + unlisted;
+
+        bool IsCounted(string other) => other != ProblemSeverities.Info && other == (severity ?? other);
     }
 
     /// <returns>Null if no incident is known to be open.</returns>

@@ -14,15 +14,70 @@ internal static class IncidentTitle
         var problem = details.Alerts.Count == 0 ? group.Items[0] : details.Alerts.Lead().Problem;
         var isCause = problem.Kind == group.Items[0].Kind;
         var isAlone = !isCause || group.Count == 1 || problem.Kind == ProblemKinds.SystemDegraded;
-        var key = $"Title.{NameOf(problem)}.{(isResolved ? "past" : "open")}";
-        if (isAlone && text.Has(key))
+        if (isAlone && text.ShortTitle(problem, isResolved) is { } title)
         {
-            var target = problem.Target;
-            return $"{text.Place(problem)} {text[key, target.Name ?? target.System, target.Source]}".TrimStart();
+            return title;
         }
 
         var sentence = isCause ? text.Sentence(details.Incident) : $"{text.Place(problem)} {text.Of(problem)}";
         return sentence.TrimStart().TrimEnd('.', '。');
+    }
+
+    /// <summary>The title of firing problems. It is the title on the page of their incident.</summary>
+    public static string Title(this Text text, ProblemGroupView group)
+    {
+        var cause = group.Items[0];
+        var isAlone = group.Count == 1 || cause.Kind == ProblemKinds.SystemDegraded;
+        if (isAlone && text.ShortTitle(cause, isResolved: false) is { } title)
+        {
+            return title;
+        }
+
+        return text.Sentence(group).TrimEnd('.', '。');
+    }
+
+    /// <summary>What the short title omits: the system, and the failed nodes or the measurement.</summary>
+    public static string Facts(this Text text, ProblemGroupView group)
+    {
+        var cause = group.Items[0];
+        if (group.Count > 1 || !text.Has($"Title.{NameOf(cause)}.open"))
+        {
+            return "";
+        }
+
+        var facts = new List<string>();
+        if (cause.Target is { IsAttached: true, Name: not null })
+        {
+            facts.Add(Format.Name(cause.Target.System));
+        }
+
+        if (text.NodesDown(group) is { } nodes)
+        {
+            facts.Add(nodes.TrimEnd('.', '。'));
+        }
+        else if (cause is { Kind: ProblemKinds.ReaderBehind, Value: not null })
+        {
+            facts.Add(text["Board.Lag", text.Seconds(cause.Value)]);
+        }
+        else if (cause.Value is not null && text.Has($"Measured.{cause.Kind}"))
+        {
+            facts.Add(text[$"Measured.{cause.Kind}", Format.Number((long)cause.Value)]);
+        }
+
+        return string.Join(" · ", facts);
+    }
+
+    /// <returns>Null if the kind of problem has no short title.</returns>
+    private static string? ShortTitle(this Text text, HealthProblem problem, bool isResolved)
+    {
+        var key = $"Title.{NameOf(problem)}.{(isResolved ? "past" : "open")}";
+        if (!text.Has(key))
+        {
+            return null;
+        }
+
+        var target = problem.Target;
+        return $"{text.Place(problem)} {text[key, target.Name ?? target.System, target.Source]}".TrimStart();
     }
 
     private static string NameOf(HealthProblem problem) => problem switch

@@ -6,9 +6,10 @@ internal static class OverviewWords
     private const int NamedSources = 2;
 
     /// <summary>Claims health only if the gateway found no problem, no unhealthy row and no unknown source.</summary>
-    public static string Headline(this Text text, OverviewView view)
+    /// <param name="open">The number of open incidents.</param>
+    public static string Headline(this Text text, OverviewView view, int open)
     {
-        var (critical, warnings, notices) = (Of(ProblemSeverities.Critical), Of(ProblemSeverities.Warning), Of(ProblemSeverities.Info));
+        var notices = IncidentRows.Split(view.Problems).FindAll(group => group.Severity == ProblemSeverities.Info);
         var unknown = view.Sources.Select(source => source.Unknown).OfType<UnknownScope>().ToList();
 
         // The alert for a lost quorum fires after some seconds. Until then, the headline reports it.
@@ -22,10 +23,9 @@ internal static class OverviewWords
             + (notices.Exists(group => group.Items[0].Kind == ProblemKinds.ConflictsOpen) ? 0 : view.Conflicts.Unhealthy);
         string?[] parts =
         [
-            critical.Count > 0 ? text.Count("Problems.Now", critical.Count) : null,
-            warnings.Count == 0 ? null : text.Count(warnings.Exists(group => group.Count > 1) ? "Board.WarningGroups" : "Problems.Later", warnings.Count),
-            notices.Count > 0 && critical.Count + warnings.Count == 0 ? text.Count("Board.Notices", notices.Count) : null,
-            critical.Count + warnings.Count + unalerted.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
+            open > 0 ? text.Count("Incident.OpenCount", open) : null,
+            notices.Count > 0 && open == 0 ? text.Count("Board.Notices", notices.Count) : null,
+            open + unalerted.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
         ];
         string?[] clauses = [quorum, string.Join(text["Board.Comma"], parts.OfType<string>()), text.Unknown([.. unknown.Except(unalerted)])];
         return string.Join(" · ", clauses.Where(clause => !string.IsNullOrEmpty(clause))) is { Length: > 0 } found ? found
@@ -35,8 +35,6 @@ internal static class OverviewWords
             : view.View is { IsMissing: false } saved ? text["Views.NoProblems", saved.Name]
             : view.Topology.IsRestricted || view.Locks.IsRestricted || view.Queues.IsRestricted ? text["Limited.NoProblems"]
             : text["Problems.None"];
-
-        List<ProblemGroupView> Of(string severity) => [.. view.Problems.Where(group => group.Severity == severity)];
     }
 
     /// <returns>Null if no source is unknown.</returns>
@@ -56,7 +54,7 @@ internal static class OverviewWords
     public static (string? Lead, string Sentence) Describe(this Text text, ProblemGroupView group)
     {
         var cause = group.Items[0];
-        var nodes = group.Nodes.Count == 0 ? null : text[group.Nodes.Count == 1 ? "Board.NodesDown.one" : "Board.NodesDown.other", text.Join(group.Nodes)];
+        var nodes = text.NodesDown(group);
         var place = text.Place(cause);
         return cause.Kind switch
         {
@@ -69,6 +67,14 @@ internal static class OverviewWords
             _ => (place, text.Of(cause)),
         };
     }
+
+    /// <returns>Null if the group has no failed nodes.</returns>
+    public static string? NodesDown(this Text text, ProblemGroupView group) => group.Nodes.Count switch
+    {
+        0 => null,
+        1 => text["Board.NodesDown.one", group.Nodes[0]],
+        _ => text["Board.NodesDown.other", text.Join(group.Nodes)],
+    };
 
     /// <summary>The problem's region as a prefix. An external system's problem has none, because its region only monitors it.</summary>
     public static string? Place(this Text text, HealthProblem problem) =>

@@ -175,7 +175,7 @@ public class FilterTests : ConsoleContext
         Feed.Snapshot(Topics.Systems, new Page<SystemView>([new("cache", "redis", "", freshness, null, [], [], true, none, none, 0)], null));
         Feed.Snapshot(Topics.Problems, Problems(kind, subject, ProblemSeverities.Critical));
 
-        Eventually(layout, () => Assert.Equal("1 critical incident", Find(layout, "quorum-sentence").TextContent.Trim()));
+        Eventually(layout, () => Assert.Equal("1 open incident", Find(layout, "quorum-sentence").TextContent.Trim()));
         Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));
     }
 

@@ -143,7 +143,7 @@ public class LayoutTests : ConsoleContext
 
     [Theory]
     [InlineData(ProblemSeverities.Warning, "3 open incidents")]
-    [InlineData(ProblemSeverities.Critical, "2 critical incidents")]
+    [InlineData(ProblemSeverities.Critical, "3 open incidents")]
     public void TopBar_CountsIncidents_AndLinksToThem(string severity, string expected)
     {
         var layout = Frame();
@@ -153,6 +153,7 @@ public class LayoutTests : ConsoleContext
             In("a", ProblemKinds.DeadLetters, "mail", severity), In("a", ProblemKinds.QueueBehind, "mail", severity),
             In("b", ProblemKinds.DeadLetters, "orders", severity),
             In("c", ProblemKinds.LockAwaited, "report", ProblemSeverities.Warning),
+            In("d", ProblemKinds.ConflictsOpen, "eu", ProblemSeverities.Info),
         ];
 
         Feed.Snapshot(Topics.Problems, new ProblemsView(Examples.Now, problems, [.. problems.CountBy(each => (each.Kind, each.Severity))

@@ -61,6 +61,12 @@ public class SidebarTests : ConsoleContext
         Eventually(layout, () => Assert.Equal(target, Assert.Single(All(layout, testId)).GetAttribute("href")));
     }
 
+    [Theory]
+    [InlineData("/", 0)]
+    [InlineData("/views", 1)]
+    public void SavedViews_HaveNoTab_BesideTheirMenu(string address, int tabs) =>
+        Assert.Equal(tabs, All(Frame(address), "nav-views").Count);
+
     [Fact]
     public void Stream_BelongsToItsSystem_AndNotToQueues()
     {

@@ -50,7 +50,7 @@ public class AlertingTests : ConsoleContext
     }
 
     [Fact]
-    public void Incidents_AreListedOnce_WithTheirAlerts_AndTheBadgeCountsTheFoldedOnes()
+    public void Incidents_AreListedOnce_WithTheirAlerts_AndTheBadgeCountsTheRows()
     {
         AlertView[] alerts =
         [
@@ -64,16 +64,17 @@ public class AlertingTests : ConsoleContext
 
         var page = Open<AlertsPage>("/alerts");
 
-        Eventually(page, () => Assert.Equal(["kafka", "quorum", "redis"], Keys().Order()));
+        Eventually(page, () => Assert.Equal(["kafka", "q1", "q2", "q3", "q4", "quorum", "redis"], Keys().Order()));
         Assert.Equal("/alerts/incidents/quorum", First(page, "[data-testid=incident-row] h3 a").GetAttribute("href"));
-        Assert.Equal(4, Query(page, "table > tbody").Count);
+        Assert.Equal(2, All(page, "alert").Count);
         Assert.Equal(7, IncidentRows.Count(new(Now, [.. alerts.Select(alert => alert.Problem)], [])));
 
         Assert.Single(All(page, "alert-group-acknowledge"));
 
         Press(page, "alert-group-toggle", toggle => toggle.TextContent.Contains('4'));
 
-        Eventually(page, () => Assert.Equal(["kafka", "q1", "q2", "q3", "q4", "quorum", "redis"], Keys().Order()));
+        Eventually(page, () => Assert.Equal(6, All(page, "alert").Count));
+        Assert.Equal(["kafka", "q1", "q2", "q3", "q4", "quorum", "redis"], Keys().Order());
 
         IEnumerable<string?> Keys() => All(page, "incident-row").Select(row => row.GetAttribute("data-key"));
 
@@ -82,6 +83,28 @@ public class AlertingTests : ConsoleContext
             var alert = IncidentExamples.Alert(kind, subject);
             return alert with { IncidentId = incident, Problem = alert.Problem with { IncidentId = incident } };
         }
+    }
+
+    [Fact]
+    public void Incidents_HaveShortTitles_AndPendingAlertsAndNoticesStandApart()
+    {
+        var notice = IncidentExamples.Alert(ProblemKinds.ConflictsOpen, "eu");
+        Gateway.List(Routes.Alerts, () => (AlertView[])
+        [
+            IncidentExamples.Alert(ProblemKinds.QueueUnattended, "orders") with { State = AlertStates.Pending },
+            notice with { Problem = notice.Problem with { Severity = ProblemSeverities.Info } },
+            IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail"),
+        ]);
+
+        var page = Open<AlertsPage>("/alerts");
+
+        Eventually(page, () => Assert.Equal(3, All(page, "alert").Count));
+        var incident = Assert.Single(All(page, "incident-row"));
+        Assert.Equal("mail has dead letters", incident.QuerySelector("h3")!.TextContent.Trim());
+        Assert.Contains("3 dead", incident.TextContent);
+        Assert.Equal(
+            ["alert", "alerts-apart", "alert", "alert"],
+            Query(page, "table > tbody").Select(body => body.GetAttribute("data-testid")));
     }
 
     [Fact]
@@ -113,7 +136,7 @@ public class AlertingTests : ConsoleContext
             [ProblemKinds.QueueUnattended, ProblemKinds.DeadLetters], All(page, "alert").Select(row => row.GetAttribute("data-key"))));
         Find(page, "alerts-hidden");
 
-        Navigate("/alerts?filter=no+consumer");
+        Navigate("/alerts?filter=262+queues");
 
         Eventually(page, () => Assert.Equal(21, All(page, "alert").Count));
     }

@@ -22,7 +22,7 @@ public class OverviewBoardTests : ConsoleContext
         new(0, 0));
 
     [Fact]
-    public void Problems_AreAtMostFourRows_WithTheRestOneClickAway()
+    public void Problems_AreAtMostTenRows_WithTheRestOneClickAway()
     {
         var quorum = Group(ProblemKinds.NoQuorum) with { Severity = ProblemSeverities.Critical, Nodes = ["n4", "n5"], RelatedCount = 1 };
         string[] others = [ProblemKinds.DeadLetters, ProblemKinds.BackupOld, "from_a_newer_gateway"];
@@ -33,35 +33,37 @@ public class OverviewBoardTests : ConsoleContext
                 quorum with { Related = Group(ProblemKinds.NodeAway).Items },
                 Group(ProblemKinds.QueueUnattended) with { Count = 2000 },
                 .. others.Select(Group),
+                .. Enumerable.Range(1, 6).Select(number => Group($"other_{number}")),
             ],
         });
 
-        Assert.Equal("1 critical problem, 4 groups of warnings", Find(page, "problems-title").TextContent);
+        Assert.Equal("11 open incidents", Find(page, "problems-title").TextContent);
         var rows = All(page, "problem-row");
-        Assert.Equal(4, rows.Count);
-        Assert.Contains("us has lost its quorum: n4 and n5 are down.", rows[0].TextContent);
-        Assert.Contains("2,000 queues have messages but no consumer. Largest: x, 7.", rows[1].TextContent);
+        Assert.Equal(10, rows.Count);
+        Assert.Contains("us: Quorate has no quorum n4 and n5 are down", rows[0].TextContent);
+        Assert.Contains("2,000 queues have messages but no consumer. Largest: x, 7", rows[1].TextContent);
         Assert.Equal("/queues", rows[1].QuerySelector("a")!.GetAttribute("href"));
 
         Press(page, "problems-more");
         Press(page, "problem-expand");
-        Eventually(page, () => Assert.Equal(5, All(page, "problem-row").Count));
+        Eventually(page, () => Assert.Equal(11, All(page, "problem-row").Count));
         Assert.Equal("/topology?node=x&region=us", Find(page, "problem-member").QuerySelector("a")!.GetAttribute("href"));
     }
 
     [Fact]
-    public void Problem_OpensItsIncident_AndSoDoesEachMemberOfAGroup()
+    public void Headline_CountsTheIncidents_WhichHaveOneRowEach_BeforeTheNotices()
     {
         var group = Group(ProblemKinds.DeadLetters);
         HealthProblem[] members = [group.Items[0] with { IncidentId = "i1" }, group.Items[0] with { IncidentId = "i2" }];
-        var page = Show(Healthy with { Problems = [group with { Count = 2, Items = members }] });
+        var notice = Group(ProblemKinds.ConflictsOpen) with { Severity = ProblemSeverities.Info };
+        var page = Show(Healthy with { Problems = [group with { Count = 2, Items = members }, notice] });
 
-        Press(page, "problem-expand");
-
-        Assert.Equal("/alerts/incidents/i1?region=us", First(page, "[data-testid=problem-row] a").GetAttribute("href"));
-        Eventually(page, () => Assert.Equal(
+        Assert.Equal("2 open incidents", Find(page, "problems-title").TextContent);
+        Assert.Equal(
             ["/alerts/incidents/i1?region=us", "/alerts/incidents/i2?region=us"],
-            Query(page, "[data-testid=problem-member] a").Select(link => link.GetAttribute("href"))));
+            Query(page, "[data-testid=problem-row][data-severity=warning] a").Select(link => link.GetAttribute("href")));
+        Assert.Equal("us: x has dead letters", First(page, "[data-testid=problem-row] b").TextContent);
+        Assert.Single(All(page, "problems-notices"));
     }
 
     [Fact]

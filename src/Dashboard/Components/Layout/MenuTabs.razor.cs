@@ -13,6 +13,12 @@ public partial class MenuTabs
         }
 
         var pages = MenuPage.All.Intersect(Pages.Append(Current)).Where(page => Current.SharesEntryWith(page) && !page.IsLinked);
+        if (Current.Path == Addresses.Overview)
+        {
+            // The overview's menu of saved views leads to their list.
+            pages = pages.Where(page => page.Path != ViewPlaces.List);
+        }
+
         return [.. pages.GroupBy(page => page.Tab)];
     }
 

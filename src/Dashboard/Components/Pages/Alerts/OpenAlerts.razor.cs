@@ -2,7 +2,7 @@ namespace Quorate.Dashboard.Components.Pages;
 
 public partial class OpenAlerts
 {
-    /// <summary>Up to this number of alerts, groups and charts are open from the start.</summary>
+    /// <summary>Up to this number of alerts, groups are open from the start.</summary>
     private const int FewAlerts = 3;
 
     private readonly Dictionary<string, IReadOnlyList<AlertView>> _alerts = [];

@@ -2,9 +2,11 @@ namespace Quorate.Dashboard.Components.Pages;
 
 public partial class ProblemList
 {
-    private const int MaxRows = 4;
+    private const int MaxRowsOnWallboard = 4;
+    private const int MaxRowsOnPage = 10;
 
     private readonly HashSet<string> _open = [];
+    private List<ProblemGroupView> _rows = [];
     private bool _showsAll;
 
     /// <summary>Null while it is loading.</summary>
@@ -25,9 +27,31 @@ public partial class ProblemList
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
 
-    private IReadOnlyList<ProblemGroupView> Groups => View?.Problems ?? [];
+    private int MaxRows => Query.IsWallboard ? MaxRowsOnWallboard : MaxRowsOnPage;
 
-    private string Headline => View is null ? Text["Problems.Unknown"] : IsStale ? Text["Problems.Stale"] : Text.Headline(View);
+    private ProblemGroupView? FirstNotice => _rows.Find(row => row.Severity == ProblemSeverities.Info);
+
+    private string Headline => View switch
+    {
+        null => Text["Problems.Unknown"],
+        _ when IsStale => Text["Problems.Stale"],
+        _ => Text.Headline(View, CountIncidents()),
+    };
+
+    protected override void OnParametersSet() => _rows = IncidentRows.Split(View?.Problems ?? []);
+
+    /// <summary>The overview lists only some problems of a large group. The topic of the problems has its incidents.</summary>
+    private int CountIncidents()
+    {
+        var rows = _rows.FindAll(row => row.Severity != ProblemSeverities.Info);
+        var isPresent = Query is { At: null, View: null };
+        if (isPresent && !rows.TrueForAll(IncidentRows.IsComplete) && Regions.Problems.Of(Query.System) is { } problems)
+        {
+            return Math.Max(rows.Count, IncidentRows.Count(problems));
+        }
+
+        return rows.Count;
+    }
 
     /// <summary>The label of what a row can unfold; null if it has nothing more.</summary>
     private string? FoldOf(ProblemGroupView group) => group.RelatedCount > 0 ? Text.Count("Board.Related", group.RelatedCount)
