@@ -212,6 +212,20 @@ public class JobQueuePageTests : ConsoleContext
     }
 
     [Fact]
+    public void Page_HasItsCountsInTheTabs_AndItsChartsAfterTheList()
+    {
+        var page = Show("/queues/jobs?system=shop&queue=bull%3Amail");
+
+        Assert.Equal("3", Find(page, "jobs-view-failed").QuerySelector("[data-testid=jobs-failed]")?.TextContent);
+        Assert.Single(All(page, "jobs-failed"));
+        Assert.EndsWith("#charts", Find(page, "all-charts").GetAttribute("href"));
+        Eventually(page, () => Assert.Equal(
+            ["small-chart", "jobs-refresh", "jobs-chart"],
+            Query(page, "[data-testid=small-chart], [data-testid=jobs-refresh], [data-testid=jobs-chart]")
+                .Select(part => part.GetAttribute("data-testid")).Distinct()));
+    }
+
+    [Fact]
     public void Charts_HaveNoGapsAtAnyStepOfTheArchive_ButOneWhileTheQueueIsUnknown()
     {
         var start = DateTimeOffset.FromUnixTimeSeconds(Now.ToUnixTimeSeconds() / 30 * 30);

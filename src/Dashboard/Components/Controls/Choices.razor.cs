@@ -16,6 +16,10 @@ public partial class Choices
     [Parameter]
     public bool IsFilter { get; set; }
 
+    /// <summary>The number after a choice's name.</summary>
+    [Parameter]
+    public RenderFragment<Choice>? Count { get; set; }
+
     /// <summary>Each choice's test id is this, a hyphen and its id.</summary>
     [Parameter, EditorRequired]
     public required string TestId { get; set; }

@@ -2,7 +2,7 @@ using Quorate.Dashboard.Components.Controls;
 
 namespace Quorate.Dashboard.Components.Pages;
 
-/// <summary>One job queue, named by the id of its row: its figures, its recent history and its jobs.</summary>
+/// <summary>One job queue, named by the id of its row: its figures, its jobs and its recent history.</summary>
 public partial class JobQueueDetail
 {
     private static readonly string[] MainStates = [JobStates.Ready, JobStates.Delayed, JobStates.Active, JobStates.Failed];
@@ -40,6 +40,18 @@ public partial class JobQueueDetail
 
     private bool IsUnknown => View?.Row.State == SystemStates.Unknown;
 
+    private string? StaleClass => IsUnknown || Failure is not null ? "stale" : null;
+
+    /// <summary>The number of jobs in the open tab. A state without a line shows the ready jobs.</summary>
+    private Series? LineOfTab
+    {
+        get
+        {
+            var lines = _drawn.Where(chart => chart.Metric == JobCharts.Jobs).SelectMany(chart => chart.Lines).ToList();
+            return lines.Find(line => line.Name == Text.Word("JobState", Current ?? "")) ?? lines.FirstOrDefault();
+        }
+    }
+
     /// <summary>Null if the queue has no state whose jobs can be listed.</summary>
     private string? Current => View?.Jobs.States.FirstOrDefault(state => state == State) ?? _firstState;
 
@@ -75,6 +87,9 @@ public partial class JobQueueDetail
         return new JobQueueState(row, jobs, monitored, [.. operations.Where(operation => operation.Queue == row.Name)]);
     }
 
+    private static bool HasCountedTab(JobQueueView jobs, string state) =>
+        jobs.States.Contains(state) && jobs.CountOf(state) is not null;
+
     private static string PauseAction(JobQueueView jobs) => jobs.IsPaused == true ? SystemActions.ResumeQueue : SystemActions.PauseQueue;
 
     private async Task SeedAsync(QuorateClient client)
@@ -87,6 +102,5 @@ public partial class JobQueueDetail
     /// <summary>Requests go to the region that monitors the system.</summary>
     private IEnumerable<Choice> Tabs(JobQueueView jobs) =>
         from state in jobs.States
-        let count = jobs.CountOf(state) is { } known ? $" {Format.Number(known)}" : ""
-        select new Choice(state, Text.Word("JobState", state) + count, Here(Addresses.JobQueue(Name, state)));
+        select new Choice(state, Text.Word("JobState", state), Here(Addresses.JobQueue(Name, state)));
 }

@@ -16,6 +16,7 @@ public partial class QueuePage(Ticker ticker)
     private bool _reading;
     private string? _shown;
     private string? _failure;
+    private Series? _ready;
     private IReadOnlyList<Series> _depths = [];
     private IReadOnlyList<Series> _rates = [];
     private IReadOnlyList<ChartMark> _marks = [];
@@ -122,6 +123,8 @@ public partial class QueuePage(Ticker ticker)
 
     private void Draw()
     {
+        _ready = new Series(
+            Text["Queue.Ready"], "ready", "", Count, _charts.Line(sample => sample.ReadyByPriority.Sum()));
         _depths =
         [
             .. _charts.ByPriority().Select(line => new Series(
@@ -160,17 +163,27 @@ public partial class QueuePage(Ticker ticker)
 
     private IEnumerable<Choice> Views(QueueView view)
     {
-        (string Id, string Title, long Count)[] views =
+        (string Id, string Title)[] views =
         [
-            (MessageStates.Ready, Text["Queue.Ready"], view.Ready),
-            (MessageStates.Delayed, Text["Queue.Delayed"], view.Delayed),
-            (MessageStates.InFlight, Text["Queue.InFlight"], view.InFlight),
-            (MessageStates.Dead, Text["Queue.Dead"], view.Dead),
-            (ConsumersView, Text["Queue.Consumers"], view.Consumers.Count),
+            (MessageStates.Ready, Text["Queue.Ready"]),
+            (MessageStates.Delayed, Text["Queue.Delayed"]),
+            (MessageStates.InFlight, Text["Queue.InFlight"]),
+            (MessageStates.Dead, Text["Queue.Dead"]),
+            (ConsumersView, Text["Queue.Consumers"]),
+            (ConfigurationView, Text["Queue.Configuration"]),
         ];
-        return views.Select(each => new Choice(each.Id, $"{each.Title} {Format.Number(each.Count)}", Addresses.Queue(view.Name, each.Id)))
-            .Append(new Choice(ConfigurationView, Text["Queue.Configuration"], Addresses.Queue(view.Name, ConfigurationView)));
+        return views.Select(each => new Choice(each.Id, each.Title, Addresses.Queue(view.Name, each.Id)));
     }
+
+    private static long? CountOf(QueueView view, string tab) => tab switch
+    {
+        MessageStates.Ready => view.Ready,
+        MessageStates.Delayed => view.Delayed,
+        MessageStates.InFlight => view.InFlight,
+        MessageStates.Dead => view.Dead,
+        ConsumersView => view.Consumers.Count,
+        _ => null,
+    };
 
     private static string Count(double? value) => Format.Number(value);
 }

@@ -49,14 +49,14 @@ public partial class GroupDetail
 
     private void Leave() => Navigation.NavigateTo(Here(SystemPlaces.Of(SystemFacets.Lag, SystemName)));
 
-    private IEnumerable<Choice> Views(SystemGroup group) =>
-        from view in new (string Id, string Title, long? Count)[]
+    private IEnumerable<Choice> Views() =>
+        from view in new (string Id, string Title)[]
         {
-            (PartitionsView, Text["Systems.Partitions"], _partitions.Count),
-            (TopicsView, Text["Topic.Topics"], Rows.Count),
-            (MembersView, Text["Topic.Members"], MemberCount(@group)),
+            (PartitionsView, $"{Text["Systems.Partitions"]} {Format.Number(_partitions.Count)}"),
+            (TopicsView, $"{Text["Topic.Topics"]} {Format.Number(Rows.Count)}"),
+            (MembersView, Text["Topic.Members"]),
         }
-        select new Choice(view.Id, $"{view.Title} {Format.Number(view.Count)}", Here(TopicPlaces.Group(SystemName, Name, view.Id)));
+        select new Choice(view.Id, view.Title, Here(TopicPlaces.Group(SystemName, Name, view.Id)));
 
     /// <summary>The evaluated state, as in every list. The broker's own state adds only that the group rebalances.</summary>
     private string StateOf(SystemGroup group) => (group.State, Worst) switch
