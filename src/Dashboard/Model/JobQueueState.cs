@@ -7,6 +7,9 @@ public sealed record JobQueueState(SystemQueue Row, JobQueueView Jobs, SystemVie
     /// <summary>Each viewer's list of jobs is a request to Redis, so it does not follow faster polls.</summary>
     private const int ReloadSeconds = 5;
 
+    /// <summary>A queue that keeps only its latest failures replaces them without a change of their number.</summary>
+    private const int ReloadErrorsSeconds = 30;
+
     /// <summary>Whether an action runs. No topic announces its progress.</summary>
     internal bool IsActing => Operations.Any(operation => operation.State == JobOperation.Running);
 
@@ -14,6 +17,9 @@ public sealed record JobQueueState(SystemQueue Row, JobQueueView Jobs, SystemVie
     internal DateTimeOffset? ActedAt => Operations.Max(operation => operation.EndedAt);
 
     /// <summary>Changes when the jobs in a state may have changed. Short-lived states can keep their count while their jobs change.</summary>
-    internal object VersionOf(string state) =>
-        (Jobs.CountOf(state), ActedAt, JobWords.HasErrors(state) ? null : System.ReadAt?.ToUnixTimeSeconds() / ReloadSeconds);
+    internal object VersionOf(string state)
+    {
+        var interval = JobWords.HasErrors(state) ? ReloadErrorsSeconds : ReloadSeconds;
+        return (Jobs.CountOf(state), ActedAt, System.ReadAt?.ToUnixTimeSeconds() / interval);
+    }
 }

@@ -29,6 +29,25 @@ public class AccessPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Accounts_UnderThePointer_KeepTheirPlaces_AndOfferTheNewOnes()
+    {
+        var page = Open<AccessPage>("/access");
+        Eventually(page, () => Assert.Equal(2, All(page, "account-row").Count));
+        Act(page, "account-row", row => row.Closest(".rows")!.PointerMove());
+
+        Gateway.Answer("GET", List, new Page<AccountView>([Ada with { Name = "abe" }, Ada, Deployment], null));
+        Time.Now += TimeSpan.FromSeconds(3);
+
+        Assert.Equal("1 new", Find(page, "table-new").TextContent.Trim());
+        Assert.Equal(2, All(page, "account-row").Count);
+
+        Act(page, "account-row", row => row.Closest(".rows")!.PointerLeave());
+
+        Eventually(page, () => Assert.Equal(3, All(page, "account-row").Count));
+        Assert.Empty(All(page, "table-new"));
+    }
+
+    [Fact]
     public void Account_Opened_ShowsWhatItMayDoAndWhatNot()
     {
         var page = Open<AccessPage>("/access?account=deployment");

@@ -17,6 +17,7 @@ public partial class DataTable<TRow>
         if (RendererInfo.IsInteractive)
         {
             (_held, _next, _loaded, _failure) = ([], null, false, null);
+            _withheld = null;
             await ReadPageAsync(null);
         }
     }
@@ -36,8 +37,13 @@ public partial class DataTable<TRow>
                     // The dialog was opened during this read. The table is read again after it has closed.
                     _version = new object();
                 }
+                else if (_pagesOf.Equals(of) && isBackground && Withholds)
+                {
+                    Withhold(page);
+                }
                 else if (_pagesOf.Equals(of))
                 {
+                    _withheld = null;
                     Hold(cursor is null ? page.Items : [.. _held.Select(row => row.Value), .. page.Items]);
                     (_next, _loaded, _pages) = (page.NextCursor, true, cursor is null ? 1 : _pages + 1);
                 }

@@ -13,6 +13,7 @@ public partial class JobList
     private DataTable<JobView> _table = default!;
     private IReadOnlyList<string>? _actions;
     private string? _payloadsHidden;
+    private long? _countAtRead;
     private long _scanned;
     private bool _hasMore;
     private bool _isDisposed;
@@ -40,6 +41,8 @@ public partial class JobList
 
     /// <summary>A search can read many jobs, so only an action or the user repeats it.</summary>
     private object Version => IsFiltered ? (State, Queue.ActedAt) : Queue.VersionOf(State);
+
+    private bool IsOutdated => IsFiltered && _countAtRead is not null && _countAtRead != Queue.Jobs.CountOf(State);
 
     private SystemActionRequest Listed => new() { State = State, ErrorGroup = ErrorGroup, All = ErrorGroup is null ? true : null, Text = Search };
 
@@ -77,6 +80,11 @@ public partial class JobList
 
     private async Task<Page<JobView>> ReadAsync(string? cursor)
     {
+        if (cursor is null)
+        {
+            _countAtRead = Queue.Jobs.CountOf(State);
+        }
+
         var (errorGroup, search, scanned) = (ErrorGroup, Search, cursor is null ? 0 : _scanned);
         for (var requests = 1; ; requests++)
         {
