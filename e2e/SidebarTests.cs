@@ -46,7 +46,7 @@ public sealed class SidebarTests(Chromium browser)
         await Axe.InspectAsync(tab, "sidebar-cluster");
         await ExpectFocusRingsAsync(tab);
 
-        // The entry is the first click, a tab the second, and a page that the tab unfolds the third.
+        // The entry is the first click, a tab the second, and a page that shares the tab the third.
         var reached = new HashSet<string>();
         foreach (var entry in await LinksAsync(tab, Entries))
         {
@@ -56,7 +56,7 @@ public sealed class SidebarTests(Chromium browser)
                 await FollowAsync(tab, TabLinks, page, reached);
                 foreach (var unfolded in (await LinksAsync(tab, "[data-testid=tab-pages] a")).Except(reached))
                 {
-                    await FollowAsync(tab, TabLinks, unfolded, reached);
+                    await FollowAsync(tab, "[data-testid=tab-pages] a", unfolded, reached);
                 }
             }
         }

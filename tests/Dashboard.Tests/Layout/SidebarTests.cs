@@ -32,8 +32,8 @@ public class SidebarTests : ConsoleContext
     [InlineData("/locks?filter=view%3Dwaits", "Locks", null, "Locks")]
     [InlineData("/queues/detail?queue=a%2Fb&view=dead", "Queues", null, "Queues / a/b")]
     [InlineData("/elections", "Quorate", "Elections", "Quorate / Elections")]
-    [InlineData("/task-queues", "Quorate", "Task queues", "Quorate / Workflows / Task queues")]
-    [InlineData("/events?view=routing", "Quorate", "Routing rules", "Quorate / Events / Routing rules")]
+    [InlineData("/task-queues", "Quorate", "Workflows", "Quorate / Workflows / Task queues")]
+    [InlineData("/events?view=routing", "Quorate", "Events", "Quorate / Events / Routing rules")]
     [InlineData("/procedures/edit", "Quorate", null, "Quorate / Procedures / New")]
     [InlineData("/proposals", "Overview", "Inbox", "Overview / Inbox")]
     [InlineData("/roles", "Admin", "Roles", "Admin / Roles")]
@@ -66,6 +66,23 @@ public class SidebarTests : ConsoleContext
     [InlineData("/views", 1)]
     public void SavedViews_HaveNoTab_BesideTheirMenu(string address, int tabs) =>
         Assert.Equal(tabs, All(Frame(address), "nav-views").Count);
+
+    [Theory]
+    [InlineData("/counters", "nav-counters")]
+    [InlineData("/workflows", "tab-first")]
+    [InlineData("/events?view=routing", "view-routing")]
+    public void Home_HasTheSameTabs_OnEveryPage(string address, string open)
+    {
+        var layout = Frame(address);
+
+        Assert.Equal(
+            [
+                "tab-summary", "nav-kv", "nav-documents", "nav-workflows", "nav-blobs", "nav-events", "nav-cache", "nav-ledger",
+                "nav-procedures", "nav-elections", "nav-limits", "nav-barriers",
+            ],
+            Query(layout, "[data-testid=pages] a").Select(link => link.GetAttribute("data-testid")));
+        Assert.Equal(open, First(layout, "[data-testid=tab-pages] a[aria-current]").GetAttribute("data-testid"));
+    }
 
     [Fact]
     public void Stream_BelongsToItsSystem_AndNotToQueues()
