@@ -5,6 +5,9 @@ internal static class IncidentStory
 {
     public const string Delivery = "delivery";
 
+    /// <summary>The channels receive one notification within this time.</summary>
+    private static readonly TimeSpan SameNotification = TimeSpan.FromSeconds(30);
+
     /// <param name="timeline">
     /// Null until it is read. It can be older than the incident, which therefore supplies notes and repairs.
     /// </param>
@@ -21,8 +24,7 @@ internal static class IncidentStory
             repair => !related.Exists(entry => entry.IsRepair && entry.Event.At == repair.Event.At));
         var notes = details.Notes.Select(note => Own(IncidentEntryKinds.Note, note.At, note.Text) with { Actor = note.By });
         var returns = details.Episodes.Skip(1).Select(each => Own(IncidentEntryKinds.Event, each.Start, text["Incident.Returned"]));
-        var deliveries = details.Deliveries.Where(each => text.Has($"Delivery.{each.State}"))
-            .Select(each => Own(Delivery, each.At, text[$"Delivery.{each.State}", each.Channel]));
+        var deliveries = Deliveries(details, text);
         return
         [
             .. returns.Concat(related).Concat(repairs.Select(repair => repair with { IsRepair = true, IsRelated = true }))
@@ -34,6 +36,25 @@ internal static class IncidentStory
     public static AlertView? EndedBy(this IncidentDetails details, IncidentEntry entry) => details.Alerts.FirstOrDefault(alert =>
         alert.ResolvedAt == entry.Event.At && alert.Problem.Kind == entry.Event.Who
             && alert.Problem.Subject == entry.Event.Subject);
+
+    /// <summary>One entry for each notification, which names all its channels.</summary>
+    private static IEnumerable<IncidentEntry> Deliveries(IncidentDetails details, Text text)
+    {
+        var sent = new List<(string State, DateTimeOffset At, List<string> Channels)>();
+        foreach (var delivery in details.Deliveries.Where(each => text.Has($"Delivery.{each.State}")).OrderBy(each => each.At))
+        {
+            var same = sent.FindLastIndex(each => each.State == delivery.State && delivery.At - each.At <= SameNotification);
+            if (same < 0 || sent[same].Channels.Contains(delivery.Channel))
+            {
+                sent.Add((delivery.State, delivery.At, [delivery.Channel]));
+                continue;
+            }
+
+            sent[same].Channels.Add(delivery.Channel);
+        }
+
+        return sent.Select(each => Own(Delivery, each.At, text[$"Delivery.{each.State}", text.Join(each.Channels)]));
+    }
 
     private static IncidentEntry Own(string kind, DateTimeOffset at, string words) =>
         new(kind, IncidentRelations.Incident, SystemView.Own, null, new(0, at, "", ProblemSeverities.Info, null, words));

@@ -98,6 +98,6 @@ internal static class OverviewWords
         var (state, _) => text.Word("SystemState", state),
     };
 
-    private static string Join(this Text text, IReadOnlyList<string> names) =>
+    public static string Join(this Text text, IReadOnlyList<string> names) =>
         names is [var only] ? only : text["Board.And", string.Join(text["Board.Comma"], names.SkipLast(1)), names[^1]];
 }

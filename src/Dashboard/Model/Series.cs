@@ -53,7 +53,7 @@ public sealed record ChartScale(DateTimeOffset From, DateTimeOffset To, double T
         var top = RoundUp(highest);
         if (format(1) == "1")
         {
-            return top is 1 or 5 ? top + 1 : top;
+            return top < 1 ? top : EvenTop(Math.Max(1, highest));
         }
 
         // A duration is measured in seconds or in milliseconds.
@@ -61,6 +61,12 @@ public sealed record ChartScale(DateTimeOffset From, DateTimeOffset To, double T
         return tops.Prepend(top).FirstOrDefault(each => HasOneUnit(each) && HasOneUnit(each / 2), top);
 
         bool HasOneUnit(double value) => format(value).Split(Format.Space).Length <= 2;
+    }
+
+    private static double EvenTop(double highest)
+    {
+        var power = Math.Pow(10, Math.Floor(Math.Log10(highest)));
+        return new[] { 1, 2, 3, 4, 5, 6, 8, 10 }.Select(step => step * power).First(top => top >= highest && top % 2 == 0);
     }
 
     public double X(DateTimeOffset at) => (at - From) / (To - From) * Width;

@@ -20,7 +20,8 @@ public class ChartScaleTests
 
     [Theory]
     [InlineData(1, 2)]
-    [InlineData(3, 6)]
+    [InlineData(3, 4)]
+    [InlineData(221, 300)]
     public void For_Counts_HasNoHalfOnItsAxis(double highest, double top) =>
         Assert.Equal(top, ChartScale.For([Line((0, highest))], 100, 10)!.Top);
 

@@ -171,7 +171,11 @@ public class IncidentPageTests : ConsoleContext
         {
             Incident = before.Incident with { EpisodeCount = 2 },
             Episodes = [new(At(-9), At(-7)), new(At(-5), null)],
-            Deliveries = [new(At(-8), "team-chat", "firing", ProblemSeverities.Warning, null)],
+            Deliveries =
+            [
+                new(At(-8), "team-chat", "firing", ProblemSeverities.Warning, null),
+                new(At(-7), "pager", "firing", ProblemSeverities.Warning, null),
+            ],
             Notes = [new("n1", At(-2), "ann", "The mailer is down.")],
         };
         Gateway.Answer("GET", Routes.Incident(Id), details);
@@ -179,7 +183,7 @@ public class IncidentPageTests : ConsoleContext
         Bus.Delta(Topics.Incidents, new Page<IncidentView>([details.Incident], null));
 
         Eventually(page, () => Assert.Matches(
-            "(?s)Sent to team-chat.*reopened.*ann.*The mailer is down", Find(page, "incident-timeline").TextContent));
+            "(?s)Sent to team-chat and pager.*reopened.*ann.*The mailer is down", Find(page, "incident-timeline").TextContent));
         Assert.Equal("episode 2", Find(page, "incident-episodes").TextContent.Trim());
 
         static DateTimeOffset At(int seconds) => Examples.Now.AddSeconds(seconds);

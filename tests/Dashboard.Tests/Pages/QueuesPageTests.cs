@@ -90,7 +90,8 @@ public class QueuesPageTests : ConsoleContext
         Press(page, "queue-create");
         Type(page, "queue-form-name", "orders/new");
         Type(page, "queue-form-MaxLength", "500");
-        Assert.Contains("""{"maxLength":500,"overflow":"reject"}""", Find(page, "confirm-dialog").TextContent);
+        Type(page, "queue-form-Visibility", "2 min");
+        Assert.Contains("""{"visibilityMs":120000,"maxLength":500,"overflow":"reject"}""", Find(page, "confirm-dialog").TextContent);
 
         Submit(page, "confirm-dialog");
 
@@ -119,7 +120,7 @@ public class QueuesPageTests : ConsoleContext
         Type(page, "queue-form-name", "q");
 
         Type(page, "queue-form-MaxBytes", "many");
-        Assert.Contains("limits as whole numbers", Find(page, "queue-form-MaxBytes").Closest(".mud-input-control")!.TextContent);
+        Assert.Contains("a limit as a whole number", Find(page, "queue-form-MaxBytes").Closest(".mud-input-control")!.TextContent);
 
         Eventually(page, () => Assert.True(Find(page, "confirm-submit").HasAttribute("disabled")));
     }

@@ -33,22 +33,44 @@ public partial class QueueForm
         var known = View?.Configuration;
         (_name, _overflow) = (View?.Name, known?.Overflow ?? QueueOverflows.Reject);
         Set(Deliveries, Digits(known?.MaxDeliveries));
-        Set(Visibility, Digits(known?.VisibilityMs));
+        Set(Visibility, WithUnit(known?.VisibilityMs));
         Set(Length, Digits(known?.MaxLength));
         Set(Bytes, Digits(known?.MaxBytes));
-        Set(Dedup, Digits(known?.DedupWindowMs));
+        Set(Dedup, WithUnit(known?.DedupWindowMs));
     }
 
     private void Set(string field, string? value)
     {
         _values[field] = value?.Trim() ?? "";
-        var right = _values[field].Length == 0 || (long.TryParse(_values[field], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            && (field != Deliveries || number <= int.MaxValue));
+        var number = Number(field);
+        var right = _values[field].Length == 0 || (number is not null && (field != Deliveries || number <= int.MaxValue));
         _ = right ? _wrong.Remove(field) : _wrong.Add(field);
     }
 
-    private long? Number(string field) =>
-        long.TryParse(_values.GetValueOrDefault(field), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    /// <summary>A duration without a unit is in milliseconds.</summary>
+    private long? Number(string field)
+    {
+        var typed = _values.GetValueOrDefault(field);
+        if (long.TryParse(typed, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        {
+            return number;
+        }
+
+        var duration = NumberField.Duration();
+        duration.Typed = typed;
+        return IsDuration(field) && duration.Value >= 0 ? duration.Value : null;
+    }
+
+    private static bool IsDuration(string field) => field is Visibility or Dedup;
+
+    private static string? WithUnit(long? milliseconds) => milliseconds switch
+    {
+        null or 0 => Digits(milliseconds),
+        _ when milliseconds % 3_600_000 == 0 => $"{Digits(milliseconds / 3_600_000)} h",
+        _ when milliseconds % 60_000 == 0 => $"{Digits(milliseconds / 60_000)} min",
+        _ when milliseconds % 1000 == 0 => $"{Digits(milliseconds / 1000)} s",
+        _ => $"{Digits(milliseconds)} ms",
+    };
 
     private static string? Digits(long? value) => value?.ToString(CultureInfo.InvariantCulture);
 }
