@@ -32,6 +32,7 @@ public static class DashboardServiceCollectionExtensions
             options.MaximumReceiveMessageSize = console.MaxMessageBytes;
         });
         services.AddAntiforgery();
+        services.AddScoped<PageLoad>();
         return services.AddGatewayConnections().AddCircuitState();
     }
 
@@ -80,6 +81,7 @@ public static class DashboardServiceCollectionExtensions
         .AddScoped<Text>()
         .AddScoped<Browser>()
         .AddScoped<BrowserTab>()
+        .AddScoped<CarriedReads>()
         .AddScoped<Curl>()
         .AddScoped<Clock>()
         .AddScoped<KeyDeletion>()

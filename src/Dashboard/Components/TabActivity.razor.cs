@@ -59,6 +59,10 @@ public sealed partial class TabActivity(BrowserTab tab, Browser browser, Current
     {
         tab.MayRead = topic => _readable is not null && LimitedAccess.ReadsTopic(user, topic);
         user.Changed += OnUserChanged;
+        if (user.IsRead)
+        {
+            _readable = ReadableTopics();
+        }
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
@@ -72,9 +76,12 @@ public sealed partial class TabActivity(BrowserTab tab, Browser browser, Current
         }
     }
 
+    private string ReadableTopics() =>
+        string.Join(' ', Topics.All.Append(Topics.Bus).Where(topic => LimitedAccess.ReadsTopic(user, topic)));
+
     private void OnUserChanged() => _ = InvokeAsync(() =>
     {
-        var readable = string.Join(' ', Topics.All.Append(Topics.Bus).Where(topic => LimitedAccess.ReadsTopic(user, topic)));
+        var readable = ReadableTopics();
         if (readable != _readable)
         {
             _readable = readable;

@@ -10,6 +10,9 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
 
     private Task<IJSObjectReference>? _module;
 
+    /// <summary>As of the page's load; null if they are unknown. They are also known while prerendering.</summary>
+    internal BrowserTraits? Traits { get; set; }
+
     /// <summary>IANA name of the time zone, such as <c>Europe/Zurich</c>.</summary>
     public ValueTask<string?> TimeZoneAsync() => InvokeAsync<string?>("timeZone");
 
@@ -48,6 +51,19 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
     /// <summary>Deletes the drafts of a form that was saved or cancelled. The caller does not wait for the browser, which may be disconnected.</summary>
     /// <param name="scope">The name of its <see cref="Components.Controls.DraftScope"/>.</param>
     public void DropDrafts(string scope) => _ = InvokeAsync<bool>("dropDrafts", scope).AsTask();
+
+    /// <summary>Calls a global function, because importing the module would take another round trip.</summary>
+    internal async Task ReadTraitsAsync()
+    {
+        try
+        {
+            Traits = await script.InvokeAsync<BrowserTraits?>("quorateTraits") ?? Traits;
+        }
+        catch (Exception exception) when (exception is JSException or JSDisconnectedException or TaskCanceledException)
+        {
+            // The page of an earlier release lacks the function. The values of the cookies remain.
+        }
+    }
 
     /// <summary>Makes the browser call the receiver's <c>SetHiddenAsync</c> when the page is hidden or shown.</summary>
     internal async Task WatchVisibilityAsync<T>(DotNetObjectReference<T> receiver)

@@ -11,6 +11,12 @@ public sealed class Clock(TimeProvider time)
 
     public DateTimeOffset Now => time.GetUtcNow();
 
+    /// <summary>The time of the document, while it is prerendered and during the first render of its circuit.</summary>
+    internal DateTimeOffset? LoadedAt { get; set; }
+
+    /// <summary>The present, for the address of a request. A document and its circuit must request the same range.</summary>
+    internal DateTimeOffset RangeEnd => LoadedAt ?? Now;
+
     /// <param name="zone">IANA name; one that this machine does not know leaves the clock as it was.</param>
     public void UseZone(string? zone)
     {

@@ -14,7 +14,7 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
     /// <param name="region">Where requests go that name no region themselves; null: to the gateway's own.</param>
     public QuorateClient CreateClient(IServiceProvider circuit, Func<string?> region) => new QuorateClient(
         new HttpClient(
-            new LateAddressHandler(options.Value.GatewayUrl, region, new ReadTracker(circuit.GetRequiredService<BrowserTab>(), _handler)),
+            new LateAddressHandler(options.Value.GatewayUrl, region, TrackerOf(circuit)),
             disposeHandler: false)
         {
             BaseAddress = LateAddressHandler.Placeholder,
@@ -26,8 +26,12 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
 
     public void Dispose() => _handler.Dispose();
 
+    private ReadTracker TrackerOf(IServiceProvider circuit) =>
+        new(circuit.GetRequiredService<BrowserTab>(), circuit.GetRequiredService<CarriedReads>(), _handler);
+
     /// <summary>A tab that is shown again is not current until its reads have ended.</summary>
-    private sealed class ReadTracker(BrowserTab tab, HttpMessageHandler inner) : DelegatingHandler(inner)
+    private sealed class ReadTracker(BrowserTab tab, CarriedReads carried, HttpMessageHandler inner)
+        : DelegatingHandler(inner)
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
@@ -39,7 +43,8 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
 
             try
             {
-                return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+                return await carried.SendAsync(request, stop => base.SendAsync(request, stop), cancellationToken)
+                    .ConfigureAwait(false);
             }
             finally
             {

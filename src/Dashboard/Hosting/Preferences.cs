@@ -9,6 +9,7 @@ internal static class Preferences
     public const string SidebarCookie = "quorate-sidebar";
     public const string LanguageCookie = "quorate-language";
     public const string TimeZoneCookie = "quorate-time-zone";
+    public const string LayoutCookie = "quorate-layout";
 
     /// <summary>The chosen theme; null follows the operating system.</summary>
     public static string? Theme(HttpRequest request) =>
@@ -29,5 +30,18 @@ internal static class Preferences
         return spoken ?? Text.English;
     }
 
-    public static string? TimeZone(HttpRequest request) => request.Cookies[TimeZoneCookie];
+    /// <summary>A browser's first request has no cookies, so its width is guessed from the kind of device.</summary>
+    public static BrowserTraits Traits(HttpRequest request)
+    {
+        var layout = request.Cookies[LayoutCookie]?.Split(' ');
+        var isPhone = request.Headers.UserAgent.ToString().Contains("Mobi", StringComparison.Ordinal);
+        return new(
+            request.Cookies[TimeZoneCookie],
+            IsNarrow: layout?.Contains("narrow") ?? isPhone,
+            HidesFirstSteps: layout?.Contains("first-steps-hidden") == true);
+    }
 }
+
+/// <summary>The properties of a browser that change the first render.</summary>
+/// <param name="TimeZone">An IANA name, such as <c>Europe/Zurich</c>.</param>
+public sealed record BrowserTraits(string? TimeZone, bool IsNarrow, bool HidesFirstSteps);

@@ -3,6 +3,8 @@ namespace Quorate.Dashboard.Live;
 /// <summary>Who sits before the console. The gateway ends the live feed of whoever gets other rights, so they are read again whenever it connects.</summary>
 public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text) : IDisposable
 {
+    private Task? _starting;
+
     /// <summary>May be raised off the circuit's thread.</summary>
     public event Action? Changed;
 
@@ -11,10 +13,19 @@ public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text)
 
     public bool May(Permission permission) => Identity is null || permission.IsIn(Identity.Grants);
 
+    /// <summary>Whether the first read has ended, successfully or not.</summary>
+    internal bool IsRead => _starting is { IsCompleted: true };
+
+    /// <summary>Later calls wait for the same read.</summary>
     public Task StartAsync()
     {
-        feed.StatusChanged += OnStatusChanged;
-        return ReadAsync();
+        if (_starting is null)
+        {
+            feed.StatusChanged += OnStatusChanged;
+            _starting = ReadAsync();
+        }
+
+        return _starting;
     }
 
     public void Dispose() => feed.StatusChanged -= OnStatusChanged;

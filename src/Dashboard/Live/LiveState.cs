@@ -18,10 +18,13 @@ public sealed partial class LiveState : IAsyncDisposable
     private readonly ILogger<LiveState> _logger;
     private readonly string[] _topics;
     private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Channel<LiveMessage> _messages = Channel.CreateBounded<LiveMessage>(
-        new BoundedChannelOptions(MaxWaitingMessages) { SingleReader = true, SingleWriter = true });
+        new BoundedChannelOptions(MaxWaitingMessages) { SingleWriter = true });
 
+    private Task? _receiving;
     private Task _running = Task.CompletedTask;
+    private ImmutableHashSet<string> _loaded = [];
     private bool _started;
     private volatile bool _flowing;
     private volatile bool _notifying;
@@ -60,7 +63,34 @@ public sealed partial class LiveState : IAsyncDisposable
         if (!_started)
         {
             _started = true;
-            _running = Task.WhenAll(Task.Run(ReceiveAsync), Task.Run(NotifyAsync));
+            _receiving ??= Task.Run(ReceiveAsync);
+            _running = Task.WhenAll(_receiving, Task.Run(NotifyAsync));
+        }
+    }
+
+    /// <summary>Fills the store before the first render. The components are notified after <see cref="Start"/>.</summary>
+    /// <param name="mayRead">Whether the gateway sends a topic to this account.</param>
+    /// <param name="limit">Topics that take longer arrive later. The first failure of the feed also ends the wait.</param>
+    internal async Task LoadAsync(Func<string, bool> mayRead, TimeSpan limit)
+    {
+        var expected = _topics.Where(mayRead).ToList();
+        if (expected.Count == 0)
+        {
+            return;
+        }
+
+        _receiving = Task.Run(ReceiveAsync);
+        _running = _receiving;
+        var givingUp = Task.WhenAny(Task.Delay(limit, _time, _stop.Token), _failed.Task);
+        while (!_loaded.IsSupersetOf(expected) && !givingUp.IsCompleted)
+        {
+            await Task.WhenAny(_messages.Reader.WaitToReadAsync(_stop.Token).AsTask(), givingUp);
+            _loaded = _loaded.Union(TakeWaiting().Topics);
+        }
+
+        if (!_loaded.IsEmpty)
+        {
+            MarkFlowing();
         }
     }
 
@@ -86,16 +116,27 @@ public sealed partial class LiveState : IAsyncDisposable
 
     private async Task NotifyAsync()
     {
+        // The first render used the document's responses, which are older than these snapshots.
+        if (!_loaded.IsEmpty)
+        {
+            Changed?.Invoke(new LiveBatch(_loaded, [], _loaded, []));
+        }
+
         while (await _messages.Reader.WaitToReadAsync(_stop.Token))
         {
             _notifying = true;
             var batch = TakeWaiting();
-            LastMessageAt = _time.GetUtcNow();
-            _flowing = Feed.State == FeedState.Connected;
+            MarkFlowing();
             Changed?.Invoke(batch);
             _notifying = false;
             await Task.Delay(Coalescing, _time, _stop.Token);
         }
+    }
+
+    private void MarkFlowing()
+    {
+        LastMessageAt = _time.GetUtcNow();
+        _flowing = Feed.State == FeedState.Connected;
     }
 
     private LiveBatch TakeWaiting()
@@ -154,6 +195,11 @@ public sealed partial class LiveState : IAsyncDisposable
         if (status.State != FeedState.Connected)
         {
             _flowing = false;
+        }
+
+        if (status.State == FeedState.Reconnecting)
+        {
+            _failed.TrySetResult();
         }
 
         Changed?.Invoke(LiveBatch.ConnectionOnly);

@@ -86,6 +86,17 @@ public sealed class OtherRegions(
             .DistinctBy(item => (item.Region, item.Topic, Id: IsCommon(item) ? item.Subject : Format.Id(item.Id)))
             .OrderByDescending(item => item.At);
 
+    /// <summary>The feeds beside the gateway's own that the current address needs.</summary>
+    internal List<LiveState> Feeds
+    {
+        get
+        {
+            // The getter creates the feed of the open object's region.
+            _ = Located;
+            return [.. Owned];
+        }
+    }
+
     private IEnumerable<LiveState> Owned =>
         All.Concat(_located.Values).Select(each => each.Live).Concat(_excluded.Select(each => each.Live)).Where(live => live != own.Live);
 

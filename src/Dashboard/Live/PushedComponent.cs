@@ -73,12 +73,12 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
 
     protected override void OnInitialized()
     {
+        Scopes = Regions.All.IsEmpty ? [Scope] : [.. Regions.All];
         if (!RendererInfo.IsInteractive)
         {
             return;
         }
 
-        Scopes = Regions.All.IsEmpty ? [Scope] : [.. Regions.All];
         _reading = new Throttle(Time, MinInterval, LookAsync);
         _followed = [.. Scopes.Append(Scope).Select(scope => scope.Live).Distinct()];
         foreach (var live in _followed)
@@ -91,7 +91,18 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
         Refresh();
     }
 
-    protected void Refresh() => _ = InvokeAsync(_reading!.AskAsync);
+    protected override Task OnInitializedAsync()
+    {
+        if (RendererInfo.IsInteractive)
+        {
+            return Task.CompletedTask;
+        }
+
+        return RefreshNowAsync();
+    }
+
+    /// <summary>Does nothing in a prerendered page, which reads once.</summary>
+    protected void Refresh() => _ = InvokeAsync(() => _reading?.AskAsync() ?? Task.CompletedTask);
 
     /// <summary>Reads, and keeps the result.</summary>
     private protected virtual Task LoadAsync() => ReadAsync();

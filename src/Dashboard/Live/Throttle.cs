@@ -8,6 +8,7 @@ namespace Quorate.Dashboard.Live;
 public sealed class Throttle(TimeProvider time, TimeSpan interval, Func<CancellationToken, Task> action) : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private TaskCompletionSource? _awaited;
     private bool _asked;
     private bool _running;
 
@@ -26,7 +27,7 @@ public sealed class Throttle(TimeProvider time, TimeSpan interval, Func<Cancella
             while (_asked)
             {
                 _asked = false;
-                await action(_stop.Token);
+                await ActAsync();
                 await Task.Delay(interval, time, _stop.Token);
             }
         }
@@ -37,8 +38,33 @@ public sealed class Throttle(TimeProvider time, TimeSpan interval, Func<Cancella
         finally
         {
             _running = false;
+            _awaited?.TrySetResult();
+            _awaited = null;
         }
     }
 
     public void Dispose() => _stop.Cancel();
+
+    /// <summary>Completes when the next run has ended, without the pause after it. A prerendered page waits for this.</summary>
+    internal Task RunAsync()
+    {
+        _awaited ??= new();
+        var ended = _awaited.Task;
+        _ = AskAsync();
+        return ended;
+    }
+
+    private async Task ActAsync()
+    {
+        var awaited = _awaited;
+        _awaited = null;
+        try
+        {
+            await action(_stop.Token);
+        }
+        finally
+        {
+            awaited?.TrySetResult();
+        }
+    }
 }

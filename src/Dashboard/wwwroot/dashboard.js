@@ -196,12 +196,22 @@ if (!globalThis.quorateListening) {
   ruleWidths();
   watchTyping();
   keepFocusOfDialogs();
+  globalThis.quorateTraits = () => ({
+    timeZone: timeZone(), isNarrow: isNarrow(), hidesFirstSteps: recall('first-steps-hidden') === true,
+  });
   startCircuit();
   document.addEventListener('click', onClick);
   document.addEventListener('keydown', onKeyDown);
   watchCharts();
   document.addEventListener('scroll', onScroll, { capture: true, passive: true });
   remember('quorate-time-zone', timeZone() ?? 'UTC');
+  rememberLayout();
+}
+
+// The next document is rendered with these traits: see Preferences.cs.
+function rememberLayout() {
+  const { isNarrow, hidesFirstSteps } = globalThis.quorateTraits();
+  remember('quorate-layout', [isNarrow ? 'narrow' : 'wide', hidesFirstSteps ? 'first-steps-hidden' : ''].join(' '));
 }
 
 export function timeZone() {
@@ -219,6 +229,7 @@ export function recall(name) {
 
 export function store(name, value) {
   localStorage.setItem(`quorate-${name}`, JSON.stringify(value));
+  rememberLayout();
   return true;
 }
 

@@ -45,6 +45,10 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     [CascadingParameter]
     private DataTable<TRow> Table { get; set; } = default!;
 
+    /// <summary>Whether the column belongs to the grid of the first rows, which are in the gateway's order.</summary>
+    [CascadingParameter(Name = nameof(IsOfFirstRows))]
+    private bool IsOfFirstRows { get; set; }
+
     internal bool IsShown => !this.GetState(column => column.Hidden);
 
     internal object? ValueOf(TRow row) => (Export ?? By)(row);
@@ -58,8 +62,16 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
 
     protected override void OnInitialized()
     {
-        Table.Add(this);
-        SortBy = row => By(row.Value)!;
+        if (IsOfFirstRows)
+        {
+            SortBy = _ => 0;
+        }
+        else
+        {
+            Table.Add(this);
+            SortBy = row => By(row.Value)!;
+        }
+
         Comparer = CellComparer.Instance!;
         CellTemplate = Draw;
         Sortable = Orders ? null : false;
@@ -89,6 +101,11 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     /// <summary>The first cell names the row, and leads to it: rows themselves cannot take the keyboard's focus.</summary>
     private RenderFragment Draw(CellContext<Held<TRow>> context) => builder =>
     {
+        if (!IsOfFirstRows)
+        {
+            Table.DropFirstRows();
+        }
+
         var row = context.Item.Value;
         if (!Table.IsFirst(this))
         {

@@ -12,14 +12,11 @@ public partial class DataTable<TRow>
     [Parameter]
     public Func<string?, Task<Page<TRow>>>? Pages { get; set; }
 
-    private async Task ReadFirstPageAsync()
+    private Task ReadFirstPageAsync()
     {
-        if (RendererInfo.IsInteractive)
-        {
-            (_held, _next, _loaded, _failure) = ([], null, false, null);
-            _withheld = null;
-            await ReadPageAsync(null);
-        }
+        (_held, _next, _loaded, _failure) = ([], null, false, null);
+        _withheld = null;
+        return ReadPageAsync(null);
     }
 
     private async Task ReadPageAsync(string? cursor, bool isBackground = false)

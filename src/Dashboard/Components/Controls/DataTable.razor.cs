@@ -177,11 +177,17 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
         Scope.Live.Changed += OnChanged;
         ticker.Ticked += OnTicked;
         _reading = new Throttle(time, ReadInterval, _ => FollowAsync());
+        _wantsFirstRows = Read is not null && Carried.IsActive;
     }
 
     protected override Task OnParametersSetAsync()
     {
         ReadAddress();
+        if (_wantsFirstRows)
+        {
+            return ReadFirstRowsAsync();
+        }
+
         if (Pages is not null && !_pagesOf.Equals((Of, true)))
         {
             return ReadFirstPageAsync();
@@ -233,7 +239,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
 
     internal void Remove(Column<TRow> column) => _columns.Remove(column);
 
-    internal bool IsFirst(Column<TRow> column) => _columns.Count > 0 && _columns[0] == column;
+    internal bool IsFirst(Column<TRow> column) => _columns.Count > 0 && _columns[0].Id == column.Id;
 
     /// <summary>What a row leads to is in the row's region.</summary>
     internal string? AddressOf(TRow row) => (Address?.Invoke(row) ?? (OpenField is null ? null : navigation.With((OpenField, Format.Key(Key(row)))))) is { } address
@@ -319,12 +325,26 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
 
     private async Task<GridData<Held<TRow>>> ReadAsync(GridStateVirtualize<Held<TRow>> state, CancellationToken cancellation)
     {
+        var order = state.SortDefinitions.FirstOrDefault();
+        var sort = order is null ? null : new SortOrder(order.SortBy, order.Descending).ToString();
+
+        // The grid's first request is for one row, and it would draw placeholders instead of the others.
+        var count = Math.Clamp(state.Count, _firstRows?.Count ?? 1, MaxPage);
+        var data = await ReadRowsAsync(new(state.StartIndex, count, Filter, sort), cancellation);
+        if (data.TotalItems == 0)
+        {
+            DropFirstRows();
+        }
+
+        return data;
+    }
+
+    private async Task<GridData<Held<TRow>>> ReadRowsAsync(TableRead read, CancellationToken cancellation)
+    {
         try
         {
             (_version, _readAt) = (Version, ticker.Now);
-            var order = state.SortDefinitions.FirstOrDefault();
-            var sort = order is null ? null : new SortOrder(order.SortBy, order.Descending).ToString();
-            var page = await Read!(new TableRead(state.StartIndex, Math.Clamp(state.Count, 1, MaxPage), Filter, sort), cancellation);
+            var page = await Read!(read, cancellation);
             var total = page.Total ?? page.Items.Count;
             var missing = Failures.Missing(page, Text);
             if (total != _total || _failure != missing)

@@ -16,7 +16,7 @@ public partial class NodeGraph(Browser browser, Clock clock)
     /// <summary>With more nodes than these the lines cross too often for each to carry its round trip; the panel of the leader lists them.</summary>
     private const int MaxLabelled = 5;
 
-    private bool _narrow;
+    private bool _narrow = browser.Traits?.IsNarrow == true;
 
     [Parameter, EditorRequired]
     public required Topology Topology { get; set; }
@@ -55,9 +55,9 @@ public partial class NodeGraph(Browser browser, Clock clock)
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (firstRender && await browser.IsNarrowAsync())
+        if (firstRender && await browser.IsNarrowAsync() != _narrow)
         {
-            _narrow = true;
+            _narrow = !_narrow;
             StateHasChanged();
         }
     }

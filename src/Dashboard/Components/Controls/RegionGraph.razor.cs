@@ -10,7 +10,7 @@ public partial class RegionGraph(Browser browser)
         RegionLinkStates.Up, RegionLinkStates.Behind, RegionLinkStates.Down, RegionLinkStates.Cut, RegionPhases.Unknown,
     ];
 
-    private bool _narrow;
+    private bool _narrow = browser.Traits?.IsNarrow == true;
 
     [Parameter, EditorRequired]
     public required RegionsView Regions { get; set; }
@@ -26,9 +26,9 @@ public partial class RegionGraph(Browser browser)
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (firstRender && await browser.IsNarrowAsync())
+        if (firstRender && await browser.IsNarrowAsync() != _narrow)
         {
-            _narrow = true;
+            _narrow = !_narrow;
             StateHasChanged();
         }
     }

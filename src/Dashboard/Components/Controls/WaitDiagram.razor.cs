@@ -9,7 +9,7 @@ public partial class WaitDiagram(Browser browser)
 
     private static readonly string[] Kinds = ["waits", "cycle", "refused"];
 
-    private bool _narrow;
+    private bool _narrow = browser.Traits?.IsNarrow == true;
 
     [Parameter, EditorRequired]
     public required WaitDrawing Drawing { get; set; }
@@ -24,9 +24,9 @@ public partial class WaitDiagram(Browser browser)
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (firstRender && await browser.IsNarrowAsync())
+        if (firstRender && await browser.IsNarrowAsync() != _narrow)
         {
-            _narrow = true;
+            _narrow = !_narrow;
             StateHasChanged();
         }
     }

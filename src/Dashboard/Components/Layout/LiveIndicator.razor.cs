@@ -6,9 +6,12 @@ public partial class LiveIndicator
     [Inject]
     private LiveState Live { get; set; } = default!;
 
+    /// <summary>A prerendered page has current data, but receives no updates.</summary>
+    private bool IsLive => Live.IsLive && RendererInfo.IsInteractive;
+
     private string State => Live.Feed.State switch
     {
-        FeedState.Connected when Live.IsLive => "connected",
+        FeedState.Connected when IsLive => "connected",
         FeedState.Reconnecting => "reconnecting",
         _ => "connecting",
     };
@@ -25,7 +28,7 @@ public partial class LiveIndicator
 
     protected override string Say(DateTimeOffset now) => Live.Feed switch
     {
-        { State: FeedState.Connected } when Live.IsLive => Text["Live.Connected"],
+        { State: FeedState.Connected } when IsLive => Text["Live.Connected"],
         { State: FeedState.Reconnecting, NextRetryAt: { } next } when next > now => Text["Live.ReconnectingIn", Text.Duration(RoundUp(next - now))],
         { State: FeedState.Reconnecting } => Text["Live.Reconnecting"],
         _ => Text["Live.Connecting"],

@@ -36,14 +36,16 @@ public partial class PageHead(Ticker ticker, TimeProvider time, OtherRegions reg
         _asking?.Dispose();
     }
 
-    protected override void OnAfterRender(bool firstRender)
+    protected override Task OnInitializedAsync()
     {
-        if (firstRender)
+        _asking = new Throttle(time, AskInterval, _ => RefreshAsync());
+        ticker.Ticked += OnTicked;
+        if (Ask is null)
         {
-            _asking = new Throttle(time, AskInterval, _ => RefreshAsync());
-            ticker.Ticked += OnTicked;
-            OnTicked();
+            return Task.CompletedTask;
         }
+
+        return _asking.RunAsync();
     }
 
     private void OnTicked() => _ = Ask is null ? InvokeAsync(StateHasChanged) : InvokeAsync(_asking!.AskAsync);

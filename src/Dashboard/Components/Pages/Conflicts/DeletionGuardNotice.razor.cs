@@ -21,7 +21,7 @@ public partial class DeletionGuardNotice
 
     protected override async Task OnParametersSetAsync()
     {
-        if (Reachable && RendererInfo.IsInteractive && _read != Held)
+        if (Reachable && _read != Held)
         {
             _read = Held;
             await ReadAsync();

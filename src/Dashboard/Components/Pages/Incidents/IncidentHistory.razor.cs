@@ -50,7 +50,7 @@ public partial class IncidentHistory
         GC.SuppressFinalize(this);
     }
 
-    protected override void OnParametersSet()
+    protected override Task OnParametersSetAsync()
     {
         var incident = Details.Incident;
         var version = (incident.Id, incident.AlertCount, incident.FiringCount, Details.Repairs.Count, incident.AcknowledgedAt);
@@ -58,18 +58,21 @@ public partial class IncidentHistory
         if (!version.Equals(_version) || (isGrowing && Clock.Now - _readAt >= FollowInterval))
         {
             _version = version;
-            Read();
+            return ReadSoonAsync();
         }
+
+        return Task.CompletedTask;
     }
 
     /// <summary>A query without labels covers several objects, which its legend names.</summary>
     private static string CaptionOf(HealthProblem problem, string query) =>
         string.Join(" · ", new[] { query.Contains('{', StringComparison.Ordinal) ? problem.Subject : null, problem.Region }.OfType<string>());
 
-    private void Read()
+    private Task ReadSoonAsync()
     {
         _readAt = Clock.Now;
-        _ = (_reading ??= new Throttle(Time, MinInterval, ReadAsync)).AskAsync();
+        _reading ??= new Throttle(Time, MinInterval, ReadAsync);
+        return _reading.RunAsync();
     }
 
     private async Task ReadAsync(CancellationToken stop)

@@ -44,17 +44,20 @@ public partial class JobErrors
         GC.SuppressFinalize(this);
     }
 
-    protected override void OnParametersSet()
+    protected override Task OnParametersSetAsync()
     {
         if (_counting is null || Queue?.ActedAt != _counted.ActedAt
             || (Jobs != _counted.Jobs && !(_failures?.Total > MaxFollowed)))
         {
             _counted = (Jobs, Queue?.ActedAt);
-            Count();
+            _counting ??= new Throttle(Time, CountInterval, CountAsync);
+            return _counting.RunAsync();
         }
+
+        return Task.CompletedTask;
     }
 
-    private void Count() => _ = (_counting ??= new Throttle(Time, CountInterval, CountAsync)).AskAsync();
+    private void Count() => _ = _counting!.AskAsync();
 
     /// <summary>Each request continues the gateway's count.</summary>
     private async Task CountAsync(CancellationToken stop)

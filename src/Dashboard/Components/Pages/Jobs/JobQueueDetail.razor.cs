@@ -11,7 +11,7 @@ public partial class JobQueueDetail
     private IReadOnlyList<(string Metric, IReadOnlyList<Series> Lines)> _drawn = [];
     private IReadOnlyList<string>? _bulkActions;
     private SystemView? _system;
-    private bool _isSeeded;
+    private Task? _seeding;
 
     /// <summary>Chosen once, so that the list does not change when the last failed job is retried.</summary>
     private string? _firstState;
@@ -55,6 +55,17 @@ public partial class JobQueueDetail
     /// <summary>Null if the queue has no state whose jobs can be listed.</summary>
     private string? Current => View?.Jobs.States.FirstOrDefault(state => state == State) ?? _firstState;
 
+    /// <summary>A prerendered page also waits for its charts.</summary>
+    protected override async Task OnInitializedAsync()
+    {
+        await base.OnInitializedAsync();
+        if (!RendererInfo.IsInteractive && _seeding is not null)
+        {
+            StateHasChanged();
+            await _seeding;
+        }
+    }
+
     protected override async Task<JobQueueState> ReadAsync()
     {
         var found = SystemName == "" ? null : await Client.In(Shown.Listed).ListSystemRowsAsync<SystemQueue>(SystemName, id: Name);
@@ -75,12 +86,7 @@ public partial class JobQueueDetail
         var client = Scope.In(row.Region).Client;
         var monitored = _system ??= (await client.ListSystemsAsync()).Items.First(system => system.Name == SystemName);
         var operations = monitored.Actions.Count == 0 ? [] : (await client.ListJobOperationsAsync(SystemName)).Items;
-        if (!_isSeeded)
-        {
-            _isSeeded = true;
-            _ = SeedAsync(client);
-        }
-
+        _seeding ??= SeedAsync(client);
         _firstState ??= JobWords.FirstState(row, jobs);
         _charts.Add(row, row.ReadAt ?? monitored.ReadAt, Clock.Now);
         _drawn = _charts.Draw(Text);
@@ -94,7 +100,7 @@ public partial class JobQueueDetail
 
     private async Task SeedAsync(QuorateClient client)
     {
-        await _charts.SeedAsync(client, JobCharts.Metrics, [("source", QueueName), ("system", SystemName)], Clock.Now, Text);
+        await _charts.SeedAsync(client, JobCharts.Metrics, [("source", QueueName), ("system", SystemName)], Clock.RangeEnd, Text);
         _drawn = _charts.Draw(Text);
         StateHasChanged();
     }

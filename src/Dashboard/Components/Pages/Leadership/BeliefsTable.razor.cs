@@ -17,13 +17,7 @@ public partial class BeliefsTable(TimeProvider time)
         _reading = new Throttle(time, ShortestInterval, ReadAsync);
     }
 
-    protected override void OnAfterRender(bool firstRender)
-    {
-        if (firstRender)
-        {
-            _ = _reading!.AskAsync();
-        }
-    }
+    protected override Task OnInitializedAsync() => _reading!.RunAsync();
 
     protected override Task OnLiveAsync(LiveBatch batch)
     {

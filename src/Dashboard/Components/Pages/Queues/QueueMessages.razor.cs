@@ -42,7 +42,7 @@ public partial class QueueMessages(TimeProvider time)
             : """{"messages":[{"body":{"order":17},"priority":5}]}""");
 
     /// <summary>One that is gone is not asked for again: the gateway would search the whole queue each time.</summary>
-    protected override Task OnParametersSetAsync() => RendererInfo.IsInteractive && _asked != (Message, View.Counters, Count) && _gone != (Message, State) ? ReadChosenAsync() : Task.CompletedTask;
+    protected override Task OnParametersSetAsync() => _asked != (Message, View.Counters, Count) && _gone != (Message, State) ? ReadChosenAsync() : Task.CompletedTask;
 
     private Task ReloadAsync() => Task.WhenAll(_table.ReloadAsync(), ReadChosenAsync());
 

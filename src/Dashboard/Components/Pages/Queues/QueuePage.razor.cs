@@ -44,7 +44,7 @@ public partial class QueuePage(Ticker ticker)
 
     protected override async Task OnParametersSetAsync()
     {
-        if (_shown != Name && Name is not null && RendererInfo.IsInteractive)
+        if (_shown != Name && Name is not null)
         {
             (_shown, _trail) = (Name, null);
             await SeedAsync(Name);

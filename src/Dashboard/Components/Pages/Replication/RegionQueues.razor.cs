@@ -21,7 +21,7 @@ public partial class RegionQueues
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
-    protected override Task OnInitializedAsync() => RendererInfo.IsInteractive ? ReadAsync() : Task.CompletedTask;
+    protected override Task OnInitializedAsync() => ReadAsync();
 
     protected override Task OnLiveAsync(LiveBatch batch) => batch.Topics.Contains(Topics.Lag) ? ReadAsync() : Task.CompletedTask;
 

@@ -104,6 +104,12 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         {
             caller = caller.For(CallerElsewhere.Read(context.Request.Headers[CallerElsewhere.Header].ToString()));
         }
+        else if (route.IsPage)
+        {
+            // A page is rendered with the permissions that admitted it, whether by a token or by a session.
+            var address = context.Connection.RemoteIpAddress?.ToString();
+            context.User = (caller.SignedIn with { Address = address }).ToPrincipal();
+        }
 
         if (directory.AsOf is { } heard)
         {
