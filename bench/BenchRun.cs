@@ -55,6 +55,7 @@ internal sealed class BenchRun(BenchOptions options, string repository, Action<B
         await PartAsync("kafka-groups", KafkaGroupsPart.Title, () => KafkaGroupsPart.MeasureAsync(workspace, cancel), cancel);
         await PartAsync("discovery", DiscoveryPart.Title, () => DiscoveryPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("jobs", JobsPart.Title, () => JobsPart.MeasureAsync(workspace, options, cancel), cancel);
+        await PartAsync("opening", OpeningPart.Title, () => OpeningPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("celery", CeleryPart.Title, () => CeleryPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("workflows", WorkflowPart.Title, () => WorkflowPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("procedures", ProcedurePart.Title, () => ProcedurePart.MeasureAsync(workspace, options, cancel), cancel);

@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using System.Net.Http.Json;
-using System.Text.Json;
 using Quorate.Bench.Measure;
 using Quorate.Bench.Peers;
 using Quorate.Bench.Report;
@@ -28,16 +25,8 @@ internal static class JobsPart
         var duration = TimeSpan.FromSeconds(options.Quick ? 10 : 35);
         await using var redis = await RedisServer.StartAsync(["enable-debug-command local", .. RedisLoad.Settings]);
         await redis.SayAsync($"DEBUG POPULATE {keys} cache:user:session");
-        var port = FreePort.Next();
-        using var node = await StartBoardAsync(workspace, redis.Port, port, cancel);
-        using var board = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
-        await Wait.UntilAsync("Bull Board lists the queues", Limit, async _ =>
-        {
-            node.EnsureRuns();
-            return await FailedOnBoardAsync() == 0;
-        }, cancel);
-
-        var viewing = new JobViewing(redis, duration, FailAsync);
+        using var board = await BullBoardServer.StartAsync(workspace, "bull-board", redis.Port, Queues, cancel);
+        var viewing = new JobViewing(redis, duration, () => board.FailAsync(cancel));
         var boardOne = await viewing.MeasureAsync(1, TimeSpan.FromSeconds(5), FailedOnBoardAsync, cancel);
         var boardMany = await viewing.MeasureAsync(ManyViewers, TimeSpan.FromSeconds(5), FailedOnBoardAsync, cancel);
 
@@ -70,17 +59,7 @@ internal static class JobsPart
             }, cancel);
         }
 
-        async Task<long> FailAsync()
-        {
-            using var response = await board.PostAsync(new Uri("/fail", UriKind.Relative), null, cancel);
-            return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<long>(cancel);
-        }
-
-        async Task<long> FailedOnBoardAsync()
-        {
-            var overview = await board.GetFromJsonAsync<JsonElement>(new Uri("/api/queues?page=1&jobsPerPage=10", UriKind.Relative), cancel);
-            return overview.GetProperty("queues").EnumerateArray().Sum(queue => queue.GetProperty("counts").GetProperty("failed").GetInt64());
-        }
+        Task<long> FailedOnBoardAsync() => board.CountFailedAsync(cancel);
 
         async Task<long> FailedInQuorateAsync() =>
             (await client.ListSystemRowsAsync<SystemQueue>(Name, limit: Queues, cancellation: cancel)).Items.Sum(row => row.Jobs?.Failed ?? 0);
@@ -98,17 +77,5 @@ internal static class JobsPart
             {
                 Peer = "Bull Board",
             };
-    }
-
-    private static async Task<ChildProcess> StartBoardAsync(Workspace workspace, int redisPort, int port, CancellationToken cancel)
-    {
-        var source = Path.Combine(workspace.Repository, "bench", "BullBoard");
-        var folder = workspace.Folder("bull-board");
-        File.Copy(Path.Combine(source, "package.json"), Path.Combine(folder, "package.json"));
-        using var npm = Process.Start("npm", ["install", "--prefix", folder, "--silent", "--ignore-scripts", "--no-audit", "--no-fund"]);
-        await npm.WaitForExitAsync(cancel);
-        return npm.ExitCode == 0
-            ? new ChildProcess("Bull Board", "node", folder, Path.Combine(source, "board.mjs"), $"{redisPort}", $"{port}", $"{Queues}")
-            : throw new BenchException("npm could not install Bull Board.");
     }
 }

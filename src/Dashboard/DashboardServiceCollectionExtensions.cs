@@ -33,6 +33,7 @@ public static class DashboardServiceCollectionExtensions
         });
         services.AddAntiforgery();
         services.AddScoped<PageLoad>();
+        services.AddSingleton<AssetVersion>();
         return services.AddGatewayConnections().AddCircuitState();
     }
 

@@ -5,9 +5,11 @@ namespace Quorate.Dashboard.Components;
 /// <summary>The document. Theme, language and time zone come from the request, so that the first paint is right already.</summary>
 public partial class App
 {
-    /// <summary>The imports of <c>dashboard.js</c>, which the browser would otherwise discover a round trip later.</summary>
+    private const string Content = "_content/Quorate.Dashboard";
+
+    /// <summary><c>dashboard.js</c> and its imports, which the browser would otherwise discover a round trip later.</summary>
     private static readonly string[] Modules =
-        ["charts", "connection", "drafts", "editors", "links", "passkeys", "typing", "visibility"];
+        ["charts", "connection", "dashboard", "drafts", "editors", "links", "passkeys", "typing", "visibility"];
 
     private string _language = Text.English;
     private string? _theme;
@@ -16,6 +18,12 @@ public partial class App
 
     [CascadingParameter]
     private HttpContext? Context { get; set; }
+
+    [Inject]
+    private AssetVersion Version { get; set; } = default!;
+
+    private ImportMapDefinition Imports => new(
+        Modules.Select(module => $"./{Content}/{module}.js").ToDictionary(path => path, Version.AddressOf), null, null);
 
     protected override void OnInitialized()
     {

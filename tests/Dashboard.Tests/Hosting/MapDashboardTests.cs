@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
@@ -50,6 +51,32 @@ public sealed class MapDashboardTests : IAsyncLifetime
         again.Headers.IfNoneMatch.Add(answer.Headers.ETag!);
         using var unchanged = await _http.SendAsync(again);
         Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);
+    }
+
+    [Fact]
+    public async Task Asset_OfThePagesVersion_IsKept_AndOfAnotherIsRevalidated()
+    {
+        var page = await _http.GetStringAsync("/");
+        var address = Regex.Match(page, @"_content/Quorate\.Dashboard/dashboard\.css\?v=\w+").Value;
+
+        using var own = await _http.GetAsync(address);
+        using var other = await _http.GetAsync(address + "0");
+
+        Assert.Equal(TimeSpan.FromDays(365), own.Headers.CacheControl?.MaxAge);
+        Assert.Equal(HttpStatusCode.OK, other.StatusCode);
+        Assert.True(other.Headers.CacheControl?.NoCache);
+    }
+
+    [Fact]
+    public async Task Page_PreloadsEveryModule()
+    {
+        var page = await _http.GetStringAsync("/");
+        var script = await _http.GetStringAsync("/_content/Quorate.Dashboard/dashboard.js");
+
+        var imports = Regex.Matches(script, @"'\./(\w+\.js)'").Select(match => match.Groups[1].Value).ToList();
+
+        Assert.NotEmpty(imports);
+        Assert.All(imports, module => Assert.Matches($"rel=\"modulepreload\" href=\"[^\"]*/{module}", page));
     }
 
     [Theory]

@@ -1,0 +1,87 @@
+// Opens Bull Board and Quorate in turn in Chromium, each through a proxy that adds a round trip.
+// Prints the times in milliseconds as JSON. Quorate's token is in the environment variable QUORATE_TOKEN.
+import { once } from "node:events";
+import { createRequire } from "node:module";
+import net from "node:net";
+import process from "node:process";
+import { setTimeout } from "node:timers";
+
+const [chromiumPath, ...numbers] = process.argv.slice(2);
+const [boardPort, quoratePort, roundTripMs, rounds] = numbers.map(Number);
+const { chromium } = createRequire(`${process.cwd()}/`)("playwright-core");
+
+function delay(from, to) {
+  from.setNoDelay(true);
+  from.on("data", (data) => setTimeout(() => to.write(data), roundTripMs / 2));
+  from.on("close", () => setTimeout(() => to.end(), roundTripMs / 2));
+  from.on("error", () => to.destroy());
+}
+
+async function startProxy(port) {
+  const proxy = net.createServer((near) => {
+    const far = net.connect(port, "127.0.0.1");
+    delay(near, far);
+    delay(far, near);
+  });
+  await once(proxy.listen(0, "127.0.0.1").unref(), "listening");
+  return `http://127.0.0.1:${proxy.address().port}`;
+}
+
+// A page is complete when it is interactive and the element contains the text.
+const ready = "[data-testid=frame][data-ready=true]";
+const board = {
+  url: await startProxy(boardPort),
+  start: ["main", "q0"],
+  failedPath: "/queue/q0?status=failed",
+  failed: ["main", "refused"],
+  clicks: ["main a[href*='/queue/q0?status=failed']"],
+};
+const quorate = {
+  url: await startProxy(quoratePort),
+  token: process.env.QUORATE_TOKEN,
+  start: [`${ready} [data-testid=overview]`, "q0"],
+  failedPath: "/queues/jobs?system=jobs&queue=bull:q0&view=failed",
+  failed: [`${ready} [data-testid=job-errors]`, "refused"],
+  clicks: ["[data-testid=overview-row][data-key='bull:q0']"],
+};
+
+// Returns the time of the first frame that is complete, counted from the start of the navigation.
+async function shownAt(page, condition) {
+  const found = await page.waitForFunction(
+    ([selector, text]) => globalThis.document.querySelector(selector)?.textContent.includes(text) && globalThis.performance.now(),
+    condition,
+  );
+  return found.jsonValue();
+}
+
+async function visit(browser, product) {
+  const context = await browser.newContext({ baseURL: product.url, viewport: { width: 1280, height: 900 } });
+  if (product.token) await context.request.post("/sign-in", { form: { token: product.token }, maxRedirects: 0 });
+  const page = await context.newPage();
+  await page.goto("/", { waitUntil: "commit" });
+  const first = await shownAt(page, product.start);
+
+  const clickedAt = await page.evaluate(() => globalThis.performance.now());
+  for (const selector of product.clicks) await page.locator(selector).first().click();
+  const click = (await shownAt(page, product.failed)) - clickedAt;
+
+  await page.goto("about:blank");
+  await page.goto(product.failedPath, { waitUntil: "commit" });
+  const link = await shownAt(page, product.failed);
+  await page.goto("about:blank");
+  await context.close();
+  return { first, link, click };
+}
+
+// Only loopback addresses resolve, so that neither page waits for another host.
+const browser = await chromium.launch({
+  executablePath: chromiumPath,
+  args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
+});
+const times = { board: [], quorate: [] };
+for (let round = 0; round < rounds; round++) {
+  times.board.push(await visit(browser, board));
+  times.quorate.push(await visit(browser, quorate));
+}
+await browser.close();
+process.stdout.write(JSON.stringify(times));
