@@ -30,6 +30,24 @@ public sealed class IncidentOutcomeTests : RoundTestBase
         Assert.Equal(1, Round.Incidents[0].Incident.MostAtOnce);
     }
 
+    [Theory]
+    [InlineData(NodeAway, "n2", "n2 is back.")]
+    [InlineData(DeadLetters, "mail", "The queue then had 0 ready messages and 0 dead letters.")]
+    [InlineData(SystemAway, "bus", "bus is back.")]
+    public async Task Ending_SaysWhatIsKnown_AndChatDoesNotNameTheCluster(string kind, string subject, string ending)
+    {
+        var fault = Begin(kind, subject);
+        await Round.RunAsync(20);
+
+        fault.To = Round.Now;
+        await Round.RunAsync(20);
+
+        Assert.Contains(ending, Round.Incidents[0].Alerts.Select(alert => alert.Ending!.Message));
+        Assert.Contains("It began at", Round.Chat[^1]);
+        Assert.DoesNotContain("quorate:", Round.Chat[^1]);
+        Assert.DoesNotContain(AlertEndings.Plain.Message, Round.Chat[^1]);
+    }
+
     [Fact]
     public async Task Quorum_ThatIsLostTwice_SaysHowManyNodesWereDownTogether()
     {

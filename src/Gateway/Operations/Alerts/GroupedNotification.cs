@@ -75,12 +75,12 @@ internal static class GroupedNotification
         var errors = lead.Errors?.Where(_ => lead.PayloadsHidden is null).Take(MaxOutcomes) ?? [];
         var repairs = due.SelectMany(each => each.Repairs).Select(repair => $"Repair: {Describe(repair)}").Distinct();
         var isShared = due.Any(each => each.View.Problem.Subject != lead.Problem.Subject);
-        var owner = isShared ? $"{NameOf(lead)}: " : "";
+        var owner = OwnerOf(lead);
 
         // The further alerts are called resolved too, so a doubt about any of them is stated.
         var endings = due.Select(each => each.View)
             .Where((alert, index) => alert.Ending is not null && (index == 0 || alert.Ending.Code != AlertEndings.Cleared))
-            .Select(alert => isShared ? $"{NameOf(alert)}: {alert.Ending!.Message}" : alert.Ending!.Message);
+            .Select(alert => OwnerOf(alert) + alert.Ending!.Message);
         return
         [
             $"{owner}It began at {Time(lead.Problem.Since)} and ended at {Time(lead.ResolvedAt)}.",
@@ -92,7 +92,13 @@ internal static class GroupedNotification
             .. repairs.TakeLast(isShared ? MaxDetails : MaxOutcomes),
         ];
 
-        static string NameOf(AlertView alert) => alert.Problem.Target.Name ?? alert.Problem.Target.System;
+        // A problem of the whole cluster has no object to name.
+        string OwnerOf(AlertView alert) => alert.Problem.Target switch
+        {
+            _ when !isShared => "",
+            { Name: null, IsAttached: false } => "",
+            var target => $"{target.Name ?? target.System}: ",
+        };
     }
 
     private static Notification Describe(

@@ -43,11 +43,21 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
         AlertFigures.Value("voters", Topology.Voters, "nodes"),
         AlertFigures.Text("down", string.Join(", ", Topology.Nodes.Where(IsDown).Select(node => node.Id))));
 
-    public override AlertEnding? EndingOf(HealthProblem problem) =>
-        problem is { Info.About: ProblemObject.Node, Subject: { } id } && Topology.Engine is null
-        && Topology.Nodes.All(node => node.Id != id)
-            ? new(AlertEndings.Removed, $"{id} was no longer a member.")
-            : null;
+    public override AlertEnding? EndingOf(HealthProblem problem)
+    {
+        var node = Topology.Nodes.FirstOrDefault(each => each.Id == problem.Subject);
+        return problem switch
+        {
+            { Info.About: ProblemObject.Node, Subject: { } id } when Topology.Engine is null && node is null =>
+                new(AlertEndings.Removed, $"{id} was no longer a member."),
+            { Kind: ProblemKinds.NodeAway } when node?.Health is NodeHealths.Healthy or NodeHealths.Lagging =>
+                new(AlertEndings.Cleared, $"{node.Id} is back."),
+            { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum => new(AlertEndings.Cleared, "The quorum is back."),
+            { Kind: ProblemKinds.NoSpareVoter } when Topology is { HasQuorum: true, FaultTolerance: > 0 } =>
+                new(AlertEndings.Cleared, $"{Topology.HealthyVoters} of {Topology.Voters} voters were then healthy."),
+            _ => null,
+        };
+    }
 
     /// <summary>A node that is down reports neither its disk nor its clock.</summary>
     public override bool IsUnknown(HealthProblem problem) =>

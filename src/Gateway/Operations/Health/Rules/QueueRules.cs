@@ -124,5 +124,13 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
                 AlertFigures.Value("ready", queue.Ready, "messages"),
                 AlertFigures.Value("dead", queue.Dead, "messages"),
                 AlertFigures.Time("oldest", queue.OldestAt));
+
+        public override AlertEnding? EndingOf(HealthProblem problem)
+        {
+            var queue = Queues.FirstOrDefault(each => each.Name == problem.Subject);
+            var ready = Many(queue?.Ready ?? 0, "ready message");
+            var dead = Many(queue?.Dead ?? 0, "dead letter");
+            return new(AlertEndings.Cleared, $"The queue then had {ready} and {dead}.");
+        }
     }
 }

@@ -114,5 +114,16 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
                 region => region is { Phase: RegionPhases.Unknown, Quorum: null } && region.Id == problem.Subject),
             _ => false,
         };
+
+        public override AlertEnding? EndingOf(HealthProblem problem)
+        {
+            var region = View.Regions.FirstOrDefault(each => each.Id == problem.Subject);
+            if (problem.Kind == ProblemKinds.RegionAway && region is { Phase: not RegionPhases.Unknown })
+            {
+                return new(AlertEndings.Cleared, $"Region {region.Id} is back.");
+            }
+
+            return null;
+        }
     }
 }

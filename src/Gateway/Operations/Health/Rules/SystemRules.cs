@@ -70,6 +70,8 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
                 new(AlertEndings.Unobserved, $"Gateway {target.Name} stopped reporting."),
             _ when ReadByOthers.Contains(target.System) =>
                 new(AlertEndings.Cleared, $"Another gateway could read {target.System}."),
+            ({ View.Freshness: SystemFreshness.Live }, _) when problem.Kind == ProblemKinds.SystemAway =>
+                new(AlertEndings.Cleared, $"{target.System} is back."),
             (_, null) when target is { Row: not null, Facet: SystemFacets.Lag or SystemFacets.Queues } =>
                 new(AlertEndings.Removed, $"{target.System} no longer listed '{target.Name}'."),
             (_, { } row) => AlertFigures.EndingOf(row),
