@@ -10,6 +10,10 @@ internal static class LagWords
     public static SystemPosition? Blocking(SystemLag row) =>
         row.Parts.Where(part => part.End > part.Position).MinBy(part => (part.NextAt ?? DateTimeOffset.MaxValue, part.Position - part.End));
 
+    /// <summary>Names a Kafka position, such as <c>3:1</c>. The id of a stream's entry is its own name.</summary>
+    public static string Place(string position, Text text) =>
+        position.Split(':') is [var partition, var offset] ? text["Records.Place", partition, offset] : position;
+
     /// <summary>The time until all the rows have no lag.</summary>
     public static string Drain(IReadOnlyList<SystemLag> rows, Text text) =>
         rows.Any(row => row is { Behind: > 0, State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow }) ? text["Topic.NotDraining"]

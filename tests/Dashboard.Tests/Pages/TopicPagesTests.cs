@@ -32,6 +32,10 @@ public class TopicPagesTests : ConsoleContext
     }
 
     [Fact]
+    public void Group_ThatIsBehindBeforeItCountsAsStalled_IsNotSaidToProgress() =>
+        Assert.Equal("falling behind", Find(ShowGroup(Lag(SystemStates.Slow)), "row-state").TextContent.Trim());
+
+    [Fact]
     public void Topic_ThatCanNoLongerBeRead_IsNotCalledCaughtUp()
     {
         var page = ShowTopic("partitions", Lag(SystemStates.Ok, position: 300));
@@ -231,6 +235,7 @@ public class TopicPagesTests : ConsoleContext
         var page = ShowGroup(Lag(SystemStates.Stopped));
         Follow(page, "group-next-record");
         Assert.Equal("poison", Find(page, "record-panel-value").TextContent);
+        Assert.Contains("Partition 1, offset 203", Find(page, "record-panel").TextContent);
         Press(page, "record-skip");
         return page;
     }
