@@ -113,7 +113,8 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
 
     private static async Task ExpectOutageAsync(Tab tab)
     {
-        await Expect(tab.TestId("problem-row").First).ToContainTextAsync("us: Quorate has no quorum n1 and n2 are down");
+        await Expect(tab.TestId("problem-row").First)
+            .ToContainTextAsync("us: Quorate has no quorum n1 and n2 are down");
         await Expect(tab.Page.Locator("[data-testid=problem-row][data-kind=node_away]")).ToHaveCountAsync(0);
         await Expect(tab.Row("overview-panel", "members")).ToContainTextAsync(new Regex(@"4 of 6\s*nodes up, 2 down"));
         await Expect(tab.Row("overview-panel", "locks").GetByTestId("overview-unknown")).ToHaveTextAsync("us unknown");

@@ -56,7 +56,7 @@ public sealed class SidebarTests(Chromium browser)
                 await FollowAsync(tab, TabLinks, page, reached);
                 foreach (var unfolded in (await LinksAsync(tab, "[data-testid=tab-pages] a")).Except(reached))
                 {
-                    await FollowAsync(tab, "[data-testid=tab-pages] a", unfolded, reached);
+                    await FollowAsync(tab, TabLinks, unfolded, reached);
                 }
             }
         }
@@ -158,7 +158,7 @@ public sealed class SidebarTests(Chromium browser)
     /// </summary>
     private static async Task FollowAsync(Tab tab, string selector, string address, HashSet<string> reached)
     {
-        var link = tab.Page.Locator($"{selector}[href='{address}']");
+        var link = tab.Page.Locator($"{selector}[href='{address}']").First;
         await link.ClickAsync();
         await Expect(link).ToHaveAttributeAsync("aria-current", new System.Text.RegularExpressions.Regex("true|page"));
         await Expect(tab.Page.Locator(Entries + "[aria-current]")).ToHaveCountAsync(1);

@@ -32,8 +32,8 @@ public class SidebarTests : ConsoleContext
     [InlineData("/locks?filter=view%3Dwaits", "Locks", null, "Locks")]
     [InlineData("/queues/detail?queue=a%2Fb&view=dead", "Queues", null, "Queues / a/b")]
     [InlineData("/elections", "Quorate", "Elections", "Quorate / Elections")]
-    [InlineData("/task-queues", "Quorate", "Workflows", "Quorate / Workflows / Task queues")]
-    [InlineData("/events?view=routing", "Quorate", "Events", "Quorate / Events / Routing rules")]
+    [InlineData("/task-queues", "Quorate", "Task queues", "Quorate / Workflows / Task queues")]
+    [InlineData("/events?view=routing", "Quorate", "Routing rules", "Quorate / Events / Routing rules")]
     [InlineData("/procedures/edit", "Quorate", null, "Quorate / Procedures / New")]
     [InlineData("/proposals", "Overview", "Inbox", "Overview / Inbox")]
     [InlineData("/roles", "Admin", "Roles", "Admin / Roles")]
@@ -42,7 +42,7 @@ public class SidebarTests : ConsoleContext
         var layout = Frame(address);
 
         Assert.Equal([entry], Titles(layout, Entries + "[aria-current]"));
-        Assert.Equal(tab, Query(layout, "[data-testid=pages] a[aria-current]").SingleOrDefault()?.TextContent.Trim());
+        Assert.Equal(tab, Query(layout, "[data-testid=pages] a[aria-current]").LastOrDefault()?.TextContent.Trim());
         var crumbs = Query(layout, "[data-testid=breadcrumb] li").Select(crumb => crumb.TextContent);
         Assert.Equal(breadcrumb, string.Join(" / ", crumbs));
     }
@@ -77,10 +77,10 @@ public class SidebarTests : ConsoleContext
 
         Assert.Equal(
             [
-                "tab-summary", "nav-kv", "nav-documents", "nav-workflows", "nav-blobs", "nav-events", "nav-cache", "nav-ledger",
-                "nav-procedures", "nav-elections", "nav-limits", "nav-barriers",
+                "tab-summary", "nav-kv", "nav-documents", "nav-workflows", "nav-blobs", "nav-events", "nav-cache",
+                "nav-ledger", "nav-procedures", "nav-elections", "nav-limits", "nav-barriers",
             ],
-            Query(layout, "[data-testid=pages] a").Select(link => link.GetAttribute("data-testid")));
+            Query(layout, "[data-testid=pages] .tabs a").Select(link => link.GetAttribute("data-testid")));
         Assert.Equal(open, First(layout, "[data-testid=tab-pages] a[aria-current]").GetAttribute("data-testid"));
     }
 

@@ -99,7 +99,8 @@ public class AlertingTests : ConsoleContext
         var page = Open<AlertsPage>("/alerts");
 
         Eventually(page, () => Assert.Equal(3, All(page, "alert").Count));
-        var incident = Assert.Single(All(page, "incident-row"));
+        var incident = Assert.Single(Query(page, "tbody:not(.minor) [data-testid=incident-row]"));
+        Assert.Equal(2, All(page, "incident-row").Count);
         Assert.Equal("mail has dead letters", incident.QuerySelector("h3")!.TextContent.Trim());
         Assert.Contains("3 dead", incident.TextContent);
         Assert.Equal(

@@ -22,7 +22,7 @@ public class OverviewBoardTests : ConsoleContext
         new(0, 0));
 
     [Fact]
-    public void Problems_AreAtMostTenRows_WithTheRestOneClickAway()
+    public void Problems_AreAtMostFourGroups_WithTheRestOneClickAway()
     {
         var quorum = Group(ProblemKinds.NoQuorum) with { Severity = ProblemSeverities.Critical, Nodes = ["n4", "n5"], RelatedCount = 1 };
         string[] others = [ProblemKinds.DeadLetters, ProblemKinds.BackupOld, "from_a_newer_gateway"];
@@ -33,20 +33,20 @@ public class OverviewBoardTests : ConsoleContext
                 quorum with { Related = Group(ProblemKinds.NodeAway).Items },
                 Group(ProblemKinds.QueueUnattended) with { Count = 2000 },
                 .. others.Select(Group),
-                .. Enumerable.Range(1, 6).Select(number => Group($"other_{number}")),
             ],
         });
 
-        Assert.Equal("11 open incidents", Find(page, "problems-title").TextContent);
+        Assert.Equal("5 open incidents", Find(page, "problems-title").TextContent);
         var rows = All(page, "problem-row");
-        Assert.Equal(10, rows.Count);
+        Assert.Equal(4, rows.Count);
+        Assert.Equal("Show all", Find(page, "problems-more").TextContent.Trim());
         Assert.Contains("us: Quorate has no quorum n4 and n5 are down", rows[0].TextContent);
         Assert.Contains("2,000 queues have messages but no consumer. Largest: x, 7", rows[1].TextContent);
         Assert.Equal("/queues", rows[1].QuerySelector("a")!.GetAttribute("href"));
 
         Press(page, "problems-more");
         Press(page, "problem-expand");
-        Eventually(page, () => Assert.Equal(11, All(page, "problem-row").Count));
+        Eventually(page, () => Assert.Equal(5, All(page, "problem-row").Count));
         Assert.Equal("/topology?node=x&region=us", Find(page, "problem-member").QuerySelector("a")!.GetAttribute("href"));
     }
 
@@ -61,9 +61,17 @@ public class OverviewBoardTests : ConsoleContext
         Assert.Equal("2 open incidents", Find(page, "problems-title").TextContent);
         Assert.Equal(
             ["/alerts/incidents/i1?region=us", "/alerts/incidents/i2?region=us"],
-            Query(page, "[data-testid=problem-row][data-severity=warning] a").Select(link => link.GetAttribute("href")));
+            Query(page, "[data-testid=problem-row][data-severity=warning] a").Select(Href));
         Assert.Equal("us: x has dead letters", First(page, "[data-testid=problem-row] b").TextContent);
         Assert.Single(All(page, "problems-notices"));
+
+        Press(page, "problem-expand");
+
+        Eventually(page, () => Assert.Equal(
+            ["/alerts/incidents/i1?region=us", "/alerts/incidents/i2?region=us"],
+            Query(page, "[data-testid=problem-member] a").Select(Href)));
+
+        static string? Href(AngleSharp.Dom.IElement link) => link.GetAttribute("href");
     }
 
     [Fact]

@@ -2,11 +2,15 @@ namespace Quorate.Dashboard.Components.Pages;
 
 public partial class ProblemList
 {
+    /// <summary>The incidents of further groups appear on request.</summary>
+    private const int MaxGroups = 4;
+
     private const int MaxRowsOnWallboard = 4;
     private const int MaxRowsOnPage = 10;
 
     private readonly HashSet<string> _open = [];
     private List<ProblemGroupView> _rows = [];
+    private int _firstRows;
     private bool _showsAll;
 
     /// <summary>Null while it is loading.</summary>
@@ -27,6 +31,8 @@ public partial class ProblemList
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
 
+    private IReadOnlyList<ProblemGroupView> Groups => View?.Problems ?? [];
+
     private int MaxRows => Query.IsWallboard ? MaxRowsOnWallboard : MaxRowsOnPage;
 
     private ProblemGroupView? FirstNotice => _rows.Find(row => row.Severity == ProblemSeverities.Info);
@@ -38,9 +44,20 @@ public partial class ProblemList
         _ => Text.Headline(View, CountIncidents()),
     };
 
-    protected override void OnParametersSet() => _rows = IncidentRows.Split(View?.Problems ?? []);
+    protected override void OnParametersSet()
+    {
+        _rows = IncidentRows.Split(Groups);
+        _firstRows = Math.Min(IncidentRows.Split([.. Groups.Take(MaxGroups)]).Count, MaxRows);
+    }
 
-    /// <summary>The overview lists only some problems of a large group. The topic of the problems has its incidents.</summary>
+    private static IEnumerable<HealthProblem> MembersOf(ProblemGroupView group) =>
+        group.Count > 1 ? group.Items.Concat(group.Related) : group.Related;
+
+    /// <summary>The group of several incidents whose first one is this row; null for other rows.</summary>
+    private ProblemGroupView? DividedFrom(ProblemGroupView row) =>
+        Groups.FirstOrDefault(group => group.Count > row.Count && group.Items[0] == row.Items[0]);
+
+    /// <summary>The overview lists only a part of a large group. The problems topic has its incidents.</summary>
     private int CountIncidents()
     {
         var rows = _rows.FindAll(row => row.Severity != ProblemSeverities.Info);
@@ -54,7 +71,8 @@ public partial class ProblemList
     }
 
     /// <summary>The label of what a row can unfold; null if it has nothing more.</summary>
-    private string? FoldOf(ProblemGroupView group) => group.RelatedCount > 0 ? Text.Count("Board.Related", group.RelatedCount)
+    private string? FoldOf(ProblemGroupView group) => DividedFrom(group) is not null ? Text["Board.Similar"]
+        : group.RelatedCount > 0 ? Text.Count("Board.Related", group.RelatedCount)
         : group.Count > 1 ? Text["Board.Alerts", Format.Number(group.Count)]
         : ProblemErrors.Of(group.Items[0]) is null ? null : Text["Detail.Show"];
 
