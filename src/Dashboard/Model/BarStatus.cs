@@ -25,4 +25,16 @@ internal sealed record BarStatus(string Tone, string Words, string Address)
 
         return new(open?.Severity ?? RowSeverities.Healthy, open?.Sentence ?? text["Incident.NoneOpen"], Addresses.Alerts);
     }
+
+    /// <param name="open">The incidents that the list shows under a saved view.</param>
+    public static BarStatus InView(long open, bool isCritical, Text text)
+    {
+        if (open == 0)
+        {
+            return new(RowSeverities.Healthy, text["Incident.NoneInView"], Addresses.Alerts);
+        }
+
+        var tone = isCritical ? RowSeverities.Critical : RowSeverities.Warning;
+        return new(tone, text.Count("Incident.OpenCount", open), Addresses.Alerts);
+    }
 }

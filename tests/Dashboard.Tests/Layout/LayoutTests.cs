@@ -142,6 +142,24 @@ public class LayoutTests : ConsoleContext
     }
 
     [Theory]
+    [InlineData(1, "1 open incident")]
+    [InlineData(0, "No open incidents in this view")]
+    public void TopBar_UnderASavedView_CountsItsIncidents(int listed, string expected)
+    {
+        var alert = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail");
+        var incidents = new Page<IncidentView>([.. Enumerable.Repeat(IncidentExamples.Of(alert).Incident, listed)], null);
+        Gateway.Answer("GET", $"{Routes.Incidents}?state=open&view=team", incidents);
+        Navigate("/alerts?saved=team");
+        var layout = Frame();
+        ShowCluster(Examples.Cluster());
+
+        HealthProblem[] problems = [alert.Problem with { IncidentId = "a" }, alert.Problem with { IncidentId = "b" }];
+        Feed.Snapshot(Topics.Problems, new ProblemsView(Examples.Now, problems, [new(alert.Rule, "warning", 2)]));
+
+        Eventually(layout, () => Assert.Equal(expected, Find(layout, "quorum-sentence").TextContent.Trim()));
+    }
+
+    [Theory]
     [InlineData(ProblemSeverities.Warning, "3 open incidents")]
     [InlineData(ProblemSeverities.Critical, "3 open incidents")]
     public void TopBar_CountsIncidents_AndLinksToThem(string severity, string expected)
