@@ -32,6 +32,15 @@ public class QueuesPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Cell_WithoutAValue_IsMarked_SoThatAPhoneOmitsIt()
+    {
+        var page = Show("/queues", Examples.Queue("idle"), Examples.Queue("orders", ready: 3, oldestSeconds: 60));
+
+        Eventually(page, () => Assert.Equal(
+            [true, false], Query(page, "td[data-label=Oldest]").Select(cell => cell.ClassList.Contains("unset"))));
+    }
+
+    [Fact]
     public void Column_WithoutAValue_IsLeftOut_UntilARowHasOne()
     {
         var page = Show("/queues", Examples.Queue("orders"));
@@ -91,7 +100,9 @@ public class QueuesPageTests : ConsoleContext
         Type(page, "queue-form-name", "orders/new");
         Type(page, "queue-form-MaxLength", "500");
         Type(page, "queue-form-Visibility", "2 min");
-        Assert.Contains("""{"visibilityMs":120000,"maxLength":500,"overflow":"reject"}""", Find(page, "confirm-dialog").TextContent);
+        Assert.Contains(
+            """{"visibilityMs":120000,"maxLength":500,"overflow":"reject"}""",
+            Find(page, "confirm-dialog").TextContent);
 
         Submit(page, "confirm-dialog");
 
@@ -120,7 +131,8 @@ public class QueuesPageTests : ConsoleContext
         Type(page, "queue-form-name", "q");
 
         Type(page, "queue-form-MaxBytes", "many");
-        Assert.Contains("a limit as a whole number", Find(page, "queue-form-MaxBytes").Closest(".mud-input-control")!.TextContent);
+        Assert.Contains(
+            "a limit as a whole number", Find(page, "queue-form-MaxBytes").Closest(".mud-input-control")!.TextContent);
 
         Eventually(page, () => Assert.True(Find(page, "confirm-submit").HasAttribute("disabled")));
     }

@@ -78,7 +78,7 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
         Resizable = true;
         DragAndDropEnabled = !Table.IsFirst(this);
         CellClass = $"{(Numeric ? "n " : "")}{(Secondary ? "secondary" : "")}";
-        CellClassFunc = row => $"{(Numeric && By(row.Value) is 0 or 0L or 0d ? "zero" : "")} {Blank()}";
+        CellClassFunc = row => $"{ClassOf(row.Value)} {Blank()}";
         HeaderClassFunc = _ => Blank();
         HeaderClass = $"{CellClass} column-{Id}";
         InitialSortDirection = Numeric ? SortDirection.Descending : SortDirection.Ascending;
@@ -95,6 +95,13 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
         Table.Remove(this);
         base.Dispose(disposing);
     }
+
+    private string ClassOf(TRow row) => (Numeric ? By(row) : "") switch
+    {
+        0 or 0L or 0d => "zero",
+        null => "unset",
+        _ => Has?.Invoke(row) == false ? "unset" : "",
+    };
 
     private string Blank() => Table.Needs(this) ? "" : "blank";
 
