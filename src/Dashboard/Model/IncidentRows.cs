@@ -13,7 +13,7 @@ internal static class IncidentRows
         return [.. incidents.Concat(groups[true]).OrderBy(group => ProblemGrouping.Order(group.Severity))];
     }
 
-    /// <summary>Divides the overview's groups into incidents. A group that lists only some problems stays one row.</summary>
+    /// <summary>Divides the overview's groups into incidents. An incomplete group stays one row.</summary>
     public static List<ProblemGroupView> Split(IReadOnlyList<ProblemGroupView> groups)
     {
         var isDivisible = groups.ToLookup(
@@ -32,7 +32,7 @@ internal static class IncidentRows
         group.Key, group.Severity, group.Since, group.Message, group.Members.Count, group.Members,
         group.Consequences.Count, group.Consequences, group.Nodes);
 
-    /// <summary>The open incidents, without notices. A group of problems that has no incident yet counts as one.</summary>
+    /// <summary>The open incidents, without notices. A group that has no incident yet counts as one.</summary>
     /// <param name="severity">Null for all.</param>
     public static int Count(ProblemsView view, string? severity = null)
     {

@@ -41,9 +41,11 @@ internal static class IncidentStory
     private static IEnumerable<IncidentEntry> Deliveries(IncidentDetails details, Text text)
     {
         var sent = new List<(string State, DateTimeOffset At, List<string> Channels)>();
-        foreach (var delivery in details.Deliveries.Where(each => text.Has($"Delivery.{each.State}")).OrderBy(each => each.At))
+        var worded = details.Deliveries.Where(each => text.Has($"Delivery.{each.State}"));
+        foreach (var delivery in worded.OrderBy(each => each.At))
         {
-            var same = sent.FindLastIndex(each => each.State == delivery.State && delivery.At - each.At <= SameNotification);
+            var same = sent.FindLastIndex(
+                each => each.State == delivery.State && delivery.At - each.At <= SameNotification);
             if (same < 0 || sent[same].Channels.Contains(delivery.Channel))
             {
                 sent.Add((delivery.State, delivery.At, [delivery.Channel]));

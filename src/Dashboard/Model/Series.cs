@@ -66,7 +66,8 @@ public sealed record ChartScale(DateTimeOffset From, DateTimeOffset To, double T
     private static double EvenTop(double highest)
     {
         var power = Math.Pow(10, Math.Floor(Math.Log10(highest)));
-        return new[] { 1, 2, 3, 4, 5, 6, 8, 10 }.Select(step => step * power).First(top => top >= highest && top % 2 == 0);
+        return new[] { 1, 2, 3, 4, 5, 6, 8, 10 }.Select(step => step * power)
+            .First(top => top >= highest && top % 2 == 0);
     }
 
     public double X(DateTimeOffset at) => (at - From) / (To - From) * Width;

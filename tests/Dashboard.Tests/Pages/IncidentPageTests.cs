@@ -183,7 +183,8 @@ public class IncidentPageTests : ConsoleContext
         Bus.Delta(Topics.Incidents, new Page<IncidentView>([details.Incident], null));
 
         Eventually(page, () => Assert.Matches(
-            "(?s)Sent to team-chat and pager.*reopened.*ann.*The mailer is down", Find(page, "incident-timeline").TextContent));
+            "(?s)Sent to team-chat and pager.*reopened.*ann.*The mailer is down",
+            Find(page, "incident-timeline").TextContent));
         Assert.Equal("episode 2", Find(page, "incident-episodes").TextContent.Trim());
 
         static DateTimeOffset At(int seconds) => Examples.Now.AddSeconds(seconds);

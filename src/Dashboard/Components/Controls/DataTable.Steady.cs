@@ -2,7 +2,9 @@ using Microsoft.AspNetCore.Components.Web;
 
 namespace Quorate.Dashboard.Components.Controls;
 
-/// <summary>Keeps the rows in place while the user points at them or has read further pages, and offers the update.</summary>
+/// <summary>
+/// Keeps the rows in place while the user points at them or has read further pages, and offers the update.
+/// </summary>
 public partial class DataTable<TRow>
 {
     /// <summary>The latest first page, if its rows differ from those that are shown.</summary>

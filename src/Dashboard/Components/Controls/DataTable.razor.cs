@@ -154,7 +154,8 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
     private bool IsLong => Known > LongTable;
 
     /// <summary>Whether the rows are read again by themselves. A list of which more than the first page is shown would move under the reader.</summary>
-    private bool MayFollow => !_editors.Any && (Read is not null ? _total is not null : _loaded && (_pages == 1 || IsSteady));
+    private bool MayFollow =>
+        !_editors.Any && (Read is not null ? _total is not null : _loaded && (_pages == 1 || IsSteady));
 
     private string CountLabel =>
         Total is { } total && total > Known && (Pages is null || _next is not null) ? Text["Table.Part", Format.Number(Known), Format.Number(total)]

@@ -43,7 +43,8 @@ public partial class QueueForm
     {
         _values[field] = value?.Trim() ?? "";
         var number = Number(field);
-        var right = _values[field].Length == 0 || (number is not null && (field != Deliveries || number <= int.MaxValue));
+        var right = _values[field].Length == 0
+            || (number is not null && (field != Deliveries || number <= int.MaxValue));
         _ = right ? _wrong.Remove(field) : _wrong.Add(field);
     }
 
