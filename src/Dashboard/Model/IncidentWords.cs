@@ -50,7 +50,10 @@ internal static class IncidentWords
         ? text.Counted(repair, action)?.Split(':', '：')[0] ?? text.Sentence(action).Split(':', '：')[0]
         : text.Mark(repair.Event) ?? BriefOfEvent(text, repair);
 
-    public static string Of(this Text text, AlertEnding ending) => text.Translation("Ending", ending.Code) ?? ending.Message;
+    public static string Of(this Text text, AlertEnding ending, HealthProblem problem) =>
+        text.Translation("Ending", $"{ending.Code}.{problem.Kind}", problem.Subject)
+        ?? text.Translation("Ending", ending.Code)
+        ?? ending.Message;
 
     public static string Of(this Text text, AlertFigure figure, Clock clock) => figure switch
     {
