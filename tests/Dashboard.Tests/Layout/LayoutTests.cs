@@ -147,7 +147,8 @@ public class LayoutTests : ConsoleContext
     public void TopBar_UnderASavedView_CountsItsIncidents(int listed, string expected)
     {
         var alert = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail");
-        var incidents = new Page<IncidentView>([.. Enumerable.Repeat(IncidentExamples.Of(alert).Incident, listed)], null);
+        var incidents = new Page<IncidentView>(
+            [.. Enumerable.Repeat(IncidentExamples.Of(alert).Incident, listed)], null);
         Gateway.Answer("GET", $"{Routes.Incidents}?state=open&view=team", incidents);
         Navigate("/alerts?saved=team");
         var layout = Frame();
