@@ -70,7 +70,9 @@ public sealed class SidebarTests(Chromium browser)
         await Expect(tab.TestId("nav-views")).ToHaveAttributeAsync("aria-current", "page");
         reached.Add("/views");
 
-        Assert.Empty(Lists.Except(reached));
+        // The menu opens the audit log on the administrative actions.
+        Assert.Contains("/audit?level=manage", reached);
+        Assert.Equal(["/audit"], Lists.Except(reached));
         foreach (var address in Lists.Concat(Others.Select(other => other.Address)).Concat(OfRedis))
         {
             Assert.True((await tab.Page.Context.APIRequest.GetAsync(address)).Ok, address);

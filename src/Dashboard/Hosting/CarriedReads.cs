@@ -11,7 +11,7 @@ namespace Quorate.Dashboard.Hosting;
 internal sealed class CarriedReads(TimeProvider time)
 {
     /// <summary>A frozen peer or a lost quorum delays the document by this time. The circuit repeats the read.</summary>
-    internal static readonly TimeSpan ReadLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReadLimit = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, Task<CarriedRead>> _reads = [];
     private CancellationToken? _recordingEnds;

@@ -5,7 +5,6 @@ namespace Quorate.Dashboard.Tests.Hosting;
 
 public sealed class CarriedReadsTests
 {
-    private readonly SettableClock _time = new();
     private int _sent;
 
     [Fact]
@@ -13,7 +12,7 @@ public sealed class CarriedReadsTests
     {
         var document = Recording();
         await SendAsync(document, HttpMethod.Get, "/a");
-        var circuit = new CarriedReads(_time);
+        var circuit = new CarriedReads(TimeProvider.System);
         circuit.Replay(document.Take(1000).Select(read => read.Decompress()));
 
         var first = SendAsync(circuit, HttpMethod.Get, "/a");
@@ -39,8 +38,6 @@ public sealed class CarriedReadsTests
         using var request = new HttpRequestMessage(HttpMethod.Get, "http://gateway.test/a");
         var hanging = document.SendAsync(request, new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync, default);
 
-        _time.Advance(CarriedReads.ReadLimit);
-
         await Assert.ThrowsAsync<OperationCanceledException>(() => hanging);
         Assert.Empty(document.Take(1000));
     }
@@ -57,7 +54,7 @@ public sealed class CarriedReadsTests
 
     private CarriedReads Recording()
     {
-        var reads = new CarriedReads(_time);
+        var reads = new CarriedReads(TimeProvider.System);
         reads.Record(CancellationToken.None);
         return reads;
     }

@@ -26,10 +26,10 @@ public class AuditPageTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData("/audit", "level=manage&", "lock_force_released", "lock force released")]
-    [InlineData("/audit?level=all", "", "messages_awaited", "waited for messages")]
+    [InlineData("/audit?level=manage", "level=manage&", "lock_force_released", "lock force released")]
+    [InlineData("/audit", "", "messages_awaited", "waited for messages")]
     [InlineData("/audit?account=anna", "account=anna&", "forbidden", "denied")]
-    public void Page_OpensOnAdminActions_UnlessItHasAFilter_AndWordsItsResults(
+    public void Page_ReadsTheFilterOfItsAddress_AndWordsItsResults(
         string address, string query, string result, string words)
     {
         var entries = new Page<AuditEntry>([Forced with { Result = result }], null);
@@ -38,7 +38,7 @@ public class AuditPageTests : ConsoleContext
         var page = Open<AuditPage>(address);
 
         Assert.Contains(words, Line(Find(page, "audit-row")).TextContent);
-        Assert.Equal(address == "/audit", Find(page, "audit-kind-manage").HasAttribute("aria-current"));
+        Assert.Equal(address == "/audit?level=manage", Find(page, "audit-kind-manage").HasAttribute("aria-current"));
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public class AuditPageTests : ConsoleContext
         var end = new AuditEnd(Forced.At.AddDays(-incompleteDays), Forced.At, isUnavailable, "");
         Gateway.Answer("GET", $"{Routes.Audit}?limit=100", new Page<AuditEntry>([], isUnavailable ? "next" : null) { End = end });
 
-        var page = Open<AuditPage>("/audit?level=all");
+        var page = Open<AuditPage>("/audit");
 
         Eventually(page, () => Assert.Contains(words, Find(page, "audit-end").TextContent, StringComparison.Ordinal));
         Assert.Equal(!isUnavailable, page.Markup.Contains("No audit entries", StringComparison.Ordinal));
@@ -96,7 +96,7 @@ public class AuditPageTests : ConsoleContext
     [Fact]
     public void Period_Chosen_StandsInTheAddressAndIsAskedFor()
     {
-        Gateway.Answer("GET", $"{Routes.Audit}?level=manage&limit=100", new Page<AuditEntry>([], null));
+        Gateway.Answer("GET", $"{Routes.Audit}?limit=100", new Page<AuditEntry>([], null));
         Gateway.Answer("GET", $"{Routes.Audit}?from=2026-04-30T00%3A00%3A00.0000000Z&to=2026-05-02T00%3A00%3A00.0000000Z&limit=100", new Page<AuditEntry>([Forced], null));
         var page = Open<AuditPage>("/audit");
 
@@ -124,7 +124,7 @@ public class AuditPageTests : ConsoleContext
     [Fact]
     public void Check_OfAChangedRecord_SaysWhere()
     {
-        Gateway.Answer("GET", $"{Routes.Audit}?level=manage&limit=100", new Page<AuditEntry>([Forced], null));
+        Gateway.Answer("GET", $"{Routes.Audit}?limit=100", new Page<AuditEntry>([Forced], null));
         Gateway.Answer("GET", Routes.AuditVerification, new AuditVerification(7, Forced.At, "1.jsonl was changed before line 3."));
         var page = Open<AuditPage>("/audit");
 

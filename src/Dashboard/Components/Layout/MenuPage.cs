@@ -146,7 +146,16 @@ public sealed record MenuPage(
     public bool SharesEntryWith(MenuPage other) => Group == other.Group && (Group != MenuGroup.AllSystems || Path == other.Path);
 
     /// <summary>The page's address, with the system filter of the current address.</summary>
-    public string AddressFrom(string current) => HasSystems ? Addresses.With(Path, (SystemPlaces.SystemField, SystemPlaces.Chosen(current))) : Address;
+    public string AddressFrom(string current)
+    {
+        // Enqueues and locks would fill the page. The address without a filter shows them too.
+        if (Path == Addresses.Audit)
+        {
+            return Addresses.With(Path, ("level", AccessLevels.Manage));
+        }
+
+        return HasSystems ? Addresses.With(Path, (SystemPlaces.SystemField, SystemPlaces.Chosen(current))) : Address;
+    }
 
     /// <summary>The problems in the scope that <see cref="AddressFrom"/> opens.</summary>
     public ProblemsView? ProblemsFrom(string current, ProblemsView? all) => Path == Addresses.Cluster
