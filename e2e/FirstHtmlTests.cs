@@ -7,7 +7,7 @@ public sealed class FirstHtmlTests(Chromium browser)
 {
     private const string Jobs = "/queues/jobs?system=shop&queue=bull%3Amail&view=failed";
 
-    /// <summary>Records each state of the page, from the parsed document on, that is loading or lacks the expected element.</summary>
+    /// <summary>Records each state of the page that is loading, or that lacks the element in the fragment.</summary>
     private const string Watch = """
         addEventListener('DOMContentLoaded', () => {
             window.flashes = [];

@@ -34,7 +34,7 @@ const board = {
   start: ["main", "q0"],
   failedPath: "/queue/q0?status=failed",
   failed: ["main", "refused"],
-  clicks: ["main a[href*='/queue/q0?status=failed']"],
+  link: "main a[href*='/queue/q0?status=failed']",
 };
 const quorate = {
   url: await startProxy(quoratePort),
@@ -42,13 +42,14 @@ const quorate = {
   start: [`${ready} [data-testid=overview]`, "q0"],
   failedPath: "/queues/jobs?system=jobs&queue=bull:q0&view=failed",
   failed: [`${ready} [data-testid=job-errors]`, "refused"],
-  clicks: ["[data-testid=overview-row][data-key='bull:q0']"],
+  link: "[data-testid=overview-row][data-key='bull:q0']",
 };
 
 // Returns the time of the first frame that is complete, counted from the start of the navigation.
 async function shownAt(page, condition) {
   const found = await page.waitForFunction(
-    ([selector, text]) => globalThis.document.querySelector(selector)?.textContent.includes(text) && globalThis.performance.now(),
+    ([selector, text]) =>
+      globalThis.document.querySelector(selector)?.textContent.includes(text) && globalThis.performance.now(),
     condition,
   );
   return found.jsonValue();
@@ -62,7 +63,7 @@ async function visit(browser, product) {
   const first = await shownAt(page, product.start);
 
   const clickedAt = await page.evaluate(() => globalThis.performance.now());
-  for (const selector of product.clicks) await page.locator(selector).first().click();
+  await page.locator(product.link).first().click();
   const click = (await shownAt(page, product.failed)) - clickedAt;
 
   await page.goto("about:blank");

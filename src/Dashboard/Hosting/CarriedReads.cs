@@ -97,7 +97,8 @@ internal sealed class CarriedReads(TimeProvider time)
             using var response = await send(stop.Token).ConfigureAwait(false);
             var body = await response.Content.ReadAsByteArrayAsync(stop.Token).ConfigureAwait(false);
             var headers = response.Headers.NonValidated.Concat(response.Content.Headers.NonValidated);
-            return new(address, response.StatusCode, headers.ToDictionary(each => each.Key, each => $"{each.Value}"), body);
+            var byName = headers.ToDictionary(each => each.Key, each => $"{each.Value}");
+            return new(address, response.StatusCode, byName, body);
         }
         catch (TaskCanceledException)
         {

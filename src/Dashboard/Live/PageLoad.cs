@@ -21,8 +21,8 @@ internal sealed class PageLoad(
     private const string StateKey = "reads";
     private const long MaxCarriedBytes = 256 << 10;
 
-    /// <summary>After this time the page is rendered with what has arrived.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
+    /// <summary>A read can depend on an earlier one. After this time the document has what has arrived.</summary>
+    private static readonly TimeSpan ReadsLimit = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan FeedLimit = TimeSpan.FromSeconds(1.5);
 
@@ -32,7 +32,7 @@ internal sealed class PageLoad(
     /// <summary>A browser can restore an old document. Its responses are then read again.</summary>
     private static readonly TimeSpan MaxCarriedAge = TimeSpan.FromSeconds(20);
 
-    private readonly CancellationTokenSource _deadline = new(Limit, time);
+    private readonly CancellationTokenSource _deadline = new(Timeout.InfiniteTimeSpan, time);
     private readonly TaskCompletionSource _rendered = new();
     private PersistingComponentStateSubscription _persisting;
 
@@ -42,6 +42,7 @@ internal sealed class PageLoad(
     public async Task LoadDocumentAsync()
     {
         await LoadFeedsAsync();
+        _deadline.CancelAfter(ReadsLimit);
         reads.Record(_deadline.Token);
         clock.LoadedAt = clock.Now;
         _persisting = state.RegisterOnPersisting(PersistAsync, RenderMode.InteractiveServer);
@@ -58,7 +59,8 @@ internal sealed class PageLoad(
         await Task.Yield();
 
         // The identity was read above, so the permissions never come from the document.
-        if (state.TryTakeFromJson<Carried>(StateKey, out var carried) && (clock.Now - carried!.At).Duration() < MaxCarriedAge)
+        state.TryTakeFromJson<Carried>(StateKey, out var carried);
+        if (carried is not null && (clock.Now - carried.At).Duration() < MaxCarriedAge)
         {
             reads.Replay(carried.Reads.Select(read => read.Decompress()));
             clock.LoadedAt = carried.At;
@@ -81,7 +83,8 @@ internal sealed class PageLoad(
     {
         await user.StartAsync().WaitAsync(FeedLimit, time).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        if (user.Identity is null || !LimitedAccess.ReadsLiveTopics(user))
+        var isDisposed = _deadline.IsCancellationRequested;
+        if (isDisposed || user.Identity is null || !LimitedAccess.ReadsLiveTopics(user))
         {
             return;
         }

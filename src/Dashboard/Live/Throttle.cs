@@ -45,7 +45,7 @@ public sealed class Throttle(TimeProvider time, TimeSpan interval, Func<Cancella
 
     public void Dispose() => _stop.Cancel();
 
-    /// <summary>Completes when the next run has ended, without the pause after it. A prerendered page waits for this.</summary>
+    /// <summary>Completes when the next run has ended, before its pause. A prerendered page waits for this.</summary>
     internal Task RunAsync()
     {
         _awaited ??= new();

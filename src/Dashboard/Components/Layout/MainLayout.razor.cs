@@ -5,7 +5,8 @@ namespace Quorate.Dashboard.Components.Layout;
 
 /// <summary>The frame of every page; begins to follow the cluster once the circuit stands.</summary>
 public partial class MainLayout(
-    LiveState live, CurrentUser user, Ticker ticker, NavigationManager navigation, ShownRegion region, OtherRegions others, IOptions<DashboardOptions> options) : IDisposable
+    LiveState live, CurrentUser user, Ticker ticker, NavigationManager navigation, ShownRegion region,
+    OtherRegions others, IOptions<DashboardOptions> options) : IDisposable
 {
     private bool _ready;
     private IDisposable? _moving;
