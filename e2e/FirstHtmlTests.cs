@@ -56,6 +56,26 @@ public sealed class FirstHtmlTests(Chromium browser)
         }
     }
 
+    [BullMqFact]
+    [Trait("Category", "Extended")]
+    public async Task FilteredOverview_hasOneCount_andAnEarlierAddressStaysUnderTheSubPath()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var library = await FailJobAsync(redis);
+        await using var gateway = await Gateway.StartAsync("--Systems:shop", $"redis://{redis.Address}", "--Gateway:PathBase", "/q");
+        await using var tab = await browser.OpenAsync(gateway, "/q/?system=shop");
+        await Expect(tab.QuorumSentence).ToHaveTextAsync("1 open incident");
+        await Expect(tab.TestId("nav-alerts-badge")).ToHaveTextAsync("1");
+
+        await tab.GoAsync("/q/?system=quorate");
+        await Expect(tab.QuorumSentence).ToHaveTextAsync("No open incidents in this view");
+        await Expect(tab.TestId("nav-alerts-badge")).ToHaveCountAsync(0);
+
+        await tab.GoAsync("/q/systems?open=shop");
+        await tab.ExpectUrlAsync("/q/systems/shop");
+        await Expect(tab.QuorumSentence).ToHaveTextAsync("1 open incident");
+    }
+
     [Fact]
     public async Task Document_hasOnlyWhatItsAccountMayRead()
     {

@@ -1,6 +1,6 @@
 namespace Quorate.Dashboard.Components.Pages;
 
-public partial class ProblemList
+public partial class ProblemList : IDisposable
 {
     /// <summary>The incidents of further groups appear on request.</summary>
     private const int MaxGroups = 4;
@@ -31,6 +31,9 @@ public partial class ProblemList
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
 
+    [Inject]
+    private OverviewCount Counted { get; set; } = default!;
+
     private IReadOnlyList<ProblemGroupView> Groups => View?.Problems ?? [];
 
     private int MaxRows => Query.IsWallboard ? MaxRowsOnWallboard : MaxRowsOnPage;
@@ -44,10 +47,25 @@ public partial class ProblemList
         _ => Text.Headline(View, CountIncidents()),
     };
 
+    public void Dispose()
+    {
+        Counted.Set(null);
+        GC.SuppressFinalize(this);
+    }
+
     protected override void OnParametersSet()
     {
         _rows = IncidentRows.Split(Groups);
         _firstRows = Math.Min(IncidentRows.Split([.. Groups.Take(MaxGroups)]).Count, MaxRows);
+        var isFiltered = (Query.Region ?? Query.System ?? Query.View) is not null;
+        if (View is not null && isFiltered && Query.At is null && !IsSection && !IsStale)
+        {
+            Counted.Set((CountIncidents(), _rows.Exists(row => row.Severity == ProblemSeverities.Critical)));
+        }
+        else
+        {
+            Counted.Set(null);
+        }
     }
 
     private static IEnumerable<HealthProblem> MembersOf(ProblemGroupView group) =>
