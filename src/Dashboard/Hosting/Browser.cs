@@ -67,7 +67,7 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
 
     /// <summary>Makes the browser call the receiver's <c>SetHiddenAsync</c> when the page is hidden or shown.</summary>
     internal async Task WatchVisibilityAsync<T>(DotNetObjectReference<T> receiver)
-        where T : class => await (await ImportAsync()).InvokeVoidAsync("watchVisibility", receiver);
+        where T : class => await InvokeAsync<object?>("watchVisibility", receiver);
 
     public async ValueTask DisposeAsync()
     {
@@ -86,8 +86,16 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
 
     private async ValueTask<T> InvokeAsync<T>(string function, params object?[] arguments)
     {
-        var module = await ImportAsync();
-        return await module.InvokeAsync<T>(function, arguments);
+        try
+        {
+            var module = await ImportAsync();
+            return await module.InvokeAsync<T>(function, arguments);
+        }
+        catch (JSDisconnectedException)
+        {
+            // The user has left the page. That is not a failure of its circuit.
+            return default!;
+        }
     }
 
     /// <returns>Where the browser has what it received.</returns>
