@@ -94,6 +94,9 @@ public sealed class FirstHtmlTests(Chromium browser)
             var document = await AwaitDocumentAsync(clerk, path, "shop/door");
             Assert.DoesNotContain("bank/vault", document, StringComparison.Ordinal);
         }
+
+        await gateway.Client.ForceReleaseLockAsync("shop/door", "the test needs an empty list");
+        await AwaitDocumentAsync(clerk, "/locks", "No rows that your account may read");
     }
 
     [BullMqFact]

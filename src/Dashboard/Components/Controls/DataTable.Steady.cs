@@ -15,15 +15,19 @@ public partial class DataTable<TRow>
     [Parameter]
     public bool IsSteady { get; set; }
 
+    /// <summary>Reports whether the user points at the rows, so that the content above them can keep its height.</summary>
+    [Parameter]
+    public EventCallback<bool> OnPointed { get; set; }
+
     /// <summary>
     /// Only a movement counts, because a pointer also enters the rows when a dialog above them closes.
     /// The handler is removed after the first event.
     /// </summary>
     private EventCallback<PointerEventArgs> PointerMoved =>
-        IsSteady && !_isPointedAt ? EventCallback.Factory.Create<PointerEventArgs>(this, Point) : default;
+        IsSteady && !_isPointedAt ? EventCallback.Factory.Create<PointerEventArgs>(this, PointAsync) : default;
 
     private EventCallback<PointerEventArgs> PointerLeft =>
-        IsSteady ? EventCallback.Factory.Create<PointerEventArgs>(this, Release) : default;
+        IsSteady ? EventCallback.Factory.Create<PointerEventArgs>(this, ReleaseAsync) : default;
 
     private bool Withholds => IsSteady && _held.Count > 0 && (_isPointedAt || _pages > 1);
 
@@ -39,15 +43,21 @@ public partial class DataTable<TRow>
         return Text[mayHaveMore ? "Table.NewAtLeast" : "Table.New", added];
     }
 
-    private void Point() => _isPointedAt = true;
+    private Task PointAsync()
+    {
+        _isPointedAt = true;
+        return OnPointed.InvokeAsync(true);
+    }
 
-    private void Release()
+    private Task ReleaseAsync()
     {
         _isPointedAt = false;
         if (!Withholds && !_editors.Any)
         {
             ShowWithheld();
         }
+
+        return OnPointed.InvokeAsync(false);
     }
 
     /// <summary>The rows that are shown receive their new values, and keep their places.</summary>

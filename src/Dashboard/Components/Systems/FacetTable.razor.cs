@@ -88,6 +88,16 @@ public partial class FacetTable<TRow>
     private string? Open => SystemPlaces.Opened(Navigation.Uri) ?? (IsPast && OwnField is not null
         && QueryHelpers.ParseQuery(new Uri(Navigation.Uri).Query).TryGetValue(OwnField, out var name) ? $"{SystemView.Own}/{name}" : null);
 
+    /// <summary>Whether rows can exist that the account may not read.</summary>
+    private bool IsRestricted => System is null && !User.May(Permission.Read(OwnArea));
+
+    private static string OwnArea => Facet switch
+    {
+        SystemFacets.Locks => AccessAreas.Locks,
+        SystemFacets.Queues => AccessAreas.Queues,
+        _ => AccessAreas.Cluster,
+    };
+
     private bool IsPast => Client.PointInTime is not null;
 
     protected override void OnInitialized()

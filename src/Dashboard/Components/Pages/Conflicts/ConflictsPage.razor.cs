@@ -49,7 +49,9 @@ public partial class ConflictsPage
     private bool IsPast => Client.PointInTime is not null;
 
     /// <summary>A saved view selects rows, and only open conflicts are rows.</summary>
-    private bool ShowsLog => !IsPast && Navigation.SavedView() is null;
+    private bool ShowsLog => !IsPast && Navigation.SavedView() is null && ReadsCluster;
+
+    private bool ReadsCluster => LimitedAccess.ReadsCluster(User);
 
     private bool HasExternal => (Summary?.Systems ?? Store.Systems).Any(system => system.Name != SystemView.Own);
 

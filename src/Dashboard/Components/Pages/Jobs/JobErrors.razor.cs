@@ -14,6 +14,8 @@ public partial class JobErrors
     private JobFailures? _failures;
     private (long? Jobs, DateTimeOffset? ActedAt) _counted;
     private string? _failure;
+    private List<JobErrorGroup> _groups = [];
+    private bool _isPointedAt;
     private bool _showsAll;
 
     [Parameter, EditorRequired]
@@ -38,6 +40,10 @@ public partial class JobErrors
     [Parameter]
     public IReadOnlyList<string>? Supported { get; set; }
 
+    /// <summary>Withholds new groups, which would move the list below.</summary>
+    [Parameter]
+    public bool KeepsHeight { get; set; }
+
     public void Dispose()
     {
         _counting?.Dispose();
@@ -46,6 +52,7 @@ public partial class JobErrors
 
     protected override Task OnParametersSetAsync()
     {
+        Arrange();
         if (_counting is null || Queue?.ActedAt != _counted.ActedAt
             || (Jobs != _counted.Jobs && !(_failures?.Total > MaxFollowed)))
         {
@@ -65,11 +72,36 @@ public partial class JobErrors
         _failure = await Failures.OfAsync(
             async () =>
                 _failures = await Client.GetJobFailuresByPatternAsync(SystemName, Queue?.Row.Name, State, cancellation: stop), Text);
+        Arrange();
         StateHasChanged();
         if (_failure is null && _failures is { IsComplete: false })
         {
             Count();
         }
+    }
+
+    /// <summary>Under the pointer, the groups keep their places, so that a button stays with its error.</summary>
+    private void Arrange()
+    {
+        var places = _groups.ConvertAll(group => group.Id);
+        _groups = [.. _failures?.Groups ?? []];
+        if (places.Count == 0 || !(_isPointedAt || KeepsHeight))
+        {
+            return;
+        }
+
+        var isKnown = _groups.ToLookup(group => places.Contains(group.Id));
+        _groups = [.. isKnown[true].OrderBy(group => places.IndexOf(group.Id))];
+        if (!KeepsHeight)
+        {
+            _groups.AddRange(isKnown[false]);
+        }
+    }
+
+    private void Release()
+    {
+        _isPointedAt = false;
+        Arrange();
     }
 
     /// <summary>The largest queues of a group, and all of them once the group is chosen.</summary>

@@ -25,6 +25,10 @@ public partial class JobList
     [Parameter, EditorRequired]
     public required string State { get; set; }
 
+    /// <inheritdoc cref="Controls.DataTable{TRow}.OnPointed"/>
+    [Parameter]
+    public EventCallback<bool> OnPointed { get; set; }
+
     [Parameter]
     public string? ErrorGroup { get; set; }
 

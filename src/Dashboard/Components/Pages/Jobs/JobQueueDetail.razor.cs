@@ -13,6 +13,9 @@ public partial class JobQueueDetail
     private SystemView? _system;
     private Task? _seeding;
 
+    /// <summary>The state of the list that the user points at.</summary>
+    private string? _pointedList;
+
     /// <summary>Chosen once, so that the list does not change when the last failed job is retried.</summary>
     private string? _firstState;
 

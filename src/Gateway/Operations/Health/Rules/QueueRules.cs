@@ -128,8 +128,13 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
         public override AlertEnding? EndingOf(HealthProblem problem)
         {
             var queue = Queues.FirstOrDefault(each => each.Name == problem.Subject);
-            var ready = Many(queue?.Ready ?? 0, "ready message");
-            var dead = Many(queue?.Dead ?? 0, "dead letter");
+            if (queue is null)
+            {
+                return new(AlertEndings.Cleared, "The queue was then empty or deleted.");
+            }
+
+            var ready = Many(queue.Ready, "ready message");
+            var dead = Many(queue.Dead, "dead letter");
             return new(AlertEndings.Cleared, $"The queue then had {ready} and {dead}.");
         }
     }
