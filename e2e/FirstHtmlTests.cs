@@ -12,7 +12,7 @@ public sealed class FirstHtmlTests(Chromium browser)
         addEventListener('DOMContentLoaded', () => {
             window.flashes = [];
             const look = () => {
-                if (document.querySelector('main .mud-skeleton')) flashes.push('skeleton');
+                if (document.querySelector('main .mud-skeleton:not([inert] *)')) flashes.push('skeleton');
                 if (!document.querySelector(decodeURIComponent(location.hash.slice(1)) || 'main')) flashes.push('no data');
                 if (!document.title) flashes.push('no title');
             };

@@ -108,9 +108,10 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     /// <summary>The first cell names the row, and leads to it: rows themselves cannot take the keyboard's focus.</summary>
     private RenderFragment Draw(CellContext<Held<TRow>> context) => builder =>
     {
-        if (!IsOfFirstRows)
+        var isShown = IsOfFirstRows || Table.TakeOver(context.Item);
+        if (!isShown)
         {
-            Table.DropFirstRows();
+            return;
         }
 
         var row = context.Item.Value;

@@ -2,20 +2,49 @@ namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>
 /// A virtualized grid has no rows until the browser has measured it. A newly loaded page therefore shows the first rows
-/// in a plain grid, which the first row of the virtualized grid replaces in the same render batch.
+/// in a plain grid, which the top row of the virtualized grid replaces in the same render batch.
 /// </summary>
 public partial class DataTable<TRow>
 {
     /// <summary>Fills a window of 1,440 pixels.</summary>
     private const int FirstRowCount = 40;
 
+    /// <summary>The virtualized grid takes over after this time even if it has not drawn its top row.</summary>
+    private static readonly TimeSpan MaxHandover = TimeSpan.FromSeconds(3);
+
     private List<Held<TRow>>? _firstRows;
+    private object? _topKey;
+    private DateTimeOffset? _handoverSince;
     private bool _wantsFirstRows;
 
     [Inject]
     private CarriedReads Carried { get; set; } = default!;
 
-    internal void DropFirstRows()
+    /// <summary>Called for each cell of the virtualized grid, whose first measurement skips the top row for a moment.</summary>
+    /// <returns>False while the first rows are shown instead.</returns>
+    internal bool TakeOver(Held<TRow> row)
+    {
+        if (_firstRows is not null)
+        {
+            _handoverSince ??= ticker.Now;
+            if (row.Key.Equals(_topKey))
+            {
+                DropFirstRows();
+            }
+        }
+
+        return _firstRows is null;
+    }
+
+    private void EndSlowHandover()
+    {
+        if (_firstRows is not null && ticker.Now - _handoverSince >= MaxHandover)
+        {
+            _ = InvokeAsync(DropFirstRows);
+        }
+    }
+
+    private void DropFirstRows()
     {
         if (_firstRows is not null)
         {

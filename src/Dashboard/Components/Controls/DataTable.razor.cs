@@ -290,6 +290,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
 
     private void OnTicked()
     {
+        EndSlowHandover();
         if (Topic is null && Version is null && MayFollow && ticker.Now - _readAt >= LongestAge)
         {
             _ = InvokeAsync(_reading!.AskAsync);
@@ -322,48 +323,6 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
         var held = _byKey.TryGetValue(key, out var known) ? known : new Held<TRow>(key, row);
         held.Value = row;
         return held;
-    }
-
-    private async Task<GridData<Held<TRow>>> ReadAsync(GridStateVirtualize<Held<TRow>> state, CancellationToken cancellation)
-    {
-        var order = state.SortDefinitions.FirstOrDefault();
-        var sort = order is null ? null : new SortOrder(order.SortBy, order.Descending).ToString();
-
-        // The grid's first request is for one row, and it would draw placeholders instead of the others.
-        var count = Math.Clamp(state.Count, _firstRows?.Count ?? 1, MaxPage);
-        var data = await ReadRowsAsync(new(state.StartIndex, count, Filter, sort), cancellation);
-        if (data.TotalItems == 0)
-        {
-            DropFirstRows();
-        }
-
-        return data;
-    }
-
-    private async Task<GridData<Held<TRow>>> ReadRowsAsync(TableRead read, CancellationToken cancellation)
-    {
-        try
-        {
-            (_version, _readAt) = (Version, ticker.Now);
-            var page = await Read!(read, cancellation);
-            var total = page.Total ?? page.Items.Count;
-            var missing = Failures.Missing(page, Text);
-            if (total != _total || _failure != missing)
-            {
-                (_total, _failure) = (total, missing);
-                StateHasChanged();
-            }
-
-            // Those in sight, and a few more: others are made anew when they come back.
-            _byKey = page.Items.Select(Hold).DistinctBy(row => row.Key).ToDictionary(row => row.Key);
-            return new GridData<Held<TRow>> { Items = [.. _byKey.Values], TotalItems = (int)total };
-        }
-        catch (Exception exception) when (Failures.IsExpected(exception) && !cancellation.IsCancellationRequested)
-        {
-            _failure = Failures.Describe(exception, Text);
-            StateHasChanged();
-            return new GridData<Held<TRow>> { Items = [.. _byKey.Values], TotalItems = (int)Math.Max(_total ?? 0, _byKey.Count) };
-        }
     }
 
     /// <summary>As they are now, where that is known.</summary>
