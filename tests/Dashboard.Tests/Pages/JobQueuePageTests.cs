@@ -5,7 +5,7 @@ using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
-public class JobQueuePageTests : ConsoleContext
+public partial class JobQueuePageTests : ConsoleContext
 {
     private const string Queue = "bull:mail";
     private const string Failed = "/queues/jobs?system=shop&queue=bull%3Amail&view=failed";
@@ -141,35 +141,6 @@ public class JobQueuePageTests : ConsoleContext
         var page = Show($"{Failed}&text=anvil");
 
         Assert.Equal("9", Find(page, "job-row").GetAttribute("data-key"));
-    }
-
-    [Fact]
-    public void Errors_WhileTheGatewayCounts_AreLowerBounds_UntilTheCountIsComplete()
-    {
-        AnswerErrors(isComplete: false);
-        var page = Show(Failed);
-        Assert.Equal("≥ 2", Find(page, "job-error-count").TextContent);
-
-        AnswerErrors(isComplete: true);
-
-        Eventually(page, () => Assert.Equal("2", Find(page, "job-error-count").TextContent));
-    }
-
-    [Fact]
-    public void Errors_KeepTheirPlacesAndHeight_WhileTheUserPointsAtTheJobs()
-    {
-        AnswerErrors(isComplete: false);
-        var page = Show(Failed);
-        Find(page, "job-row").Closest(".rows")!.PointerMove();
-        JobErrorGroup[] groups =
-            [new("new", "c", 9, Now, Now, "4"), new("other", "b", 8, Now, Now, "3"), new("smtp", "a", 2, Now, Now, "1")];
-        var path = $"{Routes.OfSystem("shop", "job-failures", Queue)}?state=failed&groupBy=pattern";
-        Gateway.Answer("GET", path, new JobFailures(groups, 0, 19, 19, true));
-
-        Eventually(page, () => Assert.Equal(["2", "8"], All(page, "job-error-count").Select(count => count.TextContent)));
-        Find(page, "job-row").Closest(".rows")!.PointerLeave();
-
-        Eventually(page, () => Assert.Equal(["9", "8", "2"], All(page, "job-error-count").Select(count => count.TextContent)));
     }
 
     [Fact]
