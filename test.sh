@@ -298,6 +298,8 @@ watch_lanes() {
   local output name next=$((SECONDS + 30))
   while [ -n "$(jobs -rp)" ]; do
     sleep 1
+    # The tests delete their data, so the report could not see this afterwards.
+    if is_disk_low; then was_disk_low=true; fi
     [ $SECONDS -ge $next ] || continue
     next=$((SECONDS + 30))
     for output in "$results"/*/output; do

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # test.sh sets the variables.
 # Counts the results of test.sh, and prints its report.
 gateway_error='gateway error | ' # See tests/Support/GatewayErrors.cs.
-passed=0 failed=0 skipped=0
+passed=0 failed=0 skipped=0 was_disk_low=''
 
 fail() { # what failed
   failed=$((failed + 1))
@@ -90,8 +90,8 @@ report() {
   [ -z "$(gateway_errors)" ] || { say "Exceptions that gateways logged" && gateway_errors; }
   [ ! -s "$results/failures" ] || { say "Failed" && cat "$results/failures"; }
   [ -z "$(commands_of_failed_tests)" ] || { say "To run a failed test again" && commands_of_failed_tests; }
-  if [ "$failed" -gt 0 ] && is_disk_low; then
-    say "Less than 10% of the disk of ${TMPDIR:-/tmp} is free, so test clusters report disk_low. Free some space, or set TMPDIR."
+  if [ "$failed" -gt 0 ] && { [ -n "$was_disk_low" ] || is_disk_low; }; then
+    say "Less than 10% of the disk of ${TMPDIR:-/tmp} was free, so test clusters reported disk_low. Free some space, or set TMPDIR."
   fi
   printf '\n%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
 }
