@@ -19,6 +19,14 @@ public sealed class HealthRulesTests
 
     public static TheoryData<string> Kinds => [.. typeof(ProblemKinds).GetFields().Select(kind => (string)kind.GetRawConstantValue()!).Except([ProblemKinds.Custom])];
 
+    [Fact]
+    public void Ending_OfAQueueWithoutFacts_ClaimsNoCounts()
+    {
+        var problem = Assert.Single(Judge(Of(new QueueRules.Facts(new QueueFacts("mail", 0, 1, null, null)))));
+
+        Assert.Equal("The queue was then empty or deleted.", new QueueRules.Facts().EndingOf(problem)!.Message);
+    }
+
     [Theory]
     [MemberData(nameof(Kinds))]
     public void EachKind_HasOneRule(string kind) => Assert.Single(HealthRules.All, rule => rule.Kind == kind);

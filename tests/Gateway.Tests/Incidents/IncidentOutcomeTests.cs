@@ -32,7 +32,7 @@ public sealed class IncidentOutcomeTests : RoundTestBase
 
     [Theory]
     [InlineData(NodeAway, "n2", "n2 is back.")]
-    [InlineData(DeadLetters, "mail", "The queue was then empty or deleted.")]
+    [InlineData(DeadLetters, "mail", "The queue then had 0 ready messages and 0 dead letters.")]
     public async Task Ending_SaysWhatIsKnown_AndChatDoesNotNameTheCluster(string kind, string subject, string ending)
     {
         var fault = Begin(kind, subject);

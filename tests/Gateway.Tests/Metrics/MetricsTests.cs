@@ -47,6 +47,10 @@ public sealed class MetricsTests
         (await cluster.Api.PutAsync(Routes.Key("a"), """{"value":1}""")).Ok();
         (await cluster.Api.PutAsync(Routes.Queue("""a "name" with \"""), "{}")).Ok();
 
+        // A lag is absent until the regions have first reported their positions.
+        await Eventually.HoldsAsync(async () =>
+            (await cluster.Api.GetAsync(Routes.Metrics)).Text.Contains("sync_lag_seconds{", StringComparison.Ordinal));
+
         var answer = (await cluster.Api.SendAsync(HttpMethod.Get, Routes.Metrics, null, ("Accept", accepted))).Ok();
 
         Assert.Equal(type, answer.ContentHeaders.ContentType?.MediaType);
