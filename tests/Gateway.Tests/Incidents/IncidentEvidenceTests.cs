@@ -120,12 +120,15 @@ public sealed class IncidentEvidenceTests : IDisposable
         await _admin.HealLinkAsync("eu", "us");
         var blocked = await OpenAsync("orders");
         await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(blocked)).Alerts[0].Evidence is not null);
+        await _time.UntilAsync(async () =>
+            (await _admin.GetIncidentAsync(blocked)).Alerts.Any(alert => alert.Rule == ProblemKinds.ConflictsOpen));
         var conflict = Assert.Single((await _admin.GetIncidentAsync(blocked)).Alerts[0].Evidence!.Documents).ConflictId;
         await _time.UntilAsync(() => _receiver.Bodies("/chat")
             .Exists(body => body.Contains($"/conflicts/detail?conflict={conflict}", StringComparison.Ordinal)));
         await Eventually.HoldsAsync(async () => (await _admin.GetDocumentAsync("orders", "o-7")).Conflict == conflict);
         await _admin.ResolveConflictAsync(conflict, new ResolveConflictRequest(Region: "eu"), "ours");
         var resolved = await ResolvedAsync(blocked);
+        Assert.Single((await _admin.ListIncidentsAsync(search: ProblemKinds.ConflictsOpen)).Items);
         Assert.Equal("o-7", Assert.Single(resolved.Alerts[0].Evidence!.Documents).Key);
         Assert.Equal("resolveConflict", Assert.Single(resolved.Repairs).OperationId);
     }

@@ -46,6 +46,23 @@ public sealed class IncidentModelTests
     }
 
     [Fact]
+    public void Conflict_ThatBlocksACollection_JoinsTheNotice_ButAnotherCollectionDoesNot()
+    {
+        var notice = Alert("c1", ProblemKinds.ConflictsOpen, "eu", ProblemSeverities.Info);
+        var carts = After(1, Alert("c2", ProblemKinds.DocumentsBlocked, "carts"));
+        var orders = After(2, Alert("c3", ProblemKinds.DocumentsBlocked, "orders"));
+        var moved = After(3, Alert("c4", ProblemKinds.ConflictsOpen, "us", ProblemSeverities.Info));
+
+        var incident = Assign([carts, notice], Assign([notice]));
+
+        Assert.Equal(notice.Id, Assign([moved, notice], Assign([notice])).Id);
+        Assert.Equal([carts.Problem, notice.Problem], incident.Headline().All);
+        Assert.Equal(
+            [[orders.Problem], [carts.Problem, notice.Problem]],
+            ProblemGrouping.Relate([orders.Problem, notice.Problem, carts.Problem]).Select(group => group.All));
+    }
+
+    [Fact]
     public void Alert_ThatReturnsWithItsId_OpensAnotherIncident()
     {
         var ended = new Incident(Node1.Id, [new(Resolved(Node1, 60))]);

@@ -108,7 +108,15 @@ internal static class ProblemGrouping
 
         HealthProblem? RootOf(HealthProblem problem) => roots.Find(root => Explains(root, problem));
 
-        HealthProblem LeadOf(HealthProblem problem) => RootOf(problem) ?? (ObjectOf(problem) is { } id ? leads[id] : problem);
+        HealthProblem LeadOf(HealthProblem problem)
+        {
+            if (IsConflictCount(problem))
+            {
+                return RootOf(problem) ?? FirstConflict(problem.Region, all);
+            }
+
+            return RootOf(problem) ?? (ObjectOf(problem) is { } id ? leads[id] : problem);
+        }
     }
 
     /// <summary>Combines the groups that have the same key, so that many objects are one row or one notification.</summary>
@@ -127,7 +135,7 @@ internal static class ProblemGrouping
 
     /// <summary>Orders the problems of one incident. A root cause leads, and otherwise the problem that began first.</summary>
     public static ProblemGroup OfIncident(IEnumerable<HealthProblem> problems) =>
-        LedByFirst([.. problems.OrderBy(RankOf).ThenBy(problem => problem.Since).ThenBy(Precedence)]);
+        LedByFirst([.. problems.OrderBy(RankOf).ThenBy(IsConflictCount).ThenBy(each => each.Since).ThenBy(Precedence)]);
 
     public static ProblemGroup LedByFirst(List<HealthProblem> problems)
     {
@@ -171,6 +179,17 @@ internal static class ProblemGrouping
     };
 
     private static int RankOf(HealthProblem problem) => IsRoot(problem) ? problem.Info.CauseRank : int.MaxValue;
+
+    private static bool IsConflictCount(HealthProblem problem) => problem.Kind == ProblemKinds.ConflictsOpen;
+
+    /// <summary>
+    /// The count of open conflicts includes those that block a collection, so it is no separate problem. Neither is a second
+    /// count, which begins when another region has the most conflicts.
+    /// </summary>
+    private static HealthProblem FirstConflict(string? region, List<HealthProblem> all) =>
+        all.Where(problem => problem.Region == region)
+            .Where(problem => problem.Kind == ProblemKinds.DocumentsBlocked || IsConflictCount(problem))
+            .MinBy(problem => (IsConflictCount(problem), problem.Since))!;
 
     /// <summary>Decides which problem of one object leads.</summary>
     private static (int, bool, int, double?) Precedence(HealthProblem problem) =>
