@@ -133,6 +133,20 @@ public class HeadlineTests : ConsoleContext
     }
 
     [Theory]
+    [InlineData(Topics.Locks, 1)]
+    [InlineData(Topics.Topology, 0)]
+    public async Task FreshnessMark_WaitsOnlyForATopicThatTheUserMayRead(string topic, int marks)
+    {
+        var identity = new IdentityView("ada", [], [new(AccessAreas.Locks, AccessLevels.Read, "team/")]);
+        Gateway.Answer("GET", Routes.Identity, identity);
+        await Services.GetRequiredService<CurrentUser>().StartAsync();
+
+        var mark = Render<Components.Controls.FreshnessMark>(parameters => parameters.Add(each => each.Topic, topic));
+
+        Assert.Equal(marks, All(mark, "freshness").Count);
+    }
+
+    [Theory]
     [InlineData(Addresses.Workflows)]
     [InlineData(Addresses.TaskQueues)]
     public void CustomRuleOnATaskQueue_ReplacesTheClaim(string path)

@@ -14,6 +14,12 @@ public partial class FreshnessMark
     [Parameter, EditorRequired]
     public required string Topic { get; set; }
 
+    [Inject]
+    private CurrentUser User { get; set; } = default!;
+
+    /// <summary>A topic that the account may not read never sends data.</summary>
+    private bool IsForbidden => User.Identity is not null && !LimitedAccess.ReadsTopic(User, Topic);
+
     private LiveState Live => Scope.Live;
 
     private string Kind => Live.Freshness(Topic).Kind.ToString().ToLowerInvariant();
