@@ -31,10 +31,22 @@ public sealed class OtherRegions(
     ];
 
     /// <summary>What needs a human, wherever it is; null until it is known.</summary>
-    public ProblemsView? Problems => All.IsEmpty ? own.Live.Store.Problems : RegionProblems.Join(All.Select(each => (each.Id!, each.Live.Store.Problems)));
+    public ProblemsView? Problems => All.IsEmpty
+        ? RegionProblems.WithShared(own.Live.Store.Problems, ExcludedFirst?.Live.Store.Problems)
+        : RegionProblems.Join(All.Select(each => (each.Id!, each.Live.Store.Problems)));
 
-    /// <summary>The firing problems of the regions that the filter excludes.</summary>
-    internal IReadOnlyList<HealthProblem> ExcludedProblems => RegionProblems.Join(_excluded.Select(each => (each.Id, each.Live.Store.Problems)))?.Items ?? [];
+    /// <summary>
+    /// The gateway's first region, if the filter excludes it. That region raises the alerts that concern all regions. Its
+    /// feed has only the problems.
+    /// </summary>
+    internal RegionScope? ExcludedFirst => _excluded is [var (id, live), ..] && id == options.Value.Regions[0]
+        ? new(id, live, own.Client.In(id), own.Curl.In(id))
+        : null;
+
+    /// <summary>The firing problems that only the excluded regions have.</summary>
+    internal IEnumerable<HealthProblem> ExcludedProblems =>
+        (RegionProblems.Join(_excluded.Select(each => (each.Id, each.Live.Store.Problems)))?.Items ?? [])
+            .ExceptBy((Problems?.Items ?? []).Where(item => item.Info.IsOfProcess).Select(KeyOf), KeyOf);
 
     /// <summary>The regions that the filter excludes and whose problems do not arrive.</summary>
     internal IReadOnlyList<string> UnknownExcluded =>
@@ -46,6 +58,18 @@ public sealed class OtherRegions(
                || (freshness == FreshnessKind.Waiting && (each.Live.Feed.Error is not null || seen is { Local: false, Quorum: null }))
            select each.Id,
     ];
+
+    /// <summary><see cref="Problems"/> while it is complete and current; otherwise null.</summary>
+    internal ProblemsView? CurrentProblems
+    {
+        get
+        {
+            IEnumerable<RegionScope?> scopes = All.IsEmpty ? [own, ExcludedFirst] : All;
+            var isCurrent = scopes.OfType<RegionScope>().All(each =>
+                each.Live.Freshness(Topics.Problems).Kind == FreshnessKind.Live && each.Live.Store.Problems?.IsLoading == false);
+            return isCurrent ? Problems : null;
+        }
+    }
 
     /// <summary>Changes whenever <see cref="Problems"/> or <see cref="ExcludedProblems"/> does.</summary>
     internal long ProblemsVersion => Owned.Append(own.Live).Sum(live => live.Store.State(Topics.Problems).Version);
@@ -121,6 +145,8 @@ public sealed class OtherRegions(
             await live.DisposeAsync();
         }
     }
+
+    private static (string?, string, string?) KeyOf(HealthProblem problem) => (problem.Region, problem.Kind, problem.Subject);
 
     /// <summary>Every region tells of a conflict.</summary>
     private static bool IsCommon(EventView item) => item.Topic.StartsWith("system.conflict.", StringComparison.Ordinal);

@@ -9,7 +9,10 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
     /// <summary>The gateway raises this many alerts of one rule in a region. More follow only for acknowledged or silenced ones.</summary>
     public const int AlertsPerRule = 20;
 
-    public string Key => $"{State}/{View.Key}";
+    public string Key => $"{State}/{IsUndetected}/{View.Key}";
+
+    /// <summary>Whether its alerts fire although the gateway detects none of their problems. It is not counted.</summary>
+    public bool IsUndetected { get; init; }
 
     /// <summary>The number of its incidents, including those that a search hides.</summary>
     public int IncidentCount { get; init; }
@@ -24,8 +27,22 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
     public DateTimeOffset? SilencedUntil => Alerts.Any(alert => alert.SilencedUntil is null) ? null : Alerts.Min(alert => alert.SilencedUntil);
 
     /// <param name="unlisted">Placeholders for the firing problems that have no alert.</param>
-    public static IReadOnlyList<AlertTableGroup> Of(IReadOnlyList<AlertView> alerts, IEnumerable<HealthProblem> unlisted) =>
-        [.. InState(AlertStates.Firing, alerts, unlisted), .. InState(AlertStates.Pending, alerts, [])];
+    /// <param name="problems">The problems that the gateway detects now; null if they are unknown.</param>
+    /// <returns>The open incidents, then the undetected ones, then the notices and the pending alerts.</returns>
+    public static IReadOnlyList<AlertTableGroup> Of(
+        IReadOnlyList<AlertView> alerts, IEnumerable<HealthProblem> unlisted, ProblemsView? problems)
+    {
+        var incidents = alerts.ToLookup(alert => alert.IncidentId ?? alert.Id);
+        var isUndetected = alerts.ToLookup(alert => IsUndetectedIn(problems, incidents[alert.IncidentId ?? alert.Id]));
+        var undetected = InState(AlertStates.Firing, [.. isUndetected[true]], []);
+        AlertTableGroup[] groups =
+        [
+            .. InState(AlertStates.Firing, [.. isUndetected[false]], unlisted),
+            .. undetected.Select(group => group with { IsUndetected = true }),
+            .. InState(AlertStates.Pending, alerts, []),
+        ];
+        return [.. groups.OrderBy(group => group.StandsApart)];
+    }
 
     /// <summary>Keeps the alerts that contain every word of a search, or all alerts if only the group's sentence does.</summary>
     /// <returns>Null if no alert matches.</returns>
@@ -45,6 +62,13 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
         string Searched(AlertView alert) => string.Join(
             '\n', alert.Rule, alert.Problem.Subject, alert.Problem.Region, alert.Problem.Severity, alert.AcknowledgedBy,
             alert.IncidentId, text.Of(alert.Problem), text.Title(IncidentRows.ViewOf(alert.Problem)));
+    }
+
+    /// <summary>An incident that has only notices stands apart anyway.</summary>
+    private static bool IsUndetectedIn(ProblemsView? problems, IEnumerable<AlertView> incident)
+    {
+        var counted = incident.Select(alert => alert.Problem).Where(each => each.Severity != ProblemSeverities.Info).ToList();
+        return counted.Count > 0 && !counted.Exists(problem => IncidentRows.IsDetected(problem, problems));
     }
 
     private static IEnumerable<AlertTableGroup> InState(string state, IReadOnlyList<AlertView> alerts, IEnumerable<HealthProblem> unlisted)

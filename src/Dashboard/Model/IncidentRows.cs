@@ -46,6 +46,24 @@ internal static class IncidentRows
         bool IsCounted(string other) => other != ProblemSeverities.Info && other == (severity ?? other);
     }
 
+    /// <summary>
+    /// Whether the gateway may still detect the problem of a firing alert. An alert outlasts its problem by some seconds,
+    /// or until a quorum returns. Only the incidents with a detected problem are counted.
+    /// </summary>
+    /// <param name="view">Null if the problems are unknown.</param>
+    public static bool IsDetected(HealthProblem problem, ProblemsView? view)
+    {
+        if (view is null)
+        {
+            return true;
+        }
+
+        var listed = view.Items.Where(item => item.Kind == problem.Kind).ToList();
+        var hasUnlisted = view.Counts.Where(count => count.Kind == problem.Kind).Sum(count => count.Count) > listed.Count;
+        return hasUnlisted
+            || listed.Exists(item => item.Subject == problem.Subject && (item.Region ?? problem.Region) == problem.Region);
+    }
+
     /// <returns>Null if no incident is known to be open.</returns>
     public static ScopeHealth? Summary(ProblemsView? view, Text text)
     {

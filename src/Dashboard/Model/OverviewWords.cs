@@ -78,7 +78,9 @@ internal static class OverviewWords
 
     /// <summary>The problem's region as a prefix. An external system's problem has none, because its region only monitors it.</summary>
     public static string? Place(this Text text, HealthProblem problem) =>
-        problem.Region is null || ProblemKinds.IsExternal(problem.Kind) ? null : text["Board.Place", problem.Region];
+        problem.Region is null || ProblemKinds.IsExternal(problem.Kind) || problem.Info.IsOfProcess
+            ? null
+            : text["Board.Place", problem.Region];
 
     /// <summary>A row's worst problem or, if it has none, its state.</summary>
     public static string State(this Text text, string facet, OverviewRow row) => (row.State, row.Problem) switch

@@ -142,13 +142,13 @@ public class LayoutTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(1, "1 open incident")]
-    [InlineData(0, "No open incidents in this view")]
-    public void TopBar_UnderASavedView_CountsItsIncidents(int listed, string expected)
+    [InlineData("mail", "1 open incident")]
+    [InlineData("ended", "No open incidents in this view")]
+    public void TopBar_UnderASavedView_CountsItsDetectedIncidents(string listed, string expected)
     {
         var alert = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail");
         var incidents = new Page<IncidentView>(
-            [.. Enumerable.Repeat(IncidentExamples.Of(alert).Incident, listed)], null);
+            [IncidentExamples.Of(IncidentExamples.Alert(alert.Rule, listed)).Incident], null);
         Gateway.Answer("GET", $"{Routes.Incidents}?state=open&view=team", incidents);
         Navigate("/alerts?saved=team");
         var layout = Frame();

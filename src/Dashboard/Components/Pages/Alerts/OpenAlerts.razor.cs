@@ -14,7 +14,15 @@ public partial class OpenAlerts
     [Parameter]
     public string? Search { get; set; }
 
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Problems];
+
     protected override bool Polls => true;
+
+    [Inject]
+    private OtherRegions Regions { get; set; } = default!;
+
+    /// <summary>The regions whose alerts are listed. The first region raises the alerts that concern all regions.</summary>
+    private IReadOnlyList<RegionScope> Sources => Regions.ExcludedFirst is { } first ? [.. Scopes, first] : Scopes;
 
     private bool HasFew => _alerts.Values.Sum(alerts => alerts.Count) <= FewAlerts;
 
@@ -23,20 +31,23 @@ public partial class OpenAlerts
 
     /// <summary>The regions whose alerts may be outdated.</summary>
     private IEnumerable<RegionScope> Unknown =>
-        Scopes.Where(scope => _failures.ContainsKey(scope.Id ?? "") || scope.Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale);
+        Sources.Where(scope => _failures.ContainsKey(scope.Id ?? "") || (Scopes.Contains(scope) && IsStale(scope)));
 
     private int Unlisted => _groups?.Sum(group => group.View.Count + group.View.RelatedCount - group.Alerts.Count) ?? 0;
 
     /// <summary>A region that cannot be read keeps its last alerts, and does not hide those of the others.</summary>
     protected override async Task ReadAsync()
     {
-        await Task.WhenAll(Scopes.Select(ReadRegionAsync));
-        _groups = AlertTableGroup.Of([.. _alerts.Values.SelectMany(alerts => alerts)], Scopes.SelectMany(UnlistedIn));
+        await Task.WhenAll(Sources.Select(ReadRegionAsync));
+        var all = _alerts.Values.SelectMany(alerts => alerts).ToList();
+        _groups = AlertTableGroup.Of(all, Sources.SelectMany(UnlistedIn), Regions.CurrentProblems);
 
         // A group that was shown open stays open when more alerts fire, because closing it would close its dialogs.
         _toggled = _groups.Where(group => HasFew || _toggled.ContainsKey(group.Key))
             .ToDictionary(group => group.Key, group => _toggled.GetValueOrDefault(group.Key, true));
     }
+
+    private static bool IsStale(RegionScope scope) => scope.Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale;
 
     private static int Critical(IEnumerable<AlertTableGroup>? groups) =>
         groups?.Count(group => group is { State: AlertStates.Firing, View.Severity: ProblemSeverities.Critical }) ?? 0;
@@ -48,6 +59,7 @@ public partial class OpenAlerts
             async () => _alerts[region] =
             [
                 .. (await scope.Client.ListAlertsWithinAsync(Navigation.SavedView())).Items
+                    .Where(alert => Scopes.Contains(scope) || alert.Problem.Info.IsOfProcess)
                     .Select(alert =>
                         alert with { Problem = alert.Problem with { Region = scope.Id, IncidentId = alert.IncidentId } }),
             ],
