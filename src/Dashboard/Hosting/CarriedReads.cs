@@ -6,7 +6,7 @@ namespace Quorate.Dashboard.Hosting;
 
 /// <summary>
 /// Records the API responses of a prerendered page, and answers the same requests during the circuit's first render.
-/// That render then equals the document, and neither the gateway nor an attached system is read twice.
+/// That render then equals the document, and does not wait for the gateway.
 /// </summary>
 internal sealed class CarriedReads(TimeProvider time)
 {

@@ -40,7 +40,7 @@ public partial class DataTable<TRow>
                 StateHasChanged();
             }
 
-            // Those in sight, and a few more: others are made anew when they come back.
+            // Only the visible rows and a few more are kept. The others are created again when they become visible.
             _byKey = page.Items.Select(Hold).DistinctBy(row => row.Key).ToDictionary(row => row.Key);
             return new GridData<Held<TRow>> { Items = [.. _byKey.Values], TotalItems = (int)total };
         }

@@ -16,9 +16,6 @@ public sealed class ClusterMonitor(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Figures that always change, such as the age of the last contact, are sent this often at the latest.</summary>
-    private static readonly TimeSpan Refresh = TimeSpan.FromSeconds(1);
-
     /// <summary>Entries a follower may be behind before it counts as lagging.</summary>
     private const long LagLimit = 2000;
 
@@ -39,17 +36,14 @@ public sealed class ClusterMonitor(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var feed = services.GetRequiredService<ChangeFeed>();
-        var sentAt = DateTimeOffset.MinValue;
-        string? sent = null;
+        var pace = new TopologyPace();
         using var timer = new PeriodicTimer(Interval, TimeProvider.System.OnSharedTicks());
         do
         {
             var topology = Refreshed();
-            var fingerprint = Fingerprint(topology);
-            if (fingerprint != sent || topology.At - sentAt >= Refresh)
+            if (pace.Admits(topology))
             {
                 feed.Publish(topology);
-                (sent, sentAt) = (fingerprint, topology.At);
             }
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
@@ -260,17 +254,4 @@ public sealed class ClusterMonitor(
             [.. known?.Membership.Voters.Select(node => node.Value) ?? []],
             [.. known?.Membership.Learners.Select(node => node.Value) ?? []]);
     }
-
-    // What an operator would call a change; ages and percentiles are not.
-    private static string Fingerprint(Topology topology) => string.Join('|',
-        topology.Leader,
-        topology.Term,
-        topology.HasQuorum,
-        topology.HealthyVoters,
-        topology.Loading is null,
-        topology.State.Level,
-        topology.State.QuotaBytes,
-        ConsortiumTopology.Fingerprint(topology.Consortium),
-        string.Join(',', topology.Nodes.Select(node => $"{node.Id}:{node.Role}:{node.Health}:{node.CommitIndex}:{node.AppliedIndex}")),
-        string.Join(',', topology.Links.Select(link => link.State)));
 }
