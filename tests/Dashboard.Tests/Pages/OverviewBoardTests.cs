@@ -22,7 +22,7 @@ public class OverviewBoardTests : ConsoleContext
         new(0, 0));
 
     [Fact]
-    public void Problems_AreAtMostFourGroups_WithTheRestOneClickAway()
+    public void Incidents_OfManyKinds_AreAllListed()
     {
         var quorum = Group(ProblemKinds.NoQuorum) with { Severity = ProblemSeverities.Critical, Nodes = ["n4", "n5"], RelatedCount = 1 };
         string[] others = [ProblemKinds.DeadLetters, ProblemKinds.BackupOld, "from_a_newer_gateway"];
@@ -38,8 +38,8 @@ public class OverviewBoardTests : ConsoleContext
 
         Assert.Equal("5 open incidents", Find(page, "problems-title").TextContent);
         var rows = All(page, "problem-row");
-        Assert.Equal(4, rows.Count);
-        Assert.Equal("Show all", Find(page, "problems-more").TextContent.Trim());
+        Assert.Equal(5, rows.Count);
+        Assert.Equal("Details", Find(page, "problems-more").TextContent.Trim());
         Assert.Contains("us: Quorate has no quorum n4 and n5 are down", rows[0].TextContent);
         Assert.Contains("2,000 queues have messages but no consumer. Largest: x, 7", rows[1].TextContent);
         Assert.Equal("/queues", rows[1].QuerySelector("a")!.GetAttribute("href"));
@@ -48,6 +48,19 @@ public class OverviewBoardTests : ConsoleContext
         Press(page, "problem-expand");
         Eventually(page, () => Assert.Equal(5, All(page, "problem-row").Count));
         Assert.Equal("/topology?node=x&region=us", Find(page, "problem-member").QuerySelector("a")!.GetAttribute("href"));
+    }
+
+    [Fact]
+    public void Incidents_BeyondTen_AreOneClickAway()
+    {
+        var page = Show(Healthy with { Problems = [.. Enumerable.Range(1, 11).Select(number => Group($"kind_{number}"))] });
+
+        Assert.Equal(10, All(page, "problem-row").Count);
+        Assert.Equal("Show all", Find(page, "problems-more").TextContent.Trim());
+
+        Press(page, "problems-more");
+
+        Eventually(page, () => Assert.Equal(11, All(page, "problem-row").Count));
     }
 
     [Fact]

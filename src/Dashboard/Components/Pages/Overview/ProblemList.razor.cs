@@ -2,7 +2,7 @@ namespace Quorate.Dashboard.Components.Pages;
 
 public partial class ProblemList : IDisposable
 {
-    /// <summary>The incidents of further groups appear on request.</summary>
+    /// <summary>The notices of further groups appear on request.</summary>
     private const int MaxGroups = 4;
 
     private const int MaxRowsOnWallboard = 4;
@@ -40,6 +40,20 @@ public partial class ProblemList : IDisposable
 
     private ProblemGroupView? FirstNotice => _rows.Find(row => row.Severity == ProblemSeverities.Info);
 
+    /// <summary>The button also shows the text that the rows cut off.</summary>
+    private string MoreLabel
+    {
+        get
+        {
+            if (_rows.Count <= _firstRows)
+            {
+                return "Detail.Show";
+            }
+
+            return _showsAll ? "Board.Fewer" : "Board.ShowAll";
+        }
+    }
+
     private string Headline => View switch
     {
         null => Text["Problems.Unknown"],
@@ -56,7 +70,9 @@ public partial class ProblemList : IDisposable
     protected override void OnParametersSet()
     {
         _rows = IncidentRows.Split(Groups);
-        _firstRows = Math.Min(IncidentRows.Split([.. Groups.Take(MaxGroups)]).Count, MaxRows);
+        var ofFirstGroups = IncidentRows.Split([.. Groups.Take(MaxGroups)]).Count;
+        var incidents = _rows.Count(row => row.Severity != ProblemSeverities.Info);
+        _firstRows = Math.Min(Math.Max(ofFirstGroups, incidents), MaxRows);
         var isFiltered = (Query.Region ?? Query.System ?? Query.View) is not null;
         if (View is not null && isFiltered && Query.At is null && !IsSection && !IsStale)
         {
