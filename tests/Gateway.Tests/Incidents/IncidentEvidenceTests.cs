@@ -105,6 +105,8 @@ public sealed class IncidentEvidenceTests : IDisposable
         request.Headers.Authorization = new("Bearer", cluster.Token);
         var waiter = _http.SendAsync(request, patience.Token);
         var held = await OpenAsync("import");
+        await _admin.AcknowledgeAlertAsync((await _admin.GetIncidentAsync(held)).Alerts[0].Id, "Looking.");
+        Assert.Equal("admin", (await _admin.GetIncidentAsync(held)).Incident.AcknowledgedBy);
         await patience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiter);
         await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(held)).Incident.Group.Message

@@ -63,6 +63,21 @@ public sealed class IncidentModelTests
     }
 
     [Fact]
+    public void Incident_IsAcknowledged_WithItsLastAlertThatIsNoNotice()
+    {
+        var notice = Alert("d3", ProblemKinds.ConflictsOpen, "eu", ProblemSeverities.Info);
+        AlertView[] alerts = [Alert("d1", ProblemKinds.DeadLetters, "q"), Alert("d2", ProblemKinds.QueueFull, "q"), notice];
+        var incident = new Incident("d1", [.. alerts.Select(alert => new IncidentAlert(alert))]);
+
+        var partly = incident.WithAcknowledged("d1", new(Noon, "ann", null));
+        var wholly = partly.WithAcknowledged("d2", new(Noon, "bo", "Looking."));
+
+        Assert.Empty(partly.Acknowledgements);
+        Assert.Equal([new(Noon, "bo", "Looking.")], wholly.Acknowledgements);
+        Assert.Equal(["ann", "bo", null], wholly.Views().Select(alert => alert.AcknowledgedBy));
+    }
+
+    [Fact]
     public void Alert_ThatReturnsWithItsId_OpensAnotherIncident()
     {
         var ended = new Incident(Node1.Id, [new(Resolved(Node1, 60))]);

@@ -99,7 +99,8 @@ internal static class AlertEndpoints
     /// replicated later.
     /// </summary>
     private static async Task<Execute<AlertView>> AcknowledgeAlert(
-        SegmentName id, ClusterClient cluster, AlertLedger ledger, AlertOrigin origin, HttpContext context)
+        SegmentName id, ClusterClient cluster, AlertLedger ledger, IIncidentLookup incidents, AlertOrigin origin,
+        HttpContext context)
     {
         var isCurrent = await OutageWrite.TryCatchUpAsync(cluster, context.RequestAborted);
         var (name, found) = ledger.Read().FirstOrDefault(
@@ -111,12 +112,19 @@ internal static class AlertEndpoints
         }
 
         var by = NameOf(context);
+        var reason = ReasonHeader.Read(context.Request.Headers);
         var view = found.Value.View with { AcknowledgedBy = by };
         return OutageWrite.Of(
             AlertLedger.Alerts.Put(name, found.Value with { View = view }, found.Revision),
             mustQueue: !isCurrent || ledger.IsUnsaved(name) || ledger.Pending.Acknowledgements.ContainsKey(name),
             () => ledger.Pending.Acknowledge(view, by),
-            isLocal => WithRunbook(view with { Unreplicated = isLocal }, origin, context));
+            Respond);
+
+        AlertView Respond(bool isLocal)
+        {
+            incidents.Acknowledge(view, reason);
+            return WithRunbook(view with { Unreplicated = isLocal }, origin, context);
+        }
     }
 
     /// <summary>Lists the active silences, which suppress alert notifications.</summary>

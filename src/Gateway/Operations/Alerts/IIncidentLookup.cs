@@ -12,6 +12,9 @@ internal interface IIncidentLookup
     /// <summary>The actions on the object of an alert, oldest first.</summary>
     IEnumerable<IncidentEntry> RepairsOf(AlertView alert);
 
+    /// <summary>Acknowledges an alert's incident, once no other alert of it needs an acknowledgement.</summary>
+    void Acknowledge(AlertView acknowledged, string? reason);
+
     void Note(string incidentId, IncidentDelivery delivery);
 }
 

@@ -166,6 +166,20 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
         OccurrencesOf(alerts).SelectMany(each => each.Repairs ?? [])
             .DistinctBy(repair => (repair.Event.At, repair.Event.Message)).OrderBy(repair => repair.Event.At);
 
+    /// <summary>Acknowledges one alert, and the incident too unless another firing alert lacks that. Notices need none.</summary>
+    public Incident WithAcknowledged(string alertId, IncidentAcknowledgement acknowledgement)
+    {
+        var changed = this with { Alerts = [.. Alerts.Select(Acknowledge)] };
+        var isUnattended = changed.Firing()
+            .Any(alert => alert.AcknowledgedBy is null && alert.Problem.Severity != ProblemSeverities.Info);
+        return isUnattended ? changed : changed with { Acknowledgements = [.. Acknowledgements, acknowledgement] };
+
+        // The version stays, so that this copy cannot replace one in which the alert is resolved.
+        IncidentAlert Acknowledge(IncidentAlert alert) => alert.View.Id == alertId
+            ? alert with { View = alert.View with { AcknowledgedBy = acknowledgement.By } }
+            : alert;
+    }
+
     public bool Has(string alertId) => Alerts.Any(alert => alert.View.Id == alertId);
 
     /// <summary>Gateways without a quorum can open the same incident with different alerts first, and so under different ids.</summary>

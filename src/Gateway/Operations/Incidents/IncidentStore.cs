@@ -83,6 +83,15 @@ internal sealed partial class IncidentStore : IIncidentLookup
         }
     }
 
+    public void Acknowledge(AlertView acknowledged, string? reason)
+    {
+        if (_index.Of(acknowledged) is { } incident)
+        {
+            Merge(incident.WithAcknowledged(acknowledged.Id, new(_time.GetUtcNow(), acknowledged.AcknowledgedBy!, reason)));
+            Save();
+        }
+    }
+
     /// <summary>Merges a version of an incident into this gateway's copy.</summary>
     /// <param name="isReplicated">Whether the version comes from the replicated state.</param>
     public StoredIncident Merge(Incident incident, bool isReplicated = false)
