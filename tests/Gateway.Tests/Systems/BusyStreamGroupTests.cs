@@ -65,6 +65,27 @@ public sealed class BusyStreamGroupTests
         }
 
         Assert.Equal(SystemStates.CatchingUp, row?.State);
+        Assert.NotNull(row?.CaughtUpInSeconds);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void OneAcknowledgement_PredictsAnEnd_OnlyWithAConsumer(int members, bool predicts)
+    {
+        var judge = new LagJudge();
+        judge.Judge([After(acknowledged: 0)], Start);
+
+        var row = judge.Judge([After(acknowledged: 8)], Start.AddSeconds(5))[0];
+
+        Assert.Equal(SystemStates.Ok, row.State);
+        Assert.Equal(predicts, row.CaughtUpInSeconds is not null);
+
+        SystemLag After(int acknowledged)
+        {
+            var position = new SystemPosition(0, acknowledged, 20, Start, $"8-0, {8 - acknowledged} pending");
+            return Group(position, members) with { LastReadAt = Start, Consumers = [] };
+        }
     }
 
     [Fact]

@@ -192,7 +192,11 @@ internal sealed class LagJudge
                 : SystemStates.CatchingUp;
 
             // The difference of two bounds is no rate.
-            var isDraining = gained > 0 && SystemStates.Rank(state) == 0 && !reader.IsCountCapped;
+            var hasRate = gained > 0 && !reader.IsCountCapped;
+
+            // One move of a group that nobody reads can be an operator's acknowledgement or reset.
+            var mayBeRepair = isUnread && !waits.Exists(wait => wait.Part.HasMovedTwice);
+            var isDraining = hasRate && !mayBeRepair && SystemStates.Rank(state) == 0;
             return reader with
             {
                 State = isInDoubt && state == SystemStates.Ok ? SystemStates.Unknown : state,
