@@ -111,7 +111,9 @@ public sealed class LiveStore
                 Blobs = Read<BlobStatus>(message.Payload);
                 break;
             case Topics.Problems:
-                Problems = Read<ProblemsView>(message.Payload);
+                // The count of incidents needs every problem that has one.
+                var problems = Read<ProblemsView>(message.Payload);
+                Problems = problems with { Items = [.. problems.Items, .. problems.FurtherItems ?? []] };
                 break;
             case Topics.Systems:
                 Systems = Read<Page<SystemView>>(message.Payload).Items;

@@ -14,7 +14,7 @@ public sealed class ShownRegion(NavigationManager navigation, IOptions<Dashboard
     internal const string FilterField = "scope";
 
     /// <summary>What the gateway is asked for lists of all regions with.</summary>
-    internal const string All = "all";
+    private const string All = "all";
 
     /// <summary>Null: none was chosen.</summary>
     public string? Id => FilterOf(navigation.Uri);

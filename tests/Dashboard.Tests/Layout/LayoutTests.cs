@@ -147,9 +147,13 @@ public class LayoutTests : ConsoleContext
     public void TopBar_UnderASavedView_CountsItsDetectedIncidents(string listed, string expected)
     {
         var alert = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail");
-        var incidents = new Page<IncidentView>(
-            [IncidentExamples.Of(IncidentExamples.Alert(alert.Rule, listed)).Incident], null);
-        Gateway.Answer("GET", $"{Routes.Incidents}?state=open&view=team", incidents);
+        var notice = IncidentExamples.Alert(ProblemKinds.ConflictsOpen, "eu") with { IncidentId = "b" };
+        AlertView[] alerts =
+        [
+            IncidentExamples.Alert(alert.Rule, listed) with { IncidentId = "a" },
+            notice with { Problem = notice.Problem with { Severity = ProblemSeverities.Info } },
+        ];
+        Gateway.Answer("GET", $"{Routes.Alerts}?view=team", new Page<AlertView>(alerts, null));
         Navigate("/alerts?saved=team");
         var layout = Frame();
         ShowCluster(Examples.Cluster());

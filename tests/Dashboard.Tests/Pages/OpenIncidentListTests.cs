@@ -37,6 +37,20 @@ public class OpenIncidentListTests : ConsoleContext
     }
 
     [Fact]
+    public void Count_IncludesTheIncidentsBeyondTheListedProblems()
+    {
+        var unalerted = IncidentExamples.Alert(ProblemKinds.DeadLetters, "worst");
+        Gateway.List(Routes.Alerts, () => (AlertView[])[Mail, Orders]);
+        var problems = ProblemsOf(unalerted, Mail, Orders);
+        Feed.Snapshot(Topics.Problems, problems with { Items = [unalerted.Problem], FurtherItems = [Mail.Problem, Orders.Problem] });
+
+        var page = Open<AlertsPage>("/alerts");
+
+        Eventually(page, () => Assert.Equal(2, Sections(page).Count));
+        Assert.Equal("2 open incidents", Find(page, "headline").TextContent);
+    }
+
+    [Fact]
     public void RegionFilter_ListsAndCountsTheIncidentsThatConcernAllRegions()
     {
         Navigate("/alerts?region=us");

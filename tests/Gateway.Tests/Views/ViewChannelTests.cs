@@ -44,6 +44,9 @@ public sealed class ViewChannelTests : IDisposable
         Assert.Contains("billing/", (await cluster.Api.GetAsync($"{Routes.Overview}?view=team"))["outside"].GetRawText());
         Assert.Contains("billing/", (await cluster.Api.GetAsync($"{Routes.Alerts}?view=team")).Ok().Text);
 
+        await Eventually.HoldsAsync(async () => await client.GetProblemsAsync() is { FurtherItems: { } further } problems
+            && problems.Items.Concat(further).Any(each => each is { Subject: "orders/mail", IncidentId: not null }));
+
         await client.PutAccountAsync("olga", ["operator"]);
         using var olga = new ApiClient(cluster.Address, token: (await client.IssueTokenAsync("olga")).Token);
         (await olga.PutAsync(Routes.SavedView("team"), "{}")).Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden);

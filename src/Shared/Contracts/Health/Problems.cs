@@ -18,6 +18,10 @@ public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, int>? CustomCounts { get; init; }
 
+    /// <summary>The problems beyond the limit of <c>items</c> that have an incident. Absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<HealthProblem>? FurtherItems { get; init; }
+
     /// <summary>True while the gateway loads the replicated state. The rules that need that state are not evaluated, so the list is incomplete.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsLoading { get; init; }

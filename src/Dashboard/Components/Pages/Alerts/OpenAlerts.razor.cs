@@ -21,8 +21,9 @@ public partial class OpenAlerts
     [Inject]
     private OtherRegions Regions { get; set; } = default!;
 
-    /// <summary>The regions whose alerts are listed. The first region raises the alerts that concern all regions.</summary>
-    private IReadOnlyList<RegionScope> Sources => Regions.ExcludedFirst is { } first ? [.. Scopes, first] : Scopes;
+    private ShownAlerts Shown => new(Scopes, Regions);
+
+    private IReadOnlyList<RegionScope> Sources => Shown.Sources;
 
     private bool HasFew => _alerts.Values.Sum(alerts => alerts.Count) <= FewAlerts;
 
@@ -55,15 +56,8 @@ public partial class OpenAlerts
     private async Task ReadRegionAsync(RegionScope scope)
     {
         var region = scope.Id ?? "";
-        var failure = await Failures.OfAsync(
-            async () => _alerts[region] =
-            [
-                .. (await scope.Client.ListAlertsWithinAsync(Navigation.SavedView())).Items
-                    .Where(alert => Scopes.Contains(scope) || alert.Problem.Info.IsOfProcess)
-                    .Select(alert =>
-                        alert with { Problem = alert.Problem with { Region = scope.Id, IncidentId = alert.IncidentId } }),
-            ],
-            Text);
+        var view = Navigation.SavedView();
+        var failure = await Failures.OfAsync(async () => _alerts[region] = await Shown.ReadAsync(scope, view), Text);
         _failures.Remove(region);
         if (failure is not null)
         {

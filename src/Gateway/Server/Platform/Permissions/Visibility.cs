@@ -63,9 +63,12 @@ internal static class Visibility
         var counts = all.Counts.Select(count => rights.Reads(ProblemKindInfo.Of(count.Kind).Area, null) ? count
             : count with { Count = items.Count(item => (item.Kind, item.Severity) == (count.Kind, count.Severity)) });
         var custom = items.Where(item => item is { Kind: ProblemKinds.Custom, Facet: not null }).CountBy(item => item.Facet!).ToDictionary();
+        var kinds = items.GroupBy(item => (item.Kind, item.Severity)).ToList();
+        var further = kinds.SelectMany(kind => kind.Skip(ShownOfAKind)).Where(item => item.IncidentId is not null).ToList();
         return all with
         {
-            Items = [.. items.GroupBy(item => (item.Kind, item.Severity)).SelectMany(kind => kind.Take(ShownOfAKind))],
+            Items = [.. kinds.SelectMany(kind => kind.Take(ShownOfAKind))],
+            FurtherItems = further.Count > 0 ? further : null,
             Counts = [.. counts.Where(count => count.Count > 0)],
             CustomCounts = custom.Count > 0 ? custom : null,
         };
