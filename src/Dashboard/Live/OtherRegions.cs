@@ -64,10 +64,8 @@ public sealed class OtherRegions(
     {
         get
         {
-            IEnumerable<RegionScope?> scopes = All.IsEmpty ? [own, ExcludedFirst] : All;
-            var isCurrent = scopes.OfType<RegionScope>().All(each =>
-                each.Live.Freshness(Topics.Problems).Kind == FreshnessKind.Live && each.Live.Store.Problems?.IsLoading == false);
-            return isCurrent ? Problems : null;
+            var scopes = All.Append(own).Append(ExcludedFirst ?? own);
+            return scopes.All(HasCurrentProblems) ? Problems : null;
         }
     }
 
@@ -146,7 +144,11 @@ public sealed class OtherRegions(
         }
     }
 
-    private static (string?, string, string?) KeyOf(HealthProblem problem) => (problem.Region, problem.Kind, problem.Subject);
+    private static bool HasCurrentProblems(RegionScope scope) =>
+        scope.Live.Freshness(Topics.Problems).Kind == FreshnessKind.Live && scope.Live.Store.Problems?.IsLoading == false;
+
+    private static (string?, string, string?) KeyOf(HealthProblem problem) =>
+        (problem.Region, problem.Kind, problem.Subject);
 
     /// <summary>Every region tells of a conflict.</summary>
     private static bool IsCommon(EventView item) => item.Topic.StartsWith("system.conflict.", StringComparison.Ordinal);

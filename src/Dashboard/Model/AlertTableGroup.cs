@@ -67,7 +67,8 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
     /// <summary>An incident that has only notices stands apart anyway.</summary>
     private static bool IsUndetectedIn(ProblemsView? problems, IEnumerable<AlertView> incident)
     {
-        var counted = incident.Select(alert => alert.Problem).Where(each => each.Severity != ProblemSeverities.Info).ToList();
+        var counted = incident.Select(alert => alert.Problem)
+            .Where(problem => problem.Severity != ProblemSeverities.Info).ToList();
         return counted.Count > 0 && !counted.Exists(problem => IncidentRows.IsDetected(problem, problems));
     }
 

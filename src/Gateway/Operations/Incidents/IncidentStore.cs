@@ -87,7 +87,8 @@ internal sealed partial class IncidentStore : IIncidentLookup
     {
         if (_index.Of(acknowledged) is { } incident)
         {
-            Merge(incident.WithAcknowledged(acknowledged.Id, new(_time.GetUtcNow(), acknowledged.AcknowledgedBy!, reason)));
+            var acknowledgement = new IncidentAcknowledgement(_time.GetUtcNow(), acknowledged.AcknowledgedBy!, reason);
+            Merge(incident.WithAcknowledged(acknowledged.Id, acknowledgement));
             Save();
         }
     }

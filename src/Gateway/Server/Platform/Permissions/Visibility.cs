@@ -64,7 +64,8 @@ internal static class Visibility
             : count with { Count = items.Count(item => (item.Kind, item.Severity) == (count.Kind, count.Severity)) });
         var custom = items.Where(item => item is { Kind: ProblemKinds.Custom, Facet: not null }).CountBy(item => item.Facet!).ToDictionary();
         var kinds = items.GroupBy(item => (item.Kind, item.Severity)).ToList();
-        var further = kinds.SelectMany(kind => kind.Skip(ShownOfAKind)).Where(item => item.IncidentId is not null).ToList();
+        var further = kinds.SelectMany(kind => kind.Skip(ShownOfAKind))
+            .Where(item => item.IncidentId is not null).ToList();
         return all with
         {
             Items = [.. kinds.SelectMany(kind => kind.Take(ShownOfAKind))],
