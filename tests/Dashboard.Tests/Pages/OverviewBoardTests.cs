@@ -63,6 +63,23 @@ public class OverviewBoardTests : ConsoleContext
         Eventually(page, () => Assert.Equal(11, All(page, "problem-row").Count));
     }
 
+    [Theory]
+    [InlineData(15, "11 open incidents")]
+    [InlineData(7, "7 open incidents")]
+    public void Headline_OfAView_CountsTheIncidentsOfAGroupThatIsListedInPart(int alerted, string expected)
+    {
+        var group = Group(ProblemKinds.DeadLetters);
+        var problems = Enumerable.Range(1, alerted).Select(number => group.Items[0] with { IncidentId = $"i{number}" });
+        Feed.Snapshot(Topics.Problems, new ProblemsView(Healthy.At, [.. problems], []));
+        var page = Open<OverviewPage>("/?view=team");
+
+        Eventually(page, () =>
+        {
+            Bus.Snapshot($"{Topics.Overview}:all/all/team", Healthy with { Problems = [group with { Count = 11 }] });
+            Assert.Equal(expected, Find(page, "problems-title").TextContent);
+        });
+    }
+
     [Fact]
     public void Headline_CountsTheIncidents_WhichHaveOneRowEach_BeforeTheNotices()
     {

@@ -87,6 +87,9 @@ public partial class ProblemList : IDisposable
     private static IEnumerable<HealthProblem> MembersOf(ProblemGroupView group) =>
         group.Count > 1 ? group.Items.Concat(group.Related) : group.Related;
 
+    private static int IncidentsOfKind(string kind, ProblemsView problems) =>
+        problems.Items.Where(each => each.Kind == kind).Select(each => each.IncidentId).OfType<string>().Distinct().Count();
+
     /// <summary>The group of several incidents whose first one is this row; null for other rows.</summary>
     private ProblemGroupView? DividedFrom(ProblemGroupView row) =>
         Groups.FirstOrDefault(group => group.Count > row.Count && group.Items[0] == row.Items[0]);
@@ -95,13 +98,19 @@ public partial class ProblemList : IDisposable
     private int CountIncidents()
     {
         var rows = _rows.FindAll(row => row.Severity != ProblemSeverities.Info);
-        var isPresent = Query is { At: null, View: null };
-        if (isPresent && !rows.TrueForAll(IncidentRows.IsComplete) && Regions.Problems.Of(Query.System) is { } problems)
+        var all = Regions.Problems.Of(Query.System);
+        if (all is null || Query.At is not null || rows.TrueForAll(IncidentRows.IsComplete))
         {
-            return Math.Max(rows.Count, IncidentRows.Count(problems));
+            return rows.Count;
         }
 
-        return rows.Count;
+        if (Query.View is null)
+        {
+            return Math.Max(rows.Count, IncidentRows.Count(all));
+        }
+
+        // The topic also has the problems outside the view.
+        return rows.Sum(row => Math.Clamp(IncidentsOfKind(row.Items[0].Kind, all), 1, row.Count));
     }
 
     /// <summary>The label of what a row can unfold; null if it has nothing more.</summary>
