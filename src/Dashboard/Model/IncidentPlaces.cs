@@ -15,4 +15,16 @@ internal static class IncidentPlaces
             problem.Target.System, null),
         _ => alert.Series,
     };
+
+    /// <summary>The query for an alert's sparkline. The chart of a queue has a line for each state.</summary>
+    public static string? LineOf(AlertView alert)
+    {
+        if (alert is not { Series: not null, Problem: { Info.About: ProblemObject.Queue, Subject: { } queue } })
+        {
+            return SeriesOf(alert);
+        }
+
+        var state = alert.Problem.Kind == ProblemKinds.DeadLetters ? "dead" : "ready";
+        return PastQuery.Selector("quorate_queue_messages", ("queue", queue), ("state", state));
+    }
 }

@@ -32,10 +32,21 @@ internal static class IncidentStory
         ];
     }
 
+    /// <summary>
+    /// Whether an entry has the time at which a problem began, but the value with which its alert fired after a delay.
+    /// </summary>
+    public static bool HasLaterValue(this IncidentDetails details, IncidentEntry entry) =>
+        entry.Event.Topic == "system.alert.fired" && details.Alerts.Select(alert => alert.Problem)
+            .Where(problem => problem.Kind == entry.Event.Who && problem.Subject == entry.Event.Subject)
+            .Any(problem => problem.Value is not null && HasDelay(problem));
+
     /// <summary>The alert whose end an entry reports; null for any other entry.</summary>
     public static AlertView? EndedBy(this IncidentDetails details, IncidentEntry entry) => details.Alerts.FirstOrDefault(alert =>
         alert.ResolvedAt == entry.Event.At && alert.Problem.Kind == entry.Event.Who
             && alert.Problem.Subject == entry.Event.Subject);
+
+    private static bool HasDelay(HealthProblem problem) =>
+        problem.Kind == ProblemKinds.Custom || problem.Info.After > TimeSpan.Zero;
 
     /// <summary>One entry for each notification, which names all its channels.</summary>
     private static IEnumerable<IncidentEntry> Deliveries(IncidentDetails details, Text text)

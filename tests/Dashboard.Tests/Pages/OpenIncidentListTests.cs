@@ -1,4 +1,7 @@
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Live;
+using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
@@ -78,6 +81,29 @@ public class OpenIncidentListTests : ConsoleContext
         var page = Open<AlertsPage>("/alerts");
 
         Assert.NotNull(Find(page, "time-chart").Closest("[data-testid=alert]"));
+    }
+
+    [Theory]
+    [InlineData(ProblemKinds.DeadLetters, "dead")]
+    [InlineData(ProblemKinds.QueueUnattended, "ready")]
+    public void Sparkline_OfAQueue_ShowsTheStateOfItsProblem(string kind, string state)
+    {
+        var alert = Alert(kind, "mail") with { Series = """quorate_queue_messages{queue="mail"}""" };
+
+        Assert.Equal($$"""quorate_queue_messages{queue="mail",state="{{state}}"}""", IncidentPlaces.LineOf(alert));
+    }
+
+    [Fact]
+    public async Task Account_ThatMayNotReadAlerts_SeesOnlyTheError()
+    {
+        Gateway.Answer("GET", Routes.Identity, new IdentityView("ada", [], [new(AccessAreas.Queues, AccessLevels.Read, "a/")]));
+        Gateway.Refuse("GET", Routes.Alerts, FakeGateway.Problem(403, ErrorCodes.Forbidden));
+        await Services.GetRequiredService<CurrentUser>().StartAsync();
+
+        var page = Open<AlertsPage>("/alerts");
+
+        Find(page, "alerts-error");
+        Assert.DoesNotContain("overdue", Find(page, "incidents").TextContent, StringComparison.Ordinal);
     }
 
     private static AlertView Alert(string kind, string subject)
