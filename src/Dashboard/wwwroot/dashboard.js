@@ -196,6 +196,7 @@ if (!globalThis.quorateListening) {
   ruleWidths();
   watchTyping();
   keepFocusOfDialogs();
+  addEventListener('focusin', keepFocusOfFirstRows);
   globalThis.quorateTraits = () => ({
     timeZone: timeZone(), isNarrow: isNarrow(), hidesFirstSteps: recall('first-steps-hidden') === true,
   });
@@ -296,6 +297,19 @@ function returnFocusAfter(element) {
   new MutationObserver((_, observer) => {
     if (element.isConnected) return;
     observer.disconnect();
-    if (before?.isConnected && document.activeElement === document.body) before.focus({ preventScroll: true });
+    if (before && document.activeElement === document.body) successorOf(before)?.focus({ preventScroll: true });
   }).observe(document.body, { childList: true, subtree: true });
+}
+
+// A table replaces its first rows shortly after the page has become interactive.
+function keepFocusOfFirstRows({ target }) {
+  if (target.closest?.('.first-rows')) returnFocusAfter(target);
+}
+
+// The element itself, or the one with the same test id and key that has replaced it.
+function successorOf(element) {
+  if (element.isConnected) return element;
+  const { testid, key } = element.dataset;
+  if (key === undefined) return undefined;
+  return [...document.querySelectorAll('[data-key]')].find(each => each.dataset.testid === testid && each.dataset.key === key);
 }
