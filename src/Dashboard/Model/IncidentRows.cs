@@ -59,9 +59,15 @@ internal static class IncidentRows
         }
 
         var listed = view.Items.Where(item => item.Kind == problem.Kind).ToList();
-        var hasUnlisted = view.Counts.Where(count => count.Kind == problem.Kind).Sum(count => count.Count) > listed.Count;
-        return hasUnlisted
-            || listed.Exists(item => item.Subject == problem.Subject && (item.Region ?? problem.Region) == problem.Region);
+        var total = view.Counts.Where(count => count.Kind == problem.Kind).Sum(count => count.Count);
+        if (total > listed.Count)
+        {
+            // The problem may be one of those that are only counted.
+            return true;
+        }
+
+        var inRegion = listed.Where(item => item.Region is null || item.Region == problem.Region);
+        return inRegion.Any(item => item.Subject == problem.Subject);
     }
 
     /// <returns>Null if no incident is known to be open.</returns>

@@ -32,7 +32,7 @@ public partial class OpenAlerts
 
     /// <summary>The regions whose alerts may be outdated.</summary>
     private IEnumerable<RegionScope> Unknown =>
-        Sources.Where(scope => _failures.ContainsKey(scope.Id ?? "") || (Scopes.Contains(scope) && IsStale(scope)));
+        Sources.Where(scope => _failures.ContainsKey(scope.Id ?? "") || IsStale(scope));
 
     private int Unlisted => _groups?.Sum(group => group.View.Count + group.View.RelatedCount - group.Alerts.Count) ?? 0;
 
@@ -48,10 +48,12 @@ public partial class OpenAlerts
             .ToDictionary(group => group.Key, group => _toggled.GetValueOrDefault(group.Key, true));
     }
 
-    private static bool IsStale(RegionScope scope) => scope.Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale;
-
     private static int Critical(IEnumerable<AlertTableGroup>? groups) =>
         groups?.Count(group => group is { State: AlertStates.Firing, View.Severity: ProblemSeverities.Critical }) ?? 0;
+
+    /// <summary>The feed of an excluded region has no topology.</summary>
+    private bool IsStale(RegionScope scope) =>
+        Scopes.Contains(scope) && scope.Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale;
 
     private async Task ReadRegionAsync(RegionScope scope)
     {

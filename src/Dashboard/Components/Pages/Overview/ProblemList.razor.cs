@@ -98,8 +98,13 @@ public partial class ProblemList : IDisposable
     private int CountIncidents()
     {
         var rows = _rows.FindAll(row => row.Severity != ProblemSeverities.Info);
+        if (Query.At is not null || rows.TrueForAll(IncidentRows.IsComplete))
+        {
+            return rows.Count;
+        }
+
         var all = Regions.Problems.Of(Query.System);
-        if (all is null || Query.At is not null || rows.TrueForAll(IncidentRows.IsComplete))
+        if (all is null)
         {
             return rows.Count;
         }
