@@ -21,6 +21,9 @@ public sealed class RecordBudgetTests
     {
         await using var gateway = await StartAsync();
         var cluster = gateway.Cluster;
+
+        // An alert about this machine would use the reserve while the test measures it.
+        await Incidents.IncidentTests.StopIncidentWritersAsync(gateway);
         foreach (var limit in RecordBudget.All.Where(each => each.Leaves == RecordBudget.Reserve).Reverse())
         {
             await FillAsync(cluster, limit);
