@@ -18,14 +18,15 @@ public sealed partial class ConnectionString
 
     private static readonly string[] Files = ["ca", "cert", "key"];
     private static readonly string[] Flags = ["tls", "unsafe", "compact"];
+    private static readonly string[] Common = ["tls", .. Files, "allow", "payloads", "dormant"];
 
     /// <summary>A closed set: Kafka's library has options that run programs.</summary>
     private static readonly Dictionary<string, (int Port, string[] Options)> Kinds = new()
     {
         [Redis] = (6379,
-            ["tls", .. Files, "allow", "payloads", "locks", "queues", "jobs", "results", "master", "sentinelPassword"]),
-        [Kafka] = (9092, ["tls", .. Files, "allow", "payloads", "sasl", "version", "groups", "partitioner", "unsafe", .. KafkaServiceOptions()]),
-        [Etcd] = (2379, ["tls", .. Files, "allow", "payloads", "locks", "patroni", "unsafe", "compact"]),
+            [.. Common, "locks", "queues", "jobs", "results", "master", "sentinelPassword"]),
+        [Kafka] = (9092, [.. Common, "sasl", "version", "groups", "partitioner", "unsafe", .. KafkaServiceOptions()]),
+        [Etcd] = (2379, [.. Common, "locks", "patroni", "unsafe", "compact"]),
     };
 
     private readonly ILookup<string, string> _options;
@@ -62,6 +63,27 @@ public sealed partial class ConnectionString
 
     /// <summary>The whole connection string, for passing it to a child process over a pipe.</summary>
     internal string WithSecrets { get; }
+
+    /// <summary>The option <c>dormant</c>: zero for <c>off</c>, and null if it is absent or invalid.</summary>
+    internal TimeSpan? DormantAfter
+    {
+        get
+        {
+            if (this["dormant"] == "off")
+            {
+                return TimeSpan.Zero;
+            }
+
+            var match = Duration().Match(this["dormant"] ?? "");
+            if (!match.Success)
+            {
+                return null;
+            }
+
+            var seconds = match.Groups[2].Value switch { "d" => 86_400, "h" => 3600, "m" => 60, _ => 1 };
+            return TimeSpan.FromSeconds(seconds * long.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
+        }
+    }
 
     public string? this[string option] => _options[option].Select(Uri.UnescapeDataString).LastOrDefault();
 
@@ -117,6 +139,8 @@ public sealed partial class ConnectionString
             this["sasl"] is null or "plain" or "scram-sha-256" or "scram-sha-512" or OAuthBearer ? null
                 : "must set 'sasl' to plain, scram-sha-256, scram-sha-512 or oauthbearer",
             _options["payloads"].ToList() is [] or ["open" or "granted" or "none"] ? null : "must set 'payloads' once, to open, granted or none",
+            this["dormant"] is null || DormantAfter is not null ? null
+                : "must set 'dormant' to off, or to a whole number and one of the units d, h, m and s, such as 1d",
             this["partitioner"] is null or "murmur2" or "crc32" or "fnv1a" ? null : "must set 'partitioner' to murmur2, crc32 or fnv1a",
             this["version"] is null || Version.TryParse(this["version"], out _) ? null : "must set 'version' to a Kafka version such as 0.9.0.1",
             List("jobs").All(entry => entry.Split(':', 2) is ["bullmq" or "bull" or "sidekiq" or "celery" or "rq" or "hangfire", not ""]) ? null
@@ -142,6 +166,9 @@ public sealed partial class ConnectionString
             return $"has a {files} file that cannot be used: {error.Message.TrimEnd('.')}";
         }
     }
+
+    [GeneratedRegex(@"^([1-9][0-9]{0,4})([dhms])\z")]
+    private static partial Regex Duration();
 
     [GeneratedRegex(
         @"^(?<kind>redis|kafka|etcd)(?<secure>s)?://((?<user>[^:@/?]*)(:(?<password>[^@/?]*))?@)?"

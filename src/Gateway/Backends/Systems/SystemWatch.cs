@@ -111,7 +111,13 @@ internal sealed class SystemWatch : IAsyncDisposable
             name, address.Kind, address.ToString(), address.List("allow"), isKept,
             budget => backend.Open(address, budget), time, deadlines, stopping);
         var payloads = address["payloads"] == PayloadPolicies.Open ? null : address["payloads"];
-        watch.Picture = watch.Picture with { View = watch.View with { Payloads = payloads, IsSimulated = isSimulated } };
+        var view = watch.View with
+        {
+            Payloads = payloads,
+            IsSimulated = isSimulated,
+            DormantAfterMs = (long?)address.DormantAfter?.TotalMilliseconds,
+        };
+        watch.Picture = watch.Picture with { View = view };
         watch.MaskedConnection = ConnectionText.MaskSecrets(connectionString);
         return watch;
     }

@@ -31,6 +31,9 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
     /// <summary>By the name of each enabled rule.</summary>
     public IReadOnlyDictionary<string, RuleAnswer> Answers { get; init; } = new Dictionary<string, RuleAnswer>();
 
+    /// <summary>The problems that are dormant, and those that would be in a system without that option.</summary>
+    public IReadOnlyList<DormantProblem> Dormant { get; init; } = [];
+
     /// <summary>Whether the rule cannot tell that the problem has ended. A deleted or disabled rule has no problems.</summary>
     public bool IsUnknown(string rule, HealthProblem problem) =>
         Answers.TryGetValue(rule, out var answer) ? answer.IsUnknown(problem) : View.IsLoading;

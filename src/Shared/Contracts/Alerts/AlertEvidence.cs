@@ -69,6 +69,15 @@ public static class AlertEndings
     /// <summary>The rule was changed, disabled or deleted. The condition may still hold.</summary>
     public const string RuleChanged = "rule_changed";
 
+    /// <summary>The failures stopped, in a system with the option <c>dormant</c>. Failed jobs remain.</summary>
+    public const string FailuresStopped = "failures_stopped";
+
+    /// <summary>The problem became dormant. Its condition still holds.</summary>
+    public const string Dormant = "dormant";
+
+    /// <summary>The alert made room for a newer one, at the limit of open alerts. Its condition still holds.</summary>
+    public const string Displaced = "displaced";
+
     /// <summary>No gateway observed the end.</summary>
     public const string Unobserved = "unobserved";
 

@@ -78,6 +78,17 @@ public sealed record HealthProblem(
         init => (Kind, field) = value is not null && ProblemKindConverter.IsInCause(value) ? (value, null) : (Kind, value);
     }
 
+    /// <summary>When the failures happened. Absent for a problem without failures, and if their times are unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecentFailures? Failures { get; init; }
+
+    /// <summary>
+    /// When a new fault began under the problem's firing alert, such as a wave of failures. The alert is sent again
+    /// whenever this changes. Absent if there has been none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? RenewedAt { get; init; }
+
     internal ProblemKindInfo Info => ProblemKindInfo.Of(Kind);
 
     /// <summary>

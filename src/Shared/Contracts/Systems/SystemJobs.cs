@@ -77,6 +77,19 @@ public sealed record JobQueueView(string Library, string Queue, long? Ready, lon
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ReadOnlyReason { get; init; }
 
+    /// <summary>When the newest of the failed jobs failed. Absent without failed jobs, and if it is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? LastFailedAt { get; init; }
+
+    /// <summary>Null without failed jobs, and if their times are not known.</summary>
+    internal FailureTimes? FailureTimes { get; init; }
+
+    /// <summary>
+    /// The latest time that the library has recorded for adding, taking or finishing a job. Null unless jobs are ready
+    /// and the newest of them has a time.
+    /// </summary>
+    internal DateTimeOffset? LastActiveAt { get; init; }
+
     /// <summary>Returns the number of jobs in one of <see cref="JobStates"/>; null if it is not available.</summary>
     public long? CountOf(string state) => state switch
     {

@@ -56,6 +56,13 @@ public sealed record SystemView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Payloads { get; init; }
 
+    /// <summary>
+    /// The option <c>dormant</c>: the milliseconds without activity after which a problem is dormant, or 0 for
+    /// <c>off</c>. Absent if the connection string lacks the option.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? DormantAfterMs { get; init; }
+
     /// <summary>The software version of its first server. Absent if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Version { get; init; }
