@@ -192,7 +192,7 @@ internal sealed class RoundHarness : IAsyncDisposable
             .AddSingleton(new GatewayId(options))
             .AddSingleton(new AlertFiles(regions.First, NullLogger<AlertFiles>.Instance))
             .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>().AddSingleton<AlertSilences>()
-            .AddSingleton<AlertKeeper>().AddSingleton<AlertClaims>().AddSingleton<SystemSet>()
+            .AddSingleton<ProblemNotebook>().AddSingleton<AlertKeeper>().AddSingleton<AlertClaims>().AddSingleton<SystemSet>()
             .AddSingleton<MonitoredRegion>()
             .AddSingleton<IReadOnlyList<MonitoredRegion>>(process => [process.GetRequiredService<MonitoredRegion>()])
             .AddSingleton(process => ActivatorUtilities.CreateInstance<IncidentStore>(process, regions))

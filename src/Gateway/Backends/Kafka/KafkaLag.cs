@@ -72,6 +72,7 @@ internal static class KafkaLag
         var mayBeMarker = logs.HasTransactions && commit > 0 && atCommit is null && deleted + end - next == 1;
         return new(partition.Partition, next, end, probe?.Time, commit?.ToString(CultureInfo.InvariantCulture) ?? "none")
         {
+            LaterAt = probe is null && end > next ? logs.TimeAfter(partition, next) : null,
             OpenTransactionAt = isBlocked && next <= range.Stable ? range.Stable : null,
             Lost = deleted > 0 && !mayBeMarker ? deleted : null,
             Caveat = next > range.High && logs.IsCurrent(partition) ? SystemCaveats.CommitBeyondEnd

@@ -30,6 +30,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
     private HashSet<(TopicPartition Partition, long Offset)> _deferred = [];
     private Dictionary<TopicPartition, long> _previousEnds = [];
     private Dictionary<(string Group, TopicPartition Partition), long> _backlogTurns = [];
+    private ILookup<TopicPartition, Probe> _dated = Array.Empty<Probe>().ToLookup(_ => new TopicPartition("", 0));
     private long _turn;
     private string _lastDecisive = "";
     private string _lastUnmoved = "";
@@ -46,6 +47,10 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
     public bool IsDenied(string topic) => _denials.ContainsKey(topic);
 
     public Probe? ProbeAt(TopicPartition partition, long offset) => _probes.GetValueOrDefault((partition, offset));
+
+    /// <summary>The earliest time of a probed record after an offset. Many groups can then share one probe.</summary>
+    public DateTimeOffset? TimeAfter(TopicPartition partition, long offset) =>
+        _dated[partition].Where(probe => probe.Offset >= offset).Min(probe => probe.Time);
 
     /// <summary>Whether no committed record can be read from this offset.</summary>
     public bool IsDrained(TopicPartition partition, long offset) => (ProbeAt(partition, offset)?.Offset ?? offset) >= _ranges[partition].Stable;
@@ -107,6 +112,8 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
         {
             await ProbeBacklogsAsync(reading, groups, found);
         }
+
+        _dated = _probes.ToLookup(probe => probe.Key.Partition, probe => probe.Value);
     }
 
     /// <summary>
@@ -121,7 +128,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
             .SelectMany(group => group.Commits, (group, it) => (Reader: (group.Name, it.Key), it.Key, it.Value))
             .Where(each => each.Value < _previousEnds.GetValueOrDefault(each.Key, long.MaxValue))
             .Where(each => !earlier.Errors.ContainsKey(each.Key))
-            .OrderBy(each => _backlogTurns.GetValueOrDefault(each.Reader)).ToList();
+            .OrderBy(each => _backlogTurns.GetValueOrDefault(each.Reader)).ThenByDescending(each => each.Value).ToList();
         for (var fetch = 0; fetch < BacklogFetches; fetch++)
         {
             var due = backlogs.Where(each => ProbeAt(each.Key, each.Value) is null && CanProbe(each.Key, each.Value))

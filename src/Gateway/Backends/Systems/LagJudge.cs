@@ -87,6 +87,7 @@ internal sealed class LagJudge
     {
         private readonly Dictionary<int, PartitionProgress> _parts = [];
         private readonly Queue<(DateTimeOffset At, long Behind)> _lately = [];
+        private readonly ReaderActivity _activity = new();
         private DateTimeOffset? _movedAt;
         private bool _hadMembers;
         private (SystemLag Read, SystemLag Judged) _last;
@@ -155,6 +156,12 @@ internal sealed class LagJudge
             }
 
             _adopted = Stored;
+            var isUnread = reader.Members == 0 || reader.Caveats?.Contains(SystemCaveats.NotAssigned) == true;
+            if (_activity.Note(reader, isUnread, Longest.Length, now) is { } activity)
+            {
+                reader = reader with { Activity = activity };
+            }
+
             isInDoubt |= hasUnknownAge;
             var window = waits.Select(wait => wait.Patience).Append(Window).Max();
             _lately.Enqueue((now, reader.Behind));
@@ -173,7 +180,6 @@ internal sealed class LagJudge
 
             var (oldest, first) = (waits.MinBy(wait => wait.Since)!, _lately.Peek());
             var gained = first.Behind - reader.Behind;
-            var isUnread = reader.Members == 0 || reader.Caveats?.Contains(SystemCaveats.NotAssigned) == true;
             var isOverdue = waits.Exists(wait => wait.IsOverdue);
             var mayBePausing = _movedAt is not null || now - PartitionProgress.LastContactOf(reader) < oldest.Patience;
             var isStopped = isUnread && (isOverdue ? !(now - _movedAt < Patience) : !mayBePausing);

@@ -11,6 +11,10 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
     /// </summary>
     public const int Followed = 100;
 
+    private readonly Lazy<ILookup<(string Facet, string Id), SystemRow>> _byId = new(() => Rows
+        .SelectMany(facet => facet, (facet, row) => (Key: (facet.Key, row.Id), Row: row))
+        .ToLookup(each => each.Key, each => each.Row));
+
     /// <summary>The worst of each facet, the largest first among equals.</summary>
     public ILookup<string, SystemRow> Worst { get; } = Rows
         .SelectMany(facet =>
@@ -22,6 +26,14 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
 
     /// <summary>The first reading since the gateway started or the system was edited; null before it.</summary>
     public DateTimeOffset? FirstReadAt { get; init; }
+
+    /// <summary>Whether a job queue has just had several failures, so that a wave may be beginning.</summary>
+    public bool HasFreshFailures => Rows[SystemFacets.Queues].OfType<SystemQueue>().Any(
+        queue => queue.Jobs?.FailureTimes is { } times && times.Seconds[^1].At >= FreshSince && times.CountSince(FreshSince) > 2);
+
+    private long FreshSince => View.ReadAt.GetValueOrDefault().ToUnixTimeSeconds() - 30;
+
+    public SystemRow? Find(string facet, string id) => _byId.Value[(facet, id)].FirstOrDefault();
 
     public static IEnumerable<SystemRow> WorstFirst(IEnumerable<SystemRow> rows) =>
         rows.OrderByDescending(row => SystemStates.Rank(row.State)).ThenBy(row => row.State == SystemStates.Stopped)

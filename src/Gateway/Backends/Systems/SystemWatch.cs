@@ -21,6 +21,10 @@ internal sealed class SystemWatch : IAsyncDisposable
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WatchedJobs = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Unwatched = TimeSpan.FromSeconds(30);
+
+    /// <summary>A slow wave of failures shows only after some 30 s, and must be notified within a minute.</summary>
+    private static readonly TimeSpan UnwatchedFailing = TimeSpan.FromSeconds(15);
+
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan MaxDisposal = TimeSpan.FromSeconds(1);
 
@@ -41,6 +45,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     private long _lookedAt = long.MinValue / 2;
     private TimeSpan _busy;
     private bool _hasCheapJobs;
+    private bool _isFailing;
     private volatile bool _isOutdated;
 
     public SystemWatch(
@@ -136,12 +141,15 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <summary>The time between two readings. The system is kept busy for a fifth of the time at most.</summary>
     /// <param name="busy">How long it took to answer the last one.</param>
     /// <param name="hasCheapJobs">Whether it has job queues, and the last reading needed few commands.</param>
-    public static TimeSpan Pause(bool isWatched, TimeSpan busy, int failures, bool hasCheapJobs = false)
+    /// <param name="isFailing">As <see cref="SystemPicture.HasFreshFailures"/>.</param>
+    public static TimeSpan Pause(
+        bool isWatched, TimeSpan busy, int failures, bool hasCheapJobs = false, bool isFailing = false)
     {
+        var unwatched = isFailing ? UnwatchedFailing : Unwatched;
         var watched = hasCheapJobs ? WatchedJobs : Watched;
         return failures > 0
             ? Backoff.After(failures - 1, TimeSpan.FromSeconds(1), Unwatched)
-            : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? watched : Unwatched).Ticks, Longest.Ticks));
+            : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? watched : unwatched).Ticks, Longest.Ticks));
     }
 
     /// <summary>Takes over what was learned about the readers before an edit. Call it before the first poll.</summary>
@@ -329,7 +337,7 @@ internal sealed class SystemWatch : IAsyncDisposable
             // Our own cluster has metrics and alerts of its own.
             var wake = _wake.Next;
             var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? Longest
-                : readAt + Pause(IsWatched, _busy, failures, _hasCheapJobs) - Time.GetUptime();
+                : readAt + Pause(IsWatched, _busy, failures, _hasCheapJobs, _isFailing) - Time.GetUptime();
             if (left > TimeSpan.Zero && !_isOutdated)
             {
                 await wake.WaitAsync(left + TimeSpan.FromMilliseconds(1), Time, _stop.Token)
@@ -342,6 +350,7 @@ internal sealed class SystemWatch : IAsyncDisposable
             failures = await ReadAsync() ? 0 : failures + 1;
             _hasCheapJobs = _budget.Commands - commands < CheapPoll
                 && Picture.Rows[SystemFacets.Queues].Any(row => row is SystemQueue { Jobs: not null });
+            _isFailing = Picture.HasFreshFailures;
             (_busy, readAt) = (_budget.Busy - before, Time.GetUptime());
             _read.Beat();
             changed();

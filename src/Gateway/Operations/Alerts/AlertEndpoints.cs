@@ -22,7 +22,7 @@ internal static class AlertEndpoints
         .AddSingleton<StallWatch>();
 
     public static IServiceCollection AddAlerts(this IServiceCollection services) => services
-        .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>()
+        .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>().AddSingleton<ProblemNotebook>()
         .AddSingleton<AlertSilences>().AddSingleton<AlertKeeper>().AddSingleton<MonitoredRegion>()
         .AddSingleton<ISeriesDemand, AlertSeries>()
         .AddRoutes(Map).AddRoutes(RuleEndpoints.Map).AddRoutes(ChannelEndpoints.Map)

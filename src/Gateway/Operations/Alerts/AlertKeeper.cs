@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Views;
 
@@ -11,9 +12,10 @@ namespace Quorate.Gateway.Alerts;
 /// Moves the alerts of a region from pending to firing to resolved. Gateways see some things differently, so one gateway owns
 /// each alert. Owners write heartbeats, and another gateway takes over when those stop. See ADR 22.
 /// </summary>
-internal sealed class AlertKeeper(
-    Region region, RegionSet regions, AlertLedger ledger, AlertSilences silences, IIncidentLookup incidents,
-    ChannelRouting routing, ArchiveIntake archive, GatewayId gateway, MonitoringFaults faults, TimeProvider time)
+internal sealed partial class AlertKeeper(
+    Region region, RegionSet regions, AlertLedger ledger, ProblemNotebook notebook, AlertSilences silences,
+    IIncidentLookup incidents, ChannelRouting routing, ArchiveIntake archive, GatewayId gateway, MonitoringFaults faults,
+    TimeProvider time)
 {
     /// <summary>What ends sooner is not worth calling pending.</summary>
     public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
@@ -28,7 +30,6 @@ internal sealed class AlertKeeper(
     /// <summary>A write blocks while the quorum is being lost. The round then continues, and the writes finish later.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
 
-    private const int MaxOfARule = 100;
     private const long UnstableTermMs = 10_000;
 
     // In rounds, which a gateway that is paused does not count.
@@ -76,6 +77,15 @@ internal sealed class AlertKeeper(
     public List<AlertView> Open() =>
         [.. OpenOf(ledger.Read()).Select(alert => alert with { IncidentId = incidents.IdOf(alert) })];
 
+    /// <inheritdoc cref="HealthFacts.NoteOf"/>
+    public Func<ProblemKey, ProblemNote?> Notes()
+    {
+        var own = notebook.Read();
+        var ofAlerts = ledger.Read().Values.Select(alert => alert.Value).Where(alert => alert.View.ResolvedAt is null)
+            .ToDictionary(alert => ProblemKey.Of(alert.View), alert => alert.Note);
+        return key => ofAlerts.TryGetValue(key, out var note) ? note : own.GetValueOrDefault(key);
+    }
+
     /// <summary>Applies an evaluation to the alerts.</summary>
     public async Task<RegionAlerts> UpdateAsync(HealthEvaluation evaluation, CancellationToken cancel)
     {
@@ -84,6 +94,9 @@ internal sealed class AlertKeeper(
         Observe([.. alerts.Values.Select(alert => alert.Value.View)], verdicts, evaluation);
         if (_writing.IsCompleted)
         {
+            var firing = alerts.Values.Select(alert => alert.Value).Where(alert => alert.View.State == AlertStates.Firing);
+            notebook.Update(
+                evaluation, firing.ToDictionary(alert => ProblemKey.Of(alert.View), alert => alert.Gateway == gateway.Value));
             _writing = faults.GuardAsync($"alerts {region.Id}", stop => WriteAsync(alerts, verdicts, stop), cancel);
             await _writing.WaitAsync(MaxWait, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -99,6 +112,7 @@ internal sealed class AlertKeeper(
             {
                 IsEnding = _absent.ContainsKey(alert.View.Id),
                 Evidence = _absent.ContainsKey(alert.View.Id) ? null : evaluation.EvidenceOf(alert.View),
+                IsOld = verdicts.GetValueOrDefault(KeyOf(alert.View))?.IsOld == true,
                 IsOwn = alert.Gateway == gateway.Value && !repeated.Contains(each.Key),
             };
         }).ToList();
@@ -225,7 +239,6 @@ internal sealed class AlertKeeper(
         Dictionary<string, Shared<AlertRecord>> alerts, Dictionary<(string, string?), Verdict> verdicts, CancellationToken cancel)
     {
         var now = time.GetUtcNow();
-        var open = OpenOf(alerts).ToList();
         await TakeOverAsync(alerts, cancel);
         foreach (var (name, (alert, revision)) in alerts)
         {
@@ -242,64 +255,19 @@ internal sealed class AlertKeeper(
             }
         }
 
-        // Acknowledged and silenced alerts do not count towards the limit of their rule.
-        var covering = silences.Covering();
-        var taken = open.Where(alert => alert.AcknowledgedBy is null && covering(alert) is null && !IsSuspended(alert))
-            .ToLookup(alert => alert.Rule);
-        var fresh = verdicts.Values.ExceptBy(open.Select(KeyOf), KeyOf)
-            .Where(verdict => !verdict.IsUnknown && IsOfThisRegion(verdict))
-            .Where(verdict => verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy));
-        foreach (var rule in fresh.GroupBy(verdict => verdict.Rule))
-        {
-            var chosen = routing.Choose(rule, verdict => verdict.Problem, taken[rule.Key].Select(alert => alert.Problem), now);
-            foreach (var verdict in chosen.Take(MaxOfARule - open.Count(alert => alert.Rule == rule.Key)))
-            {
-                await BeginAsync(verdict, alerts, cancel);
-            }
-        }
-
-        // Such an alert sends nothing for as long as its system is unreadable, so it must not displace another.
-        bool IsSuspended(AlertView alert) =>
-            alert.State == AlertStates.Pending && verdicts.GetValueOrDefault(KeyOf(alert)) is { IsUnknown: true };
-    }
-
-    /// <summary>
-    /// For a channel that has not received the end of the last alert, that one continues. It keeps its id only for the receivers
-    /// that pair the transitions by id. All others would discard the new transitions as duplicates.
-    /// </summary>
-    private Task BeginAsync(Verdict verdict, Dictionary<string, Shared<AlertRecord>> alerts, CancellationToken cancel)
-    {
-        var (name, view) = (AlertLedger.NameOf(verdict.Rule, verdict.Problem.Subject), WithPeak(ViewOf(verdict)));
-        var last = alerts.GetValueOrDefault(name);
-        var told = last?.Value.Told.Where(channel => channel.Value != AlertStates.Resolved).ToImmutableDictionary() ?? [];
-        if (!told.IsEmpty && !verdict.Fires)
-        {
-            return Task.CompletedTask;
-        }
-
-        if (routing.Refresh(time.GetUtcNow()).All.Any(channel => !channel.IsForPeople && told.ContainsKey(channel.View.Name)))
-        {
-            view = view with { Id = last!.Value.View.Id };
-        }
-
-        var alert = new AlertRecord(view, gateway.Value, told) { Condition = ConditionOf(view.Rule) };
-        if (last is { Value: var earlier } && !told.IsEmpty)
-        {
-            alert = alert with
-            {
-                Told = earlier.IsWorsenedBy(view.Problem) ? Raised(told) : told,
-                Sent = earlier.Sent?.Where(channel => told.ContainsKey(channel.Key)).ToImmutableDictionary(),
-                EarlierGrades = earlier.Grades(),
-            };
-        }
-
-        return MoveAsync(name, alert, last?.Revision ?? 0, cancel);
+        await AdmitAsync(alerts, verdicts, now, cancel);
+        await notebook.SaveAsync(cancel);
     }
 
     /// <returns>Null if the record can be deleted.</returns>
     private AlertRecord? Next(AlertRecord alert, Verdict? verdict, DateTimeOffset now)
     {
         var view = alert.View;
+        if (verdict is { IsUnknown: false } && view.State != AlertStates.Resolved && MustStore(alert, verdict))
+        {
+            alert = alert with { Note = verdict.Note };
+        }
+
         if (verdict is { Fires: true, IsUnknown: false, Problem: var current } && view.State != AlertStates.Resolved)
         {
             alert = alert with { Condition = ConditionOf(view.Rule) };
@@ -331,11 +299,19 @@ internal sealed class AlertKeeper(
         return next is null ? null : alert with { View = next };
     }
 
+    /// <summary>A wave changes with every failure, so it is stored only as often as a peak.</summary>
+    private bool MustStore(AlertRecord alert, Verdict verdict)
+    {
+        var isReported = alert.View.State == AlertStates.Pending ? verdict.Fires : verdict.Note.At != alert.Note?.At;
+        var hasAdvanced = _rounds % PeakRounds == 0 && verdict.Note.Wave != alert.Note?.Wave;
+        return isReported || hasAdvanced || !verdict.Note.IsLike(alert.Note);
+    }
+
     /// <summary>A problem that reaches a new grade is sent again, and needs a new acknowledgement.</summary>
     private AlertRecord Regraded(AlertRecord alert, HealthProblem current)
     {
         var before = alert.View.Problem;
-        var view = alert.View with { Problem = before with { Severity = current.Severity, Cause = current.Cause ?? before.Cause } };
+        var view = alert.View with { Problem = AlertGrades.Regraded(before, current) };
         var regraded = alert with { View = view, EarlierGrades = alert.Grades() };
         if (!alert.IsWorsenedBy(current))
         {

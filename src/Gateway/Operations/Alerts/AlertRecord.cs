@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Notifications;
 
 namespace Quorate.Gateway.Alerts;
 
-/// <summary>An alert as gateways share it. Release 0.5.0 drops the optional members when it writes a record.</summary>
+/// <summary>An alert as gateways share it. An earlier release drops the members that it lacks when it writes a record.</summary>
 /// <param name="Gateway">The gateway that evaluates the alert and sends its notifications.</param>
 /// <param name="Told">The state that each channel has received; pending for one that could not be reached.</param>
 internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDictionary<string, string> Told)
@@ -37,6 +38,9 @@ internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDict
     /// <summary>A digest of the rule's expression and delay, as they were when the alert was last confirmed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Condition { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ProblemNote? Note { get; init; }
 
     public string[] Grades() => AlertGrades.With(EarlierGrades, View.Problem);
 

@@ -1,5 +1,6 @@
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Alerts;
 
@@ -14,6 +15,9 @@ internal sealed class AlertSender(
     /// <summary>A group is sent when no alert has joined it for this long, so that a cause and its consequences arrive together.</summary>
     private static readonly TimeSpan GroupWait = TimeSpan.FromSeconds(2);
 
+    /// <summary>A wave, or a burst beyond the limit of alerts, can still grow in the next poll of a watched system.</summary>
+    private static readonly TimeSpan GrowthWait = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan MaxGroupWait = TimeSpan.FromSeconds(10);
 
     /// <summary>The minimum time between two summaries of the same group.</summary>
@@ -22,7 +26,7 @@ internal sealed class AlertSender(
     /// <summary>The time that another gateway has to send what it claimed.</summary>
     private static readonly TimeSpan ClaimTimeout = TimeSpan.FromSeconds(30);
 
-    private Dictionary<(string Id, string State, string Channel, int Grades), Delivery> _deliveries = [];
+    private Dictionary<(string Id, string State, string Channel, string Grades), Delivery> _deliveries = [];
     private Dictionary<(string Channel, string Group, string State), DateTimeOffset> _summarizedAt = [];
 
     public async Task SendAsync(IReadOnlyList<QueuedNotification> queued, CancellationToken cancel)
@@ -59,8 +63,8 @@ internal sealed class AlertSender(
     /// <summary>
     /// An escalation can be due in the round after the previous message, and is then another delivery.
     /// </summary>
-    private static (string, string, string, int) KeyOf(DueAlert alert, AlertChannel channel) =>
-        (alert.View.Id, alert.Next, channel.View.Name, alert.Sent.Count);
+    private static (string, string, string, string) KeyOf(DueAlert alert, AlertChannel channel) =>
+        (alert.View.Id, alert.Next, channel.View.Name, string.Join(' ', alert.Sent));
 
     private static (string, string, string) KeyOf(QueuedNotification queued) =>
         (queued.Channel.View.Name, queued.Group.Key, queued.Alerts[0].Next);
@@ -74,11 +78,34 @@ internal sealed class AlertSender(
         }
     }
 
+    /// <summary>Whether the message would soon have a larger count, or the errors that it lacks.</summary>
+    private static bool IsGrowing(QueuedNotification queued, List<Item> batch, DateTimeOffset now)
+    {
+        if (batch[0].Alert.Next != AlertStates.Firing)
+        {
+            return false;
+        }
+
+        var beyondLimit = Math.Max(queued.Group.Members.Count - Visibility.ShownOfAKind, 0);
+        foreach (var item in batch)
+        {
+            var size = beyondLimit + (item.Alert.View.Problem.Failures?.NewCount ?? 0);
+            if (size > item.Delivery.Size || item.Alert.AwaitsErrors)
+            {
+                item.Delivery.Size = size;
+                item.Delivery.GrewAt = now;
+            }
+        }
+
+        return batch.Exists(item => (now - item.Delivery.GrewAt).Duration() < GrowthWait);
+    }
+
     private bool IsReady(QueuedNotification queued, List<Item> batch, DateTimeOffset now)
     {
         // An escalation is due only while its cause lasts, which can be shorter than the wait.
-        var isSettled = batch.TrueForAll(item => item.Alert.IsEscalation)
-            || (now - batch.Max(item => item.Delivery.DueAt)).Duration() >= GroupWait
+        var isGrowing = IsGrowing(queued, batch, now);
+        var isSettled = batch.TrueForAll(item => item.Alert is { IsEscalation: true, IsRenewal: false })
+            || ((now - batch.Max(item => item.Delivery.DueAt)).Duration() >= GroupWait && !isGrowing)
             || now - batch.Min(item => item.Delivery.DueAt) >= MaxGroupWait;
         return batch[0].Alert.IsRepeat || queued.IsQuiet || (isSettled && !_summarizedAt.ContainsKey(KeyOf(queued)));
     }
@@ -202,6 +229,10 @@ internal sealed class AlertSender(
         public DateTimeOffset DueAt => dueAt;
 
         public DateTimeOffset TriedAt { get; set; }
+
+        public long Size { get; set; }
+
+        public DateTimeOffset GrewAt { get; set; }
 
         /// <summary>Recording a delivery can take several attempts, which must not send it again.</summary>
         public bool IsSent { get; set; }

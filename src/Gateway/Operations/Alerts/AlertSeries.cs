@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Alerts;
 /// <summary>Lists the series that the rules evaluate, and the objects whose history the alerts' charts need.</summary>
 internal sealed class AlertSeries(ActiveRules rules, HealthMonitor health) : ISeriesDemand
 {
-    /// <summary>One outage can affect every queue. Those with an open alert come first, then the worst of each rule.</summary>
+    /// <summary>One outage can affect every queue. The rules take turns, and each begins with its newest problems.</summary>
     private const int MaxProblems = 300;
 
     public IReadOnlyList<SeriesSelector> OfRules() =>
@@ -14,9 +14,19 @@ internal sealed class AlertSeries(ActiveRules rules, HealthMonitor health) : ISe
         .. rules.Read().Where(rule => rule is { Kind: ProblemKinds.Custom, Enabled: true }).Select(rule => Threshold.Parse(rule.Expression)!.Series!),
     ];
 
-    public IEnumerable<SeriesSelector> OfProblems() => health.Verdicts.GroupBy(verdict => verdict.Rule).SelectMany(rule => rule.Index())
-        .OrderBy(each => (!each.Item.HasAlert, !each.Item.Fires, each.Index))
-        .Take(MaxProblems).Select(each => SelectorOf(each.Item.Problem)).OfType<SeriesSelector>();
+    public IEnumerable<SeriesSelector> OfProblems() =>
+        Choose(health.Verdicts).Select(verdict => SelectorOf(verdict.Problem)).OfType<SeriesSelector>();
+
+    /// <summary>The problems with an alert have turns of their own, so that a burst without alerts cannot displace them.</summary>
+    public static IEnumerable<Verdict> Choose(IEnumerable<Verdict> verdicts) => verdicts
+        .GroupBy(verdict => (verdict.Rule, verdict.HasAlert))
+        .SelectMany(alike => alike.OrderBy(verdict => verdict.IsOld).ThenByDescending(NewsOf).Index())
+        .OrderBy(each => (each.Item.IsOld && !each.Item.HasAlert, each.Index, !each.Item.HasAlert))
+        .Take(MaxProblems).Select(each => each.Item);
+
+    /// <summary>Problems that began within one minute stay in their order, worst first.</summary>
+    private static long NewsOf(Verdict verdict) =>
+        (verdict.Problem.RenewedAt ?? verdict.Problem.Since).ToUnixTimeSeconds() / 60;
 
     private static SeriesSelector? SelectorOf(HealthProblem problem) => problem.Kind == ProblemKinds.LockAwaited
         ? new SeriesSelector("quorate_lock_waiting_requests", [new("lock", problem.Subject!)])

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Notifications;
 using static System.FormattableString;
 
@@ -35,7 +36,7 @@ internal static class GroupedNotification
             Alerts = [.. alerts],
             Details =
             [
-                .. notification.Details, .. due[0].View.State == AlertStates.Resolved ? OutcomeOf(due) : [],
+                .. notification.Details, .. due[0].View.State == AlertStates.Resolved ? OutcomeOf(due) : WaveErrorsOf(due),
                 .. due.SelectMany(each => each.Caveats).Distinct().Take(MaxDetails),
             ],
             IsPartial = isPartial,
@@ -68,11 +69,28 @@ internal static class GroupedNotification
             .Distinct()
             .Take(MaxDetails);
 
+    private static IEnumerable<string> ErrorsOf(AlertView alert, string owner)
+    {
+        var noun = alert.Problem.Kind == ProblemKinds.RunsFailed ? "run" : "job";
+        var errors = alert.Errors?.Where(_ => alert.PayloadsHidden is null) ?? [];
+        return errors.Select(each => $"{owner}Error of {Finding.Many(each.Count, noun)}: {each.Error}");
+    }
+
+    /// <summary>A message about several objects has the most frequent error of each.</summary>
+    private static IEnumerable<string> WaveErrorsOf(IReadOnlyList<DueAlert> due)
+    {
+        if (due is [var only])
+        {
+            return ErrorsOf(only.View, owner: "").Take(MaxOutcomes);
+        }
+
+        return due.SelectMany(each => ErrorsOf(each.View, $"{each.View.Problem.Target.Name}: ").Take(1)).Take(MaxDetails);
+    }
+
     /// <summary>The times and the errors belong to the problem in the headline. Each repair names its object.</summary>
     private static IEnumerable<string> OutcomeOf(IReadOnlyList<DueAlert> due)
     {
         var lead = due[0].View;
-        var errors = lead.Errors?.Where(_ => lead.PayloadsHidden is null).Take(MaxOutcomes) ?? [];
         var repairs = due.SelectMany(each => each.Repairs).Select(repair => $"Repair: {Describe(repair)}").Distinct();
         var isShared = due.Any(each => each.View.Problem.Subject != lead.Problem.Subject);
         var owner = OwnerOf(lead);
@@ -87,8 +105,7 @@ internal static class GroupedNotification
             .. due[0].EpisodeCount > 1 ? new[] { Invariant($"{owner}The incident has had {due[0].EpisodeCount:N0} episodes.") } : [],
             .. endings.Distinct().Take(MaxDetails),
             .. lead.Problem is { Info.DetailIsError: true, Detail: { } detail } ? new[] { $"{owner}Error: {detail}" } : [],
-            .. errors.Select(
-                each => Invariant($"{owner}Error of {each.Count:N0} {(each.Count == 1 ? "job" : "jobs")}: {each.Error}")),
+            .. ErrorsOf(lead, owner).Take(MaxOutcomes),
             .. repairs.TakeLast(isShared ? MaxDetails : MaxOutcomes),
         ];
 

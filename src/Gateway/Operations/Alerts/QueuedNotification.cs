@@ -16,6 +16,18 @@ internal sealed record DueAlert(AlertLedger Ledger, AlertView View, string? Told
     /// <summary>The <see cref="AlertGrades"/> that the channel has received.</summary>
     public IReadOnlyList<string> Sent { get; init; } = [];
 
+    /// <inheritdoc cref="TrackedAlert.IsOld"/>
+    public bool IsOld { get; init; }
+
+    /// <summary>When the alert fired or was renewed; null if release 0.6.0 raised it.</summary>
+    public DateTimeOffset? RaisedAt { get; init; }
+
+    /// <summary>Whether the errors of its failed jobs are about to be read.</summary>
+    public bool AwaitsErrors { get; init; }
+
+    /// <summary>Whether it reports a new fault under an alert that the channel has.</summary>
+    public bool IsRenewal => IsEscalation && AlertGrades.LackRenewal(Sent, View.Problem);
+
     public bool IsRepeat => Told == Next && !IsEscalation;
 
     /// <summary>

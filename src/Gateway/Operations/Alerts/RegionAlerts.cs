@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Alerts;
 /// <summary>The alerts of one region after a round has updated them.</summary>
 /// <param name="IsCurrent">Whether the mirror follows a leader. Only then does a missing alert prove anything.</param>
 /// <param name="Alerts">The firing and the recently resolved alerts.</param>
-/// <param name="Unalerted">The firing problems that have no alert, because their rule has reached its limit.</param>
+/// <param name="Unalerted">The firing problems that have no alert, because they are old or part of a burst.</param>
 internal sealed record RegionAlerts(
     string Region, AlertLedger Ledger, AlertSilences Silences, bool IsCurrent, HealthEvaluation Evaluation,
     IReadOnlyList<TrackedAlert> Alerts, IReadOnlyList<Verdict> Unalerted);
@@ -16,6 +16,9 @@ internal sealed record TrackedAlert(AlertRecord Record, AlertView Current)
 {
     /// <summary>Whether the alert still fires although its condition has ended.</summary>
     public bool IsEnding { get; init; }
+
+    /// <inheritdoc cref="Verdict.IsOld"/>
+    public bool IsOld { get; init; }
 
     /// <summary>Whether this gateway sends its notifications.</summary>
     public bool IsOwn { get; init; }
@@ -30,6 +33,9 @@ internal sealed record TrackedAlert(AlertRecord Record, AlertView Current)
 /// <param name="Alerts">The alerts of those problems that have one, cause first.</param>
 internal sealed record AlertCluster(ProblemGroup Group, IReadOnlyList<TrackedAlert> Alerts)
 {
+    /// <summary>The verdict of its cause, if that has no alert.</summary>
+    public Verdict? Unalerted { get; private init; }
+
     public bool IsCauseAlerted => Alerts is [var first, ..] && first.Current.Problem == Group.Cause;
 
     public static List<AlertCluster> Of(IReadOnlyList<RegionAlerts> regions)
@@ -40,12 +46,16 @@ internal sealed record AlertCluster(ProblemGroup Group, IReadOnlyList<TrackedAle
         // A cause that has ended explains nothing that begins now.
         var ended = firing.Where(alert => alert.IsEnding).Select(alert => alert.Current.Problem)
             .Where(problem => ProblemGrouping.IsRoot(problem) || ProblemGrouping.EndangersQuorum(problem)).ToList();
-        var problems = byProblem.Select(same => same.Key).Except(ended)
-            .Concat(regions.SelectMany(region => region.Unalerted).Select(verdict => verdict.Problem));
+        var unalerted = regions.SelectMany(region => region.Unalerted)
+            .ToDictionary<Verdict, HealthProblem>(verdict => verdict.Problem, ReferenceEqualityComparer.Instance);
+        var problems = byProblem.Select(same => same.Key).Except(ended).Concat(unalerted.Keys);
         return
         [
             .. ProblemGrouping.Relate(problems).Concat(ended.Select(cause => ProblemGrouping.OfIncident([cause])))
-                .Select(group => new AlertCluster(group, [.. group.All.SelectMany(problem => byProblem[problem])])),
+                .Select(group => new AlertCluster(group, [.. group.All.SelectMany(problem => byProblem[problem])])
+                {
+                    Unalerted = unalerted.GetValueOrDefault(group.Cause),
+                }),
         ];
     }
 }

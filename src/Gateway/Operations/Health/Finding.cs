@@ -36,6 +36,21 @@ internal readonly record struct Finding(
     /// <summary>When the grace began, if that is after the start of the problem: at the latest step of a rolling restart.</summary>
     public DateTimeOffset? GraceFrom { get; init; }
 
+    /// <summary>When the failures happened that the finding counts; null for other findings, and if that is unknown.</summary>
+    public FailureTimes? Failures { get; init; }
+
+    /// <summary>What the message calls one of <see cref="Failures"/>.</summary>
+    public string FailureNoun { get; init; } = "failure";
+
+    /// <summary>If the finding counts several faults: when the newest began that is no routine work.</summary>
+    public DateTimeOffset? NewFaultAt { get; init; }
+
+    /// <summary>Null if the object is in use, or if its problem cannot be dormant.</summary>
+    public ObjectActivity? Activity { get; init; }
+
+    /// <summary>When the object was read, if that can precede the reading of its system.</summary>
+    public DateTimeOffset? ReadAt { get; init; }
+
     /// <summary>The grace of a backlog that will be gone within an hour at its present pace, as after a batch.</summary>
     public static TimeSpan WhileDraining(double? secondsLeft) => secondsLeft <= MaxGrace.TotalSeconds ? MaxGrace : default;
 

@@ -10,77 +10,11 @@ internal sealed record HealthFacts(DateTimeOffset Now, params IReadOnlyList<Area
     /// <summary>The pending and firing alerts of all gateways.</summary>
     public IReadOnlyList<AlertView> Open { get; init; } = [];
 
+    /// <summary>Returns the note of a problem's open alert, or else the problem's own; null if there is none.</summary>
+    public Func<ProblemKey, ProblemNote?> NoteOf { get; init; } = _ => null;
+
     /// <summary>Whether the mirror replays the log. The rules that need it are then unknown.</summary>
     public bool IsLoading { get; init; }
-}
-
-/// <summary>A problem that a rule finds now, or whose end the rule cannot confirm.</summary>
-/// <param name="Fires">It has lasted as long as the rule asks for.</param>
-/// <param name="IsDated">The facts say when it began, so no gateway has to remember that.</param>
-internal sealed record Verdict(string Rule, HealthProblem Problem, bool Fires, bool IsDated)
-{
-    /// <summary>The rule cannot tell whether the problem persists. The verdict continues an open alert.</summary>
-    public bool IsUnknown { get; init; }
-
-    public bool HasAlert { get; init; }
-}
-
-/// <param name="Verdicts">Most severe first.</param>
-internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict> Verdicts)
-{
-    /// <summary>By the name of each enabled rule.</summary>
-    public IReadOnlyDictionary<string, RuleAnswer> Answers { get; init; } = new Dictionary<string, RuleAnswer>();
-
-    /// <summary>The problems that are dormant, and those that would be in a system without that option.</summary>
-    public IReadOnlyList<DormantProblem> Dormant { get; init; } = [];
-
-    /// <summary>Whether the rule cannot tell that the problem has ended. A deleted or disabled rule has no problems.</summary>
-    public bool IsUnknown(string rule, HealthProblem problem) =>
-        Answers.TryGetValue(rule, out var answer) ? answer.IsUnknown(problem) : View.IsLoading;
-
-    /// <summary>The rules whose threshold or delay differs from that of the previous evaluation.</summary>
-    public IReadOnlyList<string> Changed { get; init; } = [];
-
-    /// <summary>The expression and the delay of each enabled rule.</summary>
-    public IReadOnlyDictionary<string, (string Expression, TimeSpan After)>? Conditions { get; init; }
-
-    /// <summary>Whether a problem is only absent because a worse one of the same object has replaced it.</summary>
-    public bool HasWorsened(HealthProblem problem) => problem.Info.WorsensTo.Any(kind =>
-        Answers.GetValueOrDefault(kind)?.Findings.Any(found => found.Target.Subject == problem.Subject) == true);
-
-    public AlertEvidence? EvidenceOf(AlertView alert) => Answers.GetValueOrDefault(alert.Rule)?.Facts?.EvidenceOf(alert.Problem);
-
-    /// <summary>Describes the end of an alert whose problem is absent for the first time.</summary>
-    public AlertEnding EndingOf(AlertView alert)
-    {
-        var isEnabled = Answers.TryGetValue(alert.Rule, out var answer);
-        if (!isEnabled || Changed.Contains(alert.Rule))
-        {
-            var change = isEnabled ? "changed" : "disabled or deleted";
-            return new(AlertEndings.RuleChanged, $"The rule {alert.Rule} was {change}. Its condition may still hold.");
-        }
-
-        return answer!.Facts?.EndingOf(alert.Problem) ?? AlertEndings.Plain;
-    }
-}
-
-/// <summary>What one rule has found, and what it cannot tell.</summary>
-/// <param name="Facts">Null if the rule was not evaluated.</param>
-/// <param name="Undecided">The subjects of the findings that are unknown.</param>
-internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findings, HashSet<string?> Undecided)
-{
-    public static readonly RuleAnswer Unknown = new(null, [], []);
-
-    public static RuleAnswer Of(HealthRule rule, AreaFacts facts)
-    {
-        var threshold = Threshold.Parse(rule.Expression);
-        var meets = rule.Find(facts).ToLookup(found => threshold is null ? true : threshold.Decide(found.Compared));
-        var undecided = meets[true].Where(found => found.IsUnknown).Concat(meets[null]);
-        return new(facts, [.. meets[true]], [.. undecided.Select(found => found.Target.Subject)]);
-    }
-
-    public bool IsUnknown(HealthProblem problem) =>
-        Facts is null || Undecided.Contains(problem.Subject) || Facts.IsUnknown(problem);
 }
 
 /// <summary>Applies the rules, and remembers when each problem began.</summary>
@@ -93,6 +27,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     /// <summary>A round sees a reading up to this much later than it began.</summary>
     private static readonly TimeSpan ReadingDelay = TimeSpan.FromSeconds(2);
 
+    private readonly WaveReview _waves = new();
     private Dictionary<(string Rule, string? Subject), HealthProblem> _undated = [];
     private Dictionary<string, (string Expression, TimeSpan After)> _conditions = [];
 
@@ -101,10 +36,12 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var rules = facts.Rules.Where(rule => rule.Enabled).ToList();
         var answers = rules.ToDictionary(rule => rule.Name, rule => Ask(rule, facts));
         var open = facts.Open.ToLookup(alert => alert.Rule);
-        var verdicts = rules
+        _waves.BeginEvaluation();
+        var all = rules
             .SelectMany(rule => VerdictsOf(rule, answers[rule.Name], open[rule.Name], facts)
                 .OrderByDescending(verdict => verdict.Problem.Value).ThenBy(verdict => verdict.Problem.Since))
             .OrderBy(verdict => ProblemGrouping.Order(verdict.Problem.Severity)).ToList();
+        var verdicts = all.FindAll(verdict => verdict.Quiet is null);
         RememberStarts(verdicts, answers);
         var kinds = verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem)
             .GroupBy(problem => (problem.Kind, problem.Severity)).ToList();
@@ -113,8 +50,19 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var conditions = rules.ToDictionary(rule => rule.Name, rule => (rule.Expression, rule.After));
         var changed = _conditions.Except(conditions).Select(rule => rule.Key).ToList();
         _conditions = conditions;
-        return new(view, verdicts) { Answers = answers, Changed = changed, Conditions = conditions };
+        return new(view, verdicts)
+        {
+            Answers = answers,
+            Changed = changed,
+            Conditions = conditions,
+            Quiet = all.Where(verdict => verdict.Quiet is not null).DistinctBy(verdict => verdict.Key)
+                .ToDictionary(verdict => verdict.Key),
+            Dormant = [.. all.Where(verdict => verdict.IdleSince is not null).Select(DormantOf)],
+        };
     }
+
+    private static DormantProblem DormantOf(Verdict verdict) =>
+        new(verdict.Rule, verdict.Problem, verdict.IdleSince!.Value, IsQuiet: verdict.Quiet is not null);
 
     /// <summary>Whether a problem that has outlasted its rule's delay must still wait before its alert fires.</summary>
     private static bool Waits(HealthRule rule, Finding found, HealthProblem problem, AreaFacts area, HealthFacts facts)
@@ -193,6 +141,25 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         }
     }
 
+    /// <summary>Tells what is new about a problem from what is old.</summary>
+    private Verdict Review(
+        HealthRule rule, Verdict verdict, Finding found, AlertView? firing, ProblemNote? note, AreaFacts area)
+    {
+        var readAt = found.ReadAt ?? area.ReadAt(verdict.Problem);
+        if (found.Failures is not null)
+        {
+            verdict = _waves.Apply(verdict, found, note?.Wave, readAt, area.Now);
+        }
+
+        verdict = NewsReview.Apply(rule, verdict, found, firing, note, area.Now);
+        if (area.SystemOf(verdict.Problem.Target) is { } system)
+        {
+            verdict = DormancyReview.Apply(rule, verdict, found, system, note, readAt);
+        }
+
+        return verdict;
+    }
+
     /// <summary>Unknown neither raises an alert, nor lets a pending one fire, nor ends one that is open.</summary>
     private IEnumerable<Verdict> VerdictsOf(HealthRule rule, RuleAnswer answer, IEnumerable<AlertView> open, HealthFacts facts)
     {
@@ -204,7 +171,11 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             var subject = found.Target.Subject;
             var alert = alerts[subject].FirstOrDefault();
             var earlier = alert?.Problem ?? _undated.GetValueOrDefault((rule.Name, subject));
-            var since = found.Since ?? earlier?.Since ?? now;
+            var note = facts.NoteOf(new(rule.Name, subject));
+
+            // A problem that was reported without an alert has already outlasted its delay.
+            var coveredSince = note is { IsCovered: true } ? note.At - rule.After : (DateTimeOffset?)null;
+            var since = found.Since ?? earlier?.Since ?? coveredSince ?? now;
             var problem = ProblemOf(rule, found, since) with { IncidentId = alert?.IncidentId };
             var isFiring = alert?.State == AlertStates.Firing;
             if (isFiring && found is { IsLowerBound: true, Measure: null } && found.Value < alert!.Problem.Value)
@@ -219,11 +190,12 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
                 ? isFiring
                 : now - since >= rule.After && (isFiring || !Waits(rule, found, problem, answer.Facts!, facts));
             unconfirmed.Remove(subject);
-            yield return new(rule.Name, problem, fires, IsDated: found.Since is not null)
+            var verdict = new Verdict(rule.Name, problem, fires, IsDated: found.Since is not null)
             {
                 IsUnknown = found.IsUnknown,
                 HasAlert = alert is not null,
             };
+            yield return Review(rule, verdict, found, isFiring ? alert : null, note, answer.Facts!);
         }
 
         var kept = unconfirmed.Select(subject => alerts[subject].First());

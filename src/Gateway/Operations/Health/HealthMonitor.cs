@@ -11,6 +11,7 @@ internal sealed class HealthMonitor(
     private readonly Lock _gate = new();
     private readonly HealthJudge _judge = new(faults.Report);
     private IReadOnlyList<AlertView> _open = [];
+    private Func<ProblemKey, ProblemNote?> _noteOf = _ => null;
     private volatile HealthEvaluation _latest = new(ProblemsView.None with { IsLoading = true }, []);
 
     /// <summary>An evaluation from a replay lacks most rules, so the first reader after the replay replaces it.</summary>
@@ -36,7 +37,8 @@ internal sealed class HealthMonitor(
 
     /// <summary>An area or a rule that fails is reported and unknown. The other rules are still evaluated.</summary>
     /// <param name="open">The region's pending and firing alerts.</param>
-    public HealthEvaluation Evaluate(IReadOnlyList<AlertView> open)
+    /// <param name="noteOf">As in <see cref="HealthFacts.NoteOf"/>. Null keeps that of the last evaluation.</param>
+    public HealthEvaluation Evaluate(IReadOnlyList<AlertView> open, Func<ProblemKey, ProblemNote?>? noteOf = null)
     {
         lock (_gate)
         {
@@ -46,6 +48,8 @@ internal sealed class HealthMonitor(
             var facts =
                 new HealthFacts(now, [.. areas.Select(area => Read(area, now)).OfType<AreaFacts>()]) { Rules = rules.Read() };
             _open = open;
+            _noteOf = noteOf ?? _noteOf;
+            facts = facts with { NoteOf = _noteOf };
 
             // The mirror can be discarded while it is read.
             _latest = _judge.Judge(facts with { Open = open, IsLoading = wasReplaying || cluster.IsReplaying });

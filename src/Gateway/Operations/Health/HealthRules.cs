@@ -1,4 +1,5 @@
 using System.Reflection;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Health;
 
@@ -22,6 +23,9 @@ internal abstract record AreaFacts
 
     /// <summary>When the facts about a problem were read.</summary>
     public virtual DateTimeOffset ReadAt(HealthProblem problem) => Now;
+
+    /// <summary>The attached system that has an object; null for any other object.</summary>
+    public virtual SystemPicture? SystemOf(ProblemTarget target) => null;
 
     /// <summary>The present measurements of a problem's object; null if there are none.</summary>
     public virtual AlertEvidence? EvidenceOf(HealthProblem problem) => null;

@@ -62,4 +62,9 @@ internal sealed record IncidentAlert(AlertView View, int Version = 0)
 /// <param name="Failed">The most jobs that had failed at one time.</param>
 /// <param name="Policy">The system's option <c>payloads</c> at that time. It applies if no later one is known.</param>
 /// <param name="Encrypted">The errors are payloads, so files, backups and the archive have them only in this form.</param>
-internal sealed record JobErrors(double Failed, string? Policy, string Encrypted, int Version = 0);
+internal sealed record JobErrors(double Failed, string? Policy, string Encrypted, int Version = 0)
+{
+    /// <summary>The start of the wave that they belong to; null if they are those of all failed jobs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Since { get; init; }
+}

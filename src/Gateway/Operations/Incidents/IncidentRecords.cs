@@ -86,7 +86,13 @@ internal sealed class IncidentRecords(
             return alert;
         }
 
+        // The errors of workflow runs are no payloads. A caller that sees the alert may read those runs.
         var target = alert.Problem.Target;
+        if (!target.IsAttached)
+        {
+            return WithErrors(alert, errors, hiddenBy: null);
+        }
+
         var payloads = PayloadAccess.OfStored(context, services.Of(region.Region), target.System, target.Name, errors.Policy);
         if (!payloads.IsHidden)
         {

@@ -158,7 +158,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
 
         view = view with
         {
-            Problem = view.Problem with { Severity = alert.Problem.Severity, Cause = alert.Problem.Cause ?? view.Problem.Cause },
+            Problem = AlertGrades.Regraded(view.Problem, alert.Problem),
             State = alert.State,
             ResolvedAt = alert.ResolvedAt,
             Ending = alert.Ending,

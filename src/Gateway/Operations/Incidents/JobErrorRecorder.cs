@@ -1,17 +1,16 @@
-using Quorate.Gateway.Adapters;
+using System.Collections.Concurrent;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Redis;
 
 namespace Quorate.Gateway.Incidents;
 
 /// <summary>
-/// Records the errors of failed jobs in their incident, because a repair deletes them. It reads one queue at a time.
+/// Records the errors of failed jobs and runs in their incident, because a repair deletes them. It reads one object at
+/// a time.
 /// </summary>
 internal sealed class JobErrorRecorder(
     IReadOnlyList<MonitoredRegion> regions, IncidentStore store, IncidentRecords records, TimeProvider time)
 {
-    private const int MaxErrors = 10;
-
     /// <summary>A queue with more failed jobs is read again only when their number has doubled.</summary>
     private const int ManyJobs = 1000;
 
@@ -25,39 +24,50 @@ internal sealed class JobErrorRecorder(
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
 
-    private volatile IReadOnlyList<AlertView> _firing = [];
+    /// <summary>For this long after its alert was raised or renewed, the message about a wave waits for the errors.</summary>
+    private static readonly TimeSpan Urgent = TimeSpan.FromSeconds(10);
 
-    /// <summary>For each alert: the last attempt, and the number of failed jobs at the last success.</summary>
-    private Dictionary<string, (DateTimeOffset At, double Failed)> _reads = [];
+    private readonly ConcurrentDictionary<string, Read> _reads = [];
+    private volatile Dictionary<string, Candidate> _firing = [];
+    private DateTimeOffset _pausedUntil;
 
-    /// <summary>Selects this gateway's alerts about failed jobs.</summary>
-    public void Queue(IReadOnlyList<RegionAlerts> updated) => _firing =
-    [
-        .. from alert in updated.SelectMany(region => region.Alerts)
-           where alert is { IsOwn: true, Fires: true, IsEnding: false, Current.Problem.Kind: ProblemKinds.JobsFailed }
-           select alert.Current,
-    ];
+    /// <summary>Selects this gateway's alerts about failed jobs and runs.</summary>
+    public void Queue(IReadOnlyList<RegionAlerts> updated)
+    {
+        var alerts =
+            from region in updated
+            let monitored = regions.First(each => each.Id == region.Region)
+            from alert in region.Alerts
+            where alert is { IsOwn: true, Fires: true, IsEnding: false } && FailureErrors.CanRead(monitored, alert.Current.Problem)
+            select new Candidate(monitored, alert.Current, alert.Record.Note?.At);
+        _firing = alerts.DistinctBy(each => each.Alert.Id).ToDictionary(each => each.Alert.Id);
+    }
+
+    /// <summary>Whether the errors of an alert's new wave are about to be read.</summary>
+    public bool IsReading(AlertView alert) =>
+        _firing.TryGetValue(alert.Id, out var candidate) && IsUrgent(candidate, time.GetUtcNow());
 
     public async Task RecordAsync(CancellationToken cancel)
     {
-        var began = time.GetUtcNow();
         var firing = _firing;
-        _reads = firing.DistinctBy(alert => alert.Id).ToDictionary(alert => alert.Id, alert => _reads.GetValueOrDefault(alert.Id));
-        if (firing.Where(alert => IsDue(alert, began)).MinBy(alert => _reads[alert.Id].At) is not { } next)
+        foreach (var ended in _reads.Keys.Except(firing.Keys))
         {
-            return;
+            _reads.TryRemove(ended, out _);
         }
 
-        _reads[next.Id] = (began, _reads[next.Id].Failed);
-        if (await ReadAsync(next, cancel) is var (errors, policy) && store.Index.Of(next) is { } incident)
+        foreach (var wave in firing.Values.Where(each => IsUrgent(each, time.GetUtcNow())))
         {
-            _reads[next.Id] = (began, next.Problem.Value ?? 0);
-            var alerts = incident.Alerts.Select(alert => alert.View.Id == next.Id ? WithErrors(alert, errors, policy) : alert);
-            store.Merge(incident with { Alerts = [.. alerts] });
+            await RecordAsync(wave, cancel);
         }
 
-        var pause = (time.GetUtcNow() - began).Duration() * PauseFactor;
-        await Task.Delay(pause < MaxPause ? pause : MaxPause, time, cancel);
+        var began = time.GetUtcNow();
+        var due = firing.Values.Where(each => began >= _pausedUntil && IsDue(each, began));
+        if (due.MinBy(each => LastRead(each).At) is { } next)
+        {
+            await RecordAsync(next, cancel);
+            var pause = (time.GetUtcNow() - began).Duration() * PauseFactor;
+            _pausedUntil = time.GetUtcNow() + (pause < MaxPause ? pause : MaxPause);
+        }
     }
 
     private static AlertError Combine(IEnumerable<AlertError> same) => same.MaxBy(error => error.Count)! with
@@ -66,64 +76,73 @@ internal sealed class JobErrorRecorder(
         LastAt = same.Max(error => error.LastAt),
     };
 
-    private bool IsDue(AlertView alert, DateTimeOffset now)
+    private Read LastRead(Candidate candidate) => _reads.GetValueOrDefault(candidate.Alert.Id);
+
+    private bool IsUrgent(Candidate candidate, DateTimeOffset now)
     {
-        var (at, failed) = _reads[alert.Id];
-        var value = alert.Problem.Value;
-        var hasChanged = value > ManyJobs ? value > 2 * failed : value != failed || now - at >= QuietInterval;
-        return hasChanged && now - at >= QueueInterval;
+        var last = LastRead(candidate);
+        var hasGrown = candidate.Failed > ManyJobs ? candidate.Failed > 2 * last.Failed : candidate.Failed != last.Failed;
+        return candidate.Since is not null && (now - candidate.RaisedAt)?.Duration() < Urgent
+            && (candidate.Since != last.Since || hasGrown);
     }
 
-    /// <summary>Adds a reading to the earlier ones, because a repair deletes jobs and retried jobs can fail differently.</summary>
-    private IncidentAlert WithErrors(IncidentAlert alert, List<AlertError> read, string? policy)
+    private bool IsDue(Candidate candidate, DateTimeOffset now)
     {
-        var earlier = records.Decrypt(alert.View, alert.Errors).ToList();
-        var all = earlier.Concat(read).GroupBy(error => ErrorPattern.Of(error.Example ?? error.Error)).Select(Combine)
-            .OrderByDescending(error => error.Count).Take(MaxErrors).ToList();
-        if (all.SequenceEqual(earlier))
+        var last = LastRead(candidate);
+        var failed = candidate.Failed;
+        var hasChanged = failed > ManyJobs ? failed > 2 * last.Failed : failed != last.Failed || now - last.At >= QuietInterval;
+        return (hasChanged || candidate.Since > last.Since) && now - last.At >= QueueInterval;
+    }
+
+    private async Task RecordAsync(Candidate candidate, CancellationToken cancel)
+    {
+        // After a failure, the alert stays due.
+        var view = candidate.Alert;
+        var began = time.GetUtcNow();
+        _reads[view.Id] = LastRead(candidate) with { At = began };
+        if (await FailureErrors.ReadAsync(candidate.Region, view.Problem, cancel) is var (errors, policy)
+            && store.Index.Of(view) is { } incident)
+        {
+            var alerts = incident.Alerts.Select(
+                alert => alert.View.Id == view.Id ? WithErrors(alert, errors, policy, candidate.Since) : alert);
+            store.Merge(incident with { Alerts = [.. alerts] });
+            _reads[view.Id] = new(began, candidate.Failed, candidate.Since);
+        }
+    }
+
+    /// <summary>
+    /// Adds a reading to the earlier ones of its wave, because a repair deletes jobs and retried jobs can fail
+    /// differently. The older failures that remain after a repair do not replace a wave.
+    /// </summary>
+    private IncidentAlert WithErrors(IncidentAlert alert, List<AlertError> read, string? policy, DateTimeOffset? since)
+    {
+        var known = alert.Errors;
+        if (known?.Since is not null && !(since >= known.Since))
         {
             return alert;
         }
 
-        var failed = Math.Max(alert.Errors?.Failed ?? 0, read.Sum(error => error.Count));
-        return alert with { Errors = new(failed, policy, records.Encrypt(all), (alert.Errors?.Version ?? 0) + 1) };
+        var sameWave = known?.Since == since ? known : null;
+        var earlier = records.Decrypt(alert.View, sameWave).ToList();
+        var all = earlier.Concat(read).GroupBy(error => ErrorPattern.Of(error.Example ?? error.Error)).Select(Combine)
+            .OrderByDescending(error => error.Count).Take(FailureErrors.MaxErrors).ToList();
+        if (all.SequenceEqual(earlier) && sameWave == known)
+        {
+            return alert;
+        }
+
+        var failed = Math.Max(sameWave?.Failed ?? 0, read.Sum(error => error.Count));
+        return alert with { Errors = new(failed, policy, records.Encrypt(all), (known?.Version ?? 0) + 1) { Since = since } };
     }
 
-    /// <returns>Null if the errors cannot or must not be read now.</returns>
-    private async Task<(List<AlertError> Errors, string? Policy)?> ReadAsync(AlertView alert, CancellationToken cancel)
+    /// <param name="RaisedAt">When the alert was raised or renewed.</param>
+    private sealed record Candidate(MonitoredRegion Region, AlertView Alert, DateTimeOffset? RaisedAt)
     {
-        var target = alert.Problem.Target;
-        var watch = regions.First(region => region.Id == alert.Problem.Region).Systems.Find(target.System);
-        if (watch is null || watch.View.Payloads == PayloadPolicies.None
-            || watch.View.Freshness is SystemFreshness.Down or SystemFreshness.Denied)
-        {
-            return null;
-        }
+        public DateTimeOffset? Since => Alert.Problem.Failures?.NewSince;
 
-        try
-        {
-            var groups = await watch.UseAsync(
-                async system =>
-                {
-                    var jobs = system.Get<IJobCatalog>();
-                    await jobs.OpenAsync(target.Name!);
-                    return (await jobs.GroupFailuresAsync(target.Name!, JobStates.Failed, byPattern: true)).Groups;
-                },
-                cancel);
-            var errors = groups.Where(group => group.Error != "").Take(MaxErrors)
-                .Select(group => new AlertError(group.Pattern ?? group.Error, group.Count)
-                {
-                    Example = group.Error,
-                    ExampleJob = group.ExampleJob,
-                    FirstAt = group.FirstAt,
-                    LastAt = group.LastAt,
-                }).ToList();
-            return (errors, watch.View.Payloads);
-        }
-        catch (RefusedRequestException)
-        {
-            // The system is unavailable or busy. The alert stays due.
-            return null;
-        }
+        public double Failed => Alert.Problem.Failures?.NewCount ?? Alert.Problem.Value ?? 0;
     }
+
+    /// <summary>The time of the last attempt, and the failures at the last success.</summary>
+    private readonly record struct Read(DateTimeOffset At, double Failed, DateTimeOffset? Since);
 }

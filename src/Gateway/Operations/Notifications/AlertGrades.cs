@@ -1,21 +1,50 @@
 namespace Quorate.Gateway.Notifications;
 
 /// <summary>
-/// The grades of a problem are what justifies another message: its severity, and its cause if the problem is critical
-/// or loses records. Both are closed sets, which bounds every list of grades.
+/// The grades of a problem are what justifies another message: its severity, its cause if the problem is critical or
+/// loses records, and its latest renewal. Severities and causes are closed sets, which bounds every list of grades.
 /// </summary>
 internal static class AlertGrades
 {
-    /// <summary>Adds the grades of a problem to a list.</summary>
-    public static string[] With(IEnumerable<string>? grades, HealthProblem problem) =>
-        [.. (grades ?? []).Union(new[] { problem.Severity, CauseOf(problem) }.OfType<string>())];
+    private const string Renewed = "renewed-";
 
-    /// <summary>Whether the grades include the problem's cause, and its severity or a higher one.</summary>
+    /// <summary>Adds the grades of a problem to a list.</summary>
+    public static string[] With(IEnumerable<string>? grades, HealthProblem problem)
+    {
+        var all = (grades ?? []).Union(new[] { problem.Severity, CauseOf(problem), RenewalOf(problem) }.OfType<string>())
+            .ToList();
+        var latest = all.Where(IsRenewal).Max(StringComparer.Ordinal);
+        return [.. all.Where(grade => !IsRenewal(grade) || grade == latest)];
+    }
+
+    /// <summary>Whether the grades include the problem's cause and renewal, and its severity or a higher one.</summary>
     public static bool Cover(IReadOnlyCollection<string> grades, HealthProblem problem)
     {
         var order = ProblemGrouping.Order(problem.Severity);
         var cause = CauseOf(problem);
-        return grades.Any(grade => ProblemGrouping.Order(grade) <= order) && (cause is null || grades.Contains(cause));
+        return grades.Any(grade => ProblemGrouping.Order(grade) <= order) && (cause is null || grades.Contains(cause))
+            && !LackRenewal(grades, problem);
+    }
+
+    public static bool LackRenewal(IEnumerable<string> grades, HealthProblem problem) =>
+        string.CompareOrdinal(RenewalOf(problem), grades.Where(IsRenewal).Max(StringComparer.Ordinal)) > 0;
+
+    /// <summary>Gives a stored problem the grades of its present state. A renewal also replaces its description.</summary>
+    public static HealthProblem Regraded(HealthProblem stored, HealthProblem current)
+    {
+        var regraded = stored with { Severity = current.Severity, Cause = current.Cause ?? stored.Cause };
+        if (!LackRenewal(With(null, stored), current))
+        {
+            return regraded;
+        }
+
+        return regraded with
+        {
+            RenewedAt = current.RenewedAt,
+            Failures = current.Failures,
+            Value = current.Value,
+            Message = current.Message,
+        };
     }
 
     public static bool HasWorsened(HealthProblem before, HealthProblem now) => !Cover(With(null, before), now);
@@ -29,5 +58,11 @@ internal static class AlertGrades
 
     /// <summary>Tells the messages of one alert apart, in keys that detect duplicates.</summary>
     public static string LabelOf(HealthProblem problem) =>
-        problem.Cause is null ? problem.Severity : $"{problem.Severity}-{problem.Cause}";
+        string.Join('-', new[] { problem.Severity, problem.Cause, RenewalOf(problem) }.OfType<string>());
+
+    /// <summary>The times have a fixed width, so their order is that of the strings.</summary>
+    private static string? RenewalOf(HealthProblem problem) =>
+        problem.RenewedAt is { } at ? FormattableString.Invariant($"{Renewed}{at.ToUnixTimeSeconds():D10}") : null;
+
+    private static bool IsRenewal(string grade) => grade.StartsWith(Renewed, StringComparison.Ordinal);
 }

@@ -75,12 +75,13 @@ internal static partial class HttpDelivery
     /// <summary>The labels are the alert's identity in Alertmanager. Its receivers pass annotations on to chats.</summary>
     private static object AlertmanagerAlert(AlertView alert, DateTimeOffset now) => new
     {
-        Labels = new { Alertname = alert.Rule, alert.Environment, alert.Problem.Severity, alert.Problem.Region, Subject = alert.Problem.Subject ?? "" },
+        Labels = LabelsOf(alert),
         Annotations = new Dictionary<string, string?>
         {
             ["summary"] = Inert(alert.Problem.Message),
             ["description"] = Inert(alert.Problem.Advice),
             ["detail"] = ProblemErrors.Of(alert.Problem) is { } error ? Inert(error) : null,
+            ["error"] = alert is { PayloadsHidden: null, Errors: [var first, ..] } ? Inert(first.Error) : null,
             ["group"] = alert.Group is { Size: > 1 } group ? Inert(group.Summary) : null,
             ["incident_url"] = alert.Group?.IncidentUrl,
             ["runbook_url"] = alert.Runbook,
@@ -90,6 +91,26 @@ internal static partial class HttpDelivery
         StartsAt = alert.Problem.Since,
         EndsAt = alert.ResolvedAt ?? now + AlertLifetime,
     };
+
+    /// <summary>Alertmanager stays silent about labels that it has, so a renewed alert gets one more.</summary>
+    private static Dictionary<string, string?> LabelsOf(AlertView alert)
+    {
+        var problem = alert.Problem;
+        var labels = new Dictionary<string, string?>
+        {
+            ["alertname"] = alert.Rule,
+            ["environment"] = alert.Environment,
+            ["severity"] = problem.Severity,
+            ["region"] = problem.Region,
+            ["subject"] = problem.Subject ?? "",
+        };
+        if (problem.RenewedAt is { } renewedAt)
+        {
+            labels["renewed_at"] = renewedAt.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z";
+        }
+
+        return labels;
+    }
 
     /// <summary>An Adaptive Card in the envelope of Teams webhooks. Unlike a <c>TextBlock</c>, a <c>TextRun</c> is not read as Markdown.</summary>
     private static object TeamsMessage(Notification notification)

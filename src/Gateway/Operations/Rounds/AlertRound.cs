@@ -68,7 +68,7 @@ internal sealed class AlertRound(
 
         async Task EvaluateAndUpdateAsync(CancellationToken stop)
         {
-            var evaluation = region.Health.Evaluate(region.Keeper.Open());
+            var evaluation = region.Health.Evaluate(region.Keeper.Open(), region.Keeper.Notes());
             alerts = await region.Keeper.UpdateAsync(evaluation, stop);
         }
     }

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Incidents;
 using Quorate.Gateway.Notifications;
 using static Quorate.Gateway.Rounds.ChannelDeliveries;
@@ -8,7 +9,7 @@ namespace Quorate.Gateway.Rounds;
 /// <summary>Groups the messages that are due at one channel into notifications.</summary>
 internal sealed class ChannelPlan(
     AlertChannel channel, ChannelDeliveries deliveries, IReadOnlyList<AlertCluster> clusters,
-    HashSet<HealthProblem> silenced, IncidentIndex incidents, IncidentRecords records)
+    HashSet<HealthProblem> silenced, IncidentIndex incidents, IncidentRecords records, JobErrorRecorder errors)
 {
     private static readonly string Returned = FormattableString.Invariant(
         $"The problem is back, and may come and go. Its end is reported after {QuietMinutes} quiet minutes.");
@@ -48,15 +49,19 @@ internal sealed class ChannelPlan(
     }
 
     /// <summary>
-    /// Problems without an alert count towards a notification. Unrelated alerts that were sent earlier do not.
+    /// The problems of the same burst count towards a notification, also without an alert. Earlier problems do not.
     /// </summary>
     private IEnumerable<ProblemGroup> FiringParts(IEnumerable<DueAlert> due)
     {
         var problems =
             new HashSet<HealthProblem>(due.Select(each => each.View.Problem), ReferenceEqualityComparer.Instance);
-        return clusters.Where(cluster => !cluster.IsCauseAlerted || cluster.Group.All.Any(problems.Contains))
+        var burstAt = due.Min(each => each.RaisedAt) - TimeSpan.FromSeconds(2);
+        var hasOld = due.Any(each => each.IsOld);
+        return clusters.Where(cluster => IsOfBurst(cluster.Unalerted) || cluster.Group.All.Any(problems.Contains))
             .Select(cluster => cluster.Group.Only(problem => problems.Contains(problem) || IsVisible(problem)))
             .OfType<ProblemGroup>();
+
+        bool IsOfBurst(Verdict? cause) => cause is not null && (cause.IsOld ? hasOld : !(cause.Note.At < burstAt));
     }
 
     private bool IsVisible(HealthProblem problem) => channel.Includes(problem) && !silenced.Contains(problem);
@@ -75,6 +80,8 @@ internal sealed class ChannelPlan(
         var due = new DueAlert(alert.Region.Ledger, view, state.Told, next.State)
         {
             IsEscalation = next.IsEscalation,
+            IsOld = alert.Alert.IsOld,
+            RaisedAt = alert.Alert.Record.Note?.At,
             Sent = state.Sent ?? [],
             EpisodeCount = incident?.Episodes().Count ?? 1,
         };
@@ -86,7 +93,7 @@ internal sealed class ChannelPlan(
         if (next.State == AlertStates.Firing)
         {
             var hasReturned = channel.IsForPeople && incident?.FirstEndBefore(view) is not null;
-            return hasReturned ? due with { Caveats = [Returned] } : due;
+            return WithErrors(hasReturned ? due with { Caveats = [Returned] } : due, incident);
         }
 
         return due with
@@ -94,6 +101,22 @@ internal sealed class ChannelPlan(
             View = AlertOutcome.Of(channel.View.ErrorTexts == false ? view : records.ForChannels(incident, view)),
             Repairs = [.. incident?.RepairsOf([view]).Select(IncidentRecords.WithoutAccount) ?? []],
             Caveats = [.. CaveatsOf(alert)],
+        };
+    }
+
+    /// <summary>The message about a wave quotes that wave's errors.</summary>
+    private DueAlert WithErrors(DueAlert due, Incident? incident)
+    {
+        if (due.View.Problem.Failures?.NewSince is not { } since || channel.View.ErrorTexts == false)
+        {
+            return due;
+        }
+
+        var hasErrors = incident?.ErrorsOf(due.View)?.Since == since;
+        return due with
+        {
+            View = hasErrors ? records.ForChannels(incident, due.View) : due.View,
+            AwaitsErrors = errors.IsReading(due.View),
         };
     }
 

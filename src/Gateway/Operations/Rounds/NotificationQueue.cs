@@ -8,7 +8,8 @@ namespace Quorate.Gateway.Rounds;
 /// The last stage of a round: lists what each channel has not received yet. The alerts' records hold the delivery status, so each
 /// round replaces the whole queue, and a restart loses nothing.
 /// </summary>
-internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords records, TimeProvider time)
+internal sealed class NotificationQueue(
+    ChannelRouting routing, IncidentRecords records, JobErrorRecorder errors, TimeProvider time)
 {
     private volatile IReadOnlyList<QueuedNotification> _all = [];
 
@@ -37,7 +38,7 @@ internal sealed class NotificationQueue(ChannelRouting routing, IncidentRecords 
         foreach (var channel in channels)
         {
             var deliveries = new ChannelDeliveries(channel, byIncident, incidents, time.GetUtcNow());
-            var plan = new ChannelPlan(channel, deliveries, clusters, silenced, incidents, records);
+            var plan = new ChannelPlan(channel, deliveries, clusters, silenced, incidents, records, errors);
             queued.AddRange(plan.NotificationsOf(alerts));
         }
 

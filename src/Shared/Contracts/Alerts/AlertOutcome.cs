@@ -26,7 +26,7 @@ internal static partial class AlertOutcome
     }
 
     public static HealthProblem AtPeak(AlertView alert) => alert.Peak is { } peak
-        ? alert.Problem with { Value = peak.Value, Detail = peak.Detail, Message = peak.Message }
+        ? alert.Problem with { Value = peak.Value, Detail = peak.Detail, Message = peak.Message, Failures = peak.Failures }
         : alert.Problem;
 
     /// <summary>The problem of a firing alert that has no present measurement.</summary>
@@ -46,7 +46,7 @@ internal static partial class AlertOutcome
 
     /// <returns>Null if the problem has no value.</returns>
     public static AlertPeak? Measure(HealthProblem problem, DateTimeOffset now) =>
-        problem.Value is { } value ? new(now, value, problem.Detail, problem.Message) : null;
+        problem.Value is { } value ? new(now, value, problem.Detail, problem.Message) { Failures = problem.Failures } : null;
 
     /// <summary>The worse of two measurements of a problem, or the earlier if they are equal.</summary>
     public static AlertPeak? Worst(HealthProblem problem, AlertPeak? one, AlertPeak? other)
@@ -56,9 +56,7 @@ internal static partial class AlertOutcome
             return one ?? other;
         }
 
-        // Deleting unread records can reduce a group's lag, but the loss is worse than any lag.
-        var order = (one.Detail == SystemCauses.RecordsLost, HarmOf(problem, one.Value))
-            .CompareTo((other.Detail == SystemCauses.RecordsLost, HarmOf(problem, other.Value)));
+        var order = RankOf(problem, one).CompareTo(RankOf(problem, other));
         return order > 0 || (order == 0 && one.At <= other.At) ? one : other;
     }
 
@@ -69,11 +67,23 @@ internal static partial class AlertOutcome
         var names = quoted.OfType<string>().Where(name => name.Contains(' '));
         var kept = names.Select(name => (Start: sentence.IndexOf(name, StringComparison.Ordinal), name.Length))
             .Where(name => name.Start >= 0).ToList();
+        if (sentence.EndsWith(" ago.", StringComparison.Ordinal))
+        {
+            sentence = $"{sentence[..^4]}earlier.";
+        }
+
         return QuoteOrWord().Replace(
             sentence, word => IsInName(word) ? word.Value : PastTense.GetValueOrDefault(word.Value, word.Value));
 
         bool IsInName(Match word) => kept.Exists(name => word.Index >= name.Start && word.Index < name.Start + name.Length);
     }
+
+    /// <summary>
+    /// Deleting unread records can reduce a group's lag, but the loss is worse than any lag. A library that trims its
+    /// failed jobs keeps their number the same during a wave.
+    /// </summary>
+    private static (bool, DateTimeOffset?, double, long?) RankOf(HealthProblem problem, AlertPeak peak) => (
+        peak.Detail == SystemCauses.RecordsLost, peak.Failures?.NewSince, HarmOf(problem, peak.Value), peak.Failures?.NewCount);
 
     /// <summary>The detail of a custom rule's problem is its comparison.</summary>
     private static double HarmOf(HealthProblem problem, double value) => problem switch

@@ -73,8 +73,8 @@ public sealed record AlertView(
     public AlertPeak? Peak { get; init; }
 
     /// <summary>
-    /// The most frequent errors of the failed jobs, most frequent first. Present in an incident and in the notification of a
-    /// resolved alert.
+    /// The most frequent errors of the failed jobs, most frequent first. Present in an incident, and in the notification of a
+    /// wave or of a resolved alert.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AlertError>? Errors { get; init; }
@@ -98,7 +98,12 @@ public sealed record AlertView(
 /// <param name="At">When it was first measured.</param>
 /// <param name="Detail">The problem's detail at that time.</param>
 /// <param name="Message">The problem's message at that time.</param>
-public sealed record AlertPeak(DateTimeOffset At, double Value, string? Detail, string Message);
+public sealed record AlertPeak(DateTimeOffset At, double Value, string? Detail, string Message)
+{
+    /// <summary>The problem's failures at that time; absent if it had none. A new wave begins a new peak.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecentFailures? Failures { get; init; }
+}
 
 /// <summary>An error that was recorded while an alert fired.</summary>
 /// <param name="Error">The first line of the error, with <c>&lt;*&gt;</c> for the parts that vary.</param>

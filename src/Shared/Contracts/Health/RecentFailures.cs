@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>When the failures behind a problem happened: failed jobs, dead letters, or failed or stuck runs.</summary>
+/// <summary>When the failures behind a problem happened: failed jobs or runs, dead letters, or blocking conflicts.</summary>
 /// <param name="LastAt">The time of the newest failure that is retained.</param>
 /// <param name="HasStopped">Whether nothing has failed for much longer than the usual time between failures.</param>
 public sealed record RecentFailures(DateTimeOffset LastAt, bool HasStopped)

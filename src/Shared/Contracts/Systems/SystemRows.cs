@@ -234,6 +234,9 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// </summary>
     internal DateTimeOffset FirstSeenAt { get; init; }
 
+    /// <summary>Null while a group has a consumer, and for a replica.</summary>
+    internal ObjectActivity? Activity { get; init; }
+
     /// <summary>Whether this gateway has seen enough progress to tell whether the reader is catching up.</summary>
     internal bool HasPace { get; init; }
 
@@ -315,6 +318,9 @@ public sealed record SystemPosition(int Partition, long Position, long End, Date
     /// <summary>Whether only some unread records were counted, so that the true position is further behind.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCountCapped { get; init; }
+
+    /// <summary>If the next record has no known time: that of a later record, which cannot have arrived before it.</summary>
+    internal DateTimeOffset? LaterAt { get; init; }
 
     /// <summary>The length of a Redis stream.</summary>
     internal long Retained { get; init; }

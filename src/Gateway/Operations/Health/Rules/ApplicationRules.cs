@@ -2,6 +2,7 @@ using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Elections;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Workflows;
 using static Quorate.Contracts.ProblemTarget;
@@ -11,19 +12,24 @@ namespace Quorate.Gateway.Health;
 
 /// <summary>Workflows, client elections, the ledger, approvals and break-glass access.</summary>
 internal sealed class ApplicationRules(
-    ClusterClient cluster, TaskQueueMonitor taskQueues, ElectionMeter elections, FailedRunMeter runs) : IRuleArea
+    ClusterClient cluster, TaskQueueMonitor taskQueues, ElectionMeter elections, FailedRunMeter runs, TimeProvider time)
+    : IRuleArea
 {
-    /// <summary>Only this many low accounts are reported. The ledger's summary counts all of them.</summary>
-    private const int MaxLowAccounts = 1000;
+    /// <summary>All low accounts are read, because any limit would let the old ones hide a new one.</summary>
+    private readonly ThrottledScan<LedgerAccount[]> _lowAccounts =
+        new(() => cluster.Peek(state => state.Ledger.LowCount == 0 ? [] : state.Ledger.Low.ToArray()), time);
 
     public AreaFacts? Read(DateTimeOffset now) => cluster.IsReplaying ? null : new Facts(
         cluster.Peek(state => taskQueues.Range(state)),
         cluster.Peek(state => state.Workflows.Count(RunStatus.Stuck)),
         runs.Read(),
         [.. elections.All().Where(election => election.Leader is null)],
-        cluster.Peek(state => state.Ledger.LowCount == 0 ? [] : state.Ledger.Low.Take(MaxLowAccounts).ToArray()),
+        _lowAccounts.Read(),
         cluster.Peek(state => state.Approvals.All().Where(each => !each.IsGiven).Select(each => each.Account).ToList()),
-        cluster.Peek(state => Emergency.All(state.Access, now)));
+        cluster.Peek(state => Emergency.All(state.Access, now)))
+    {
+        StuckTimes = runs.ReadStuck(),
+    };
 
     [Finds(ProblemKinds.TasksUnattended)]
     public static IEnumerable<Finding> UnattendedTasks(Facts facts) =>
@@ -34,13 +40,19 @@ internal sealed class ApplicationRules(
 
     [Finds(ProblemKinds.RunsStuck)]
     public static IEnumerable<Finding> StuckRuns(Facts facts) => facts.StuckRuns > 0
-        ? [new(WholeCluster, $"Compensation has failed in {Many(facts.StuckRuns, "workflow run")}.", facts.StuckRuns)]
+        ? [new(WholeCluster, $"Compensation has failed in {Many(facts.StuckRuns, "workflow run")}.", facts.StuckRuns)
+        {
+            Failures = facts.StuckTimes,
+        }]
         : [];
 
     [Finds(ProblemKinds.RunsFailed)]
     public static IEnumerable<Finding> FailingWorkflows(Facts facts) =>
         from runs in facts.Failed
-        select new Finding(Named(runs.Workflow), $"Workflow '{runs.Workflow}' has {Many(runs.Count, "failed run")}.", runs.Count);
+        select new Finding(Named(runs.Workflow), $"Workflow '{runs.Workflow}' has {Many(runs.Count, "failed run")}.", runs.Count)
+        {
+            Failures = runs.Times,
+        };
 
     /// <summary>A leader that resigned has ended its work deliberately.</summary>
     [Finds(ProblemKinds.ElectionVacant)]
@@ -75,5 +87,8 @@ internal sealed class ApplicationRules(
     public sealed record Facts(
         IReadOnlyList<TaskQueueView> TaskQueues, int StuckRuns, IReadOnlyList<FailedRuns> Failed,
         IReadOnlyList<ElectionState> Vacant, IReadOnlyList<LedgerAccount> LowAccounts, IReadOnlyList<string> Requesters,
-        IReadOnlyList<Emergency> Emergencies) : AreaFacts;
+        IReadOnlyList<Emergency> Emergencies) : AreaFacts
+    {
+        public FailureTimes? StuckTimes { get; init; }
+    }
 }

@@ -30,8 +30,13 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
         var counts = (sizes.Sum(each => each.Open), sizes.Sum(each => each.Count));
         if (counts != _counts || (now - _scannedAt).Duration() >= ScanInterval)
         {
-            _facts = new([.. served.SelectMany(BlockedIn).DistinctBy(each => (each.Collection, each.Key))
-                .GroupBy(each => each.Collection)]);
+            var blocked = served.SelectMany(BlockedIn).DistinctBy(each => (each.Document.Collection, each.Document.Key))
+                .ToList();
+            _facts = new([.. blocked.GroupBy(each => each.Document.Collection, each => each.Document)])
+            {
+                Times = blocked.GroupBy(each => each.Document.Collection, each => each.At)
+                    .ToDictionary(times => times.Key, times => FailureTimes.Of(times)),
+            };
             _counts = counts;
             _scannedAt = now;
         }
@@ -44,20 +49,29 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
         from documents in facts.Collections
         let count = documents.Count()
         let message = $"Collection '{documents.Key}' rejects writes to {Many(count, "document")} with a conflict between regions."
-        select new Finding(Named(documents.Key), message, count);
+        select new Finding(Named(documents.Key), message, count)
+        {
+            Failures = facts.Times.GetValueOrDefault(documents.Key),
+            FailureNoun = "conflict",
+        };
 
-    private IEnumerable<AlertDocument> BlockedIn(Region served)
+    private IEnumerable<(AlertDocument Document, DateTimeOffset At)> BlockedIn(Region served)
     {
         var open = served.Cluster.Peek(state => state.Regions.Conflicts.Open == 0
             ? []
             : state.Regions.Conflicts.All().Where(conflict => conflict.Status == ConflictStatus.Open).ToList());
         var place = regions.Options.AreOff ? "" : $"&{RegionSet.Parameter}={Uri.EscapeDataString(served.Id)}";
-        return open.OrderBy(conflict => conflict.At).Select(conflict => new AlertDocument(
-            conflict.Collection, conflict.Key, conflict.Id, $"/conflicts/detail?conflict={conflict.Id}{place}"));
+        return
+            from conflict in open.OrderBy(conflict => conflict.At)
+            let url = $"/conflicts/detail?conflict={conflict.Id}{place}"
+            select (new AlertDocument(conflict.Collection, conflict.Key, conflict.Id, url), Times.Of(conflict.At));
     }
 
     public sealed record Facts(IReadOnlyList<IGrouping<string, AlertDocument>> Collections) : AreaFacts
     {
+        /// <summary>When the conflicts of each collection were found.</summary>
+        public Dictionary<string, FailureTimes?> Times { get; init; } = [];
+
         public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
             Collections.FirstOrDefault(documents => documents.Key == problem.Subject) is { } found
                 ? AlertFigures.Of(Now, AlertFigures.Value("documents", found.Count(), "documents"))

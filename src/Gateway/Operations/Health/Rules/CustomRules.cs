@@ -1,4 +1,5 @@
 using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Systems;
 using static System.FormattableString;
 
 namespace Quorate.Gateway.Health;
@@ -24,10 +25,35 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
         where threshold.Decide(value) != false && series.Matches(sample.Series)
         let detail = Invariant($"{sample.Value:0.###} {threshold.Comparison} {threshold.Limit}")
         let message = ThresholdWords.Of(rule, threshold, sample.Series, value)
-        select new Finding(ProblemTarget.Of(rule, sample.Series), message, sample.Value, detail)
+        let target = ProblemTarget.Of(rule, sample.Series)
+        select new Finding(target, message, sample.Value, detail)
         {
             IsLowerBound = sample.IsAtLeast,
+            Activity = ActivityOf(target.For(ProblemKinds.Custom), series, facts.Systems),
         };
+
+    /// <summary>A rule that names its object asks about that object, however long it has been unused.</summary>
+    private static ObjectActivity? ActivityOf(ProblemTarget target, SeriesSelector selector, SystemFacts systems)
+    {
+        var row = target.IsAttached ? systems.RowOf(target) : null;
+        if (row is SystemLag reader)
+        {
+            return selector.Labels.ContainsKey("reader") ? null : reader.Activity;
+        }
+
+        if (row is not SystemQueue { Jobs: { } jobs } || selector.Labels.ContainsKey("source"))
+        {
+            return null;
+        }
+
+        var lastAt = target.Series!.Labels.GetValueOrDefault("state") == JobStates.Failed ? jobs.LastFailedAt : jobs.LastActiveAt;
+        if (lastAt is null || systems.SystemOf(target)!.FirstReadAt is not { } firstReadAt)
+        {
+            return null;
+        }
+
+        return new(firstReadAt, Mark: 0) { RecordedAt = lastAt };
+    }
 
     /// <param name="LoadedAt">When the gateway started or its last replay ended; the present during a replay.</param>
     public sealed record Facts(IReadOnlyList<SeriesSample> Samples, SystemFacts Systems, DateTimeOffset LoadedAt) : AreaFacts
@@ -47,6 +73,8 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
             return Systems.IsUnknown(problem)
                 || (problem.Since < LoadedAt && Now - LoadedAt < (target.IsAttached ? TwoPolls : TwoSamples));
         }
+
+        public override SystemPicture? SystemOf(ProblemTarget target) => Systems.SystemOf(target);
 
         public override AlertEvidence? EvidenceOf(HealthProblem problem) => Systems.EvidenceOf(problem);
 

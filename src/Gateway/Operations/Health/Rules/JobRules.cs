@@ -1,3 +1,4 @@
+using Quorate.Gateway.Systems;
 using static Quorate.Contracts.ProblemTarget;
 using static Quorate.Gateway.Health.Finding;
 
@@ -18,7 +19,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     public static IEnumerable<Finding> Unattended(Facts facts) =>
         from queue in facts.Queues
         where IsUnattended(queue.Jobs)
-        select new Finding(Of(queue.Row), $"{NameOf(queue)} has {ReadyOf(queue)} but no worker.", queue.Jobs.Ready);
+        select new Finding(Of(queue.Row), $"{NameOf(queue)} has {ReadyOf(queue)} but no worker.", queue.Jobs.Ready)
+        {
+            Activity = queue.Activity,
+            ReadAt = queue.ReadAt,
+        };
 
     /// <summary>A paused queue that keeps growing still fills the memory of Redis.</summary>
     [Finds(ProblemKinds.JobsGrowing)]
@@ -43,6 +48,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         select new Finding(Of(queue.Row), message, queue.Jobs.Ready, Measure: wait.TotalSeconds)
         {
             IsLowerBound = isBound,
+            Activity = queue.Activity,
+            ReadAt = queue.ReadAt,
             Grace = WhileDraining(queue.Jobs.Ready, queue.Earlier),
         };
 
@@ -51,13 +58,21 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         from queue in facts.Queues
         where queue.Jobs.Failed > 0
         select new Finding(
-            Of(queue.Row), $"{NameOf(queue)} has {Many(queue.Jobs.Failed ?? 0, "failed job")}.", queue.Jobs.Failed);
+            Of(queue.Row), $"{NameOf(queue)} has {Many(queue.Jobs.Failed ?? 0, "failed job")}.", queue.Jobs.Failed)
+        {
+            Failures = queue.Jobs.FailureTimes,
+            ReadAt = queue.ReadAt,
+        };
 
     [Finds(ProblemKinds.JobsPaused)]
     public static IEnumerable<Finding> Paused(Facts facts) =>
         from queue in facts.Queues
         where queue.Jobs is { Ready: > 0, IsPaused: true }
-        select new Finding(Of(queue.Row), $"{NameOf(queue)} is paused and has {ReadyOf(queue)}.", queue.Jobs.Ready);
+        select new Finding(Of(queue.Row), $"{NameOf(queue)} is paused and has {ReadyOf(queue)}.", queue.Jobs.Ready)
+        {
+            Activity = queue.Activity,
+            ReadAt = queue.ReadAt,
+        };
 
     private static bool IsUnattended(JobQueueView jobs) => jobs is { Ready: > 0, Workers: 0, IsPaused: not true };
 
@@ -67,10 +82,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
 
     public sealed record Facts(IReadOnlyList<JobQueueFacts> Queues, SystemFacts Systems) : AreaFacts
     {
+        private readonly Lazy<ILookup<string?, JobQueueFacts>> _byRow = new(() => Queues.ToLookup(queue => (string?)queue.Row.Id));
+
         public override bool IsUnknown(HealthProblem problem)
         {
-            var row = problem.Target.Row;
-            var facts = Queues.FirstOrDefault(queue => queue.Row.Id == row);
+            var facts = _byRow.Value[problem.Target.Row].FirstOrDefault();
             var jobs = facts?.Jobs;
 
             // While the workers are unknown, only a decrease of the ready jobs proves that one has arrived.
@@ -85,6 +101,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         }
 
         public override DateTimeOffset ReadAt(HealthProblem problem) => (Systems with { Now = Now }).ReadAt(problem);
+
+        public override SystemPicture? SystemOf(ProblemTarget target) => Systems.SystemOf(target);
 
         public override AlertEvidence? EvidenceOf(HealthProblem problem) => Systems.EvidenceOf(problem);
 

@@ -25,6 +25,21 @@ internal sealed record JobQueueFacts(SystemQueue Row, JobQueueView Jobs, DateTim
     /// </summary>
     public DateTimeOffset? EmptyAt { get; init; }
 
+    public DateTimeOffset FirstSeenAt { get; init; } = ReadAt;
+
+    /// <summary>When a poll last showed that the queue was filled, read, paused or resumed; null if none has.</summary>
+    public DateTimeOffset? UsedAt { get; init; }
+
+    /// <summary>Null while a worker serves the queue.</summary>
+    public ObjectActivity? Activity => IsServed(Jobs) ? null : new(FirstSeenAt, Jobs.Ready ?? 0)
+    {
+        RecordedAt = Jobs.LastActiveAt,
+        ObservedAt = UsedAt,
+        WaitingSince = Row.OldestAt,
+    };
+
+    public static bool IsServed(JobQueueView jobs) => jobs is { Workers: > 0, IsPaused: not true };
+
     /// <summary>Null if it is not known yet.</summary>
     public bool? Grows => Earlier is null ? null : Jobs.Ready > Earlier;
 }
@@ -52,6 +67,16 @@ internal sealed class JobTrends
         return current;
     }
 
+    /// <summary>Without a worker, fewer jobs mean that an operator cleans up, which does not wake a dormant queue.</summary>
+    private static bool WasUsed(JobQueueView before, JobQueueView after)
+    {
+        var wasFilled = after.Ready > before.Ready || after.Delayed > before.Delayed;
+        var mayHaveWorker = after is { Workers: null, IsPaused: not true };
+        var wasRead = after.Active > before.Active || after.Completed > before.Completed
+            || (mayHaveWorker && after.Ready < before.Ready);
+        return wasFilled || wasRead || JobQueueFacts.IsServed(before) || after.IsPaused != before.IsPaused;
+    }
+
     private static JobQueueFacts Advance(JobQueueFacts? last, SystemQueue row, JobQueueView jobs, DateTimeOffset at)
     {
         if (last is null)
@@ -67,6 +92,7 @@ internal sealed class JobTrends
         var keepsWaiting = last.Jobs is { Ready: > 0, IsPaused: not true } && jobs.Ready >= last.Jobs.Ready;
         var next = last with { Row = row, Jobs = jobs, ReadAt = at, FellAt = keepsWaiting ? last.FellAt : at, IsFirstWait = last.IsFirstWait && keepsWaiting };
         next = next with { HadTimes = last.Jobs.Ready != 0 && (last.HadTimes || last.Row.OldestAt is not null) };
+        next = WasUsed(last.Jobs, jobs) ? next with { UsedAt = at } : next;
         next = last.Jobs.Ready == 0 ? next with { EmptyAt = last.ReadAt } : next;
         return (at - last.Recent.At).Duration() < Step ? next : next with { Earlier = last.Recent.Ready, Recent = (jobs.Ready, at) };
     }

@@ -17,6 +17,9 @@ internal sealed record QueueFacts(
 
     /// <summary>The ready messages one to two minutes ago; null if that is not known.</summary>
     public long? Earlier { get; init; }
+
+    /// <summary>When its dead letters died; null without any.</summary>
+    public FailureTimes? DeadTimes { get; init; }
 }
 
 /// <summary>The queues of the cluster.</summary>
@@ -26,6 +29,8 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
 
     private readonly StateScan<MessageQueue, QueueFacts> _scan =
         new(cluster, time, (state, after) => state.Queues.Range("", after), queue => queue.Name);
+
+    private readonly DeadLetterTimes _deadLetters = new();
 
     private (Dictionary<string, long>? Earlier, Dictionary<string, long>? Later, DateTimeOffset At) _depths;
 
@@ -42,6 +47,7 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
 
         if (now - _depths.At >= Minute)
         {
+            _deadLetters.KeepOnly(queues.Where(queue => queue.Dead > 0).Select(queue => queue.Name));
             _depths = (_depths.Later, queues.ToDictionary(queue => queue.Name, queue => queue.Ready), now);
         }
 
@@ -92,12 +98,15 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
     public static IEnumerable<Finding> DeadLetters(Facts facts) =>
         from queue in facts.Queues
         where queue.Dead > 0
-        select new Finding(Named(queue.Name), $"Queue '{queue.Name}' has {Many(queue.Dead, "dead letter")}.", queue.Dead);
+        select new Finding(Named(queue.Name), $"Queue '{queue.Name}' has {Many(queue.Dead, "dead letter")}.", queue.Dead)
+        {
+            Failures = queue.DeadTimes,
+        };
 
     private static bool IsUnattended(QueueFacts queue, DateTimeOffset now) =>
         queue.Ready > 0 && (queue.LastTakenAt is not { } at || now - at >= Minute);
 
-    private static QueueFacts? Of(MessageQueue queue, DateTimeOffset now, ClusterState state)
+    private QueueFacts? Of(MessageQueue queue, DateTimeOffset now, ClusterState state)
     {
         if (queue.Length == 0 && queue.Dead == 0)
         {
@@ -112,7 +121,10 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
             ? Math.Max((double)queue.Length / limits.MaxLength ?? 0, (double)queue.Bytes / limits.MaxBytes ?? 0)
             : 0;
         return new(
-            queue.Name, queue.Ready, queue.Dead, Times.Of(queue.OldestEnqueuedAt), queue.Waiting > 0 ? now : takenAt, fill);
+            queue.Name, queue.Ready, queue.Dead, Times.Of(queue.OldestEnqueuedAt), queue.Waiting > 0 ? now : takenAt, fill)
+        {
+            DeadTimes = _deadLetters.Of(queue),
+        };
     }
 
     /// <param name="Queues">The queues with messages that are ready, delayed or dead.</param>

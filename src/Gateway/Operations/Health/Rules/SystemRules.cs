@@ -16,6 +16,9 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     /// <summary>For each system, when this gateway first read it, or the set of its healthy members last changed.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> ChangedAt { get; init; } = new Dictionary<string, DateTimeOffset>();
 
+    /// <inheritdoc cref="FaultStarts.Observe"/>
+    public IReadOnlyDictionary<string, DateTimeOffset> NewFaults { get; init; } = new Dictionary<string, DateTimeOffset>();
+
     /// <inheritdoc cref="SystemReach.ReadByOthers"/>
     public IReadOnlyCollection<string> ReadByOthers { get; init; } = [];
 
@@ -43,7 +46,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
             { View.ReadAt: null } => true,
             _ when IsUnread(RowOf(target)) => true,
             var system => system.View.Gaps.Count > 0 && PrecedesDiscovery(problem, system) && target.Row is not null
-                && !system.Rows[target.Facet!].Any(row => row.Id == target.Row && row.State != SystemStates.Unknown),
+                && RowOf(target) is null or { State: SystemStates.Unknown },
         };
     }
 
@@ -79,18 +82,18 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
         };
     }
 
+    public override SystemPicture? SystemOf(ProblemTarget target) =>
+        Systems.FirstOrDefault(system => system.View.Name == target.System);
+
+    public SystemRow? RowOf(ProblemTarget target) =>
+        target.Row is null ? null : SystemOf(target)?.Find(target.Facet!, target.Row);
+
     /// <summary>A group whose only doubt is a possible transaction marker has no backlog, and does not count.</summary>
     private static bool IsUnread(SystemRow? row) =>
         row is { State: SystemStates.Unknown } and ({ LastState: not null } or SystemLag { IsAtLeast: true });
 
     private bool PrecedesDiscovery(HealthProblem problem, SystemPicture system) => problem.Since < StartedAt
         || (problem.Since < system.FirstReadAt && Now - system.FirstReadAt < HealthRules.Recently);
-
-    private SystemPicture? SystemOf(ProblemTarget target) => Systems.FirstOrDefault(system => system.View.Name == target.System);
-
-    private SystemRow? RowOf(ProblemTarget target) => target.Row is null
-        ? null
-        : SystemOf(target)?.Rows[target.Facet!].FirstOrDefault(row => row.Name == target.Name && row.Id == target.Row);
 }
 
 /// <summary>Attached systems. A system that does not respond keeps the problems of its last reading.</summary>
@@ -103,6 +106,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(30);
 
     private readonly Restarts _restarts = new();
+    private readonly FaultStarts _faults = new();
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
 
     AreaFacts IRuleArea.Read(DateTimeOffset now) => Read(now);
@@ -118,6 +122,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
             IsComplete = isComplete,
             StartedAt = isNew ? _startedAt : null,
             ChangedAt = _restarts.OfSystems(pictures, now),
+            NewFaults = _faults.Observe(pictures),
             ReadByOthers = reach.ReadByOthers,
             Gateway = () => gateway.Value,
         };
@@ -173,6 +178,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         {
             Cause = reader.Lost > 0 ? SystemCauses.RecordsLost : null,
             IsUnknown = isUnknown,
+            Activity = reader.Activity,
             Grace = GraceOf(reader, facts),
             GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
         };
@@ -186,6 +192,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         select new Finding(Of(reader), message, Math.Round(reader.BehindSeconds))
         {
             IsLowerBound = reader.IsAtLeast,
+            Activity = reader.Activity,
             Grace = new[] { WhileDraining(reader.CaughtUpInSeconds), GraceOfAge(reader, facts) }.Max(),
             GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
         };
@@ -209,6 +216,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
 
     private static TimeSpan GraceOf(SystemLag reader, SystemFacts facts) => reader switch
     {
+        _ when MayBeDormant(reader, facts) => SlowConsumer,
         { Lost: > 0 } => default,
         { Type: not "group" } => Restarts.Grace,
         _ when facts.Systems.Any(system => system.View.IsSimulated && system.View.Name == reader.System) => default,
@@ -218,6 +226,11 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         { Members: > 0 } when reader.Pending == reader.Behind && reader.StillFor < SlowConsumer => SlowConsumer,
         _ => default,
     };
+
+    /// <summary>The records that date the unused groups of a large system are probed over several polls.</summary>
+    private static bool MayBeDormant(SystemLag reader, SystemFacts facts) =>
+        reader is { Behind: > 0, Activity: { ObservedAt: null, RecordedAt: null, WaitingSince: null } }
+        && facts.SystemOf(Of(reader))?.View.DormantAfterMs > 0;
 
     /// <summary>A row with a known cause has a finding of its own. A full one counts here as well.</summary>
     private static IEnumerable<Finding> UnhealthyRows(SystemFacts facts) =>
@@ -235,6 +248,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         select new Finding(OfSystem(system.View.Name), message, members + leaders)
         {
             Cause = full.FirstOrDefault()?.Cause,
+            NewFaultAt = facts.NewFaults.GetValueOrDefault(system.View.Name),
             Grace = mayBeRestart ? Restarts.Grace : default,
             GraceFrom = facts.ChangedAt.GetValueOrDefault(system.View.Name),
         };

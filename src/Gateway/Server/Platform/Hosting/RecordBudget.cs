@@ -44,6 +44,7 @@ internal static class RecordBudget
     public static readonly RecordLimit Leases = new("consume/", 1536 * KiB, Reserve);
     public static readonly RecordLimit Incidents = new("incident/", 1024 * KiB, Reserve);
     public static readonly RecordLimit Schedules = new("reader-schedules/", 160 * KiB, Reserve);
+    public static readonly RecordLimit ProblemNotes = new("problem-notes/", 640 * KiB, Reserve);
     public static readonly RecordLimit Reach = new("reach/", 128 * KiB, Reserve);
 
     // A lost checkpoint could replay a record twice, so old ones stay.
@@ -57,7 +58,7 @@ internal static class RecordBudget
     public static readonly RecordLimit[] All =
     [
         Systems, Channels, PayloadPolicies, Heartbeats, LastResolved, LastBackup, Silences, Alerts, Rules, Views,
-        Leases,
+        Leases, ProblemNotes,
         Incidents, Schedules, Reach, ReplayCheckpoints, OffsetChanges, KnownKeys, JobPreviews, JobOperations,
     ];
 

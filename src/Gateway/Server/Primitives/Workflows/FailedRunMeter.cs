@@ -5,7 +5,10 @@ using Quorate.Gateway.Metrics;
 namespace Quorate.Gateway.Workflows;
 
 /// <summary>The failed runs of one workflow that still need attention.</summary>
-internal sealed record FailedRuns(string Workflow, int Count);
+internal sealed record FailedRuns(string Workflow, int Count)
+{
+    public FailureTimes? Times { get; init; }
+}
 
 /// <summary>Counts the recent failures of each workflow.</summary>
 internal sealed class FailedRunMeter(ClusterClient cluster, TimeProvider time) : IObjectInstruments
@@ -18,6 +21,7 @@ internal sealed class FailedRunMeter(ClusterClient cluster, TimeProvider time) :
     private static readonly TimeSpan Recent = TimeSpan.FromHours(1);
 
     private readonly ThrottledScan<List<FailedRuns>> _scan = new(() => Scan(cluster, time.GetUtcNow()), time);
+    private readonly ThrottledScan<List<DateTimeOffset>> _stuck = new(() => ScanStuck(cluster), time);
 
     public IEnumerable<ObjectMetric> Metrics =>
     [
@@ -30,6 +34,9 @@ internal sealed class FailedRunMeter(ClusterClient cluster, TimeProvider time) :
     ];
 
     public List<FailedRuns> Read() => _scan.Read();
+
+    /// <summary>When the compensation of each stuck run failed; null if there is none.</summary>
+    public FailureTimes? ReadStuck() => FailureTimes.Of(_stuck.Read());
 
     /// <summary>A workflow that runs once a day stays failed until a run completes.</summary>
     public static List<FailedRuns> Count(IEnumerable<(string Workflow, RunStatus Status, long ChangedAtMs)> runs, DateTimeOffset now)
@@ -50,8 +57,9 @@ internal sealed class FailedRunMeter(ClusterClient cluster, TimeProvider time) :
         var recentMs = (now - Recent).ToUnixTimeMilliseconds();
         return
         [
-            .. failed.Where(run => run.AtMs > Math.Min(completedAt.GetValueOrDefault(run.Workflow), recentMs)).CountBy(run => run.Workflow)
-                .Select(each => new FailedRuns(each.Key, each.Value)),
+            .. failed.Where(run => run.AtMs > Math.Min(completedAt.GetValueOrDefault(run.Workflow), recentMs))
+                .GroupBy(run => run.Workflow, run => DateTimeOffset.FromUnixTimeMilliseconds(run.AtMs))
+                .Select(times => new FailedRuns(times.Key, times.Count()) { Times = FailureTimes.Of(times) }),
         ];
     }
 
@@ -63,6 +71,18 @@ internal sealed class FailedRunMeter(ClusterClient cluster, TimeProvider time) :
             ObjectMetric.Scan(cluster, (state, after) => state.Workflows.Runs("", after), run => run.Key)
                 .Select(run => (run.Workflow.Name, run.Status, run.ChangedAt.UnixMs)),
             now);
+
+    private static List<DateTimeOffset> ScanStuck(ClusterClient cluster)
+    {
+        if (cluster.Peek(state => state.Workflows.Count(RunStatus.Stuck)) == 0)
+        {
+            return [];
+        }
+
+        var stuck = ObjectMetric.Scan(cluster, (state, after) => state.Workflows.Runs("", after), run => run.Key)
+            .Where(run => run.Status == RunStatus.Stuck);
+        return [.. stuck.Select(run => DateTimeOffset.FromUnixTimeMilliseconds(run.ChangedAt.UnixMs))];
+    }
 
     private static Measurement<double> Measure(FailedRuns runs) => new(runs.Count, new KeyValuePair<string, object?>(Label, runs.Workflow));
 }

@@ -1,0 +1,118 @@
+namespace Quorate.Gateway.Health;
+
+/// <summary>A problem that a rule finds now, or whose end the rule cannot confirm.</summary>
+/// <param name="Fires">It has lasted as long as the rule asks for.</param>
+/// <param name="IsDated">The facts say when it began, so no gateway has to remember that.</param>
+internal sealed record Verdict(string Rule, HealthProblem Problem, bool Fires, bool IsDated)
+{
+    /// <summary>The rule cannot tell whether the problem persists. The verdict continues an open alert.</summary>
+    public bool IsUnknown { get; init; }
+
+    public bool HasAlert { get; init; }
+
+    public ProblemKey Key => new(Rule, Problem.Subject);
+
+    /// <summary>What to remember about the problem once it has been reported.</summary>
+    public ProblemNote Note { get; init; } = new(Problem.Since);
+
+    /// <summary>Null unless the problem is dormant, or would be with that option.</summary>
+    public DateTimeOffset? IdleSince { get; init; }
+
+    /// <summary>Whether it is idle, and was there before the gateway watched its object.</summary>
+    public bool IsOld { get; init; }
+
+    /// <summary>Why the option <c>dormant</c> keeps the problem quiet; otherwise null.</summary>
+    public AlertEnding? Quiet { get; init; }
+}
+
+/// <param name="Verdicts">Most severe first.</param>
+internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict> Verdicts)
+{
+    /// <summary>By the name of each enabled rule.</summary>
+    public IReadOnlyDictionary<string, RuleAnswer> Answers { get; init; } = new Dictionary<string, RuleAnswer>();
+
+    /// <summary>The problems that are dormant, and those that would be in a system without that option.</summary>
+    public IReadOnlyList<DormantProblem> Dormant { get; init; } = [];
+
+    /// <summary>The problems that are not among the verdicts, because they are dormant or their failures have stopped.</summary>
+    public IReadOnlyDictionary<ProblemKey, Verdict> Quiet { get; init; } = new Dictionary<ProblemKey, Verdict>();
+
+    /// <summary>Whether the rule cannot tell that the problem has ended. A deleted or disabled rule has no problems.</summary>
+    public bool IsUnknown(string rule, HealthProblem problem)
+    {
+        if (!Answers.TryGetValue(rule, out var answer))
+        {
+            return View.IsLoading;
+        }
+
+        return !Quiet.ContainsKey(new(rule, problem.Subject)) && answer.IsUnknown(problem);
+    }
+
+    /// <summary>Whether a reading after some time shows the end of a problem that has no verdict.</summary>
+    public bool HasEnded(ProblemKey key, DateTimeOffset after)
+    {
+        if (!Answers.TryGetValue(key.Rule, out var answer))
+        {
+            return !View.IsLoading;
+        }
+
+        var problem = new HealthProblem(answer.Kind, "", key.Subject, after, null, null, "", "");
+        return !answer.IsUnknown(problem) && answer.Facts!.ReadAt(problem) > after;
+    }
+
+    /// <summary>The rules whose threshold or delay differs from that of the previous evaluation.</summary>
+    public IReadOnlyList<string> Changed { get; init; } = [];
+
+    /// <summary>The expression and the delay of each enabled rule.</summary>
+    public IReadOnlyDictionary<string, (string Expression, TimeSpan After)>? Conditions { get; init; }
+
+    /// <summary>Whether a problem is only absent because a worse one of the same object has replaced it.</summary>
+    public bool HasWorsened(HealthProblem problem) => problem.Info.WorsensTo.Any(kind =>
+        !Quiet.ContainsKey(new(kind, problem.Subject))
+        && Answers.GetValueOrDefault(kind)?.Findings.Any(found => found.Target.Subject == problem.Subject) == true);
+
+    public AlertEvidence? EvidenceOf(AlertView alert) => Answers.GetValueOrDefault(alert.Rule)?.Facts?.EvidenceOf(alert.Problem);
+
+    /// <summary>Describes the end of an alert whose problem is absent for the first time.</summary>
+    public AlertEnding EndingOf(AlertView alert)
+    {
+        var isEnabled = Answers.TryGetValue(alert.Rule, out var answer);
+        if (!isEnabled || Changed.Contains(alert.Rule))
+        {
+            var change = isEnabled ? "changed" : "disabled or deleted";
+            return new(AlertEndings.RuleChanged, $"The rule {alert.Rule} was {change}. Its condition may still hold.");
+        }
+
+        // If an operator has removed a wave, the older failures that remain are not why its alert ends.
+        var quiet = Quiet.GetValueOrDefault(ProblemKey.Of(alert));
+        var wasRemoved = quiet?.Problem.Failures?.LastAt < alert.Problem.Failures?.NewSince;
+        if (quiet is not null && !wasRemoved)
+        {
+            return quiet.Quiet!;
+        }
+
+        return answer!.Facts?.EndingOf(alert.Problem) ?? AlertEndings.Plain;
+    }
+}
+
+/// <summary>What one rule has found, and what it cannot tell.</summary>
+/// <param name="Facts">Null if the rule was not evaluated.</param>
+/// <param name="Undecided">The subjects of the findings that are unknown.</param>
+internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findings, HashSet<string?> Undecided)
+{
+    public static readonly RuleAnswer Unknown = new(null, [], []);
+
+    /// <summary>The kind of the rule's problems.</summary>
+    public string Kind { get; private init; } = "";
+
+    public static RuleAnswer Of(HealthRule rule, AreaFacts facts)
+    {
+        var threshold = Threshold.Parse(rule.Expression);
+        var meets = rule.Find(facts).ToLookup(found => threshold is null ? true : threshold.Decide(found.Compared));
+        var undecided = meets[true].Where(found => found.IsUnknown).Concat(meets[null]);
+        return new(facts, [.. meets[true]], [.. undecided.Select(found => found.Target.Subject)]) { Kind = rule.Kind };
+    }
+
+    public bool IsUnknown(HealthProblem problem) =>
+        Facts is null || Undecided.Contains(problem.Subject) || Facts.IsUnknown(problem);
+}

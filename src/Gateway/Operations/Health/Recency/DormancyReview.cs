@@ -1,0 +1,115 @@
+using Quorate.Gateway.Systems;
+using static Quorate.Gateway.Health.Finding;
+
+namespace Quorate.Gateway.Health;
+
+/// <summary>Finds the old problems of attached systems, and makes them quiet if their system has the option <c>dormant</c>.</summary>
+internal static class DormancyReview
+{
+    /// <summary>What counts as old in a system without the option.</summary>
+    private static readonly TimeSpan DefaultAge = TimeSpan.FromDays(1);
+
+    /// <summary>A round sees a reading some seconds after it began.</summary>
+    private static readonly TimeSpan FirstReading = TimeSpan.FromSeconds(10);
+
+    /// <summary>A shorter pause is not stored, because it ends too often.</summary>
+    private static readonly TimeSpan NotablePause = TimeSpan.FromMinutes(1);
+
+    /// <param name="stored">The note of the problem's alert, or else the problem's own.</param>
+    /// <param name="readAt">When the object was read. No time passes while its system is unreadable.</param>
+    public static Verdict Apply(
+        HealthRule rule, Verdict verdict, Finding found, SystemPicture system, ProblemNote? stored, DateTimeOffset readAt)
+    {
+        var isEnabled = system.View.DormantAfterMs > 0;
+        var age = isEnabled ? TimeSpan.FromMilliseconds(system.View.DormantAfterMs!.Value) : DefaultAge;
+        var idleSince = verdict.Problem.Failures?.LastAt;
+        if (found.Activity is { } activity)
+        {
+            idleSince = IdleSinceOf(activity, stored);
+            var hasEvidence = (activity.ObservedAt ?? activity.RecordedAt ?? activity.WaitingSince) is not null;
+            var wasInUse = hasEvidence && verdict.Problem.Since - idleSince < age;
+            var isWitnessed = stored?.IsWitnessed == true || activity.IsScheduled
+                || (wasInUse && BeganWhileWatched(verdict, activity, system, stored));
+            var isOwnFinding = idleSince != activity.RecordedAt && readAt - idleSince >= NotablePause && !isWitnessed;
+            var idle = isOwnFinding ? new IdlePeriod(idleSince.Value, activity.Mark) : null;
+            verdict = verdict with { Note = verdict.Note with { IsWitnessed = isWitnessed, Idle = idle } };
+        }
+
+        if (verdict.Note.IsWitnessed || verdict.Problem.Severity == ProblemSeverities.Critical)
+        {
+            return verdict;
+        }
+
+        if (readAt - idleSince >= age)
+        {
+            var beganLater = verdict.Problem.Since - found.Activity?.FirstSeenAt > FirstReading;
+            verdict = verdict with { IdleSince = idleSince, IsOld = !beganLater };
+            return isEnabled ? Dormant(verdict, readAt) : verdict;
+        }
+
+        return isEnabled ? SettledIfStopped(rule, verdict, readAt) : verdict;
+    }
+
+    /// <summary>Earlier gateways can have observed the same state for longer.</summary>
+    private static DateTimeOffset IdleSinceOf(ObjectActivity activity, ProblemNote? stored)
+    {
+        if (stored?.Idle is { } idle && idle.Mark == activity.Mark && activity.ObservedAt is null)
+        {
+            return new[] { idle.Since, activity.IdleSince }.Min();
+        }
+
+        return activity.IdleSince;
+    }
+
+    private static bool BeganWhileWatched(
+        Verdict verdict, ObjectActivity activity, SystemPicture system, ProblemNote? stored)
+    {
+        var since = verdict.Problem.Since;
+        if (verdict.HasAlert && stored is null)
+        {
+            // Release 0.6.0 did not record what it saw.
+            return activity.WaitingSince > since - HealthRules.Recently;
+        }
+
+        // A new object can have the problem at its first reading.
+        return since - activity.FirstSeenAt > FirstReading || activity.WaitingSince > system.FirstReadAt;
+    }
+
+    private static Verdict Dormant(Verdict verdict, DateTimeOffset readAt)
+    {
+        var length = FailureWords.LengthOf(readAt - verdict.IdleSince!.Value);
+        var message = $"The problem remains, but is dormant: there has been no activity behind it for {length}.";
+        return verdict with
+        {
+            Quiet = new(AlertEndings.Dormant, message),
+            Note = new(verdict.Note.At) { Idle = verdict.Note.Idle },
+        };
+    }
+
+    /// <summary>Failures that stopped before any gateway saw them are reported first.</summary>
+    private static Verdict SettledIfStopped(HealthRule rule, Verdict verdict, DateTimeOffset readAt)
+    {
+        if (verdict.Problem.Failures is not { } failures)
+        {
+            return verdict;
+        }
+
+        var note = verdict.Note;
+        var wasReported = (verdict.HasAlert || note.IsCovered) && verdict.Fires
+            && readAt - verdict.Problem.Since >= rule.After + TimeSpan.FromSeconds(FailureWave.MinQuiet);
+        var hasEnded = failures.HasStopped && wasReported && readAt - note.At >= NotablePause;
+        if (!note.IsSettled && !hasEnded)
+        {
+            return verdict;
+        }
+
+        var remaining = (long)verdict.Problem.Value.GetValueOrDefault();
+        var message = $"No job has failed for {FailureWords.LengthOf(readAt - failures.LastAt)}. "
+            + $"{Many(remaining, "failed job")} {(remaining == 1 ? "remains" : "remain")}.";
+        return verdict with
+        {
+            Quiet = new(AlertEndings.FailuresStopped, message),
+            Note = note.IsSettled ? note : new(readAt) { IsSettled = true, WavesUntil = note.Wave!.LastAt },
+        };
+    }
+}

@@ -1,0 +1,67 @@
+namespace Quorate.Gateway.Health;
+
+/// <summary>Follows the waves of every problem that counts failures, and adds their times to its verdict.</summary>
+internal sealed class WaveReview
+{
+    /// <summary>However slow a trickle is, its incident does not wait longer than this for another failure.</summary>
+    private const int MaxStopSeconds = 2 * 3600;
+
+    private Dictionary<ProblemKey, Followed> _earlier = [];
+    private Dictionary<ProblemKey, Followed> _current = [];
+
+    /// <summary>Forgets the problems that the previous evaluation did not have.</summary>
+    public void BeginEvaluation()
+    {
+        _earlier = _current;
+        _current = [];
+    }
+
+    /// <param name="stored">The wave in the problem's alert. Its owner decides, so it replaces this gateway's.</param>
+    /// <param name="readAt">When the failures were read.</param>
+    public Verdict Apply(Verdict verdict, Finding found, FailureWave? stored, DateTimeOffset readAt, DateTimeOffset now)
+    {
+        var times = found.Failures!;
+        var wave = Advance(verdict.Key, times, stored, now);
+
+        // The owner of the alert can have a later reading than this gateway.
+        var isBehind = wave.LastAt > readAt.ToUnixTimeSeconds();
+        var lastAt = isBehind ? wave.LastAt : times.Seconds[^1].At;
+        var isRetained = lastAt >= wave.Since;
+        var stopsAfter = isRetained ? Math.Min(wave.Quiet(), MaxStopSeconds) : FailureWave.MinQuiet;
+        var hasStopped = readAt.ToUnixTimeSeconds() - lastAt >= stopsAfter;
+        var failures = new RecentFailures(DateTimeOffset.FromUnixTimeSeconds(lastAt), hasStopped);
+        if (isRetained && !wave.IsStartUnknown)
+        {
+            failures = failures with
+            {
+                NewSince = DateTimeOffset.FromUnixTimeSeconds(wave.Since),
+                NewCount = wave.Count,
+                IsAtLeast = wave.IsAtLeast,
+            };
+        }
+
+        var message = FailureWords.MessageOf(found, failures, now);
+        return verdict with
+        {
+            Problem = verdict.Problem with { Failures = failures, Message = message },
+            Note = verdict.Note with { Wave = wave },
+        };
+    }
+
+    private FailureWave Advance(ProblemKey key, FailureTimes times, FailureWave? stored, DateTimeOffset now)
+    {
+        var followed = _earlier.GetValueOrDefault(key);
+        var isAdopted = stored is null || stored == followed?.Adopted;
+        if (followed is null || !isAdopted || !ReferenceEquals(times, followed.Times))
+        {
+            var earlier = isAdopted ? followed?.Wave : stored;
+            var wave = earlier?.Advance(times) ?? FailureWave.Of(times, now.ToUnixTimeSeconds());
+            followed = new(wave, times, stored);
+        }
+
+        _current[key] = followed;
+        return followed.Wave;
+    }
+
+    private sealed record Followed(FailureWave Wave, FailureTimes Times, FailureWave? Adopted);
+}
