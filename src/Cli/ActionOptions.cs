@@ -90,6 +90,8 @@ internal static class ActionOptions
             var type when type == typeof(bool?) => Flag<bool>(name, use),
             var type when type == typeof(int?) => Flag<int>(name, use),
             var type when type == typeof(long?) => Flag<long>(name, use),
+            var type when type == typeof(DateTimeOffset?) =>
+                Flag<DateTimeOffset>(name, $"{use} A time such as 2026-05-01T12:30:00Z."),
             var type when type == typeof(IReadOnlyList<string>) =>
                 Flag<string[]>(name, $"{use} Repeat it for each item."),
             var type when type == typeof(IReadOnlyDictionary<string, string>) => Pairs(name, $"{use} Can be repeated."),
@@ -127,6 +129,7 @@ internal static class ActionOptions
         Option<bool> flag => call.Get(flag),
         Option<int> number => call.Get(number),
         Option<long> number => call.Get(number),
+        Option<DateTimeOffset> time => call.Get(time),
         Option<string[]> list => new JsonArray([.. call.Get(list)!.Select(item => JsonValue.Create(item))]),
         Option<JsonObject> pairs => call.Get(pairs),
         _ => call.Get((Option<string>)option),

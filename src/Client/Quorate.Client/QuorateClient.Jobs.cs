@@ -39,7 +39,8 @@ public sealed partial class QuorateClient
     {
         var path = WithQuery(
             Routes.OfSystem(system, "job-exports", queue),
-            ("preview", request.Preview), ("text", request.Text), ("errorGroup", request.ErrorGroup));
+            ("preview", request.Preview), ("text", request.Text), ("errorGroup", request.ErrorGroup),
+            ("failedSince", Text(request.FailedSince)));
         using var message = Request(HttpMethod.Get, path);
         using var response = await AnswerAsync(message, cancellation);
         await response.Content.CopyToAsync(target, cancellation);
@@ -60,6 +61,29 @@ public sealed partial class QuorateClient
         var path = queue is null ? Routes.OfSystem(system, "job-failures") : Routes.OfSystem(system, "job-failures", queue);
         return GetAsync<JobFailures>(WithQuery(path, ("state", state), ("groupBy", groupBy)), cancellation);
     }
+
+    /// <summary>
+    /// Groups the failed jobs of one queue that failed in a given second or later. Repeat the call until the result is
+    /// complete.
+    /// </summary>
+    public Task<JobFailures> GetJobFailuresSinceAsync(
+        string system, string queue, DateTimeOffset failedSince, string groupBy = JobGroupings.Pattern,
+        CancellationToken cancellation = default)
+    {
+        var path = Routes.OfSystem(system, "job-failures", queue);
+        var query = WithQuery(path, ("groupBy", groupBy), ("failedSince", Text(failedSince)));
+        return GetAsync<JobFailures>(query, cancellation);
+    }
+
+    /// <summary>Lists the failed jobs of one queue that failed in a given second or later.</summary>
+    public Task<JobPage> ListJobsFailedSinceAsync(
+        string system, string queue, DateTimeOffset failedSince, string? text = null, string? errorGroup = null,
+        int? limit = null, string? cursor = null, CancellationToken cancellation = default) => GetAsync<JobPage>(
+            WithQuery(
+                Routes.OfSystem(system, "jobs", queue), ("state", JobStates.Failed), ("text", text),
+                ("errorGroup", errorGroup), ("failedSince", Text(failedSince)), ("limit", Text(limit)),
+                ("cursor", cursor)),
+            cancellation);
 
     /// <summary>Lists the failed or retrying jobs of all queues that the caller may read. Each job names its queue.</summary>
     public Task<JobPage> ListFailedJobsAsync(

@@ -17,7 +17,8 @@ internal interface IJobCatalog
 
     Task<JobView> GetAsync(string queue, string id, string? state);
 
-    Task<JobFailures> GroupFailuresAsync(string queue, string state, bool byPattern = false);
+    Task<JobFailures> GroupFailuresAsync(
+        string queue, string state, bool byPattern = false, DateTimeOffset? failedSince = null);
 
     Task<JobFailures> GroupFailuresAsync(JobScope scope, string state, bool byPattern);
 
@@ -68,4 +69,8 @@ internal sealed record JobScope(string? Queue, Func<string, bool> MayRead, bool 
 }
 
 /// <summary>Selects jobs in one state.</summary>
-internal sealed record JobFilter(string State, string? Text = null, string? ErrorGroup = null);
+internal sealed record JobFilter(string State, string? Text = null, string? ErrorGroup = null)
+{
+    /// <summary>Selects the jobs that failed in this second or later. It applies to the failed jobs of one queue.</summary>
+    public DateTimeOffset? FailedSince { get; init; }
+}

@@ -9,20 +9,27 @@ namespace Quorate.Gateway.Systems;
 /// <summary>The jobs in the queues of job libraries, and the progress of actions on them.</summary>
 internal static class JobEndpoints
 {
+    public const string FailedSince = "failedSince";
+
     public static readonly ProblemKind[] Problems = SystemProblems.OfReads;
+
+    private static readonly ParameterDoc FailedSinceDoc = Query(
+        FailedSince, "Selects only failed jobs that failed in this second or later, such as 2026-05-01T12:30:00Z.");
 
     public static void Map(IEndpointRouteBuilder routes)
     {
         var system = routes.MapGroup(Routes.Systems + "/{name}").WithTags("Systems").Needs(AccessAreas.Systems, AccessLevels.Read);
         var reads = system.MapGroup("").WithMetadata(new ActsOnRead()).NeedsObject("queue");
         reads.MapOperation(HttpMethods.Get, "/jobs/{queue}", ListJobs, Problems).WithMetadata(
-            Query("state", $"One of {string.Join(", ", JobRequests.States)}. Default: ready, or failed with `errorGroup`."),
+            Query("state", $"One of {string.Join(", ", JobRequests.States)}. "
+                + "Default: ready, or failed with `errorGroup` or `failedSince`."),
             Query("text", "Returns only jobs whose id, name, arguments or error contain this string (case-insensitive)."),
-            Query("errorGroup", "Returns only jobs in this error group."));
+            Query("errorGroup", "Returns only jobs in this error group."),
+            FailedSinceDoc);
         reads.MapOperation(HttpMethods.Get, "/jobs/{queue}/{id}", GetJob, Problems)
             .WithMetadata(Query("state", "The state to search first. Sidekiq and Celery have no index of ids."));
         reads.MapOperation(HttpMethods.Get, "/job-failures/{queue}", GetJobFailures, Problems)
-            .WithMetadata(JobSystemEndpoints.StateDoc, JobSystemEndpoints.GroupByDoc);
+            .WithMetadata(JobSystemEndpoints.StateDoc, JobSystemEndpoints.GroupByDoc, FailedSinceDoc);
         var operations = system.MapGroup("").NeedsSomeObjects();
         operations.MapOperation(HttpMethods.Get, "/job-operations", ListJobOperations, [ApiProblems.InvalidArgument, SystemProblems.NotFound]);
         operations.MapOperation(
@@ -36,8 +43,11 @@ internal static class JobEndpoints
     private static Task<Ok<JobPage>> ListJobs(SegmentName name, SegmentName queue, PageQuery page, SystemSet systems, HttpContext context)
     {
         var group = JobRequests.RequireErrorGroup(QueryFilters.Text(context, "errorGroup"));
-        var state = QueryFilters.Word(context, "state", JobRequests.States) ?? (group is null ? JobStates.Ready : JobStates.Failed);
-        var filter = new JobFilter(state, QueryFilters.Text(context, "text"), group);
+        var since = QueryFilters.Time(context, FailedSince);
+        var usualState = group is null && since is null ? JobStates.Ready : JobStates.Failed;
+        var state = QueryFilters.Word(context, "state", JobRequests.States) ?? usualState;
+        JobRequests.RequireFailed(since, state);
+        var filter = new JobFilter(state, QueryFilters.Text(context, "text"), group) { FailedSince = since };
         var scope = JobSystemEndpoints.ScopeOf(name, queue.Value, context);
         return ReadAsync(
             systems.Require(name.Value),
@@ -60,7 +70,13 @@ internal static class JobEndpoints
     {
         var state = JobSystemEndpoints.FailureState(context);
         var byPattern = JobSystemEndpoints.GroupsByPattern(context);
-        return ReadAsync(systems.Require(name.Value), jobs => jobs.GroupFailuresAsync(queue.Value, state, byPattern), context, queue.Value);
+        var since = QueryFilters.Time(context, FailedSince);
+        JobRequests.RequireFailed(since, state);
+        return ReadAsync(
+            systems.Require(name.Value),
+            jobs => jobs.GroupFailuresAsync(queue.Value, state, byPattern, since),
+            context,
+            queue.Value);
     }
 
     /// <summary>Lists the running and the 50 most recent actions on jobs, newest first.</summary>

@@ -26,7 +26,8 @@ internal static class JobExportEndpoints
             new ActsOnRead(),
             new ParameterDoc("preview", ParameterLocation.Query, "The id of a preview of `delete-jobs`.") { Required = true },
             new ParameterDoc("text", ParameterLocation.Query, Repeated),
-            new ParameterDoc("errorGroup", ParameterLocation.Query, Repeated));
+            new ParameterDoc("errorGroup", ParameterLocation.Query, Repeated),
+            new ParameterDoc(JobEndpoints.FailedSince, ParameterLocation.Query, Repeated));
 
     /// <summary>
     /// Downloads the jobs that a preview of <c>delete-jobs</c> has selected, one per line, with their complete arguments. A job that
@@ -39,7 +40,10 @@ internal static class JobExportEndpoints
         ActionRequests.Require(preview != "", "preview", "is required: request a preview of delete-jobs first, and send its id");
         preview = PreviewSuffix.Reveal(preview, watch, context);
         var group = JobRequests.RequireErrorGroup(QueryFilters.Text(context, "errorGroup"));
-        var filter = new JobFilter(JobStates.Failed, QueryFilters.Text(context, "text"), group);
+        var filter = new JobFilter(JobStates.Failed, QueryFilters.Text(context, "text"), group)
+        {
+            FailedSince = QueryFilters.Time(context, JobEndpoints.FailedSince),
+        };
         var scope = JobSystemEndpoints.ScopeOf(name, queue.Value, context);
         var payloads = new PayloadAccess(context, context.RequestServices, name.Value, queue.Value);
         bool MayRead(string other) => scope.MayRead(other) && (payloads.Policy is null || payloads.Reads(other));

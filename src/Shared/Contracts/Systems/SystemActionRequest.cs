@@ -170,6 +170,13 @@ public sealed record SystemActionRequest(
     /// <summary>For <c>remove-schedule</c>: the id of a job scheduler of the queue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
     public string? Schedule { get; init; }
+
+    /// <summary>
+    /// For <c>retry-jobs</c> and <c>delete-jobs</c>: restricts <c>all</c> or <c>errorGroup</c> to the failed jobs that
+    /// failed in this second or later.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
+    public DateTimeOffset? FailedSince { get; init; }
 }
 
 /// <summary>The changes that an action makes.</summary>

@@ -15,6 +15,8 @@ public static class SystemActions
     private const string JobSelectors = "jobs errorGroup all";
     private const string JobFilters = "state text reportsCount";
     private const string AuditedSelection = "errorGroup all state text";
+    private const string FailureFilters = JobFilters + " failedSince";
+    private const string AuditedFailures = AuditedSelection + " failedSince";
 
     /// <summary>Moves a Kafka consumer group that has no members, or the group of a Redis stream.</summary>
     [Action(ActionObject.ConsumerGroup, Redis = RepairStreams, Kafka = RepairGroups,
@@ -70,7 +72,7 @@ public static class SystemActions
 
     /// <summary>Makes failed jobs of a library's queue ready again.</summary>
     [Action(ActionObject.JobQueue, Redis = RepairJobs,
-        RequiresAny = JobSelectors, Accepts = JobFilters, Ignores = "jobName", Audits = AuditedSelection,
+        RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
         Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes,
         Repairs = RepairCondition.FailedJobs, ExpectedIn = JobStates.Failed)]
     public const string RetryJobs = "retry-jobs";
@@ -82,7 +84,7 @@ public static class SystemActions
     public const string RunJobs = "run-jobs";
 
     [Action(ActionObject.JobQueue, Redis = ChangeJobs,
-        RequiresAny = JobSelectors, Accepts = JobFilters, Ignores = "jobName", Audits = AuditedSelection,
+        RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
         Shows = Names, MovesTo = Nowhere, Effect = Destroys, ExpectedIn = "*", HasDownload = true)]
     public const string DeleteJobs = "delete-jobs";
 

@@ -111,7 +111,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
             "maxWaiters", "maxHolders",
 
             // These select only the jobs of an attached system. Callers of 0.3.0 may send the last two to other operations.
-            "errorGroup", "groupBy", "queue",
+            "errorGroup", "failedSince", "groupBy", "queue",
 
             // This selects only the queues of attached systems.
             "hasJobs",

@@ -66,18 +66,25 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
         return _workers.ViewOf(scope);
     }
 
-    public async Task<JobFailures> GroupFailuresAsync(string queue, string state, bool byPattern = false)
+    public async Task<JobFailures> GroupFailuresAsync(
+        string queue, string state, bool byPattern = false, DateTimeOffset? failedSince = null)
     {
         var known = Require(queue);
-        var (total, signature) = await known.Reader.MeasureAsync(known.SetsOf(state));
-        var walk = new JobWalk(known.Reader, known.SetsOf(state), JobDepth.Brief) { Abbreviates = true };
-        return await AdvanceAsync(new(queue, "", state, byPattern), new(NextAsync, byPattern, total, signature, time), signature);
+        var (total, signature) = await known.Reader.MeasureAsync(known.SetsOf(state), failedSince);
+        var walk = new JobWalk(known.Reader, known.SetsOf(state), JobDepth.Brief)
+        {
+            Abbreviates = true,
+            FailedSince = failedSince,
+        };
+        var key = new CountKey(queue, "", state, byPattern, failedSince);
+        return await AdvanceAsync(key, new(NextAsync, byPattern, total, signature, time), signature);
 
         async Task<FailureBatch> NextAsync()
         {
             var before = walk.Scanned;
             var jobs = walk.IsDone ? [] : await walk.NextAsync();
-            return new([.. jobs.Where(known.Has).Select(job => (job, (string?)null))], (int)(walk.Scanned - before), walk.IsDone);
+            var selected = jobs.Where(job => known.Has(job) && known.HasFailedSince(job, failedSince));
+            return new([.. selected.Select(job => (job, (string?)null))], (int)(walk.Scanned - before), walk.IsDone);
         }
     }
 
@@ -148,5 +155,6 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
 
     /// <param name="Queue">Null for a count across queues.</param>
     /// <param name="Scope">Identifies the queues of such a count.</param>
-    private sealed record CountKey(string? Queue, string Scope, string State, bool ByPattern);
+    private sealed record CountKey(
+        string? Queue, string Scope, string State, bool ByPattern, DateTimeOffset? FailedSince = null);
 }

@@ -46,6 +46,9 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
     /// <summary>Whether a score is the Unix time at which the entry expires.</summary>
     public bool Expires { get; init; }
 
+    /// <summary>If a score is the Unix time at which the job failed: the units in one second. Otherwise null.</summary>
+    public int? ScoresPerSecond { get; init; }
+
     /// <summary>Whether a member can also be <c>queue:id</c>.</summary>
     public bool IsQualified { get; init; }
 
@@ -63,6 +66,9 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
     public string Queue => Key[..Key.LastIndexOf(':')];
 
     public JobSet Backwards => this with { IsReversed = !IsReversed };
+
+    /// <returns>The lowest score of a job that failed in this second; null if scores are not failure times.</returns>
+    public long? ScoreOf(DateTimeOffset? failedAt) => failedAt?.ToUnixTimeSeconds() * ScoresPerSecond;
 
     /// <summary>A range of a list or sorted set in its display order, or a page of a hash.</summary>
     public RedisRange Range(object from, int count) => this switch

@@ -25,4 +25,10 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
 
     /// <summary>Whether a job from one of the queue's sets is in this queue, and in the state of that set.</summary>
     public bool Has(Job job) => !job.Entry.Set.IsShared || (job.Queue == Layout.Queue && job.State == job.Entry.Set.State);
+
+    /// <param name="since">Null selects every job.</param>
+    public bool HasFailedSince(Job job, DateTimeOffset? since) =>
+        since is null || FailureTime.Of(job, Store.Time.GetUtcNow()) >= since.Value.ToUnixTimeSeconds();
+
+    public bool Matches(Job job, JobFilter filter) => HasFailedSince(job, filter.FailedSince) && job.Matches(filter);
 }

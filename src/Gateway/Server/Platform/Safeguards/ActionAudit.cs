@@ -38,6 +38,7 @@ internal static class ActionAudit
     {
         _ when member.Content != MemberContent.Setting && member.Name != "errorGroup" => PayloadPolicies.Placeholder,
         string text => text,
+        DateTimeOffset time => $"{time.UtcDateTime:s}Z",
 
         // The value of a setting can be a secret.
         IReadOnlyDictionary<string, string> named => string.Join(',', named.Keys),

@@ -35,6 +35,8 @@ internal static class JobRequests
         Require(request.All != true || request.State is not null, "state", "is required with 'all'");
         Require(request.Text is null || request.Jobs is null, "text", "does not apply to 'jobs'");
         Require(request.Text is null or { Length: > 0 and <= Names.MaxBytes }, "text", $"must have 1 to {Names.MaxBytes} characters");
+        Require(request.FailedSince is null || request.Jobs is null, "failedSince", "does not apply to 'jobs'");
+        RequireFailed(request.FailedSince, request.State ?? JobStates.Failed);
         RequireErrorGroup(request.ErrorGroup);
         RequireId(request.Worker, "worker");
         RequireId(request.Schedule, "schedule");
@@ -45,6 +47,9 @@ internal static class JobRequests
         Require(group is null || (group.Length == 16 && group.All(char.IsAsciiHexDigitLower)), "errorGroup", "must be the id of an error group");
         return group;
     }
+
+    public static void RequireFailed(DateTimeOffset? failedSince, params string[] states) =>
+        Require(failedSince is null || states is [JobStates.Failed], "failedSince", "applies only to failed jobs");
 
     private static void RequireId(string? id, string member) =>
         Require(id is null or { Length: > 0 and <= Names.MaxBytes }, member,

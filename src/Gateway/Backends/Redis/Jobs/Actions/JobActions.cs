@@ -70,7 +70,10 @@ internal sealed class JobActions(
             return await PlanListedAsync(queue, action, [.. ids.Distinct()], request.State);
         }
 
-        var filter = new JobFilter(request.State ?? JobStates.Failed, request.Text, request.ErrorGroup);
+        var filter = new JobFilter(request.State ?? JobStates.Failed, request.Text, request.ErrorGroup)
+        {
+            FailedSince = request.FailedSince,
+        };
         var sets = queue.SetsOf(filter.State);
         if (WhyNot(queue, action, filter.State) is { } why)
         {
@@ -141,6 +144,9 @@ internal sealed class JobActions(
     private static Plan BulkPlan(JobQueue queue, string action, JobFilter filter, JobSelection selection, CountedJobs? counted)
     {
         var scanned = counted?.Scanned ?? 0;
+        string[] older = filter.FailedSince is { } since
+            ? [$"Jobs that failed before {since.UtcDateTime:s}Z are left unchanged."]
+            : [];
         return new(LinesOf(queue, action, filter, selection.Count, counted), () => Task.CompletedTask)
         {
             Seen = selection.Suffix,
@@ -152,6 +158,7 @@ internal sealed class JobActions(
             Consequences =
             [
                 "Jobs that arrive or fail after this preview are left unchanged.",
+                .. older,
                 .. counted?.Findings.Effects ?? [], .. ConsequencesOf(queue, action, filter.State),
             ],
         };
@@ -266,7 +273,7 @@ internal sealed class JobActions(
 
         async Task ApplyAsync(PlanCaller caller)
         {
-            var total = (await queue.Reader.MeasureAsync(sets)).Count;
+            var total = (await queue.Reader.MeasureAsync(sets, filter.FailedSince)).Count;
             run = catalog.StartBulk(
                 queue, action, filter.ErrorGroup, total, caller.Rights, started => ExecuteAsync(started, caller));
             await Task.WhenAny(run.Ended, Task.Delay(stamps is null ? RecoveryWait : BulkWait, RealTime.Clock));
@@ -286,7 +293,10 @@ internal sealed class JobActions(
             var selected = stamps ?? await previews.RecoverAsync(new(queue, action, filter, writer), selection, stop);
             started.Skip(counted?.Findings.SkipReasons
                 ?? new Dictionary<string, long> { ["The preview has skipped the job."] = selection.Skipped });
-            var execution = new JobExecution(queue, sets, new(queue, action, writer), writer, started);
+            var execution = new JobExecution(queue, sets, new(queue, action, writer), writer, started)
+            {
+                FailedSince = filter.FailedSince,
+            };
             await execution.ChangeSelectedAsync(selected, caller);
         }
     }

@@ -69,12 +69,15 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
 
     private async Task<bool> ReadAsync(Func<bool> isWanted)
     {
-        var total = (await queue.Reader.MeasureAsync(_sets)).Count;
+        var total = (await queue.Reader.MeasureAsync(_sets, filter.FailedSince)).Count;
         Progress = Progress with { Total = total };
-        var walk = new JobWalk(queue.Reader, _sets, filter.Text is null ? JobDepth.Brief : JobDepth.Full);
+        var walk = new JobWalk(queue.Reader, _sets, filter.Text is null ? JobDepth.Brief : JobDepth.Full)
+        {
+            FailedSince = filter.FailedSince,
+        };
         while (!walk.IsDone && isWanted())
         {
-            var jobs = (await _script.NextAsync(walk)).FindAll(job => job.Matches(filter));
+            var jobs = (await _script.NextAsync(walk)).FindAll(job => queue.Matches(job, filter));
             foreach (var job in jobs.Where(job => !job.Allows(action)))
             {
                 _findings.Add(job.Id, new(job.ObstacleTo(action)!));

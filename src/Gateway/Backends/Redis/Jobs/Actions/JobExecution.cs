@@ -24,6 +24,9 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
     private long _confirmedAt;
     private int _batch = JobScript.MaxJobs;
 
+    /// <summary>No selected job has failed earlier.</summary>
+    public DateTimeOffset? FailedSince { get; init; }
+
     public Task ChangeListedAsync(List<Job> jobs) => SuperviseAsync(() => ChangeAsync(OldestFirst(jobs), isInOrder: false));
 
     /// <summary>Walks the sets, and changes the jobs that have one of the stamps.</summary>
@@ -34,7 +37,8 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
     {
         var claims = new JobClaims(stamps);
         var jobs = new List<Job>();
-        for (var walk = new JobWalk(queue.Reader, sets, JobDepth.Brief) { IsChanging = true }; !walk.IsDone;)
+        var walk = new JobWalk(queue.Reader, sets, JobDepth.Brief) { IsChanging = true, FailedSince = FailedSince };
+        while (!walk.IsDone)
         {
             jobs.AddRange((await script.NextAsync(walk)).FindAll(claims.Take));
             var isSorted = run.Progress.Action != SystemActions.DeleteJobs && sets is [{ Kind: JobSetKind.SortedSet }];
@@ -144,7 +148,7 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
         var failed = _inFlight.ToLookup(job => job.State == JobStates.Failed, JobSelection.StampOf);
         var changed = new JobClaims([.. _changed, .. failed[true]]);
         var unconfirmed = new JobClaims([.. failed[false]]);
-        for (var walk = new JobWalk(queue.Reader, sets, JobDepth.Brief); !walk.IsDone;)
+        for (var walk = new JobWalk(queue.Reader, sets, JobDepth.Brief) { FailedSince = FailedSince }; !walk.IsDone;)
         {
             foreach (var job in await script.NextAsync(walk))
             {

@@ -22,12 +22,14 @@ internal sealed class JobExport(JobCatalog catalog, JobWriter writer, JobPreview
         var queue = catalog.Find(name)
             ?? throw new RefusedRequestException(new(ApiProblems.NotFound, $"No job library has a queue '{name}' in this system."));
         var selection = JobSelection.Parse(preview);
+        JobRequests.RequireFailed(filter.FailedSince, selection.States);
         JobSet[] sets = [.. selection.States.Distinct().SelectMany(queue.SetsOf).Where(set => set.Kind != JobSetKind.Hash)];
         await writer.PrimaryAsync(queue);
         var stamps = selection.Stamps ?? previews.Find(queue, SystemActions.DeleteJobs, selection)?.Stamps;
         var census = new JobCensus(queue, SystemActions.DeleteJobs, filter with { State = selection.States[0] }, writer);
-        return ReadAsync(
-            queue, sets, async () => stamps ?? await previews.RecoverAsync(census, selection, cancel), mayRead, cancel);
+        return ReadAsync(queue, sets, filter.FailedSince, FindStampsAsync, mayRead, cancel);
+
+        async Task<long[]> FindStampsAsync() => stamps ?? await previews.RecoverAsync(census, selection, cancel);
     }
 
     private static JobRecordItem ItemOf(string key, string type, string? name, byte[] value) => Utf8.IsValid(value)
@@ -94,14 +96,17 @@ internal sealed class JobExport(JobCatalog catalog, JobWriter writer, JobPreview
     }
 
     private async IAsyncEnumerable<JobView> ReadAsync(
-        JobQueue queue, JobSet[] sets, Func<Task<long[]>> findStamps, Func<string, bool> mayRead, [EnumeratorCancellation] CancellationToken cancel)
+        JobQueue queue, JobSet[] sets, DateTimeOffset? failedSince, Func<Task<long[]>> findStamps,
+        Func<string, bool> mayRead, [EnumeratorCancellation] CancellationToken cancel)
     {
         var claims = new JobClaims(await findStamps());
         var script = new JobScript(queue, SystemActions.DeleteJobs, writer);
         var primary = queue.Store.Primary.Address;
-        for (var walk = new JobWalk(queue.Reader, sets, JobDepth.Brief); !walk.IsDone && claims.Left > 0;)
+        var walk = new JobWalk(queue.Reader, sets, JobDepth.Brief) { FailedSince = failedSince };
+        while (!walk.IsDone && claims.Left > 0)
         {
-            var jobs = (await script.NextAsync(walk)).FindAll(claims.Take);
+            var recent = (await script.NextAsync(walk)).FindAll(job => queue.HasFailedSince(job, failedSince));
+            var jobs = recent.FindAll(claims.Take);
             await foreach (var line in LinesAsync(queue, jobs.ConvertAll(job => job.Entry), mayRead))
             {
                 cancel.ThrowIfCancellationRequested();

@@ -61,14 +61,22 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
     }
 
     /// <summary>Returns the size of the sets, and a value that changes when an entry is added or removed at either end.</summary>
-    public async Task<(long Count, long Signature)> MeasureAsync(IReadOnlyList<JobSet> sets)
+    /// <param name="failedSince">Earlier failures are not counted, if their scores show that.</param>
+    public async Task<(long Count, long Signature)> MeasureAsync(
+        IReadOnlyList<JobSet> sets, DateTimeOffset? failedSince = null)
     {
-        var count = (await store.ReadAsync(sets.Select(set => set.CountCommand))).Sum(size => (long?)size ?? 0);
+        var commands = sets.Select(
+            set => set.ScoreOf(failedSince) is { } score ? ["ZCOUNT", set.Key, score, "+inf"] : set.CountCommand);
+        var count = (await store.ReadAsync(commands)).Sum(size => (long?)size ?? 0);
         var ends = await PagesAsync(
             [.. sets.SelectMany(set => new[] { (set, set.Range(0, 1)), (set, set.Backwards.Range(0, 1)) })], abbreviates: true);
         var entries = ends.SelectMany(page => page.Entries);
         return (count, entries.Aggregate(count, (sum, entry) => unchecked((sum * 31) + entry.Fingerprint + entry.Score.GetHashCode())));
     }
+
+    /// <summary>Returns the rank of the first entry with this score or a higher one.</summary>
+    public async Task<long> RankOfAsync(JobSet set, long score) =>
+        (long?)(await store.ReadAsync([["ZCOUNT", set.Key, "-inf", "(" + score]]))[0] ?? 0;
 
     /// <summary>Decodes any number of entries.</summary>
     public async Task<List<Job>> ReadAllAsync(IEnumerable<JobEntry> entries, JobDepth depth)

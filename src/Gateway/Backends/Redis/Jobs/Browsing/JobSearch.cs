@@ -32,9 +32,10 @@ internal static class JobSearch
             var (set, isHash) = (sets[at.Set], sets[at.Set].Kind == JobSetKind.Hash);
             var count = isHash ? JobReader.FirstBatch : Math.Min(batch, Inspection.MaxScanned - scanned);
             var page = await queue.Reader.PageAsync(set, set.Range(at.From, count), abbreviates: depth == JobDepth.Listed);
+            page = EndBelow(page, set.ScoreOf(filter.FailedSince));
             var entries = await queue.Reader.FitAsync([.. page.Entries.Skip(at.Skip)], depth);
             var jobs = await queue.Library.ReadAsync(entries, depth);
-            foreach (var job in jobs.Where(job => queue.Has(job) && job.Matches(filter)))
+            foreach (var job in jobs.Where(job => queue.Has(job) && queue.Matches(job, filter)))
             {
                 if (items.Count == limit)
                 {
@@ -98,6 +99,13 @@ internal static class JobSearch
         void Add(List<Job> jobs) =>
             jobs.FindAll(job => queue.Has(job) && job.CurrentState is null && ids.Contains(job.Id))
                 .ForEach(job => found.TryAdd(job.Id, job));
+    }
+
+    /// <summary>Failed jobs are listed newest first, so the first lower score ends the list.</summary>
+    private static EntryPage EndBelow(EntryPage page, long? lowest)
+    {
+        var end = lowest is null ? -1 : page.Entries.FindIndex(entry => entry.Number < lowest);
+        return end < 0 ? page : new(page.Entries[..end], null);
     }
 
     private static async Task<List<JobEntry>> LookUpAsync(JobQueue queue, IReadOnlyList<string> ids, List<JobSet> sets)

@@ -31,6 +31,9 @@ internal sealed class JobWalk(JobReader reader, IReadOnlyList<JobSet> sets, JobD
     /// <summary>Whether the caller removes entries. A list can then repeat an entry that a producer has shifted.</summary>
     public bool IsChanging { get; init; }
 
+    /// <summary>Earlier failures are not visited, if their scores show that.</summary>
+    public DateTimeOffset? FailedSince { get; init; }
+
     public bool IsDone => _set >= sets.Count;
 
     public long Scanned { get; private set; }
@@ -96,6 +99,12 @@ internal sealed class JobWalk(JobReader reader, IReadOnlyList<JobSet> sets, JobD
 
     private async Task<EntryPage> NextByScoreAsync(JobSet set)
     {
+        if (_score is null && set.ScoreOf(FailedSince) is { } lowest)
+        {
+            _position = await reader.RankOfAsync(set, lowest);
+            _score = Math.BitDecrement(lowest);
+        }
+
         var overlap = Math.Min(_overlap, _position);
         var from = _position - overlap;
         var page = await ReadAsync(set, set with { IsReversed = false }, overlap);

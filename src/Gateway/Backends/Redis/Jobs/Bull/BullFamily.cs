@@ -159,7 +159,7 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         new(JobStates.Ready, $"{queue}:paused", JobSetKind.List, IsReversed: true),
         new(JobStates.Delayed, $"{queue}:delayed", JobSetKind.SortedSet),
         new(JobStates.Active, $"{queue}:active", JobSetKind.List, IsReversed: true),
-        new(JobStates.Failed, $"{queue}:failed", JobSetKind.SortedSet, IsReversed: true),
+        new(JobStates.Failed, $"{queue}:failed", JobSetKind.SortedSet, IsReversed: true) { ScoresPerSecond = 1000 },
         new(JobStates.Completed, $"{queue}:completed", JobSetKind.SortedSet, IsReversed: true),
     ];
 

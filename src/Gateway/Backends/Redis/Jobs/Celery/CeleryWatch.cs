@@ -104,7 +104,11 @@ internal sealed class CeleryWatch : IDisposable
     {
         var queue = layout.Queue;
         var key = Names.FailedOf(queue);
-        var failed = new JobSet(JobStates.Failed, key, JobSetKind.SortedSet, IsReversed: true) { HasIds = true };
+        var failed = new JobSet(JobStates.Failed, key, JobSetKind.SortedSet, IsReversed: true)
+        {
+            HasIds = true,
+            ScoresPerSecond = 1000,
+        };
         var roster = Workers.Current;
         var hasEvents = roster.HasEvents(queue);
         var hasSource = (HasResults && !_scan.HasUnreadable) || hasEvents || _failedQueues.Contains(queue);

@@ -11,7 +11,11 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
         new(JobStates.Delayed, prefix + "schedule", JobSetKind.SortedSet) { IsShared = true, IsQualified = true },
         new(JobStates.Blocked, prefix + "awaiting", JobSetKind.SortedSet) { IsShared = true },
         new(JobStates.Active, prefix + "processing", JobSetKind.SortedSet) { IsShared = true },
-        new(JobStates.Failed, prefix + "failed", JobSetKind.SortedSet, IsReversed: true) { IsShared = true },
+        new(JobStates.Failed, prefix + "failed", JobSetKind.SortedSet, IsReversed: true)
+        {
+            IsShared = true,
+            ScoresPerSecond = 1,
+        },
         new(JobStates.Completed, prefix + "succeeded", JobSetKind.List) { IsShared = true },
     ];
 

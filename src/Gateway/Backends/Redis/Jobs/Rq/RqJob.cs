@@ -6,10 +6,10 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The hash of an RQ job. Its data is a compressed pickle, which is only decompressed. Since 1.12, its errors are in a stream of results.</summary>
 internal static class RqJob
 {
-    private static readonly string[] Times = ["created_at", "enqueued_at", "origin"];
+    private static readonly string[] Times = ["created_at", "enqueued_at", "ended_at", "origin"];
 
     private static readonly string[] Brief =
-        [.. Times, "description", "status", "started_at", "ended_at", "exc_info", "worker_name", "retries_left", "dependency_ids"];
+        [.. Times, "description", "status", "started_at", "exc_info", "worker_name", "retries_left", "dependency_ids"];
 
     private static readonly string[] Options =
         ["timeout", "ttl", "result_ttl", "failure_ttl", "retry_intervals", "repeats_left", "repeat_intervals", "group_id"];

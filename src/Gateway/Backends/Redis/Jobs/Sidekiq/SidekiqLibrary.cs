@@ -11,7 +11,11 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     [
         new(JobStates.Delayed, prefix + "schedule", JobSetKind.SortedSet) { IsShared = true },
         new(JobStates.Retrying, prefix + "retry", JobSetKind.SortedSet) { IsShared = true },
-        new(JobStates.Failed, prefix + "dead", JobSetKind.SortedSet, IsReversed: true) { IsShared = true },
+        new(JobStates.Failed, prefix + "dead", JobSetKind.SortedSet, IsReversed: true)
+        {
+            IsShared = true,
+            ScoresPerSecond = 1,
+        },
     ];
 
     private volatile Installation? _known;
