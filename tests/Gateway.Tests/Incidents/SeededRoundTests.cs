@@ -123,9 +123,9 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
     [Theory]
     [MemberData(nameof(DaySeeds))]
     [Trait("Category", "Slow")]
-    public async Task HealthyDay_NotifiesNobody(int seed)
+    public async Task HealthyDay_BesideADormantPast_NotifiesNobody(int seed)
     {
-        var day = new SimulatedDay(_round.Now, new Random(seed));
+        var day = new SimulatedDay(_round.Now, new Random(seed)) { Dormant = TimeSpan.FromDays(1) };
         var midnight = _round.Now;
         await _round.StartAsync(day.Areas);
 
@@ -134,7 +134,10 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Empty(_round.Incidents.Select(each => $"{each.Incident.Start:T} {each.Incident.Group.Message}"));
     }
 
-    /// <summary>Prints the simulated seconds from each fault to its notification.</summary>
+    /// <summary>
+    /// The old faults have filled the alerts of their rules. Prints the simulated seconds from each new fault to its
+    /// notification.
+    /// </summary>
     [Theory]
     [MemberData(nameof(DaySeeds))]
     [Trait("Category", "Slow")]
@@ -164,7 +167,10 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 
         await PlayAsync(day, midnight, (int)(_round.Now - midnight).TotalSeconds + 600);
         Assert.Equal(Promised.Count, _round.Incidents.Count(each => each.Incident.End is not null));
-        Assert.Empty(OpenAtThePager());
+
+        // Each of the three rules has alerted 20 old problems, once.
+        Assert.Equal(60, OpenAtThePager().Count());
+        Assert.Equal(60, _round.Posted.Count(alert => SimulatedPast.Has(alert.Problem)));
     }
 
     [Fact]
@@ -230,7 +236,8 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         {
             var before = _round.Now;
             await _round.RunAsync(1);
-            var isIdle = _round.Service<HealthMonitor>().Verdicts.Count + _round.Service<AlertLedger>().Read().Count == 0;
+            var isIdle = _round.Service<HealthMonitor>().Verdicts.All(verdict => SimulatedPast.Has(verdict.Problem))
+                && _round.Service<AlertLedger>().Read().Values.All(alert => SimulatedPast.Has(alert.Value.View.Problem));
             var isNearEnd = _round.Now.AddSeconds(10) >= midnight.AddSeconds(until);
             _round.Now += TimeSpan.FromSeconds(isIdle && !isNearEnd ? 9 - (before.Second % 10) : 0);
             if (_round.Now >= _leavesAt)

@@ -39,6 +39,7 @@ internal sealed class SimulatedDay
     private readonly SlowStreamGroup[] _streamGroups;
     private readonly int[] _edits;
     private readonly DateTimeOffset _midnight;
+    private readonly SimulatedPast _past;
     private readonly Group[] _groups;
     private readonly Period[] _deploys, _nodes, _brokers, _replica, _failover, _retries;
     private int _second;
@@ -48,6 +49,7 @@ internal sealed class SimulatedDay
     public SimulatedDay(DateTimeOffset midnight, Random random)
     {
         _midnight = midnight;
+        _past = new(midnight);
         _deploys = [.. Enumerable.Range(0, 12).Select(i => new Period((i * 7200) + random.Next(3600, 7000), random.Next(10, 46)))];
         _retries = [.. Enumerable.Range(0, 12).Select(i => new Period((i * 7200) + random.Next(600, 3000), random.Next(30, 200)))];
         _nodes = Rolling(random.Next(9 * 3600, 10 * 3600));
@@ -105,6 +107,9 @@ internal sealed class SimulatedDay
 
     public RealFault? Fault { get; set; }
 
+    /// <summary>The option <c>dormant</c> of both systems, which have a <see cref="SimulatedPast"/>.</summary>
+    public TimeSpan? Dormant { get; init; }
+
     private DateTimeOffset Now => At(_second);
 
     private bool IsDeploying => Array.Exists(_deploys, Covers);
@@ -113,7 +118,11 @@ internal sealed class SimulatedDay
     public IEnumerable<IRuleArea> Areas()
     {
         var (nodes, members, trends) = (new Restarts(), new Restarts(), new JobTrends());
-        SimulatedPoller[] pollers = [new("events", KafkaRows, _schedules), new("jobs", RedisRows, _schedules)];
+        SimulatedPoller[] pollers =
+        [
+            new("events", KafkaRows, _schedules) { Dormant = () => Dormant },
+            new("jobs", RedisRows, _schedules) { Dormant = () => Dormant },
+        ];
         return InjectedFaults.AreasOf(
             Cluster, Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
 
@@ -175,6 +184,7 @@ internal sealed class SimulatedDay
             .. up.Select(id => new SystemMember(id, "broker", SystemStates.Ok, id)),
             SystemLeader.Of("orders-0", "partition", up[0], up, copies: 3),
             .. _groups.Select(LagOf),
+            .. _past.KafkaRows,
         ];
     }
 
@@ -229,6 +239,7 @@ internal sealed class SimulatedDay
             Jobs("reports", reports, At(BatchAt), failed: 0, workers: 2),
             Jobs("hooks", pending, Now.AddHours(-1), failed: 0, workers: 2),
             .. CeleryRows(),
+            .. _past.RedisRows,
             new SystemLag("senders", "group", SystemStates.Ok, "outbox", "records", 1, [stream]) { Pending = pending },
             .. _streamGroups.Select(group => group.RowAt(_midnight, _second)),
         ];

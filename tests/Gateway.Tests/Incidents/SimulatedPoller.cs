@@ -16,6 +16,9 @@ internal sealed class SimulatedPoller(
     private int _failures;
     private int _revision;
 
+    /// <summary>Returns the system's option <c>dormant</c>.</summary>
+    public Func<TimeSpan?> Dormant { get; init; } = () => null;
+
     /// <param name="revision">Changes with each edit of the system, which then has no rows for a moment.</param>
     public SystemPicture Read(DateTimeOffset now, int revision = 0)
     {
@@ -32,7 +35,7 @@ internal sealed class SimulatedPoller(
             var rows = read()?.ToList();
             _picture = PictureOf(rows, now);
             _failures = rows is null ? _failures + 1 : 0;
-            _dueAt = now + SystemWatch.Pause(isWatched: false, busy: default, _failures);
+            _dueAt = now + SystemWatch.Pause(isWatched: false, busy: default, _failures, isFailing: _picture.HasFreshFailures);
             schedules.Value = ScheduleStore.Merge(schedules.Value ?? [], new() { [name] = _lag }, now);
         }
 
@@ -49,10 +52,13 @@ internal sealed class SimulatedPoller(
             .ToLookup(row => SystemFacets.Of(row.GetType()), row => row with { System = name });
         var troubled = rows.ToDictionary(
             facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity)));
-        var view = new SystemView(name, "", name, SystemFreshness.Live, now, [], [], true, troubled, troubled, 0);
+        var view = new SystemView(name, "", name, SystemFreshness.Live, now, [], [], true, troubled, troubled, 0)
+        {
+            DormantAfterMs = (long?)Dormant()?.TotalMilliseconds,
+        };
         var last = _picture ?? new(view with { ReadAt = null }, rows);
         return read is null
             ? last with { View = last.View with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] } }
-            : new(view, rows);
+            : new(view, rows) { FirstReadAt = last.FirstReadAt ?? now };
     }
 }

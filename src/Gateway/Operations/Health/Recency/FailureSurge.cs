@@ -67,13 +67,14 @@ internal sealed class FailureSurge
             var start = _seconds[index];
             var count = _before[end] - _before[index];
             var isAfterGap = _times.MissingUntil >= start - Before && _times.MissingUntil < start;
-            if (count < MinCount || count < Growth * Count(start - Before, start) || isAfterGap)
+            var earlier = wave.Count - count;
+            if (count < MinCount || count < Growth * CountBefore(wave, start, Before, earlier) || isAfterGap)
             {
                 continue;
             }
 
             var length = wave.LastAt - start + 1;
-            var recentRate = RecentRate(wave, index, wave.Count - count);
+            var recentRate = RecentRate(wave, index, earlier);
             var expected = Math.Max(usualRate * Math.Max(length, Shortest), recentRate * length);
 
             // The whole shortest time ranks the starts. Otherwise the densest second would win against the first.
@@ -91,13 +92,21 @@ internal sealed class FailureSurge
     private static double ScoreOf(long count, double expected) =>
         (count * Math.Log(count / expected)) - count + expected;
 
+    /// <summary>The failures just before a time. Where the known times begin too late, the wave's mean rate applies.</summary>
+    /// <param name="earlier">The wave's failures before that time.</param>
+    private double CountBefore(FailureWave wave, long start, int seconds, long earlier)
+    {
+        var unknown = Math.Max(0, _seconds[0] - Math.Max(start - seconds, wave.Since));
+        return Count(start - seconds, start) + ((double)unknown * earlier / (start - wave.Since));
+    }
+
     /// <summary>The failures per second before an index. One quiet minute does not end a slow wave.</summary>
     /// <param name="earlier">The wave's failures before that index.</param>
     private double RecentRate(FailureWave wave, int index, long earlier)
     {
         var start = _seconds[index];
         var age = start - wave.Since;
-        var rate = (double)Count(start - Before, start) / Math.Min(Before, age);
+        var rate = CountBefore(wave, start, Before, earlier) / Math.Min(Before, age);
         var previous = index == 0 ? wave.Since : _seconds[index - 1];
         var hasPaused = (start - previous) * earlier > 20 * (previous - wave.Since);
         if (hasPaused)
@@ -105,7 +114,7 @@ internal sealed class FailureSurge
             return rate;
         }
 
-        var lately = (double)Count(start - Longest, start) / Math.Min(Longest, age);
+        var lately = CountBefore(wave, start, Longest, earlier) / Math.Min(Longest, age);
         return Math.Max(rate, Math.Min(lately, (double)earlier / age));
     }
 }

@@ -79,32 +79,19 @@ internal sealed record FailureWave(long Since, long Count, long LastAt, long Las
     public FailureWave Advance(FailureTimes times)
     {
         var surges = new FailureSurge(times);
-        var wave = Resume(times);
+        var wave = this;
         for (var index = surges.IndexOf(wave.LastAt); index < times.Seconds.Count; index++)
         {
             wave = wave.Add(times.Seconds[index], surges);
         }
 
         // A worker's clock can lag, so a failure can be recorded under a second that was already evaluated.
-        return wave with
-        {
-            Count = Math.Max(wave.Count, surges.Count(wave.Since, wave.LastAt + 1)),
-            IsAtLeast = wave.IsAtLeast || times.MissingUntil >= wave.Since || (LastAt < times.Seconds[0].At
-                && wave.Since <= times.Seconds[0].At),
-        };
-    }
+        var count = Math.Max(wave.Count, surges.Count(wave.Since, wave.LastAt + 1));
 
-    /// <summary>After a restart, the library can have trimmed all known failures. That gap is no pause.</summary>
-    private FailureWave Resume(FailureTimes times)
-    {
+        // If no known failure remains, as after a restart, the library can have trimmed unknown ones too.
         var first = times.Seconds[0].At;
-        var wasDense = Count * 5 > LastAt - Since + FailureSurge.Settling;
-        if (first > LastAt && first - LastAt < MinQuiet && wasDense)
-        {
-            return this with { FoundAt = first + FailureSurge.Settling };
-        }
-
-        return this;
+        var missingUntil = LastAt < first ? Math.Max(first, times.MissingUntil ?? 0) : times.MissingUntil;
+        return wave with { Count = count, IsAtLeast = wave.IsAtLeast || missingUntil >= wave.Since };
     }
 
     private FailureWave Add(FailureSecond second, FailureSurge surges)
