@@ -66,6 +66,11 @@ public sealed class ActionCommandTests(GuardedFixture gateways) : RedisDataTestB
 
         Assert.Equal(new() { Partitions = 3, RetentionMs = -1 }, request with { Settings = null });
         Assert.Equal(["[a, b=c]", "[d, ]"], request.Settings!.Select(pair => pair.ToString()));
+
+        line = "system act s retry-jobs q --all --failed-since 2026-05-01T14:30:00+02:00";
+        call = new Call(CommandTree.Parse(line.Split(' ')), signals);
+        request = await ActionOptions.ReadAsync(call, ActionInfo.Of(SystemActions.RetryJobs));
+        Assert.Equal(new DateTimeOffset(2026, 5, 1, 12, 30, 0, TimeSpan.Zero), request.FailedSince);
     }
 
     [RedisFact]

@@ -71,6 +71,6 @@ internal sealed record JobScope(string? Queue, Func<string, bool> MayRead, bool 
 /// <summary>Selects jobs in one state.</summary>
 internal sealed record JobFilter(string State, string? Text = null, string? ErrorGroup = null)
 {
-    /// <summary>Selects the jobs that failed in this second or later. It applies to the failed jobs of one queue.</summary>
+    /// <summary>Selects the failed jobs of one queue that failed in this second or later.</summary>
     public DateTimeOffset? FailedSince { get; init; }
 }

@@ -85,8 +85,8 @@ public sealed record JobQueueView(string Library, string Queue, long? Ready, lon
     internal FailureTimes? FailureTimes { get; init; }
 
     /// <summary>
-    /// The latest time that the library has recorded for adding, taking or finishing a job. Null unless jobs are ready
-    /// and the newest of them has a time.
+    /// The latest time that the library has recorded for adding, taking or finishing a job. Null unless jobs are ready,
+    /// the newest of them has a time, and the queue is paused or has no known worker.
     /// </summary>
     internal DateTimeOffset? LastActiveAt { get; init; }
 

@@ -46,6 +46,9 @@ internal sealed class AttachedQueue(QuorateClient client, Fronted system, string
     public Task<JobPage> ListAsync(string state, string? text = null, string? errorGroup = null, int? limit = null, string? cursor = null) =>
         client.ListJobsAsync(system.Name, name, state, text, errorGroup, limit, cursor);
 
+    public Task<JobPage> ListSinceAsync(DateTimeOffset time) =>
+        client.ListJobsFailedSinceAsync(system.Name, name, time);
+
     public Task<JobView> GetAsync(string id) => client.GetJobAsync(system.Name, name, id);
 
     public async Task<JobFailures> FailuresAsync()

@@ -97,6 +97,11 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
 
         var last = await celery.RowAsync(Mail, jobs => jobs.Failed == 3);
         Assert.DoesNotContain(SystemCaveats.ResultsNotExtended, last.Caveats!);
+
+        // The failure that was found last is the oldest.
+        var newest = new DateTimeOffset(2026, 1, 2, 0, 0, 0, TimeSpan.Zero);
+        Assert.Equal(newest, last.Jobs!.LastFailedAt);
+        Assert.Equal("new", Assert.Single((await celery[Mail].ListSinceAsync(newest)).Items).Id);
     }
 
     [RedisFact]

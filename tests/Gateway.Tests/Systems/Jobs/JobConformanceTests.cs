@@ -71,6 +71,22 @@ public sealed class JobConformanceTests(GuardedFixture gateways)
         return groups[0].Id;
     }
 
+    /// <summary>The failures that a poll counts from each second are those that the filter selects.</summary>
+    private static async Task AgreeOnTimesAsync(AttachedQueue queue, DateTimeOffset began)
+    {
+        var jobs = (await queue.RowAsync(each => each.FailureTimes?.CountSince(0) == 5)).Jobs!;
+        var seconds = jobs.FailureTimes!.Seconds;
+        Assert.InRange(seconds[0].At, began.ToUnixTimeSeconds(), DateTimeOffset.UtcNow.ToUnixTimeSeconds());
+        Assert.InRange(jobs.LastActiveAt!.Value, jobs.LastFailedAt!.Value, DateTimeOffset.UtcNow);
+        Assert.Empty((await queue.ListSinceAsync(jobs.LastFailedAt.Value.AddSeconds(1))).Items);
+
+        var expected = seconds[^1].Count;
+        var newest = new SystemActionRequest { All = true, State = JobStates.Failed, FailedSince = jobs.LastFailedAt };
+        var preview = await queue.PreviewAsync(SystemActions.DeleteJobs, newest);
+        Assert.Equal(expected, (await queue.ListSinceAsync(jobs.LastFailedAt.Value)).Items.Count);
+        Assert.Equal(expected, (await queue.ExportAsync(newest, preview)).Count);
+    }
+
     private static async Task RefuseRawActionsAsync(Fronted system, string readyKey)
     {
         Assert.NotEmpty((await system.LookAsync("messages", readyKey)).Items);
@@ -96,6 +112,7 @@ public sealed class JobConformanceTests(GuardedFixture gateways)
     private async Task ConformAsync(RedisServer[] servers, Func<RedisServer, JobDriver> open, string name, string readyKey, string options)
     {
         await using var library = open(servers[0]);
+        var began = DateTimeOffset.UtcNow;
         var ids = new Dictionary<string, string>();
         (library.IsBroken, library.IsHolding) = (true, true);
         await AddAsync("", isDelayed: true, "d1", "d2");
@@ -128,6 +145,7 @@ public sealed class JobConformanceTests(GuardedFixture gateways)
         await queue.System.RowsAsync<SystemQueue>(rows => rows is [var only] && only.Name == name);
         await queue.System.UntilAsync(view => view.Freshness == SystemFreshness.Live);
         await BrowseAsync(queue, ids);
+        await (keepsFailed ? AgreeOnTimesAsync(queue, began) : Task.CompletedTask);
         await servers[0].SayAsync("RPUSH other junk");
         await RefuseRawActionsAsync(queue.System, readyKey);
 

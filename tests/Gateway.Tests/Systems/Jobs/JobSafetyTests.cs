@@ -231,6 +231,7 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
         await redis.SayAsync(FailedJob);
         await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
         await queue.RowAsync(jobs => jobs.Failed == 1);
+        var wave = new SystemActionRequest { All = true, State = JobStates.Failed, FailedSince = DateTime.UnixEpoch };
         (string Action, SystemActionRequest Request, string Field)[] cases =
         [
             (SystemActions.DeleteJobs, new(), "jobs"), (SystemActions.DeleteJobs, First with { All = true }, "jobs"),
@@ -239,6 +240,9 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
             (SystemActions.DeleteJobs, new(Count: 1) { All = true, State = JobStates.Failed }, "count"),
             (SystemActions.RetryJobs, new() { ErrorGroup = "boom" }, "errorGroup"), (SystemActions.PauseQueue, First, "jobs"),
             (SystemActions.Replay, First with { To = "other" }, "jobs"),
+            (SystemActions.RetryJobs, First with { FailedSince = wave.FailedSince }, "failedSince"),
+            (SystemActions.DeleteJobs, wave with { State = JobStates.Ready }, "failedSince"),
+            (SystemActions.RunJobs, wave, "failedSince"),
             (SystemActions.Replay, new(To: "other", Partition: 1), "partition"), (SystemActions.Replay, new(To: "other", Key: "k"), "key"),
         ];
         foreach (var (action, request, field) in cases)

@@ -26,6 +26,9 @@ internal interface IJobLibrary
     /// <summary>Whether the sets contain job ids. Otherwise they contain whole jobs.</summary>
     bool HasIds { get; }
 
+    /// <summary>Whether a ready job records when it became ready.</summary>
+    bool HasReadyTimes => true;
+
     /// <summary>Lua that defines the function <c>change</c>. See <see cref="JobFrame"/>.</summary>
     string Script { get; }
 
@@ -121,6 +124,9 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
     public int? Workers { get; init; }
 
     public bool? IsPaused { get; init; }
+
+    /// <summary>Whether the queue is paused, or has no known worker.</summary>
+    public bool IsUnattended => IsPaused == true || Workers is null or 0;
 
     public bool CanPause { get; init; }
 

@@ -3,7 +3,7 @@ namespace Quorate.Gateway.Redis;
 /// <summary>How much of a job is read. Each depth includes the earlier ones.</summary>
 internal enum JobDepth
 {
-    /// <summary>When the job became ready.</summary>
+    /// <summary>When the job became ready, and in Bull, BullMQ and RQ when it ended.</summary>
     Times,
 
     /// <summary>Its name, state and error.</summary>
@@ -97,4 +97,9 @@ internal sealed record JobEntry(JobSet Set, byte[] Member, string Score = "")
 
     /// <summary>A hash of the member, short enough to keep for millions of entries.</summary>
     public long Fingerprint => BitConverter.ToInt64(System.Security.Cryptography.SHA256.HashData(Member));
+
+    /// <summary>Also differs for a member that was added again with another score.</summary>
+    public long Identity => Fingerprint ^ Score.GetHashCode();
+
+    public bool HasExpired(DateTimeOffset now) => Set.Expires && Number >= 0 && Number <= now.ToUnixTimeSeconds();
 }

@@ -82,7 +82,8 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
     {
         foreach (var (name, queue) in _queues)
         {
-            _queues[name] = queue with { Row = Reading.AsUnknown(queue.Row) };
+            var jobs = queue.Row.Jobs! with { FailureTimes = null, LastFailedAt = null, LastActiveAt = null };
+            _queues[name] = queue with { Row = Reading.AsUnknown(queue.Row with { Jobs = jobs }) };
         }
     }
 
@@ -101,7 +102,9 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
 
     private async Task CountAsync(List<string> names, DateTimeOffset now)
     {
-        foreach (var (name, queue) in names.Zip(await Counter.CountAsync(names.ConvertAll(library.LayoutOf), now)))
+        var counted = await Counter.CountAsync(names.ConvertAll(library.LayoutOf), now);
+        var continued = names.Zip(counted, (name, queue) => queue with { Past = Find(name)?.Past ?? queue.Past });
+        foreach (var (name, queue) in names.Zip(await QueuePast.AddTimesAsync(store, library, [.. continued], now)))
         {
             if (queue.Layout.Sets is [])
             {

@@ -10,11 +10,18 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
     /// <summary>The queue's lists and streams as if no library owned them.</summary>
     public IReadOnlyList<SystemQueue> RawRows { get; init; } = [];
 
+    /// <summary>When the newest job became ready. Null unless it is known, and the queue is unattended.</summary>
+    public DateTimeOffset? LastReadyAt { get; init; }
+
+    public QueuePast Past { get; init; } = new();
+
     public JobReader Reader => new(Store, Library);
 
     public string? ReadOnlyReason => Row.Jobs!.ReadOnlyReason;
 
     public IEnumerable<string> States => Row.Jobs!.States;
+
+    public JobQueue With(JobQueueView jobs) => this with { Row = Row with { Jobs = jobs } };
 
     public string[] ActionsOf(string state) =>
         ReadOnlyReason is null ? [.. Library.ActionsOf(state).Except(Layout.LackingActions)] : [];

@@ -43,8 +43,11 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         var sizes = own.ToDictionary(each => each.Item, each => (long?)each.Replies[0] - (each.Item.Expires ? (long?)each.Replies[1] : 0));
         var denied = own.Where(each => each.Replies[0] == RedisServers.Denied).Select(each => each.Item).ToHashSet();
         var ready = sizes.Where(each => each is { Key.State: JobStates.Ready, Value: > 0 }).Select(each => each.Key);
+        var unattended = layouts.Where(layout => layout.IsUnattended && library.HasReadyTimes)
+            .SelectMany(layout => layout.Sets).ToHashSet();
         var heads = await new JobReader(store, library).PagesAsync(
-            [.. ready.SelectMany(set => HeadsOf(set).Select(range => (set, range)))], abbreviates: true);
+            [.. ready.SelectMany(set => HeadsOf(set, unattended.Contains(set)).Select(range => (set, range)))],
+            abbreviates: true);
         var next = (await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times))
             .ToLookup(job => job.Entry.Set);
         var lengths = await store.ReadEachAsync(layouts, layout => layout.LengthCommands, omitsDenied: true);
@@ -55,12 +58,24 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
 
         return lengths.ConvertAll(each =>
         {
-            var row = RowOf(each.Item, sizes, denied, [.. each.Item.Sets.SelectMany(set => next[set])], now);
+            List<Job> ends = [.. each.Item.Sets.SelectMany(set => next[set])];
+            var row = RowOf(each.Item, sizes, denied, ends, now);
 
             // An empty list has no key. Only the main list of a queue keeps its series then.
             var raw = RawRowsOf(each.Item, sizes, each.Replies).Where((list, index) => list.Depth > 0 || index == 0);
-            return new JobQueue(library, store, each.Item, row) { RawRows = [.. raw] };
+            return new JobQueue(library, store, each.Item, row)
+            {
+                RawRows = [.. raw],
+                LastReadyAt = each.Item.IsUnattended && row.Depth > 0 ? LastReadyAt(ends, now) : null,
+            };
         });
+    }
+
+    /// <returns>Null if one of the jobs has no time, because it can be the newest.</returns>
+    private static DateTimeOffset? LastReadyAt(List<Job> ends, DateTimeOffset now)
+    {
+        var times = ends.ConvertAll(job => job.ReadyAt ?? job.CreatedAt);
+        return times.TrueForAll(time => time <= now + MaxClockSkew) ? times.Max() : null;
     }
 
     /// <param name="lengths">The replies to <see cref="JobLayout.LengthCommands"/>.</param>
@@ -72,10 +87,10 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             new SystemQueue($"{command[1]}", command[0] is "XLEN" ? "stream" : "list", SystemStates.Ok, (long?)length, null)),
     ];
 
-    private RedisRange[] HeadsOf(JobSet set) => set.Kind switch
+    private RedisRange[] HeadsOf(JobSet set, bool needsNewest) => set.Kind switch
     {
         // The libraries with ids can also add a job at the consuming end, which leaves the oldest job at the other end.
-        JobSetKind.List when library.HasIds => [set.Range(0, 1), set.Backwards.Range(0, 1)],
+        JobSetKind.List when library.HasIds || needsNewest => [set.Range(0, 1), set.Backwards.Range(0, 1)],
         JobSetKind.List => [set.Range(0, 1)],
         _ => [set.Range(0, PrioritySample), set.Backwards.Range(0, PrioritySample)],
     };
@@ -92,6 +107,8 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         string[] pausing = layout.CanPause ? [SystemActions.PauseQueue, SystemActions.ResumeQueue] : [];
         var actions = states.SelectMany(library.ActionsOf).Concat(pausing).Concat(JobEdits.ActionsOf(library));
         var failed = Count(JobStates.Failed);
+        var shared = failed > 0 ? Array.Find(layout.Sets, set => set.State == JobStates.Failed && set.IsShared) : null;
+        var times = shared is null ? null : _tallies.GetValueOrDefault(shared)?.Failures.Of(layout.Queue);
         var jobs = new JobQueueView(
             library.Name, layout.Queue, Count(JobStates.Ready), Count(JobStates.Delayed), Count(JobStates.Active),
             failed == 0 && layout.MayMissFailures ? null : failed, layout.IsPaused, layout.Workers)
@@ -104,6 +121,8 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             Actions = readOnly is null ? [.. JobRequests.Actions.Intersect(actions).Except(layout.LackingActions)] : [],
             Version = JobData.Cut(layout.Version, 40),
             ReadOnlyReason = readOnly,
+            FailureTimes = times,
+            LastFailedAt = times?.LastAt,
         };
         var isCounting = layout.Sets.Any(set => _tallies.GetValueOrDefault(set)?.IsCounting == true);
         var limit = failed >= layout.MaxFailed ? SystemCaveats.FailuresCapped : null;

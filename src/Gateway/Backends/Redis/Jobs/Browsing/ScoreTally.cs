@@ -22,6 +22,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
     {
         _poll++;
         await MeasureAsync();
+        await CheckNewestAsync();
         while (HasBudget)
         {
             var due = _slices.Where(slice => slice.IsChanged).MinBy(slice => slice.ReadIn)
@@ -44,6 +45,12 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
             }
 
             Publish(counts, _slices.Sum(slice => slice.Size));
+        }
+
+        // A wave that takes several polls to read shows from the first. The first pass has only the oldest failures.
+        if (Counts is not null && Set.ScoresPerSecond is not null)
+        {
+            Failures.Update(_slices.ConvertAll(slice => slice.Failures), Size.GetValueOrDefault(), IsCounting);
         }
     }
 
@@ -85,6 +92,19 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         }
 
         _slices = kept;
+    }
+
+    /// <summary>A job that is retried and fails again can leave the size of the newest slice unchanged.</summary>
+    private async Task CheckNewestAsync()
+    {
+        if (_slices.FindLast(slice => slice.Failures.Newest is not null) is not { IsChanged: false, Tie: null } last)
+        {
+            return;
+        }
+
+        var horizon = FailureTime.Horizon(store.Time.GetUtcNow());
+        var newer = await store.ReadAsync([["ZCOUNT", Set.Key, "(" + Text(last.Failures.Newest!.Value), horizon]]);
+        last.IsChanged = last.Failures.IsOpen || (long?)newer[0] > 0;
     }
 
     /// <summary>Reads one page from a slice and from its neighbors of the same kind, and cuts it into new slices.</summary>
@@ -135,6 +155,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
 
             slices[^1].Size++;
             Add(slices[^1].Counts, queue);
+            slices[^1].Failures.Add(queue, entries[index], store.Time.GetUtcNow());
         }
 
         return slices;
@@ -147,9 +168,10 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         var below = (long?)(await store.ReadAsync([["ZCOUNT", Set.Key, "-inf", "(" + Text(slice.From)]]))[0] ?? 0;
         var (page, more) = await PageAsync(new("ZRANGE", Set.Key, $"{below + pass.Size}", _page));
         var entries = page.FindAll(entry => entry.Number == slice.From);
-        foreach (var queue in await QueuesOfAsync(entries))
+        foreach (var (entry, queue) in entries.Zip(await QueuesOfAsync(entries)))
         {
             Add(pass.Counts, queue);
+            pass.Failures.Add(queue, entry, store.Time.GetUtcNow());
         }
 
         pass.Size += entries.Count;
@@ -176,6 +198,8 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         public double From => from;
 
         public Dictionary<string, long> Counts { get; } = [];
+
+        public SliceFailures Failures { get; } = new();
 
         public long Size { get; set; }
 

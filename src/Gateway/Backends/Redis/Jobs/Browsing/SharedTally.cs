@@ -29,6 +29,9 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
     /// <summary>Whether the set has changed in ways that <see cref="Counts"/> does not reflect yet.</summary>
     public bool IsCounting { get; protected set; }
 
+    /// <summary>Empty unless the scores are failure times.</summary>
+    public SharedFailures Failures { get; protected set; } = new();
+
     /// <summary>The number of entries; null for a key of another type.</summary>
     protected long? Size { get; private set; }
 
@@ -50,6 +53,7 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
         if (size is null or 0)
         {
             Reset();
+            Failures = new();
             _queues.Clear();
             IsCounting = false;
             Publish([], 0);
@@ -96,15 +100,14 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
             _queues.Clear();
         }
 
-        foreach (var job in await reader.ReadAllAsync(entries.FindAll(entry => !_queues.ContainsKey(KeyOf(entry))), JobDepth.Brief))
+        var unknown = entries.FindAll(entry => !_queues.ContainsKey(entry.Identity));
+        foreach (var job in await reader.ReadAllAsync(unknown, JobDepth.Brief))
         {
-            _queues[KeyOf(job.Entry)] = QueueOf(job);
+            _queues[job.Entry.Identity] = QueueOf(job);
         }
 
-        return entries.ConvertAll(entry => _queues.GetValueOrDefault(KeyOf(entry)));
+        return entries.ConvertAll(entry => _queues.GetValueOrDefault(entry.Identity));
     }
-
-    private static long KeyOf(JobEntry entry) => entry.Fingerprint ^ entry.Score.GetHashCode();
 
     private string? QueueOf(Job job) => job.State == set.State ? job.Queue : null;
 }

@@ -29,9 +29,9 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     /// <summary>The score of a delayed job is its due time in milliseconds, multiplied by this number.</summary>
     private const double ScorePerMs = 4096;
 
-    private static readonly string[] Times = ["opts", "timestamp", "processedOn", "retriedOn"];
+    private static readonly string[] Times = ["opts", "timestamp", "processedOn", "retriedOn", "finishedOn"];
     private static readonly string[] Brief =
-        [.. Times, "name", "priority", "finishedOn", "attemptsMade", "atm", "failedReason", "parentKey", "pb", "deid"];
+        [.. Times, "name", "priority", "attemptsMade", "atm", "failedReason", "parentKey", "pb", "deid"];
     private static readonly string[] Payloads = ["data", "progress", "returnvalue"];
 
     /// <summary>By <see cref="JobDepth"/>.</summary>

@@ -49,6 +49,8 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     public bool HasIds => false;
 
+    public bool HasReadyTimes => false;
+
     public string Prefix => prefix;
 
     /// <summary>Null unless the connection string allows <c>watch-celery</c>, and names this prefix.</summary>

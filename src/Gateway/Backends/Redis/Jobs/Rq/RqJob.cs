@@ -6,10 +6,10 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The hash of an RQ job. Its data is a compressed pickle, which is only decompressed. Since 1.12, its errors are in a stream of results.</summary>
 internal static class RqJob
 {
-    private static readonly string[] Times = ["created_at", "enqueued_at", "ended_at", "origin"];
+    private static readonly string[] Times = ["created_at", "enqueued_at", "started_at", "ended_at", "origin"];
 
     private static readonly string[] Brief =
-        [.. Times, "description", "status", "started_at", "exc_info", "worker_name", "retries_left", "dependency_ids"];
+        [.. Times, "description", "status", "exc_info", "worker_name", "retries_left", "dependency_ids"];
 
     private static readonly string[] Options =
         ["timeout", "ttl", "result_ttl", "failure_ttl", "retry_intervals", "repeats_left", "repeat_intervals", "group_id"];
@@ -38,9 +38,9 @@ internal static class RqJob
     public static async Task<List<Job>> ReadAsync(JobStore store, string prefix, IReadOnlyList<JobEntry> entries, JobDepth depth)
     {
         var names = Fields[(int)depth];
-        var now = store.Time.GetUtcNow().ToUnixTimeSeconds();
+        var now = store.Time.GetUtcNow();
         var replies = await store.ReadEachAsync(
-            entries.Where(entry => !(entry.Set.Expires && entry.Number >= 0 && entry.Number <= now)),
+            entries.Where(entry => !entry.HasExpired(now)),
             entry => [.. CommandsOf(prefix, entry, depth)]);
         return replies.ConvertAll(each =>
         {

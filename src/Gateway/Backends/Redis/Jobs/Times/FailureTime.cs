@@ -20,7 +20,8 @@ internal static class FailureTime
     {
         if (job.Entry.Set.ScoresPerSecond is null)
         {
-            return Valid(job.FinishedAt?.ToUnixTimeSeconds(), now);
+            // RQ records no end for a job whose worker has died.
+            return Valid((job.FinishedAt ?? job.StartedAt)?.ToUnixTimeSeconds(), now);
         }
 
         return Of(job.Entry, now);

@@ -1,0 +1,84 @@
+namespace Quorate.Gateway.Redis;
+
+/// <summary>When a worker last took or completed a job of a queue that is paused or has no known worker.</summary>
+internal sealed class QueueActivity
+{
+    /// <summary>The newest completed jobs that are examined in a list that all queues share.</summary>
+    private const int SharedSample = 100;
+
+    /// <summary>A queue that was active this recently is not read again, whatever changes.</summary>
+    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
+
+    /// <summary>A worker that is not known can complete jobs without changing a count.</summary>
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
+
+    private (long? Ready, long? Completed, DateTimeOffset? OldestAt) _counts;
+    private DateTimeOffset? _readAt;
+    private DateTimeOffset? _workedAt;
+
+    /// <param name="queues">Queues of one library that have a <see cref="JobQueue.LastReadyAt"/>.</param>
+    public static async Task ReadAsync(JobStore store, JobReader reader, List<JobQueue> queues, DateTimeOffset now)
+    {
+        var due = queues.FindAll(queue => queue.Past.Activity.IsDue(queue, now));
+        var ranges = due.SelectMany(CompletedOf).Distinct()
+            .Select(set => (set, set.Range(0, set.IsShared ? SharedSample : 1)));
+        var heads = await reader.PagesAsync([.. ranges], abbreviates: true);
+        var entries = heads.SelectMany(page => page.Entries).ToList();
+
+        // Only a brief job names its queue.
+        var jobs = entries.Exists(entry => entry.Set.IsShared)
+            ? await reader.ReadAllAsync(entries, JobDepth.Brief)
+            : await reader.Library.ReadAsync(entries, JobDepth.Times);
+        var completed = jobs.ToLookup(job => job.Entry.Set);
+        var streams = due.SelectMany(StreamsOf).ToList();
+        var lastEvents = streams.ConvertAll(key => new RedisRange("XREVRANGE", key, "+", 1));
+        var pages = await store.PagesAsync(lastEvents, abbreviates: true);
+        var events = streams.Zip(pages.Select(WorkerEventAt)).ToDictionary();
+        foreach (var queue in due)
+        {
+            var finished = CompletedOf(queue).SelectMany(set => completed[set]).Where(queue.Has);
+            var times = finished.Select(job => job.FinishedAt).Concat(StreamsOf(queue).Select(key => events[key]));
+            var activity = queue.Past.Activity;
+            activity._workedAt = times.Where(time => time?.ToUnixTimeSeconds() <= FailureTime.Horizon(now))
+                .Append(activity._workedAt).Max();
+            activity._counts = CountsOf(queue);
+            activity._readAt = now;
+        }
+    }
+
+    /// <returns>Null if a failed or completed job, which could be later, has not been read.</returns>
+    public DateTimeOffset? LastActiveAt(JobQueue queue)
+    {
+        var jobs = queue.Row.Jobs!;
+        var hasFailureTime = jobs.Failed == 0 || jobs.LastFailedAt is not null;
+        var hasCompleted = jobs.Completed is not null || !jobs.States.Contains(JobStates.Completed);
+        return hasFailureTime && hasCompleted ? new[] { queue.LastReadyAt, jobs.LastFailedAt, _workedAt }.Max() : null;
+    }
+
+    private static (long?, long?, DateTimeOffset?) CountsOf(JobQueue queue) =>
+        (queue.Row.Jobs!.Ready, queue.Row.Jobs.Completed, queue.Row.OldestAt);
+
+    private static JobSet[] CompletedOf(JobQueue queue) =>
+        queue.Row.Jobs!.Completed > 0 ? queue.SetsOf(JobStates.Completed) : [];
+
+    /// <summary>BullMQ's events. They are the only trace of a job with <c>removeOnComplete</c>.</summary>
+    private static IEnumerable<string> StreamsOf(JobQueue queue) =>
+        queue.RawRows.Where(row => row.Type == "stream").Select(row => row.Name);
+
+    private static DateTimeOffset? WorkerEventAt(RedisPage page) =>
+        page.Rows is [[var id, var fields]] && RedisServers.Items(fields) is [_, var name, ..]
+        && $"{name}" is "active" or "completed" or "failed"
+            ? JobData.TimeOf($"{id}".Split('-')[0])
+            : null;
+
+    private bool IsDue(JobQueue queue, DateTimeOffset now)
+    {
+        if (_readAt is null)
+        {
+            return true;
+        }
+
+        var isRecent = now - LastActiveAt(queue) < Recent;
+        return !isRecent && (_counts != CountsOf(queue) || now - _readAt > MaxAge);
+    }
+}
