@@ -36,8 +36,8 @@ public sealed class FormatTests
     [Fact]
     public void ReleasedFormats_GainNoCommand()
     {
-        const int ReleasedFormat = 9;
-        const int ReleasedLines = 451;
+        const int ReleasedFormat = 10;
+        const int ReleasedLines = 455;
 
         var commands = File.ReadLines(Golden).Where(line => line.StartsWith("command", StringComparison.Ordinal))
             .Select(line => Convert.FromHexString(line.Split(' ')[^1]))

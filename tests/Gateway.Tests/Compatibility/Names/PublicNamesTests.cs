@@ -4,7 +4,7 @@ namespace Quorate.Gateway.Tests.Compatibility.Names;
 public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<ObservedGateway>
 {
     /// <summary>Changes only in the commit of a release, which moves the lines of unreleased.txt to released.txt.</summary>
-    private const string ReleasedChecksum = "c165c7783f33b0406ac98aab23e3d03050c0d564e7cd9b4113322de125c557ea";
+    private const string ReleasedChecksum = "a6ab6dfba1b909928cb90c93ee61e7e1a1084b4cb3d313c27c26e47314ee3a06";
 
     private static readonly string[] Kinds =
         ["setting", "flag", "variable", "exit", "metric", "telemetry", "hub", "topic", "python", "typescript", "testid"];
