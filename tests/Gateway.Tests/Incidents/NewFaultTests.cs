@@ -59,8 +59,7 @@ public sealed class NewFaultTests : PastTestBase
 
         Assert.Equal(20, (await RunAsync(40)).Count);
         Assert.Contains("59 more objects have the same problem", Assert.Single(Round.Chat));
-        var dbg = await RunAsync(120);
-        Assert.True(20 == dbg.Count, string.Join("\n", dbg.Select(a => a.Problem.Subject + a.Rule + a.Group!.Size)) + string.Join("\n", Round.Chat));
+        Assert.Equal(20, (await RunAsync(70)).Count);
 
         Round.Restart();
         Assert.Empty(await RunAsync(100));
