@@ -2,7 +2,9 @@ using Quorate.Gateway.Health;
 
 namespace Quorate.Gateway.Tests.Health;
 
-/// <summary>Plays the times of failures through <see cref="FailureWave"/>, as polls every 30 s would show them.</summary>
+/// <summary>
+/// Plays the times of failures through <see cref="FailureWave"/>, as polls every 30 s would show them.
+/// </summary>
 public sealed class FailureWaveTests
 {
     private const int Week = 7 * 86_400;

@@ -1,5 +1,6 @@
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Incidents;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
@@ -67,7 +68,8 @@ public sealed class NewFaultTests : PastTestBase
 
         // A smaller problem of another queue, and another wave of a queue without an alert.
         Queues[65].Fill(1, Now).Workers = 0;
-        var covered = Queues.First(queue => !OpenIncidents.Any(each => each.Alerts[0].Problem.Subject == $"jobs/{queue.Name}"));
+        var alerted = OpenIncidents.Select(each => each.Alerts[0].Problem.Target.Name).ToList();
+        var covered = Queues.First(queue => !alerted.Contains(queue.Name));
         covered.Fail(40, Now);
         Assert.Equal(
             [(ProblemKinds.JobsFailed, $"jobs/{covered.Name}"), (ProblemKinds.JobsUnattended, "jobs/q65")],
@@ -75,7 +77,21 @@ public sealed class NewFaultTests : PastTestBase
 
         Queues.Clear();
         await RunAsync(100);
-        Assert.Empty(Round.Cluster.Cluster.Peek(state => state.GatewayRecords.Range(RecordBudget.ProblemNotes.Prefix).ToList()));
+        var notes = RecordBudget.ProblemNotes.Prefix;
+        Assert.Empty(Round.Cluster.Cluster.Peek(state => state.GatewayRecords.Range(notes).ToList()));
+    }
+
+    [Fact]
+    public async Task Problem_ThatAnotherGatewayHasSeenEnd_IsNotRaisedFromAnOlderReading()
+    {
+        var queue = Add(new SimulatedQueue("mail").Fail(1, Now));
+        await RunAsync(25);
+        Round.Join();
+        await RunAsync(1);
+
+        queue.Remove(DateTimeOffset.MinValue);
+
+        Assert.NotNull(Assert.Single(await RunAsync(90)).ResolvedAt);
     }
 
     [Fact]
@@ -99,7 +115,7 @@ public sealed class NewFaultTests : PastTestBase
         Assert.Equal($"jobs/{first.Name}", displaced[0].Problem.Subject);
         Assert.DoesNotContain(Round.Chat, text => text.StartsWith("[resolved]", StringComparison.Ordinal));
         Assert.InRange(Round.Cluster.Cluster.Peek(state => state.GatewayRecords.Bytes), 1, RecordBudget.Reserve);
-        var incidentBytes = Round.Store.All.Sum(stored => Quorate.Gateway.Incidents.IncidentStore.JsonOf(stored.Incident).Length);
+        var incidentBytes = Round.Store.All.Sum(stored => IncidentStore.JsonOf(stored.Incident).Length);
         Assert.InRange(incidentBytes, 1, RecordBudget.Incidents.MaxBytes);
     }
 

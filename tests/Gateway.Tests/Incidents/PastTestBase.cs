@@ -4,7 +4,9 @@ using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
-/// <summary>For tests that play a fake Redis and Kafka through the gateway's trackers and a <see cref="RoundHarness"/>.</summary>
+/// <summary>
+/// For tests that play a fake Redis and Kafka through the gateway's trackers and a <see cref="RoundHarness"/>.
+/// </summary>
 public abstract class PastTestBase : IAsyncLifetime
 {
     private readonly StrongBox<Dictionary<string, Schedule>> _schedules = new([]);
@@ -25,7 +27,8 @@ public abstract class PastTestBase : IAsyncLifetime
 
     private protected HealthEvaluation Evaluation => Round.Service<HealthMonitor>().Latest;
 
-    private protected IEnumerable<IncidentDetails> OpenIncidents => Round.Incidents.Where(each => each.Incident.End is null);
+    private protected IEnumerable<IncidentDetails> OpenIncidents =>
+        Round.Incidents.Where(each => each.Incident.End is null);
 
     public Task InitializeAsync() => Round.StartAsync(Areas);
 
@@ -79,7 +82,8 @@ public abstract class PastTestBase : IAsyncLifetime
             new("jobs", () => Members.Concat(Queues.Select(queue => queue.Row)), _schedules) { Dormant = () => Dormant },
             new("events", () => Groups.Select(group => group.Row), _schedules) { Dormant = () => Dormant },
         ];
-        return InjectedFaults.AreasOf(Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
+        return InjectedFaults.AreasOf(
+            Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
 
         SystemFacts Systems(DateTimeOffset now)
         {

@@ -1,10 +1,11 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Quorate.Client;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
-/// <summary>Waves of failures in a running gateway, on the real clock. The older failures are 20 days or seconds old.</summary>
+/// <summary>
+/// Waves of failures in a running gateway, on the real clock. The older failures are 20 days or seconds old.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class RealWaveTests : IAsyncLifetime
 {
@@ -69,7 +70,7 @@ public sealed class RealWaveTests : IAsyncLifetime
         Assert.Equal("work: Card declined.", Assert.Single(runs.Errors!).Error);
         var letters = await SentAsync(ProblemKinds.DeadLetters, 2);
         Assert.Equal("Queue 'mail' has 41 dead letters, after 40 new failures within 1 minute.", letters.Problem.Message);
-        Assert.Contains(_receiver.Bodies("/chat"), body => $"{JsonNode.Parse(body)!["text"]}".Contains("Error of 1 run: work: No stock."));
+        Assert.Contains(_receiver.Bodies("/chat"), body => body.Contains("Error of 1 run: work: No stock."));
     }
 
     /// <summary>Writes the keys as BullMQ does, because no worker can fail a job in the past.</summary>
@@ -88,7 +89,8 @@ public sealed class RealWaveTests : IAsyncLifetime
 
     private async Task FailBothAsync(int count, string error)
     {
-        await Client.EnqueueAsync("mail", [.. Enumerable.Repeat(new NewQueueMessage(JsonSerializer.SerializeToElement(1)), count)]);
+        var letter = new NewQueueMessage(JsonSerializer.SerializeToElement(1));
+        await Client.EnqueueAsync("mail", [.. Enumerable.Repeat(letter, count)]);
         var taken = await Client.DequeueAsync("mail", new(Max: count));
         await Client.NackAsync("mail", new([.. taken.Messages.Select(message => message.Receipt)]));
         for (var run = 0; run < count; run++)

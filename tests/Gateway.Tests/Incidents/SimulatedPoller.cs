@@ -35,7 +35,7 @@ internal sealed class SimulatedPoller(
             var rows = read()?.ToList();
             _picture = PictureOf(rows, now);
             _failures = rows is null ? _failures + 1 : 0;
-            _dueAt = now + SystemWatch.Pause(isWatched: false, busy: default, _failures, isFailing: _picture.HasFreshFailures);
+            _dueAt = now + SystemWatch.Pause(isWatched: false, busy: default, _failures, false, _picture.HasFreshFailures());
             schedules.Value = ScheduleStore.Merge(schedules.Value ?? [], new() { [name] = _lag }, now);
         }
 

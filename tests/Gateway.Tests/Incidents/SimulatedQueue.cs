@@ -78,15 +78,20 @@ internal sealed class SimulatedPast(DateTimeOffset now)
 
     public List<SimulatedQueue> Obsolete { get; } =
     [
-        .. Enumerable.Range(0, 22).Select(i => new SimulatedQueue($"obsolete-{i}") { Workers = 0 }.Fill(100, now.AddDays(-20))),
+        .. Enumerable.Range(0, 22)
+            .Select(i => new SimulatedQueue($"obsolete-{i}") { Workers = 0 }.Fill(100, now.AddDays(-20))),
     ];
 
     public List<SimulatedGroup> Abandoned { get; } =
-        [.. Enumerable.Range(0, 22).Select(i => new SimulatedGroup($"abandoned-{i}") { End = 1_000_000, NextAt = now.AddDays(-3) })];
+    [
+        .. Enumerable.Range(0, 22)
+            .Select(i => new SimulatedGroup($"abandoned-{i}") { End = 1_000_000, NextAt = now.AddDays(-3) }),
+    ];
 
     public IEnumerable<SystemRow> RedisRows => Failed.Concat(Obsolete).Select(queue => queue.Row);
 
     public IEnumerable<SystemRow> KafkaRows => Abandoned.Select(group => group.Row);
 
-    public static bool Has(HealthProblem problem) => problem.Target.Name?.Split('-')[0] is "failed" or "obsolete" or "abandoned";
+    public static bool Has(HealthProblem problem) =>
+        problem.Target.Name?.Split('-')[0] is "failed" or "obsolete" or "abandoned";
 }

@@ -22,7 +22,8 @@ internal sealed class ReaderActivity
         var hasMoved = reader.Parts.Any(part => _cursors.GetValueOrDefault(part.Partition, part.Cursor) != part.Cursor);
         if (hasMoved || _cursors.Count != reader.Parts.Count)
         {
-            _cursors = reader.Parts.DistinctBy(part => part.Partition).ToDictionary(part => part.Partition, part => part.Cursor);
+            _cursors = reader.Parts.DistinctBy(part => part.Partition)
+                .ToDictionary(part => part.Partition, part => part.Cursor);
         }
 
         if (hasMoved || !isUnread)

@@ -28,10 +28,12 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
     public DateTimeOffset? FirstReadAt { get; init; }
 
     /// <summary>Whether a job queue has just had several failures, so that a wave may be beginning.</summary>
-    public bool HasFreshFailures => Rows[SystemFacets.Queues].OfType<SystemQueue>().Any(
-        queue => queue.Jobs?.FailureTimes is { } times && times.Seconds[^1].At >= FreshSince && times.CountSince(FreshSince) > 2);
-
-    private long FreshSince => View.ReadAt.GetValueOrDefault().ToUnixTimeSeconds() - 30;
+    public bool HasFreshFailures()
+    {
+        var since = View.ReadAt.GetValueOrDefault().ToUnixTimeSeconds() - 30;
+        var times = Rows[SystemFacets.Queues].OfType<SystemQueue>().Select(queue => queue.Jobs?.FailureTimes);
+        return times.Any(each => each?.Seconds[^1].At >= since && each.CountSince(since) > 2);
+    }
 
     public SystemRow? Find(string facet, string id) => _byId.Value[(facet, id)].FirstOrDefault();
 

@@ -350,7 +350,7 @@ internal sealed class SystemWatch : IAsyncDisposable
             failures = await ReadAsync() ? 0 : failures + 1;
             _hasCheapJobs = _budget.Commands - commands < CheapPoll
                 && Picture.Rows[SystemFacets.Queues].Any(row => row is SystemQueue { Jobs: not null });
-            _isFailing = Picture.HasFreshFailures;
+            _isFailing = Picture.HasFreshFailures();
             (_busy, readAt) = (_budget.Busy - before, Time.GetUptime());
             _read.Beat();
             changed();

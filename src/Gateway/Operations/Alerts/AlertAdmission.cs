@@ -52,7 +52,8 @@ internal sealed record AlertAdmission(List<Verdict> New, List<Verdict> Further, 
         var taken = counted.Select(alert => alert.Problem).Concat(admitted.Concat(pending).Select(each => each.Problem))
             .ToLookup(problem => problem.Target.System);
         var known = isNew[false].Where(verdict => isCurrent || !verdict.Note.IsCovered)
-            .GroupBy(verdict => verdict.Problem.Target.System).SelectMany(system => Choose([.. system], taken[system.Key]));
+            .GroupBy(verdict => verdict.Problem.Target.System)
+            .SelectMany(system => Choose([.. system], taken[system.Key]));
         var room = MaxOfARule - open.Count - admitted.Count;
         return new(admitted, [.. pending, .. known.Take(room)], covered);
 
@@ -62,9 +63,13 @@ internal sealed record AlertAdmission(List<Verdict> New, List<Verdict> Further, 
     }
 
     /// <summary>The oldest firing alert of the rule with the most alerts. Critical ones go last.</summary>
-    public static OpenAlert? NextToDisplace(IEnumerable<OpenAlert> open) => open.Where(alert => !alert.IsPending)
-        .GroupBy(alert => alert.Record.View.Rule).MaxBy(rule => rule.Count())
-        ?.MinBy(alert => (alert.Problem.Severity == ProblemSeverities.Critical, alert.Record.Note?.At ?? alert.Problem.Since));
+    public static OpenAlert? NextToDisplace(IEnumerable<OpenAlert> open)
+    {
+        var rules = open.Where(alert => !alert.IsPending).GroupBy(alert => alert.Record.View.Rule);
+        var largest = rules.MaxBy(rule => rule.Count());
+        return largest?.OrderBy(alert => alert.Problem.Severity == ProblemSeverities.Critical)
+            .ThenBy(alert => alert.Record.Note?.At ?? alert.Problem.Since).First();
+    }
 
     private static ProblemKey KeyOf(Verdict verdict) => verdict.Key;
 

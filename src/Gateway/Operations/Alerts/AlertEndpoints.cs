@@ -53,7 +53,9 @@ internal static class AlertEndpoints
         _ => null,
     };
 
-    /// <summary>Lists firing alerts, then pending alerts, most severe first. Returns up to 20 alerts per rule.</summary>
+    /// <summary>
+    /// Lists firing alerts, then pending alerts, most severe first. A burst has up to 20 alerts per rule.
+    /// </summary>
     private static Ok<Page<AlertView>> ListAlerts(
         AlertLedger ledger, AlertSilences silences, AlertKeeper keeper, HealthMonitor health, AlertOrigin origin,
         TimeProvider time, HttpContext context)

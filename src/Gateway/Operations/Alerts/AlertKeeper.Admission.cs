@@ -4,19 +4,26 @@ using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Alerts;
 
-/// <summary>Begins the alerts that <see cref="AlertAdmission"/> chooses, and ends those that make room for them.</summary>
+/// <summary>
+/// Begins the alerts that <see cref="AlertAdmission"/> chooses, and ends those that make room for them.
+/// </summary>
 internal sealed partial class AlertKeeper
 {
     private async Task AdmitAsync(
-        Dictionary<string, Shared<AlertRecord>> alerts, Dictionary<(string, string?), Verdict> verdicts, DateTimeOffset now,
-        CancellationToken cancel)
+        Dictionary<string, Shared<AlertRecord>> alerts, Dictionary<(string, string?), Verdict> verdicts,
+        DateTimeOffset now, CancellationToken cancel)
     {
         var covering = silences.Covering();
         var open = alerts.Values.Select(alert => alert.Value).Where(alert => alert.View.State != AlertStates.Resolved)
             .Select(alert => new OpenAlert(alert, verdicts.GetValueOrDefault(KeyOf(alert.View)), IsHandled(alert.View)))
             .ToList();
+
+        // Another gateway can have seen the end of a problem that this gateway's older reading still has.
+        var ended = alerts.Values.Select(alert => alert.Value.View)
+            .Where(alert => alert.Ending?.Code is AlertEndings.Cleared or AlertEndings.Removed or AlertEndings.Skipped)
+            .ToLookup(ProblemKey.Of, alert => alert.ResolvedAt);
         var fresh = verdicts.Values.ExceptBy(open.Select(alert => KeyOf(alert.Record.View)), KeyOf)
-            .Where(verdict => !verdict.IsUnknown && IsOfThisRegion(verdict))
+            .Where(verdict => !verdict.IsUnknown && IsOfThisRegion(verdict) && !(verdict.ReadAt < ended[verdict.Key].Max()))
             .Where(verdict => verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy));
         var room = AlertAdmission.MaxOpen - open.Count;
         foreach (var rule in fresh.GroupBy(verdict => verdict.Rule).ToList())
@@ -45,7 +52,9 @@ internal sealed partial class AlertKeeper
         bool IsHandled(AlertView alert) => alert.AcknowledgedBy is not null || covering(alert) is not null;
     }
 
-    /// <summary>Only the channels that keep the alert's state receive this end. People would read it as a repair.</summary>
+    /// <summary>
+    /// Only the channels that keep the alert's state receive this end. People would read it as a repair.
+    /// </summary>
     private async Task DisplaceAsync(AlertView view, DateTimeOffset now, CancellationToken cancel)
     {
         var name = AlertLedger.NameOf(view.Rule, view.Problem.Subject);

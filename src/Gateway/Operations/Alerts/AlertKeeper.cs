@@ -94,9 +94,9 @@ internal sealed partial class AlertKeeper(
         Observe([.. alerts.Values.Select(alert => alert.Value.View)], verdicts, evaluation);
         if (_writing.IsCompleted)
         {
-            var firing = alerts.Values.Select(alert => alert.Value).Where(alert => alert.View.State == AlertStates.Firing);
-            notebook.Update(
-                evaluation, firing.ToDictionary(alert => ProblemKey.Of(alert.View), alert => alert.Gateway == gateway.Value));
+            var owns = alerts.Values.Select(alert => alert.Value).Where(alert => alert.View.State == AlertStates.Firing)
+                .ToDictionary(alert => ProblemKey.Of(alert.View), alert => alert.Gateway == gateway.Value);
+            notebook.Update(evaluation, owns);
             _writing = faults.GuardAsync($"alerts {region.Id}", stop => WriteAsync(alerts, verdicts, stop), cancel);
             await _writing.WaitAsync(MaxWait, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -5,7 +5,9 @@ using Quorate.Gateway.Notifications;
 
 namespace Quorate.Gateway.Alerts;
 
-/// <summary>An alert as gateways share it. An earlier release drops the members that it lacks when it writes a record.</summary>
+/// <summary>
+/// An alert as gateways share it. An earlier release drops the members that it lacks when it writes a record.
+/// </summary>
 /// <param name="Gateway">The gateway that evaluates the alert and sends its notifications.</param>
 /// <param name="Told">The state that each channel has received; pending for one that could not be reached.</param>
 internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDictionary<string, string> Told)

@@ -15,7 +15,9 @@ internal sealed class AlertSender(
     /// <summary>A group is sent when no alert has joined it for this long, so that a cause and its consequences arrive together.</summary>
     private static readonly TimeSpan GroupWait = TimeSpan.FromSeconds(2);
 
-    /// <summary>A wave, or a burst beyond the limit of alerts, can still grow in the next poll of a watched system.</summary>
+    /// <summary>
+    /// A wave, or a burst beyond the limit of alerts, can still grow in the next poll of a watched system.
+    /// </summary>
     private static readonly TimeSpan GrowthWait = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan MaxGroupWait = TimeSpan.FromSeconds(10);

@@ -6,7 +6,9 @@ namespace Quorate.Gateway.Alerts;
 /// <summary>Lists the series that the rules evaluate, and the objects whose history the alerts' charts need.</summary>
 internal sealed class AlertSeries(ActiveRules rules, HealthMonitor health) : ISeriesDemand
 {
-    /// <summary>One outage can affect every queue. The rules take turns, and each begins with its newest problems.</summary>
+    /// <summary>
+    /// One outage can affect every queue. The rules take turns, and each begins with its newest problems.
+    /// </summary>
     private const int MaxProblems = 300;
 
     public IReadOnlyList<SeriesSelector> OfRules() =>
@@ -17,7 +19,9 @@ internal sealed class AlertSeries(ActiveRules rules, HealthMonitor health) : ISe
     public IEnumerable<SeriesSelector> OfProblems() =>
         Choose(health.Verdicts).Select(verdict => SelectorOf(verdict.Problem)).OfType<SeriesSelector>();
 
-    /// <summary>The problems with an alert have turns of their own, so that a burst without alerts cannot displace them.</summary>
+    /// <summary>
+    /// The problems with an alert have turns of their own, so that a burst without alerts cannot displace them.
+    /// </summary>
     public static IEnumerable<Verdict> Choose(IEnumerable<Verdict> verdicts) => verdicts
         .GroupBy(verdict => (verdict.Rule, verdict.HasAlert))
         .SelectMany(alike => alike.OrderBy(verdict => verdict.IsOld).ThenByDescending(NewsOf).Index())

@@ -36,7 +36,9 @@ internal readonly record struct Finding(
     /// <summary>When the grace began, if that is after the start of the problem: at the latest step of a rolling restart.</summary>
     public DateTimeOffset? GraceFrom { get; init; }
 
-    /// <summary>When the failures happened that the finding counts; null for other findings, and if that is unknown.</summary>
+    /// <summary>
+    /// When the failures happened that the finding counts; null for other findings, and if that is unknown.
+    /// </summary>
     public FailureTimes? Failures { get; init; }
 
     /// <summary>What the message calls one of <see cref="Failures"/>.</summary>

@@ -12,6 +12,9 @@ internal sealed record Verdict(string Rule, HealthProblem Problem, bool Fires, b
 
     public ProblemKey Key => new(Rule, Problem.Subject);
 
+    /// <summary>When its object was read.</summary>
+    public DateTimeOffset? ReadAt { get; init; }
+
     /// <summary>What to remember about the problem once it has been reported.</summary>
     public ProblemNote Note { get; init; } = new(Problem.Since);
 
@@ -34,10 +37,14 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
     /// <summary>The problems that are dormant, and those that would be in a system without that option.</summary>
     public IReadOnlyList<DormantProblem> Dormant { get; init; } = [];
 
-    /// <summary>The problems that are not among the verdicts, because they are dormant or their failures have stopped.</summary>
+    /// <summary>
+    /// The problems that are not among the verdicts, because they are dormant or their failures have stopped.
+    /// </summary>
     public IReadOnlyDictionary<ProblemKey, Verdict> Quiet { get; init; } = new Dictionary<ProblemKey, Verdict>();
 
-    /// <summary>Whether the rule cannot tell that the problem has ended. A deleted or disabled rule has no problems.</summary>
+    /// <summary>
+    /// Whether the rule cannot tell that the problem has ended. A deleted or disabled rule has no problems.
+    /// </summary>
     public bool IsUnknown(string rule, HealthProblem problem)
     {
         if (!Answers.TryGetValue(rule, out var answer))

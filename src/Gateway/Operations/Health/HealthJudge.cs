@@ -146,6 +146,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         HealthRule rule, Verdict verdict, Finding found, AlertView? firing, ProblemNote? note, AreaFacts area)
     {
         var readAt = found.ReadAt ?? area.ReadAt(verdict.Problem);
+        verdict = verdict with { ReadAt = readAt };
         if (found.Failures is not null)
         {
             verdict = _waves.Apply(verdict, found, note?.Wave, readAt, area.Now);

@@ -15,7 +15,10 @@ internal sealed class ProblemSeries(HealthMonitor monitor, AlertOrigin origin) :
 {
     public const string Name = "quorate_problem_objects";
 
-    /// <summary>The objects of one rule and severity that are named, besides those with an incident. One more series counts the others.</summary>
+    /// <summary>
+    /// The objects of one rule and severity that are named, besides those with an incident. One more series counts the
+    /// others.
+    /// </summary>
     public const int MaxObjects = 50;
 
     public string TextFor(Rights rights) => TextOf(monitor.Current.Items, rights, kind => origin.RunbookOf(kind));
@@ -31,7 +34,8 @@ internal sealed class ProblemSeries(HealthMonitor monitor, AlertOrigin origin) :
             var shared = Labels(
                 ("kind", alike.Key.Kind), ("severity", alike.Key.Severity), ("runbook_url", runbookOf(alike.Key.Kind)));
             var series = alike.Where(problem => seesCounts || rights.SeesObjectOf(problem))
-                .Select((problem, index) => LabelsOf(problem, rights, isNamed: index < MaxObjects || problem.IncidentId is not null));
+                .Select((problem, index) =>
+                    LabelsOf(problem, rights, isNamed: index < MaxObjects || problem.IncidentId is not null));
             labels.AddRange(series.Select(each => $"{shared}{each}".TrimEnd(',')));
         }
 

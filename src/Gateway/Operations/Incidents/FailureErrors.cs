@@ -6,7 +6,9 @@ using Quorate.Gateway.Redis;
 
 namespace Quorate.Gateway.Incidents;
 
-/// <summary>Reads the most frequent errors of a problem's failed jobs or runs. Of a wave, it reads only that wave's.</summary>
+/// <summary>
+/// Reads the most frequent errors of a problem's failed jobs or runs. Of a wave, it reads only that wave's.
+/// </summary>
 internal static class FailureErrors
 {
     public const int MaxErrors = 10;
@@ -55,7 +57,8 @@ internal static class FailureErrors
     {
         var queue = problem.Target.Name!;
         await jobs.OpenAsync(queue);
-        return (await jobs.GroupFailuresAsync(queue, JobStates.Failed, byPattern: true, problem.Failures?.NewSince)).Groups;
+        var since = problem.Failures?.NewSince;
+        return (await jobs.GroupFailuresAsync(queue, JobStates.Failed, byPattern: true, since)).Groups;
     }
 
     private static AlertError ErrorOf(JobErrorGroup group) => new(group.Pattern ?? group.Error, group.Count)

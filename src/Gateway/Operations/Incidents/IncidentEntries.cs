@@ -26,13 +26,16 @@ internal static class IncidentEntries
         return new(kind, IncidentRelations.Nearby, system, actor, change with { Id = change.At.ToUnixTimeMilliseconds(), Region = region });
     }
 
-    /// <summary>The entries for the start and the end of an alert.</summary>
+    /// <summary>The entries for the start of an alert, its latest renewal and its end.</summary>
     public static IEnumerable<IncidentEntry> Of(AlertView alert)
     {
         var problem = alert.Problem;
-        yield return Of(
-            CodedMessage.Of("alert.fired", problem).ToEvent(problem.Since, "system.alert.fired", problem.Severity, problem.Subject, problem.Kind),
-            problem.Region!);
+        yield return OfStart(problem, problem.Since);
+        if (problem.RenewedAt is { } renewedAt)
+        {
+            yield return OfStart(AlertOutcome.AtPeak(alert), renewedAt);
+        }
+
         if (alert.ResolvedAt is { } end)
         {
             yield return Of(
@@ -70,4 +73,9 @@ internal static class IncidentEntries
         : rights.Sees(entry.Event);
 
     public static bool IsKeyWrite(IncidentEntry entry) => entry.Event.Topic == KeyTopic || entry.OperationId is "putKey" or "deleteKey";
+
+    private static IncidentEntry OfStart(HealthProblem problem, DateTimeOffset at) => Of(
+        CodedMessage.Of("alert.fired", problem)
+            .ToEvent(at, "system.alert.fired", problem.Severity, problem.Subject, problem.Kind),
+        problem.Region!);
 }

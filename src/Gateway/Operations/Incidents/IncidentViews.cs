@@ -12,7 +12,8 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
 
     /// <summary>The order of lists is descending. Open incidents come before all times, the most severe first.</summary>
     public static (long Rank, string Id) PositionOf(IncidentView incident) => (
-        incident.End?.ToUnixTimeMilliseconds() ?? ((4L - ProblemGrouping.Order(incident.Severity)) << 50) + incident.Start.ToUnixTimeMilliseconds(),
+        incident.End?.ToUnixTimeMilliseconds()
+            ?? ((4L - ProblemGrouping.Order(incident.Severity)) << 50) + NewsOf(incident).ToUnixTimeMilliseconds(),
         incident.Id);
 
     public static IEnumerable<IncidentView> Sorted(IEnumerable<IncidentView> incidents) =>
@@ -76,6 +77,10 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
             Deliveries = rights.Reads(AccessAreas.Cluster, null) ? incident.Deliveries : [],
         };
     }
+
+    /// <summary>A new wave moves an old incident to the top.</summary>
+    private static DateTimeOffset NewsOf(IncidentView incident) =>
+        incident.Group.Items.Concat(incident.Group.Related).Max(problem => problem.RenewedAt) ?? incident.Start;
 
     /// <summary>An incident needs a new acknowledgement when it reopens, or when a more severe alert joins it.</summary>
     private static bool StillApplies(

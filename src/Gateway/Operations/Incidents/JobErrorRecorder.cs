@@ -24,7 +24,9 @@ internal sealed class JobErrorRecorder(
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
 
-    /// <summary>For this long after its alert was raised or renewed, the message about a wave waits for the errors.</summary>
+    /// <summary>
+    /// For this long after its alert was raised or renewed, the message about a wave waits for the errors.
+    /// </summary>
     private static readonly TimeSpan Urgent = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, Read> _reads = [];
@@ -38,7 +40,8 @@ internal sealed class JobErrorRecorder(
             from region in updated
             let monitored = regions.First(each => each.Id == region.Region)
             from alert in region.Alerts
-            where alert is { IsOwn: true, Fires: true, IsEnding: false } && FailureErrors.CanRead(monitored, alert.Current.Problem)
+            where alert is { IsOwn: true, Fires: true, IsEnding: false }
+            where FailureErrors.CanRead(monitored, alert.Current.Problem)
             select new Candidate(monitored, alert.Current, alert.Record.Note?.At);
         _firing = alerts.DistinctBy(each => each.Alert.Id).ToDictionary(each => each.Alert.Id);
     }
@@ -81,17 +84,15 @@ internal sealed class JobErrorRecorder(
     private bool IsUrgent(Candidate candidate, DateTimeOffset now)
     {
         var last = LastRead(candidate);
-        var hasGrown = candidate.Failed > ManyJobs ? candidate.Failed > 2 * last.Failed : candidate.Failed != last.Failed;
-        return candidate.Since is not null && (now - candidate.RaisedAt)?.Duration() < Urgent
-            && (candidate.Since != last.Since || hasGrown);
+        var isFresh = candidate.Since is not null && (now - candidate.RaisedAt)?.Duration() < Urgent;
+        return isFresh && candidate.DiffersFrom(last);
     }
 
     private bool IsDue(Candidate candidate, DateTimeOffset now)
     {
         var last = LastRead(candidate);
-        var failed = candidate.Failed;
-        var hasChanged = failed > ManyJobs ? failed > 2 * last.Failed : failed != last.Failed || now - last.At >= QuietInterval;
-        return (hasChanged || candidate.Since > last.Since) && now - last.At >= QueueInterval;
+        var mayHaveChanged = candidate.Failed <= ManyJobs && now - last.At >= QuietInterval;
+        return (candidate.DiffersFrom(last) || mayHaveChanged) && now - last.At >= QueueInterval;
     }
 
     private async Task RecordAsync(Candidate candidate, CancellationToken cancel)
@@ -132,7 +133,8 @@ internal sealed class JobErrorRecorder(
         }
 
         var failed = Math.Max(sameWave?.Failed ?? 0, read.Sum(error => error.Count));
-        return alert with { Errors = new(failed, policy, records.Encrypt(all), (known?.Version ?? 0) + 1) { Since = since } };
+        var version = (known?.Version ?? 0) + 1;
+        return alert with { Errors = new(failed, policy, records.Encrypt(all), version) { Since = since } };
     }
 
     /// <param name="RaisedAt">When the alert was raised or renewed.</param>
@@ -141,6 +143,9 @@ internal sealed class JobErrorRecorder(
         public DateTimeOffset? Since => Alert.Problem.Failures?.NewSince;
 
         public double Failed => Alert.Problem.Failures?.NewCount ?? Alert.Problem.Value ?? 0;
+
+        public bool DiffersFrom(Read last) =>
+            Since != last.Since || (Failed > ManyJobs ? Failed > 2 * last.Failed : Failed != last.Failed);
     }
 
     /// <summary>The time of the last attempt, and the failures at the last success.</summary>

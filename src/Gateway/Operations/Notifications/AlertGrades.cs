@@ -29,7 +29,7 @@ internal static class AlertGrades
     public static bool LackRenewal(IEnumerable<string> grades, HealthProblem problem) =>
         string.CompareOrdinal(RenewalOf(problem), grades.Where(IsRenewal).Max(StringComparer.Ordinal)) > 0;
 
-    /// <summary>Gives a stored problem the grades of its present state. A renewal also replaces its description.</summary>
+    /// <summary>Gives a stored problem the grades of its present state.</summary>
     public static HealthProblem Regraded(HealthProblem stored, HealthProblem current)
     {
         var regraded = stored with { Severity = current.Severity, Cause = current.Cause ?? stored.Cause };
@@ -38,13 +38,7 @@ internal static class AlertGrades
             return regraded;
         }
 
-        return regraded with
-        {
-            RenewedAt = current.RenewedAt,
-            Failures = current.Failures,
-            Value = current.Value,
-            Message = current.Message,
-        };
+        return regraded with { RenewedAt = current.RenewedAt, Failures = current.Failures };
     }
 
     public static bool HasWorsened(HealthProblem before, HealthProblem now) => !Cover(With(null, before), now);

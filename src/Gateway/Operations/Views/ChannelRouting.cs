@@ -30,7 +30,8 @@ internal sealed class ChannelRouting(ChannelStore store, SavedViewStore views)
     /// on a part of a system, so that many problems outside it cannot displace those within it.
     /// </summary>
     /// <param name="taken">The problems of the rule that already count towards the limit.</param>
-    public IEnumerable<T> Choose<T>(IEnumerable<T> fresh, Func<T, HealthProblem> problemOf, IReadOnlyList<HealthProblem> taken, DateTimeOffset now)
+    public IEnumerable<T> Choose<T>(
+        IEnumerable<T> fresh, Func<T, HealthProblem> problemOf, IReadOnlyList<HealthProblem> taken, DateTimeOffset now)
     {
         var limited = Refresh(now).All.Where(channel => channel.View.View is not null).DistinctBy(channel => channel.View.View);
         return limited.Select(channel => (Func<HealthProblem, bool>)channel.Includes).Concat(Teams()).Prepend(_ => true)

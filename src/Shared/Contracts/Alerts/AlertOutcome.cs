@@ -46,7 +46,9 @@ internal static partial class AlertOutcome
 
     /// <returns>Null if the problem has no value.</returns>
     public static AlertPeak? Measure(HealthProblem problem, DateTimeOffset now) =>
-        problem.Value is { } value ? new(now, value, problem.Detail, problem.Message) { Failures = problem.Failures } : null;
+        problem.Value is { } value
+            ? new(now, value, problem.Detail, problem.Message) { Failures = problem.Failures }
+            : null;
 
     /// <summary>The worse of two measurements of a problem, or the earlier if they are equal.</summary>
     public static AlertPeak? Worst(HealthProblem problem, AlertPeak? one, AlertPeak? other)
@@ -83,7 +85,10 @@ internal static partial class AlertOutcome
     /// failed jobs keeps their number the same during a wave.
     /// </summary>
     private static (bool, DateTimeOffset?, double, long?) RankOf(HealthProblem problem, AlertPeak peak) => (
-        peak.Detail == SystemCauses.RecordsLost, peak.Failures?.NewSince, HarmOf(problem, peak.Value), peak.Failures?.NewCount);
+        peak.Detail == SystemCauses.RecordsLost,
+        peak.Failures?.NewSince,
+        HarmOf(problem, peak.Value),
+        peak.Failures?.NewCount);
 
     /// <summary>The detail of a custom rule's problem is its comparison.</summary>
     private static double HarmOf(HealthProblem problem, double value) => problem switch

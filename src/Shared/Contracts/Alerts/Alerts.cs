@@ -73,8 +73,8 @@ public sealed record AlertView(
     public AlertPeak? Peak { get; init; }
 
     /// <summary>
-    /// The most frequent errors of the failed jobs, most frequent first. Present in an incident, and in the notification of a
-    /// wave or of a resolved alert.
+    /// The most frequent errors of the failed jobs or runs, most frequent first. Present in an incident, and in the
+    /// notification of a wave or of a resolved alert.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AlertError>? Errors { get; init; }

@@ -8,7 +8,7 @@ internal readonly record struct FailureSecond(long At, long Count);
 /// When the latest failures of one object happened: failed jobs, dead letters or failed runs. The value is immutable.
 /// Its source keeps the instance while nothing changes, so that a rule evaluates it only once.
 /// </summary>
-/// <param name="Seconds">Oldest first, and never empty. The last one has the newest failure that is still retained.</param>
+/// <param name="Seconds">Oldest first, and never empty. The last one has the newest retained failure.</param>
 internal sealed record FailureTimes(IReadOnlyList<FailureSecond> Seconds)
 {
     public const int MaxSeconds = 1000;

@@ -78,7 +78,9 @@ public sealed record HealthProblem(
         init => (Kind, field) = value is not null && ProblemKindConverter.IsInCause(value) ? (value, null) : (Kind, value);
     }
 
-    /// <summary>When the failures happened. Absent for a problem without failures, and if their times are unknown.</summary>
+    /// <summary>
+    /// When the failures happened. Absent for a problem without failures, and if their times are unknown.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RecentFailures? Failures { get; init; }
 

@@ -2,7 +2,9 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>When the failures behind a problem happened: failed jobs or runs, dead letters, or blocking conflicts.</summary>
+/// <summary>
+/// When the failures behind a problem happened: failed jobs or runs, dead letters, or blocking conflicts.
+/// </summary>
 /// <param name="LastAt">The time of the newest failure that is retained.</param>
 /// <param name="HasStopped">Whether nothing has failed for much longer than the usual time between failures.</param>
 public sealed record RecentFailures(DateTimeOffset LastAt, bool HasStopped)
@@ -14,11 +16,15 @@ public sealed record RecentFailures(DateTimeOffset LastAt, bool HasStopped)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? NewSince { get; init; }
 
-    /// <summary>The failures since <c>newSince</c>, including those that are no longer retained. Absent without it.</summary>
+    /// <summary>
+    /// The failures since <c>newSince</c>, including those that are no longer retained. Absent without it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? NewCount { get; init; }
 
-    /// <summary>Whether <c>newCount</c> is only a lower bound, because failures were removed before they were read.</summary>
+    /// <summary>
+    /// Whether <c>newCount</c> is only a lower bound, because failures were removed before they were read.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }
 }

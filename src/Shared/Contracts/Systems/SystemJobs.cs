@@ -77,7 +77,9 @@ public sealed record JobQueueView(string Library, string Queue, long? Ready, lon
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ReadOnlyReason { get; init; }
 
-    /// <summary>When the newest of the failed jobs failed. Absent without failed jobs, and if it is not known.</summary>
+    /// <summary>
+    /// When the newest of the failed jobs failed. Absent without failed jobs, and if it is not known.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? LastFailedAt { get; init; }
 

@@ -319,7 +319,9 @@ public sealed record SystemPosition(int Partition, long Position, long End, Date
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCountCapped { get; init; }
 
-    /// <summary>If the next record has no known time: that of a later record, which cannot have arrived before it.</summary>
+    /// <summary>
+    /// If the next record has no known time: that of a later record, which cannot have arrived before it.
+    /// </summary>
     internal DateTimeOffset? LaterAt { get; init; }
 
     /// <summary>The length of a Redis stream.</summary>

@@ -2,7 +2,9 @@ using Quorate.Core.StateMachine.Queues;
 
 namespace Quorate.Gateway.Health;
 
-/// <summary>Reads when the dead letters of each queue died. They are ordered by id, so each change reads all of them.</summary>
+/// <summary>
+/// Reads when the dead letters of each queue died. They are ordered by id, so each change reads all of them.
+/// </summary>
 internal sealed class DeadLetterTimes
 {
     private readonly Dictionary<string, (Version Version, FailureTimes? Times)> _queues = [];

@@ -3,7 +3,9 @@ using static Quorate.Gateway.Health.Finding;
 
 namespace Quorate.Gateway.Health;
 
-/// <summary>Finds the old problems of attached systems, and makes them quiet if their system has the option <c>dormant</c>.</summary>
+/// <summary>
+/// Finds the old problems of attached systems, and makes them quiet if their system has the option <c>dormant</c>.
+/// </summary>
 internal static class DormancyReview
 {
     /// <summary>What counts as old in a system without the option.</summary>

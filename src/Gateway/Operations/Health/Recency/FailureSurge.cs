@@ -24,7 +24,9 @@ internal sealed class FailureSurge
 
     private const int RateFactor = 10;
 
-    /// <summary>The logarithm of the likelihood ratio. Chance reaches it less than once in a million failures.</summary>
+    /// <summary>
+    /// The logarithm of the likelihood ratio. Chance reaches it less than once in a million failures.
+    /// </summary>
     private const double MinScore = 17.5;
 
     private readonly FailureTimes _times;
@@ -54,7 +56,9 @@ internal sealed class FailureSurge
     /// <param name="until">Exclusive.</param>
     public long Count(long from, long until) => _before[IndexOf(until)] - _before[IndexOf(from)];
 
-    /// <summary>Returns the start and the size of a surge that lasts until a wave's last failure; null if there is none.</summary>
+    /// <summary>
+    /// Returns the start and the size of a surge that lasts until a wave's last failure; null if there is none.
+    /// </summary>
     /// <param name="usualRate">Failures per second.</param>
     public FailureSecond? Find(FailureWave wave, double usualRate)
     {
@@ -92,7 +96,9 @@ internal sealed class FailureSurge
     private static double ScoreOf(long count, double expected) =>
         (count * Math.Log(count / expected)) - count + expected;
 
-    /// <summary>The failures just before a time. Where the known times begin too late, the wave's mean rate applies.</summary>
+    /// <summary>
+    /// The failures just before a time. Where the known times begin too late, the wave's mean rate applies.
+    /// </summary>
     /// <param name="earlier">The wave's failures before that time.</param>
     private double CountBefore(FailureWave wave, long start, int seconds, long earlier)
     {

@@ -72,7 +72,9 @@ internal sealed record FailureWave(long Since, long Count, long LastAt, long Las
         return wave.Advance(times);
     }
 
-    /// <summary>The time without a failure after which the next one is news. A few failures do not show a pace.</summary>
+    /// <summary>
+    /// The time without a failure after which the next one is news. A few failures do not show a pace.
+    /// </summary>
     public double Quiet() => Math.Clamp(Math.Max(10 * Pause, (double)Hour / Count), MinQuiet, Day);
 
     /// <summary>Evaluates the failures that came after <see cref="LastAt"/>.</summary>

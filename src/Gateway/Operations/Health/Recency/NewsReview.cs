@@ -5,7 +5,9 @@ namespace Quorate.Gateway.Health;
 /// <summary>Decides whether a problem that has been reported contains a fault that has not.</summary>
 internal static class NewsReview
 {
-    /// <summary>An alert of release 0.6.0 has no note. A fault that began before this time is not news for it.</summary>
+    /// <summary>
+    /// An alert of release 0.6.0 has no note. A fault that began before this time is not news for it.
+    /// </summary>
     private static readonly TimeSpan Unnoted = TimeSpan.FromMinutes(2);
 
     /// <summary>Completes the verdict's note, and renews a firing alert that has news.</summary>

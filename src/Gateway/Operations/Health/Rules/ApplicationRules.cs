@@ -39,20 +39,20 @@ internal sealed class ApplicationRules(
         select new Finding(Named(queue.Name), message, queue.Backlog, Since: queue.UnattendedSince);
 
     [Finds(ProblemKinds.RunsStuck)]
-    public static IEnumerable<Finding> StuckRuns(Facts facts) => facts.StuckRuns > 0
-        ? [new(WholeCluster, $"Compensation has failed in {Many(facts.StuckRuns, "workflow run")}.", facts.StuckRuns)
+    public static IEnumerable<Finding> StuckRuns(Facts facts)
+    {
+        if (facts.StuckRuns > 0)
         {
-            Failures = facts.StuckTimes,
-        }]
-        : [];
+            var message = $"Compensation has failed in {Many(facts.StuckRuns, "workflow run")}.";
+            yield return new(WholeCluster, message, facts.StuckRuns) { Failures = facts.StuckTimes };
+        }
+    }
 
     [Finds(ProblemKinds.RunsFailed)]
     public static IEnumerable<Finding> FailingWorkflows(Facts facts) =>
         from runs in facts.Failed
-        select new Finding(Named(runs.Workflow), $"Workflow '{runs.Workflow}' has {Many(runs.Count, "failed run")}.", runs.Count)
-        {
-            Failures = runs.Times,
-        };
+        let message = $"Workflow '{runs.Workflow}' has {Many(runs.Count, "failed run")}."
+        select new Finding(Named(runs.Workflow), message, runs.Count) { Failures = runs.Times };
 
     /// <summary>A leader that resigned has ended its work deliberately.</summary>
     [Finds(ProblemKinds.ElectionVacant)]

@@ -46,7 +46,8 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
             return null;
         }
 
-        var lastAt = target.Series!.Labels.GetValueOrDefault("state") == JobStates.Failed ? jobs.LastFailedAt : jobs.LastActiveAt;
+        var countsFailures = target.Series!.Labels.GetValueOrDefault("state") == JobStates.Failed;
+        var lastAt = countsFailures ? jobs.LastFailedAt : jobs.LastActiveAt;
         if (lastAt is null || systems.SystemOf(target)!.FirstReadAt is not { } firstReadAt)
         {
             return null;

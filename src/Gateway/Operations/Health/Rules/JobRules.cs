@@ -82,7 +82,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
 
     public sealed record Facts(IReadOnlyList<JobQueueFacts> Queues, SystemFacts Systems) : AreaFacts
     {
-        private readonly Lazy<ILookup<string?, JobQueueFacts>> _byRow = new(() => Queues.ToLookup(queue => (string?)queue.Row.Id));
+        private readonly Lazy<ILookup<string?, JobQueueFacts>> _byRow =
+            new(() => Queues.ToLookup(queue => (string?)queue.Row.Id));
 
         public override bool IsUnknown(HealthProblem problem)
         {

@@ -67,7 +67,9 @@ internal sealed class JobTrends
         return current;
     }
 
-    /// <summary>Without a worker, fewer jobs mean that an operator cleans up, which does not wake a dormant queue.</summary>
+    /// <summary>
+    /// Without a worker, fewer jobs mean that an operator cleans up, which does not wake a dormant queue.
+    /// </summary>
     private static bool WasUsed(JobQueueView before, JobQueueView after)
     {
         var wasFilled = after.Ready > before.Ready || after.Delayed > before.Delayed;
