@@ -95,6 +95,29 @@ public sealed class NewFaultTests : PastTestBase
     }
 
     [Fact]
+    public async Task StoppedGroup_StaysStopped_AndSendsNothingMore_AfterARestart()
+    {
+        var group = Add(new SimulatedGroup("billing") { Members = 1 });
+        for (var commit = 0; commit < 8; commit++)
+        {
+            group.End = ++group.Committed;
+            await RunAsync(60, step: 10);
+        }
+
+        group.Members = 0;
+        group.End += 400;
+        group.NextAt = Now;
+        Assert.Single(await RunAsync(200, step: 5));
+        Round.Restart();
+
+        for (var minute = 0; minute < 8; minute++)
+        {
+            Assert.Empty(await RunAsync(60, step: 5));
+            Assert.Contains("has stopped", Assert.Single(Evaluation.Verdicts).Problem.Message);
+        }
+    }
+
+    [Fact]
     public async Task AtTheLimitOfOpenAlerts_TheOldestMakesRoom_AndPeopleReadNoResolution()
     {
         var first = Add(new SimulatedQueue("first").Fail(500, Now));

@@ -181,7 +181,11 @@ internal sealed class LagJudge
             var (oldest, first) = (waits.MinBy(wait => wait.Since)!, _lately.Peek());
             var gained = first.Behind - reader.Behind;
             var isOverdue = waits.Exists(wait => wait.IsOverdue);
-            var mayBePausing = _movedAt is not null || now - PartitionProgress.LastContactOf(reader) < oldest.Patience;
+
+            // A stored schedule does not explain a backlog that has waited for longer than the group ever pauses.
+            var hasMissedItsTurn = waits.TrueForAll(wait => wait.Part.IsUnchanged) && now - oldest.Since >= oldest.Patience;
+            var mayBePausing = (_movedAt is not null && !hasMissedItsTurn)
+                || now - PartitionProgress.LastContactOf(reader) < oldest.Patience;
             var isStopped = isUnread && (isOverdue ? !(now - _movedAt < Patience) : !mayBePausing);
             _movedAt = isStopped ? null : _movedAt;
             foreach (var wait in waits)

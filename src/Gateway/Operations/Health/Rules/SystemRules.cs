@@ -161,7 +161,8 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     public static IEnumerable<Finding> StuckReaders(SystemFacts facts) =>
         from reader in facts.Rows<SystemLag>()
         let isUnknown = reader is { IsUndecided: true, State: not SystemStates.Stopped, Lost: not > 0 }
-        let state = isUnknown ? SystemStates.Stalled : reader.State
+        let assumed = reader.Members == 0 ? SystemStates.Stopped : SystemStates.Stalled
+        let state = isUnknown ? assumed : reader.State
         let isStuck = state is SystemStates.Stopped or SystemStates.Stalled
         where isStuck || reader.Lost > 0
         let verb = isStuck ? $"has {state} and is" : "is"
