@@ -4,6 +4,7 @@ using Quorate.Core.Raft;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Cache;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Documents.Changes;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Locks;
@@ -67,6 +68,7 @@ internal static class StateListing
         Section("pending transfers", state.Ledger.Range("").Select(account => (account.Name, (object?)state.Ledger.Pending(account.Name))));
         Section("meters", state.Ledger.Meters("").Select(meter => (meter.Prefix, (object?)meter)));
         Section("procedures", state.Procedures.Range("").Select(procedure => (procedure.Name, (object?)state.Procedures.Versions(procedure.Name))));
+        Section("revisions of definitions", Revisions(state).Select(each => (each.Name, (object?)each.Revision)));
         return text.Append("\"end\": {}\n}\n").ToString();
 
         void Section(string name, IEnumerable<(string Name, object? Item)> items) => text.Append(CultureInfo.InvariantCulture, $"\"{name}\": {{")
@@ -111,6 +113,16 @@ internal static class StateListing
             yield return ($"{session.Id} {number}", state.Sessions.Reply(new SessionSequence(session.Id, number)));
         }
     }
+
+    private static IEnumerable<(string Name, long Revision)> Revisions(ClusterState state) =>
+    [
+        .. state.Access.All(AccessKind.Account).Concat(state.Access.All(AccessKind.Role))
+            .Select(entry => ($"{entry.Kind} {entry.Name}", DefinitionRevision.Of(entry))),
+        .. state.Queues.Range("").Select(queue => ($"Queue {queue.Name}", DefinitionRevision.Of(queue))),
+        .. state.Documents.Range("").Select(each => ($"Collection {each.Name}", DefinitionRevision.Of(each))),
+        .. state.Limits.Range("").Select(limit => ($"Limit {limit.Name}", DefinitionRevision.Of(limit))),
+        ("Retention", DefinitionRevision.Of(state.Sync.Retention)),
+    ];
 
     private static object DescribeChanges(ChangeIndex changes, DocumentCollection collection) => new
     {

@@ -1,5 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Systems;
 using Quorate.Node.Tests.Golden;
 
 namespace Quorate.Gateway.Tests.Compatibility.Behavior;
@@ -26,6 +29,33 @@ public sealed class ReleasedBehaviorTests
 
     [RedisFact]
     public Task Version050() => AssertSameBehaviorAsync("0.5-22b8693e");
+
+    [RedisFact]
+    public Task Version060() => AssertSameBehaviorAsync("0.6-e8fe9002");
+
+    /// <summary>No response shows these members, and a gateway that cannot read them notifies again.</summary>
+    [Fact]
+    public async Task Version060_GradesAndLearnedInterval_AreRead()
+    {
+        await using var data = new ReleasedData("0.6-e8fe9002", DataSet);
+        var (state, _) = GoldenData.Open(Path.Combine(data.Unpack(DataSet), "n1"));
+
+        var alert = Read<AlertRecord>(RecordBudget.Alerts).Single(each => each.View.Rule == "raised");
+        Assert.Equal([ProblemSeverities.Warning], alert.EarlierGrades!);
+        Assert.Equal([ProblemSeverities.Warning, ProblemSeverities.Critical], alert.Sent!["golden"]);
+        Assert.NotNull(alert.RaisedAt);
+        Assert.NotNull(alert.Condition);
+
+        // A row gets the name of its system only after its lag is evaluated.
+        var reader = data.Facts.GetProperty("scheduledReader").GetString()!["cache".Length..];
+        var schedules = Read<Dictionary<string, Schedule>>(RecordBudget.Schedules).Single();
+        var schedule = ScheduleStore.Find(schedules, "cache", reader);
+        Assert.InRange(schedule!.Value.Length, LagJudge.Patience, ScheduleStore.Short);
+        Assert.NotNull(schedule.Value.Server);
+
+        IEnumerable<T> Read<T>(RecordLimit store) => state.GatewayRecords.Range(store.Prefix)
+            .Select(record => JsonSerializer.Deserialize<T>(record.Value.Span, StoredJson.Options)!);
+    }
 
     private static async Task AssertSameBehaviorAsync(string release)
     {

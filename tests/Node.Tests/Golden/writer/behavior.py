@@ -2,14 +2,20 @@
 
 import re
 import subprocess
+import time
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
 from release import Gateway, wait_for
 from workload import DAY_MS
 
-#: A plain list, a stream with a group, a lock, and the keys of Sidekiq and BullMQ.
+FAILED_AT = "1735689600000"
+FAILED_JOB = ["name", "send", "data", "{}", "opts", "{}", "timestamp", FAILED_AT, "finishedOn", FAILED_AT]
+FAILED_JOB += ["failedReason", "The mailbox is full"]
+
+#: A plain list, a stream with a group, a lock, and the keys of Sidekiq and BullMQ. Two jobs failed in 2025.
 REDIS = [
     ["RPUSH", "orders", "a", "b"],
     ["XADD", "events", "1-1", "value", "a"],
@@ -21,7 +27,18 @@ REDIS = [
     ["HSET", "bull:mail:meta", "opts.maxLenEvents", "10000"],
     ["HSET", "bull:mail:1", "name", "welcome", "data", "{}", "opts", "{}", "timestamp", "1767225600000"],
     ["LPUSH", "bull:mail:wait", "1"],
+    ["SET", "bull:invoices:id", "2"],
+    ["HSET", "bull:invoices:meta", "opts.maxLenEvents", "10000"],
+    ["HSET", "bull:invoices:1", *FAILED_JOB],
+    ["HSET", "bull:invoices:2", *FAILED_JOB],
+    ["ZADD", "bull:invoices:failed", FAILED_AT, "1", FAILED_AT, "2"],
 ]
+
+#: A stream whose group reads in batches.
+BATCH_STREAM = [["XGROUP", "CREATE", "events:batch", "export", "$", "MKSTREAM"]]
+
+#: A gateway stores the intervals that exceed 30 seconds.
+BATCH_INTERVAL_SECONDS = 40
 
 #: Version 0.3.0 gave these names to built-in rules.
 LATER_RULES = ("jobs_failed", "runs_failed", "election_vacant")
@@ -40,8 +57,8 @@ def options(log_format: int) -> str:
     return "queues=orders,events,queue:,bull:&locks=lock:&allow=publish" + (",produce" if log_format >= 8 else "")
 
 
-def fill(redis: str) -> None:
-    for command in REDIS:
+def fill(redis: str, commands: list[list[str]]) -> None:
+    for command in commands:
         subprocess.run(["redis-cli", "-e", "-u", redis, *command], stdout=subprocess.DEVNULL, check=True)
 
 
@@ -134,6 +151,9 @@ def reopened_incident(gateway: Gateway) -> list[str]:
     repair()
     reject(gateway, "news")
     wait_for(lambda: not call("GET", incident)["incident"].get("end"), "the incident is reopened")
+
+    # In 0.6.0, an alert that fires again for only one round can get the end of its earlier episode.
+    time.sleep(3)
     repair()
     wait_for(lambda: len(call("GET", incident).get("repairs", [])) == 2, "the incident has both repairs")
     wait_for(lambda: call("GET", incident)["incident"]["isReplicated"], "the incident is replicated")
@@ -150,6 +170,55 @@ def collection_changes(gateway: Gateway) -> list[str]:
     call("DELETE", "collections/notes/docs/deleted")
     call("PUT", "collections/notes/docs/later", {"value": "later"})
     return ["/api/v1/collections/notes/changes", f"/api/v1/collections/notes/changes?since={quote(position)}"]
+
+
+def learned_interval(gateway: Gateway, redis: str, data: Path) -> str:
+    """Reads a stream in batches until the gateway has stored their interval. Returns the id of the group's row."""
+    add = ["XADD", "events:batch", "*", "value", "a"]
+    read = ["XREADGROUP", "GROUP", "export", "worker", "NOACK", "STREAMS", "events:batch", ">"]
+    due = time.monotonic()
+
+    def groups() -> list[str]:
+        """A system that is being read is polled more often."""
+        return [row["id"] for row in gateway.call("GET", "systems:lag")["items"]]
+
+    def is_stored() -> bool:
+        nonlocal due
+        if groups() and time.monotonic() >= due:
+            fill(redis, [add, read])
+            due = time.monotonic() + BATCH_INTERVAL_SECONDS
+        time.sleep(1)
+        return any(b"reader-schedules/" in path.read_bytes() for path in data.glob("n1/log/*"))
+
+    wait_for(is_stored, "the interval is stored")
+    return groups()[0]
+
+
+def raised_alert(gateway: Gateway, notifications: list[Any]) -> str:
+    """Stores an alert that the channel has received as a warning and then as critical. Returns its rule."""
+    call = gateway.call
+    call("PUT", "queues/sms", {})
+    call("POST", "queues/sms/messages", {"messages": [{"body": 1, "delayMs": DAY_MS}]})
+    rule = {"expression": 'quorate_queue_messages{queue="sms",state="delayed"} > 0', "forMs": 0, "advice": "Wait."}
+
+    def received() -> list[tuple[str, str]]:
+        return [(alert["rule"], alert["problem"]["severity"]) for alert in notifications]
+
+    def send_as(severity: str) -> None:
+        call("PUT", "alerts/rules/raised", rule | {"severity": severity})
+        wait_for(lambda: ("raised", severity) in received(), "the alert is sent")
+
+    send_as("warning")
+    send_as("critical")
+    return "raised"
+
+
+def failed_jobs(gateway: Gateway) -> list[str]:
+    """Returns the read of the open incident about the old failed jobs, once it has their error."""
+    incident = incident_of(gateway, "jobs_failed")
+    wait_for(lambda: b"The mailbox is full" in gateway.send("GET", incident).body, "the incident has the error")
+    wait_for(lambda: gateway.call("GET", incident)["incident"]["isReplicated"], "the incident is replicated")
+    return [f"/api/v1/{incident}"]
 
 
 def since_format_8(gateway: Gateway) -> tuple[list[str], list[dict[str, Any]]]:

@@ -1,12 +1,14 @@
 """Runs the gateway and the command line of a built release."""
 
 import http.client
+import http.server
 import json
 import os
 import shutil
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
@@ -44,6 +46,27 @@ def redis_server(directory: Path) -> Iterator[str]:
             yield f"redis://127.0.0.1:{port}"
         finally:
             process.kill()
+
+
+@contextmanager
+def webhook_server() -> Iterator[tuple[str, list[Any]]]:
+    """Yields the address, and the list of the notifications that it has received."""
+    received: list[Any] = []
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        protocol_version = "HTTP/1.1"
+
+        def do_POST(self) -> None:
+            received.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+            self.send_response_only(204)
+            self.end_headers()
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}/hook", received
+        finally:
+            server.shutdown()
 
 
 @contextmanager

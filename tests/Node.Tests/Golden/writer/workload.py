@@ -113,6 +113,8 @@ def primitives(gateway: Gateway, place: str, tokens: dict[str, str]) -> int:
     call("POST", f"{queue}/messages", {"messages": messages})
     call("POST", f"{queue}/nack", {"receipts": [call("POST", f"{queue}/dequeue", {"max": 2, "consumer": "mailer"})["messages"][0]["receipt"]]})
 
+    overflow(gateway, place)
+
     call("POST", "collections", {"name": place, "conflictStrategy": "Manual"})
     for key in ("kept", "deleted"):
         call("PUT", f"collections/{place}/docs/{key}", {"value": {"key": key}})
@@ -130,12 +132,52 @@ def primitives(gateway: Gateway, place: str, tokens: dict[str, str]) -> int:
     return workflows(gateway, place)
 
 
+def overflow(gateway: Gateway, place: str) -> None:
+    """Limits a queue by conditional changes. It drops a delayed message, and rejects one that can never fit."""
+    call, queue = gateway.call, f"queues/{place}.bounded"
+    first = if_match(call("PUT", queue, {}, {"If-None-Match": "*"}))
+    call("PUT", queue, {"maxLength": 2, "maxBytes": 1000, "overflow": "dropOldest"}, first)
+    gateway.send("PUT", queue, {}, first | {"Idempotency-Key": f"{place}.outdated"}, status=412)
+
+    for message in ({"body": "dropped", "delayMs": DAY_MS}, {"body": "urgent", "priority": 5}, {"body": "kept"}):
+        call("POST", f"{queue}/messages", {"messages": [message]})
+    oversized = {"messages": [{"body": "x" * 1001}]}
+    gateway.send("POST", f"{queue}/messages", oversized, {"Idempotency-Key": f"{place}.oversized"}, status=409)
+
+
+def if_match(definition: dict[str, Any]) -> dict[str, str]:
+    return {"If-Match": str(definition["revision"]), "X-Reason": "golden"}
+
+
+def conditional_definitions(gateway: Gateway, place: str) -> None:
+    """Leaves conditional changes in the log. Their results depend on the revisions, which are digests."""
+    call, name = gateway.call, f"{place}.conditional"
+
+    definitions: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
+        "access/roles": ({"grants": []}, {"grants": [{"area": "keys", "level": "read"}]}),
+        "access/accounts": ({"roles": ["shop"]}, {"roles": ["viewer"]}),
+        "limits": ({"permits": 1, "windowMs": DAY_MS}, {"permits": 2, "windowMs": DAY_MS}),
+        "queues": ({}, {"maxDeliveries": 2}),
+    }
+    for kind, (created, changed) in definitions.items():
+        path = f"{kind}/{name}"
+        call("DELETE", path, headers=if_match(call("PUT", path, created, {"If-None-Match": "*"})))
+        call("PUT", path, changed, if_match(call("PUT", path, created, {"If-Match": "0"})))
+
+    call("POST", "collections", {"name": name}, {"If-None-Match": "*"})
+    call("DELETE", f"collections/{name}", headers=if_match(call("GET", f"collections/{name}")))
+    status = call("GET", "/_api/cluster/sync/status")
+    retention = status["retention"] | {"maxEntries": status["retention"]["maxEntries"] + 1}
+    call("PUT", "/_api/cluster/sync/retention", retention, {"If-Match": str(status["retentionRevision"])})
+
+
 def blobs(gateway: Gateway, place: str) -> None:
     call = gateway.call
     call("PUT", f"blobs/{place}.small", bytes(range(256)), {"Content-Type": "image/png"})
     call("PUT", f"blobs/{place}.large", b"".join(f"{place} {part:03}".encode().ljust(16_384, b".") for part in range(70)))
     call("PUT", f"blobs/{place}.partial", b"p" * (1 << 20), {"Content-Range": f"bytes 0-{(1 << 20) - 1}/{(1 << 20) + 1}"})
     conditional_blobs(gateway, place)
+    fenced_blobs(gateway, place)
 
 
 def conditional_blobs(gateway: Gateway, place: str) -> None:
@@ -150,6 +192,17 @@ def conditional_blobs(gateway: Gateway, place: str) -> None:
     checks = {"X-Content-Sha256": hashlib.sha256(part + b"!").hexdigest(), "If-None-Match": "*"}
     gateway.call("PUT", f"blobs/{place}.replaced", b"q" * len(part), first_part)
     gateway.call("PUT", f"blobs/{place}.replaced", part, first_part | checks)
+
+
+def fenced_blobs(gateway: Gateway, place: str) -> None:
+    """Leaves a completed and an open upload. Only their first parts have a fence."""
+    part = b"f" * (1 << 20)
+    size = len(part) + 1
+    term = gateway.call("GET", f"elections/{place}.scheduler")["fencingToken"]
+    first_part = {"Content-Range": f"bytes 0-{size - 2}/{size}", "X-Fencing": f"{place}.scheduler:{term}"}
+    for name in ("fenced", "fenced-partial"):
+        gateway.call("PUT", f"blobs/{place}.{name}", part, first_part)
+    gateway.call("PUT", f"blobs/{place}.fenced", b"!", {"Content-Range": f"bytes {size - 1}-{size - 1}/{size}"})
 
 
 def ledger_and_procedures(gateway: Gateway, place: str, agree: Callable[[Gateway, str, str, Any], object] = Gateway.call) -> None:
@@ -262,7 +315,8 @@ def reads(gateway: Gateway) -> list[str]:
         paths += [f"kv/{place}.config/history", f"cache/{place}.page", f"state/{place}.mode", f"locks/{place}.exclusive/history", f"limits/{place}.api"]
         paths += [f"elections/{place}.scheduler", f"barriers/{place}.open", f"collections/{place}/docs/kept", f"workflows/{place}.waits"]
         paths += [f"ledger/accounts/{place}.tenant/statement", f"ledger/accounts/{place}.tenant/pending", f"procedures/{place}.count/versions"]
-        paths += [f"blobs/{place}.replaced/upload"]
+        paths += [f"blobs/{place}.replaced/upload", f"blobs/{place}.fenced-partial/upload"]
+        paths += [f"queues/{place}.bounded/messages?state={state}" for state in ("ready", "delayed")]
         paths += [f"blobs/{place}.partial/upload", *(f"queues/{place}.mail/messages?state={state}" for state in ("ready", "delayed", "inflight", "dead"))]
     return [f"/api/v1/{path}" for path in paths]
 

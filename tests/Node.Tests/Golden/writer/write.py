@@ -21,7 +21,7 @@ from typing import Any
 import behavior
 import consortium
 import workload
-from release import Gateway, Release, postgres_server, redis_server, wait_for
+from release import Gateway, Release, postgres_server, redis_server, wait_for, webhook_server
 
 
 def record(gateway: Gateway, paths: list[str]) -> dict[str, Any]:
@@ -86,6 +86,7 @@ def write_cluster(release: Release, scratch: Path, output: Path) -> None:
         workload.operations(gateway)
         tasks = {"snapshot": workload.primitives(gateway, "snapshot", tokens)}
         workload.blobs(gateway, "snapshot")
+        workload.conditional_definitions(gateway, "snapshot")
         workload.ledger_and_procedures(gateway, "snapshot")
         workload.force_snapshots(gateway, data)
 
@@ -170,23 +171,32 @@ def write_byzantine(release: Release, scratch: Path, output: Path) -> None:
 
 
 def write_behavior(release: Release, scratch: Path, output: Path) -> None:
-    """The Redis is attached by a setting, so that a test can supply its own."""
+    """The Redis and the channel are attached by settings, so that a test can supply its own."""
     settings = ["--Cluster:Embedded:Nodes=1", "--Archive:Enabled=false"]
     tokens = issue_tokens(release, scratch, *settings)
     with release.start(scratch, *settings, token=tokens["admin"]) as gateway:
         log_format = next(int(item["value"]) for item in gateway.call("GET", "settings")["items"] if item["key"] == "format")
 
     options = behavior.options(log_format)
-    with redis_server(scratch) as redis:
-        behavior.fill(redis)
-        with release.start(scratch, *settings, f"--Systems:cache={redis}?{options}", token=tokens["admin"]) as gateway:
+    with redis_server(scratch) as redis, webhook_server() as (webhook, notifications):
+        settings.append(f"--Systems:cache={redis}?{options}")
+
+        # Learning takes long enough for the other objects to raise alerts, so they are created afterwards.
+        behavior.fill(redis, behavior.BATCH_STREAM)
+        with release.start(scratch, *settings, token=tokens["admin"]) as gateway:
+            scheduled_reader = behavior.learned_interval(gateway, redis, scratch / "data")
+
+        behavior.fill(redis, behavior.REDIS)
+        (scratch / "channels").write_text(f"golden webhook {webhook}")
+        with release.start(scratch, *settings, "--Alerts:ChannelsFile=channels", token=tokens["admin"]) as gateway:
             behavior.primitives(gateway)
             facts = {
                 "tokens": {"admin": tokens["admin"]},
                 "options": options,
-                "redis": behavior.REDIS,
+                "redis": behavior.BATCH_STREAM + behavior.REDIS,
+                "scheduledReader": scheduled_reader,
                 "builtIn": behavior.built_in(gateway),
-                "firing": behavior.rules(gateway, log_format),
+                "firing": [*behavior.rules(gateway, log_format), behavior.raised_alert(gateway, notifications)],
                 "calls": behavior.procedures(gateway),
                 "series": behavior.series(gateway, redis),
             }
@@ -194,6 +204,7 @@ def write_behavior(release: Release, scratch: Path, output: Path) -> None:
             reads += behavior.since_version_4(gateway)
             reads += behavior.reopened_incident(gateway)
             reads += behavior.collection_changes(gateway)
+            reads += behavior.failed_jobs(gateway)
             save(output / "behavior-responses.json", record(gateway, ["/api/v1/alerts/rules", *reads]))
             save(output / "behavior-facts.json", {"writtenAt": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%SZ}", "writes": writes} | facts)
 
