@@ -111,6 +111,12 @@ public sealed class JobTimesTests
         await library.FailAsync(8, 8, $"{Old + 5}");
         Assert.Equal(Old + 5, await ActiveAtAsync(library));
 
+        // A job with a priority can be between the others.
+        await AddAsync(3, Old);
+        await library.Redis.SayAsync("SET bull:mail:id 9", $"HSET bull:mail:9 timestamp {(Old + 6) * 1000}");
+        await library.Redis.SayAsync("LINSERT bull:mail:wait AFTER 3 9");
+        Assert.Equal(Old + 6, await ActiveAtAsync(library));
+
         await library.Redis.SayAsync("LPUSH bull:mail:wait timeless");
         Assert.Null(await ActiveAtAsync(library));
 

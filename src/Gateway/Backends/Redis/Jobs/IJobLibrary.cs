@@ -152,6 +152,9 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
     /// <summary>Whether an empty set of failed jobs proves nothing.</summary>
     public bool MayMissFailures { get; init; }
 
+    /// <summary>The key that has the id of the job that was added last; null if the library has none.</summary>
+    public string? LastIdKey { get; init; }
+
     /// <summary>The value of <c>option</c> in the library's script.</summary>
     public string Option { get; init; } = "";
 

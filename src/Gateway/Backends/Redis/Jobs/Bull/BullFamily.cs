@@ -95,6 +95,7 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
             Workers = clients?.GetValueOrDefault(encoded) + clients?.GetValueOrDefault(layout.Name),
             Caveat = clients is null ? SystemCaveats.WorkersUnknown : null,
             CanPause = true,
+            LastIdKey = $"{queue}:id",
         };
     }
 

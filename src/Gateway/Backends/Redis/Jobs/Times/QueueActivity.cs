@@ -1,10 +1,12 @@
 namespace Quorate.Gateway.Redis;
 
-/// <summary>When a worker last took or completed a job of a queue that is paused or has no known worker.</summary>
+/// <summary>When a job was last added, taken or completed in a queue that is paused or has no known worker.</summary>
 internal sealed class QueueActivity
 {
     /// <summary>The newest completed jobs that are examined in a list that all queues share.</summary>
     private const int SharedSample = 100;
+
+    private const int MaxIdBytes = 20;
 
     /// <summary>A queue that was active this recently is not read again, whatever changes.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
@@ -14,7 +16,7 @@ internal sealed class QueueActivity
 
     private (long? Ready, long? Completed, DateTimeOffset? OldestAt) _counts;
     private DateTimeOffset? _readAt;
-    private DateTimeOffset? _workedAt;
+    private DateTimeOffset? _activeAt;
 
     /// <param name="queues">Queues of one library that have a <see cref="JobQueue.LastReadyAt"/>.</param>
     public static async Task ReadAsync(JobStore store, JobReader reader, List<JobQueue> queues, DateTimeOffset now)
@@ -30,6 +32,7 @@ internal sealed class QueueActivity
             ? await reader.ReadAllAsync(entries, JobDepth.Brief)
             : await reader.Library.ReadAsync(entries, JobDepth.Times);
         var completed = jobs.ToLookup(job => job.Entry.Set);
+        var added = await AddedAtAsync(store, reader.Library, due);
         var streams = due.SelectMany(StreamsOf).ToList();
         var lastEvents = streams.ConvertAll(key => new RedisRange("XREVRANGE", key, "+", 1));
         var pages = await store.PagesAsync(lastEvents, abbreviates: true);
@@ -37,10 +40,11 @@ internal sealed class QueueActivity
         foreach (var queue in due)
         {
             var finished = CompletedOf(queue).SelectMany(set => completed[set]).Where(queue.Has);
-            var times = finished.Select(job => job.FinishedAt).Concat(StreamsOf(queue).Select(key => events[key]));
+            var times = finished.Select(job => job.FinishedAt).Concat(added[queue.Name])
+                .Concat(StreamsOf(queue).Select(key => events[key]));
             var activity = queue.Past.Activity;
-            activity._workedAt = times.Where(time => time?.ToUnixTimeSeconds() <= FailureTime.Horizon(now))
-                .Append(activity._workedAt).Max();
+            activity._activeAt = times.Where(time => time?.ToUnixTimeSeconds() <= FailureTime.Horizon(now))
+                .Append(activity._activeAt).Max();
             activity._counts = CountsOf(queue);
             activity._readAt = now;
         }
@@ -52,7 +56,18 @@ internal sealed class QueueActivity
         var jobs = queue.Row.Jobs!;
         var hasFailureTime = jobs.Failed == 0 || jobs.LastFailedAt is not null;
         var hasCompleted = jobs.Completed is not null || !jobs.States.Contains(JobStates.Completed);
-        return hasFailureTime && hasCompleted ? new[] { queue.LastReadyAt, jobs.LastFailedAt, _workedAt }.Max() : null;
+        return hasFailureTime && hasCompleted ? new[] { queue.LastReadyAt, jobs.LastFailedAt, _activeAt }.Max() : null;
+    }
+
+    /// <summary>Bull and BullMQ can put a job with a priority between the others, where no poll reads it.</summary>
+    private static async Task<ILookup<string, DateTimeOffset?>> AddedAtAsync(
+        JobStore store, IJobLibrary library, List<JobQueue> queues)
+    {
+        var layouts = queues.Select(queue => queue.Layout).Where(layout => layout.LastIdKey is not null);
+        var ids = await store.ReadEachAsync(layouts, layout => [["GETRANGE", layout.LastIdKey!, 0, MaxIdBytes]]);
+        var entries = ids.ConvertAll(each => new JobEntry(each.Item.Sets[0], (byte[]?)each.Replies[0] ?? []));
+        var jobs = await library.ReadAsync(entries, JobDepth.Times);
+        return jobs.ToLookup(job => job.Entry.Set.Queue, job => job.CreatedAt);
     }
 
     private static (long?, long?, DateTimeOffset?) CountsOf(JobQueue queue) =>
