@@ -39,10 +39,11 @@ internal static class SystemInput
             .AcceptsBack(typeof(SystemKeyContent), typeof(SystemPartition), typeof(SystemTopic), typeof(Topology))
             .Ignores("allOrNothing allowNegative consumeRecords duration groupId idempotencyKey keepTtl lease leaseDuration leaseTime")
             .Ignores("keepMs messageGroupId namespace new newest next resolve session setPolicy source timeout type")
-            .Ignores("default folder order scheduledAt worker");
+            .Ignores("default failed folder order scheduledAt worker");
         routes.Operations("listSystemMessages").Ignores("failed fields headers keySchemaId leader");
         routes.Operations("listSystemQueues").Ignores("jobs");
         routes.Operations("putSystem").Ignores("cas createOnly etag expectedRev nx only prevExist prevIndex rev revision version");
-        routes.Operations("getJobFailures").Ignores("by group groupId");
+        routes.Operations("getJobFailures").Ignores("by failed group groupId");
+        routes.Operations("listJobs").Ignores("failed");
     }
 }
