@@ -74,8 +74,11 @@ public sealed class JobConformanceTests(GuardedFixture gateways)
     /// <summary>The failures that a poll counts from each second are those that the filter selects.</summary>
     private static async Task AgreeOnTimesAsync(AttachedQueue queue, DateTimeOffset began)
     {
-        var jobs = (await queue.RowAsync(each => each.FailureTimes?.CountSince(0) == 5)).Jobs!;
+        // The API does not return the failures per second.
+        var rows = queue.System.Watch.Picture.Rows[SystemFacets.Queues];
+        var jobs = Assert.Single(rows.Cast<SystemQueue>()).Jobs!;
         var seconds = jobs.FailureTimes!.Seconds;
+        Assert.Equal(5, jobs.FailureTimes.CountSince(0));
         Assert.InRange(seconds[0].At, began.ToUnixTimeSeconds(), DateTimeOffset.UtcNow.ToUnixTimeSeconds());
         Assert.InRange(jobs.LastActiveAt!.Value, jobs.LastFailedAt!.Value, DateTimeOffset.UtcNow);
         Assert.Empty((await queue.ListSinceAsync(jobs.LastFailedAt.Value.AddSeconds(1))).Items);
