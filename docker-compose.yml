@@ -35,10 +35,11 @@ x-gateway: &gateway
     ConnectionStrings__ArchiveFile: /secrets/archive
     ConnectionStrings__Redis: redis:6379
     Alerts__ConsoleUrl: https://localhost:8443
-    Systems__redis: "redis://redis:6379?allow=keys,tail,release-lock,replay,reset-offsets,claim-entries,ack-entries,\
+    Systems__redis: "redis://redis:6379?dormant=1d&allow=keys,tail,release-lock,replay,reset-offsets,\
+      claim-entries,ack-entries,\
       retry-jobs,run-jobs,rerun-jobs,add-job,edit-job,delete-jobs,pause-queue,resume-queue,quiet-worker,remove-schedule,\
       create-key,edit-key,rename-key,expire-key,delete-key,publish"
-    Systems__kafka: "kafka://kafka:9092?allow=tail,publish,replay,reset-offsets,delete-offsets,delete-group,\
+    Systems__kafka: "kafka://kafka:9092?dormant=1d&allow=tail,publish,replay,reset-offsets,delete-offsets,delete-group,\
       create-topic,add-partitions,set-retention,configure-topic,delete-records,delete-topic"
 
 services:

@@ -51,7 +51,8 @@ public sealed class ConsoleRecipeTests
         await Terminal.RunAsync(gateway: null, script: $"""
             export QUORATE_URL=https://localhost:{ports[("first", 8443)]} SSL_CERT_FILE={first.PathOf("/https/ca.crt")}
             export QUORATE_TOKEN=$(cat {first.PathOf("/data/gateway/admin-token")})
-            export REDIS_URL='rediss://127.0.0.1:{tlsPort}?ca={first.PathOf("/trust/ca.crt")}' KAFKA_URL=kafka://{kafka.Hosts}
+            export REDIS_URL='rediss://127.0.0.1:{tlsPort}?ca={first.PathOf("/trust/ca.crt")}&dormant=1d'
+            export KAFKA_URL='kafka://{kafka.Hosts}?dormant=1d'
             export PAGERDUTY_URL='{pagerDuty.Address()}'
             quorate config apply '{Recipe}/quorate.yaml'
             """);

@@ -86,10 +86,30 @@ internal sealed class Doctor(Call call)
         }
 
         _findings.AddRange((await ReadAsync("problems", client.GetProblemsAsync(stop)))?.Items.Select(problem => new Finding(problem.Kind, problem.Severity, problem.Message, problem.Advice)) ?? []);
+        var dormant = await CountDormantAsync(SystemFacets.Queues) + await CountDormantAsync(SystemFacets.Lag);
+        if (dormant > 0)
+        {
+            var message = dormant == 1 ? "1 problem is dormant." : $"{dormant} problems are dormant.";
+            _findings.Add(new("dormant", ProblemSeverities.Info, message, "Review Queues and Lag in the console."));
+        }
+
         if (call.Get(Bundle) is not null)
         {
             await ReadAsync("beliefs", client.GetBeliefsAsync(stop));
             await ReadAsync("timeline", client.GetTimelineAsync(cancellation: stop));
+        }
+    }
+
+    /// <summary>Dormant problems never change the exit code, so neither does a failure to count them.</summary>
+    private async Task<int> CountDormantAsync(string facet)
+    {
+        try
+        {
+            return (await call.Client.GetFacetSummaryAsync(facet, cancellation: call.Stop)).Dormant?.Problems ?? 0;
+        }
+        catch (Exception error) when (ExitException.CodeOf(error) is not null)
+        {
+            return 0;
         }
     }
 

@@ -33,10 +33,11 @@ public sealed partial class QuorateClient
     /// <summary>As <see cref="ListSystemRowsAsync"/>, within a saved view. A null view selects all.</summary>
     internal Task<Page<T>> ListViewRowsAsync<T>(
         string? view, string? system, int limit, string? cursor = null, string? search = null, string? sort = null, int? offset = null,
-        bool? hasJobs = null, CancellationToken cancellation = default)
+        bool? hasJobs = null, bool? dormant = null, CancellationToken cancellation = default)
         where T : SystemRow => GetAsync<Page<T>>(
             WithQuery(Routes.SystemRows(SystemFacets.Of(typeof(T))), ("system", system), ("search", search), ("sort", sort), ("offset", Text(offset)),
-                ("limit", Text(limit)), ("cursor", cursor), ("view", view), ("hasJobs", hasJobs?.ToString().ToLowerInvariant())),
+                ("limit", Text(limit)), ("cursor", cursor), ("view", view), ("hasJobs", hasJobs?.ToString().ToLowerInvariant()),
+                ("dormant", dormant?.ToString().ToLowerInvariant())),
             cancellation);
 
     /// <summary>Reads one page of a list within a saved view. A null view selects all.</summary>

@@ -11,6 +11,10 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
 
     public bool IsFiring => Alert.State == AlertStates.Firing;
 
+    /// <summary>When the latest wave of its failures began; null if no firing alert has one.</summary>
+    public DateTimeOffset? WaveSince =>
+        Alerts.Where(alert => alert.State == AlertStates.Firing).Max(alert => alert.Problem.Failures?.NewSince);
+
     /// <summary>One alert for each of its other rules.</summary>
     public List<AlertView> OtherRules =>
         [.. Alerts.OrderBy(alert => alert.State != AlertStates.Firing).ExceptBy([Alert.Rule], alert => alert.Rule)];

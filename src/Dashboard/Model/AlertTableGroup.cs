@@ -77,7 +77,8 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
         var byProblem = alerts.Where(alert => alert.State == state).DistinctBy(alert => (alert.Problem.Region, alert.Rule, alert.Problem.Subject))
             .ToLookup(alert => alert.Problem);
         return from each in IncidentRows.Of(byProblem.Select(same => same.Key).Concat(unlisted))
-               let listed = each.All.Distinct().SelectMany(problem => byProblem[problem]).ToList()
+               let members = each.Members.OrderByDescending(ProblemRecency.LateStarts(each.Members))
+               let listed = members.Concat(each.Consequences).Distinct().SelectMany(problem => byProblem[problem]).ToList()
                where listed.Count > 0
                select new AlertTableGroup(
                    state,

@@ -10,7 +10,16 @@ internal static class IncidentRows
     {
         var groups = ProblemGrouping.Group(problems).ToLookup(IsFolded);
         var incidents = groups[false].SelectMany(group => group.All).GroupBy(problem => problem.IncidentId!).Select(Join);
-        return [.. incidents.Concat(groups[true]).OrderBy(group => ProblemGrouping.Order(group.Severity))];
+        return Order([.. incidents.Concat(groups[true])], group => group.Severity, group => group.Members);
+    }
+
+    /// <summary>As <see cref="Split"/>, with a row of its own for each new problem of a group that stays whole.</summary>
+    public static List<ProblemGroupView> WithNewest(IReadOnlyList<ProblemGroupView> groups)
+    {
+        var rows = Split(groups);
+        var newest = rows.SelectMany(row => row.Newest ?? [])
+            .Select(each => ViewOf(each) with { Key = $"{each.Region}/{each.Kind}/{each.Subject}" });
+        return Order([.. newest, .. rows], row => row.Severity, row => row.Items);
     }
 
     /// <summary>Divides the overview's groups into incidents. An incomplete group stays one row.</summary>
@@ -80,6 +89,21 @@ internal static class IncidentRows
         }
 
         return new(RowSeverities.Worst(view!.Counts.Select(count => count.Severity)), text.Count("Incident.OpenCount", open));
+    }
+
+    /// <summary>Within a severity, root causes come first, and then the rows with the latest problems.</summary>
+    private static List<T> Order<T>(
+        List<T> rows, Func<T, string> severityOf, Func<T, IReadOnlyList<HealthProblem>> membersOf)
+    {
+        var lateStart = ProblemRecency.LateStarts(rows.SelectMany(membersOf));
+        return
+        [
+            .. from row in rows
+               let members = membersOf(row)
+               let isRoot = ProblemGrouping.IsRoot(members[0])
+               orderby ProblemGrouping.Order(severityOf(row)), !isRoot, isRoot ? null : members.Max(lateStart) descending
+               select row,
+        ];
     }
 
     /// <summary>A problem has no incident while it is pending, or beyond its rule's limit of alerts.</summary>

@@ -45,7 +45,7 @@ internal static class IncidentTitle
             return "";
         }
 
-        var facts = new List<string>();
+        var facts = new List<string?>();
         if (cause.Target is { IsAttached: true, Name: not null })
         {
             facts.Add(Format.Name(cause.Target.System));
@@ -59,12 +59,18 @@ internal static class IncidentTitle
         {
             facts.Add(text["Board.Lag", text.Seconds(cause.Value)]);
         }
+        else if (cause is { Kind: ProblemKinds.JobsFailed, Failures.HasStopped: true })
+        {
+            // The title has the number and the age.
+            facts.Add(FailureWords.Wave(cause.Failures, text));
+        }
         else if (cause.Value is not null && text.Has($"Measured.{cause.Kind}"))
         {
-            facts.Add(text[$"Measured.{cause.Kind}", Format.Number((long)cause.Value)]);
+            var measured = text[$"Measured.{cause.Kind}", Format.Number((long)cause.Value)];
+            facts.Add(FailureWords.Brief(measured, cause.Failures, text));
         }
 
-        return string.Join(" · ", facts);
+        return string.Join(" · ", facts.OfType<string>());
     }
 
     /// <returns>Null if the kind of problem has no short title.</returns>
@@ -77,6 +83,14 @@ internal static class IncidentTitle
         }
 
         var target = problem.Target;
+        if (!isResolved && problem is { Kind: ProblemKinds.JobsFailed, Failures: null or { HasStopped: true } })
+        {
+            var retained = problem is { Failures: not null, Value: { } count }
+                ? FailureWords.Brief(text.Count("Board.FailedJobs", (long)count), problem.Failures, text)
+                : text["Failures.Jobs"];
+            return text["Failures.Title", target.Name, retained];
+        }
+
         return $"{text.Place(problem)} {text[key, target.Name ?? target.System, target.Source]}".TrimStart();
     }
 

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace Quorate.Dashboard.Model;
 
 /// <summary>The sentences of incidents and their timelines in the user's language.</summary>
-internal static class IncidentWords
+internal static partial class IncidentWords
 {
     /// <summary>A group as the overview describes it. A sentence that names one of several objects is followed by the number of the others.</summary>
     public static string Sentence(this Text text, ProblemGroupView group)
@@ -52,7 +54,7 @@ internal static class IncidentWords
 
     public static string Of(this Text text, AlertEnding ending, HealthProblem problem) =>
         text.Translation("Ending", $"{ending.Code}.{problem.Kind}", problem.Subject)
-        ?? text.Translation("Ending", ending.Code)
+        ?? text.Translated(ending)
         ?? ending.Message;
 
     public static string Of(this Text text, AlertFigure figure, Clock clock) => figure switch
@@ -63,6 +65,17 @@ internal static class IncidentWords
         { IsAtLeast: true } => text["Lag.MoreThan", Format.Number((long?)figure.Value)],
         _ => figure.Text is null ? Format.Number((long?)figure.Value) : Format.Name(figure.Text),
     };
+
+    /// <summary>Only the English message has the number of failures that remain.</summary>
+    private static string? Translated(this Text text, AlertEnding ending)
+    {
+        var words = text.Translation("Ending", ending.Code);
+        var remaining = Remaining().Match(ending.Message);
+        return words is not null && remaining.Success ? words + text["Failures.Remain", remaining.Value] : words;
+    }
+
+    [GeneratedRegex(@"[\d,]+(?= [a-z ]+ remains?\.$)")]
+    private static partial Regex Remaining();
 
     private static string BriefOfEvent(Text text, IncidentEntry repair)
     {

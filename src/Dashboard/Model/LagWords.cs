@@ -4,7 +4,8 @@ namespace Quorate.Dashboard.Model;
 internal static class LagWords
 {
     /// <summary>The row that needs attention most; null if there is no row.</summary>
-    public static SystemLag? Worst(IEnumerable<SystemLag> rows) => rows.MaxBy(row => (SystemStates.Rank(row.State), row.Lost > 0, row.Behind));
+    public static SystemLag? Worst(IEnumerable<SystemLag> rows) =>
+        rows.MaxBy(row => (!row.IsDormant, SystemStates.Rank(row.State), row.Lost > 0, row.Behind));
 
     /// <summary>The partition whose next record has waited longest; null if the group has read everything.</summary>
     public static SystemPosition? Blocking(SystemLag row) =>
@@ -15,15 +16,24 @@ internal static class LagWords
         position.Split(':') is [var partition, var offset] ? text["Records.Place", partition, offset] : position;
 
     /// <summary>The time until all the rows have no lag.</summary>
+    /// <remarks>A dormant group counts only if there are no others.</remarks>
     public static string Drain(IReadOnlyList<SystemLag> rows, Text text) =>
+        DrainOf(rows.All(row => row.IsDormant) ? rows : [.. rows.Where(row => !row.IsDormant)], text);
+
+    private static string DrainOf(IReadOnlyList<SystemLag> rows, Text text) =>
         rows.Any(row => row is { Behind: > 0, State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow }) ? text["Topic.NotDraining"]
         : rows.Count == 0 || rows.Any(row => row.State == SystemStates.Unknown || row is { Behind: > 0, CaughtUpInSeconds: null }) ? Format.Unknown
         : text.Seconds(rows.Max(row => row.CaughtUpInSeconds ?? 0));
 
     /// <summary>One sentence about the worst row; null if every row is known to have no lag.</summary>
-    public static string? Diagnosis(IEnumerable<SystemLag> rows, Text text) => Worst(rows) switch
+    public static string? Diagnosis(IEnumerable<SystemLag> rows, Text text) =>
+        Diagnosis(Worst(rows), text) ?? Diagnosis(rows.FirstOrDefault(row => row.IsDormant), text);
+
+    private static string? Diagnosis(SystemLag? worst, Text text) => worst switch
     {
         { State: SystemStates.Unknown } row => text["Topic.Diagnosis.Unknown", row.Name],
+        { Dormant: { IsActive: false } idle } row =>
+            text["Dormant.Diagnosis", row.Name, row.Reads, text.Age(idle.Since)],
         { Lost: { } lost } row => text["Topic.Diagnosis.Lost", row.Name, row.Reads, Format.Number(lost)],
         null or { Behind: 0 } => null,
         { Caveats: { } caveats } row when caveats.Contains(SystemCaveats.NotAssigned) =>

@@ -85,6 +85,8 @@ internal static class OverviewWords
     /// <summary>A row's worst problem or, if it has none, its state.</summary>
     public static string State(this Text text, string facet, OverviewRow row) => (row.State, row.Problem) switch
     {
+        (SystemStates.Alerting, ProblemKinds.JobsFailed or ProblemKinds.DeadLetters)
+            when row.Failures is { IsWave: true } && FailureWords.Wave(row.Failures, text) is { } wave => wave,
         (SystemStates.Alerting or SystemStates.Pending, { } kind) =>
             RowWords.Failures(kind, row.DeadLetters, text) ?? text.Word("RowProblem", kind),
         (not SystemStates.Unknown, _) when row.Type == ConsortiumRowNames.Consensus => text.Word("ConsensusState", row.State),

@@ -31,8 +31,9 @@ public static class ProblemPlaces
         (ProblemObject.System, Addresses.Systems, var system) => Addresses.With(page, (SystemPlaces.OpenField, system)),
         (ProblemObject.System, _, not null) when IsOfServer(problem) => KeyPlaces.Server(target.System, problem.Detail),
         (ProblemObject.System, _, not null) => Addresses.With(page, ("filter", target.System)),
-        (ProblemObject.JobQueue, _, { } id) =>
-            Addresses.JobQueue(id, problem.Kind == ProblemKinds.JobsFailed ? JobStates.Failed : JobStates.Ready),
+        (ProblemObject.JobQueue, _, { } id) when problem.Kind == ProblemKinds.JobsFailed =>
+            JobPlaces.Failed(id, problem.Failures),
+        (ProblemObject.JobQueue, _, { } id) => Addresses.JobQueue(id, JobStates.Ready),
         (ProblemObject.Queue, _, { } queue) =>
             problem.Kind == ProblemKinds.DeadLetters ? Addresses.Queue(queue, MessageStates.Dead) : Addresses.Queue(queue),
         (ProblemObject.Member, _, { } member) => Addresses.ConsensusMember(member),

@@ -36,6 +36,12 @@ internal static class RowWords
         _ => null,
     };
 
+    public static string Kinds(RowDormancy dormant, Text text) =>
+        string.Join(text["Quorum.Comma"], dormant.Problems.Select(kind => text.Word("RowProblem", kind)));
+
+    /// <summary>Whether the row's problem of this kind is dormant, and therefore no warning.</summary>
+    public static bool IsQuiet(this SystemRow row, string kind) => row.Dormant?.Problems.Contains(kind) == true;
+
     /// <summary>The gateway words the reason in English. Other languages have a sentence for each known cause.</summary>
     public static string? WhyRejectsWrites(SystemRow row, Text text) => row.RejectsWrites is null
         ? null
@@ -44,8 +50,10 @@ internal static class RowWords
     /// <summary>The most specific word for a row's evaluated state.</summary>
     public static string Of(SystemRow row, Text text, DateTimeOffset now) => row switch
     {
+        { IsDormant: true, State: not SystemStates.Unknown } => text["Dormant.Word"],
         SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
-            when Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted => counted,
+            when Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted =>
+            FailureWords.Brief(counted, queue.Failures, text, now),
         { State: SystemStates.Alerting, Problems: [var kind, ..] } => text.Word("RowProblem", kind),
         { State: SystemStates.Pending, Problems: [var kind, ..] } => text["Scope.PendingAlert", text.Word("RowProblem", kind)],
         { State: SystemStates.Contended, Severity: not RowSeverities.Info, Problems: [var kind, ..] } => text.Word("RowProblem", kind),

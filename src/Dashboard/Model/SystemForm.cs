@@ -1,24 +1,45 @@
 namespace Quorate.Dashboard.Model;
 
 /// <summary>The fields of the dialog that adds or edits an attached system.</summary>
-/// <remarks>The options <c>allow</c> and <c>payloads</c> have their own controls. All other options stay in the text as they were written.</remarks>
+/// <remarks>
+/// The options <c>allow</c>, <c>payloads</c> and <c>dormant</c> have their own controls. All other options stay in the
+/// text as they were written.
+/// </remarks>
 public sealed class SystemForm
 {
+    internal const string DormantOption = "dormant";
+
+    private const string DormantPreset = "1d";
     private const string AllowOption = "allow";
     private const string PayloadsOption = "payloads";
 
     private readonly HashSet<string> _allowed = [];
     private string _payloads = PayloadPolicies.Granted;
+    private bool _presetsDormant = true;
 
     public string Text { get; set; } = "";
 
-    internal IReadOnlyList<OperationGroup> Groups => OperationGroups.Of(Text.Trim().Split("://")[0] switch
+    internal IReadOnlyList<OperationGroup> Groups => OperationGroups.Of(Kind);
+
+    /// <summary>Whether the system has queues or consumer groups.</summary>
+    internal bool CanBeDormant => Kind is "redis" or "kafka";
+
+    /// <summary>The value that the option has, or that it gets when it is selected.</summary>
+    internal string DormantAfter => WrittenDormant is null or "off" ? DormantPreset : WrittenDormant;
+
+    /// <summary>A value in the text takes precedence over the preset, and stays as it was written.</summary>
+    internal bool HasDormant
     {
-        "rediss" => "redis",
-        "kafkas" => "kafka",
-        "etcds" => "etcd",
-        var kind => kind,
-    });
+        get => WrittenDormant is null ? _presetsDormant && CanBeDormant : WrittenDormant != "off";
+        set
+        {
+            _presetsDormant = value;
+            if (value != HasDormant)
+            {
+                Text = Parsed.With(DormantOption, []).ToString();
+            }
+        }
+    }
 
     /// <summary>An option in the text takes precedence, so that a pasted connection string is used as it is.</summary>
     public string Payloads
@@ -32,12 +53,25 @@ public sealed class SystemForm
     }
 
     /// <summary>The part of the connection string that a test of the connection depends on.</summary>
-    public string Target => Parsed.With(AllowOption, []).With(PayloadsOption, []).ToString();
+    public string Target => Parsed.With(AllowOption, []).With(PayloadsOption, []).With(DormantOption, []).ToString();
 
     public string ConnectionString =>
-        Parsed.With(AllowOption, Allowed).With(PayloadsOption, Payloads == PayloadPolicies.Open ? [] : [Payloads]).ToString();
+        Preset.With(AllowOption, Allowed).With(PayloadsOption, Payloads == PayloadPolicies.Open ? [] : [Payloads]).ToString();
 
     private ConnectionText Parsed => ConnectionText.Parse(Text);
+
+    private ConnectionText Preset =>
+        HasDormant && WrittenDormant is null ? Parsed.With(DormantOption, [DormantPreset]) : Parsed;
+
+    private string? WrittenDormant => Parsed.List(DormantOption).LastOrDefault();
+
+    private string Kind => Text.Trim().Split("://")[0] switch
+    {
+        "rediss" => "redis",
+        "kafkas" => "kafka",
+        "etcds" => "etcd",
+        var kind => kind,
+    };
 
     private IEnumerable<string> Offered => Groups.SelectMany(group => group.Operations);
 
@@ -45,7 +79,7 @@ public sealed class SystemForm
 
     public static SystemForm Of(string connectionString)
     {
-        var form = new SystemForm { Text = connectionString };
+        var form = new SystemForm { Text = connectionString, _presetsDormant = false };
         form.Payloads = form.Parsed.List(PayloadsOption).LastOrDefault() ?? PayloadPolicies.Open;
         form.Allow([.. form.Offered.Intersect(form.Allowed)], isAllowed: true);
         return form;

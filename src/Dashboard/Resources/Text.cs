@@ -5,7 +5,7 @@ using System.Resources;
 namespace Quorate.Dashboard.Resources;
 
 /// <summary>The words of one circuit, in its own language; independent of the process's and the thread's culture.</summary>
-public sealed class Text
+public sealed class Text(TimeProvider? time = null)
 {
     public const string English = "en";
     public const string Chinese = "zh";
@@ -40,6 +40,19 @@ public sealed class Text
 
     /// <inheritdoc cref="TimeFormat.Duration"/>
     public string Duration(TimeSpan? duration) => Times.Duration(duration);
+
+    /// <summary>The time since an event, without "ago". Two days or more are whole days.</summary>
+    /// <param name="now">Null for the present.</param>
+    internal string Age(DateTimeOffset at, DateTimeOffset? now = null)
+    {
+        var age = (now ?? (time ?? TimeProvider.System).GetUtcNow()) - at;
+        if (age.Days >= 2)
+        {
+            return this["Failures.Days", age.Days];
+        }
+
+        return Duration(age > TimeSpan.Zero ? age : TimeSpan.Zero);
+    }
 
     /// <inheritdoc cref="TimeFormat.Seconds"/>
     public string Seconds(double? seconds) => Times.Seconds(seconds);
@@ -84,6 +97,7 @@ public sealed class Text
         : (_words.GetValueOrDefault($"SystemCause.{problem.Cause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
         ? string.Format(
             CultureInfo.InvariantCulture, words, NameOf(problem.Target), Format.Number((long?)problem.Value), problem.Detail)
+            + FailureWords.Sentence(problem.Failures, this)
         : Format.Name(problem.Message);
 
     /// <summary>What to do about a problem. Only built-in advice is translated.</summary>

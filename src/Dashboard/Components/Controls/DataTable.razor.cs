@@ -109,6 +109,10 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
     [Parameter]
     public long? Total { get; set; }
 
+    /// <summary>The number of further rows that are listed apart because they are dormant.</summary>
+    [Parameter]
+    public int Dormant { get; set; }
+
     /// <summary>Begins the ids of what belongs to the table.</summary>
     [Parameter]
     public string TestId { get; set; } = "table";
@@ -162,6 +166,9 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
         : (Read is not null && _total is null) || (Pages is not null && !_loaded) ? ""
         : _next is not null ? Text["Table.SoFar", Format.Number(Known)]
         : Text.Count("Table.Rows", Known);
+
+    private string CountWithDormant =>
+        Dormant > 0 && CountLabel != "" ? Text["Dormant.Also", CountLabel, Dormant] : CountLabel;
 
     public void Dispose()
     {

@@ -9,6 +9,9 @@ public partial class FacetTable<TRow>
 {
     private long _version;
 
+    /// <summary>Read only on the page of a system with the option <c>dormant</c>, which has no summary.</summary>
+    private FacetSummary? _ownSummary;
+
     [Parameter, EditorRequired]
     public required string Label { get; set; }
 
@@ -100,6 +103,16 @@ public partial class FacetTable<TRow>
 
     private bool IsPast => Client.PointInTime is not null;
 
+    private FacetSummary? Listed => Summary ?? _ownSummary;
+
+    /// <summary>Of all queues, only job queues can be dormant.</summary>
+    private bool SetsDormantApart => Facet is SystemFacets.Queues or SystemFacets.Lag && HasJobs != false;
+
+    /// <summary>A search lists its dormant matches among the others.</summary>
+    private bool IsSearched => !string.IsNullOrEmpty(ObjectAddresses.Parameter(Navigation.Uri, "filter"));
+
+    private int DormantCount => SetsDormantApart && !IsSearched ? Listed?.Dormant?.Rows ?? 0 : 0;
+
     protected override void OnInitialized()
     {
         base.OnInitialized();
@@ -144,11 +157,30 @@ public partial class FacetTable<TRow>
     /// <summary>The page's notices name every unknown source. The table reports only the regions that do not respond.</summary>
     private async Task<Page<TRow>> ReadAsync(TableRead read, CancellationToken cancellation)
     {
-        var page = await Client.In(Shown.Listed).ListViewRowsAsync<TRow>(
-            Navigation.SavedView(), Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset, HasJobs, cancellation);
+        bool? dormant = SetsDormantApart && string.IsNullOrEmpty(read.Search) ? false : null;
+        var page = await ListAsync(read, dormant, cancellation);
+        await ReadOwnSummaryAsync();
         var missing = page.Missing?.Where(each => each is { System: SystemView.Own, Reason: UnknownReasons.Unreachable }).ToList();
         await OnFirstRows.InvokeAsync(read is { Offset: 0, Cursor: null, Search: null or "" } && read.Sort == FirstSort ? page : null);
         return page with { Missing = missing is { Count: > 0 } ? missing : null };
+    }
+
+    private async Task<Page<TRow>> ReadDormantAsync(TableRead read, CancellationToken cancellation) =>
+        await ListAsync(read, dormant: true, cancellation) with { Missing = null };
+
+    private Task<Page<TRow>> ListAsync(TableRead read, bool? dormant, CancellationToken cancellation) =>
+        Client.In(Shown.Listed).ListViewRowsAsync<TRow>(
+            Navigation.SavedView(), Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset,
+            HasJobs, dormant, cancellation);
+
+    private async Task ReadOwnSummaryAsync()
+    {
+        var hasOption = Store.Systems.Any(each => each.Name == System && each.DormantAfterMs > 0);
+        if (SetsDormantApart && (hasOption || _ownSummary?.Dormant is not null))
+        {
+            _ownSummary = await Client.In(Shown.Listed).GetViewSummaryAsync(Navigation.SavedView(), Facet, System);
+            StateHasChanged();
+        }
     }
 
     /// <summary>Identifies a row by its id, and is written as the row's <c>data-key</c>.</summary>

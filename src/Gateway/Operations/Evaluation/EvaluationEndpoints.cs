@@ -27,6 +27,12 @@ internal static class EvaluationEndpoints
     private static readonly ParameterDoc HasJobsDoc = new("hasJobs", ParameterLocation.Query,
         "`true` returns only the queues of job libraries, and `false` only the others.") { Type = JsonSchemaType.Boolean };
 
+    private static readonly ParameterDoc DormantDoc = new("dormant", ParameterLocation.Query,
+        "`true` returns only the dormant objects, and `false` only the others. Default: all.")
+    {
+        Type = JsonSchemaType.Boolean,
+    };
+
     private static readonly ParameterDoc FacetDoc = new("facet", ParameterLocation.Query,
         $"{ClosedSet.Describe(SystemFacets.All)}: the list to summarize. Default `{SystemFacets.Members}`.");
 
@@ -40,8 +46,9 @@ internal static class EvaluationEndpoints
         Map(Routes.SystemRows(SystemFacets.Members), ListSystemMembers, IdDoc, AccessAreas.Cluster);
         Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc, AccessAreas.Cluster);
         Map(Routes.SystemRows(SystemFacets.Locks), ListSystemLocks, IdDoc, AccessAreas.Locks);
-        Map(Routes.SystemRows(SystemFacets.Queues), ListSystemQueues, IdDoc, AccessAreas.Queues).WithMetadata(HasJobsDoc);
-        Map(Routes.SystemRows(SystemFacets.Lag), ListSystemLag, IdDoc, AccessAreas.Cluster);
+        Map(Routes.SystemRows(SystemFacets.Queues), ListSystemQueues, IdDoc, AccessAreas.Queues)
+            .WithMetadata(HasJobsDoc, DormantDoc);
+        Map(Routes.SystemRows(SystemFacets.Lag), ListSystemLag, IdDoc, AccessAreas.Cluster).WithMetadata(DormantDoc);
         Map(Routes.SystemRows(SystemFacets.Conflicts), ListSystemConflicts, IdDoc, AccessAreas.Documents);
 
         // A caller who may read only the cluster's own objects uses the same lists.
@@ -71,7 +78,9 @@ internal static class EvaluationEndpoints
         if (name.Value != SystemView.Own)
         {
             var picture = systems.Require(name.Value).Picture;
-            var view = context.Rights().Narrow(picture.View, picture.Rows.SelectMany(facet => facet));
+            var dormancy = context.RequestServices.GetRequiredService<RegionEvaluator>().Dormancy;
+            var rows = picture.Rows.SelectMany(facet => facet).Select(dormancy.Mark);
+            var view = context.Rights().Narrow(dormancy.ViewOf(picture), rows);
             return TypedResults.Ok(view with { Region = context.RequestServices.GetRequiredService<RegionEvaluator>().Id });
         }
 
@@ -124,6 +133,12 @@ internal static class EvaluationEndpoints
         if (rows is IEnumerable<SystemQueue> && QueryFilters.Word(context, HasJobsDoc.Name, ["true", "false"]) is { } hasJobs)
         {
             rows = rows.Where(row => row is SystemQueue { Jobs: not null } == (hasJobs == "true"));
+        }
+
+        if (state.Facet is SystemFacets.Queues or SystemFacets.Lag
+            && QueryFilters.Word(context, DormantDoc.Name, ["true", "false"]) is { } dormant)
+        {
+            rows = rows.Where(row => row.IsDormant == (dormant == "true"));
         }
 
         var (items, total) = query.Order(query.Read((_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));

@@ -7,11 +7,12 @@ internal static class EvaluationFeature
 {
     /// <summary>Registers what the process has once.</summary>
     public static IServiceCollection AddEvaluation(this IServiceCollection services) =>
-        services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddSingleton<RowHistory>().AddRoutes(EvaluationEndpoints.Map);
+        services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddSingleton<RowHistory>().AddRoutes(EvaluationEndpoints.Map)
+            .AddRoutes(DormantGroups.ApplyTo);
 
     /// <summary>Registers what each region has.</summary>
     public static IServiceCollection AddRegionEvaluation(this IServiceCollection services) =>
-        services.AddSingleton<RegionEvaluator>().AddTopicFamily<RowTopics>();
+        services.AddSingleton<RegionEvaluator>().AddTopic<SystemsTopic>().AddTopicFamily<RowTopics>();
 
     private sealed class RowTopics(SystemSet systems, RegionEvaluator evaluator, ChangeFeed feed) : ITopicFamily
     {

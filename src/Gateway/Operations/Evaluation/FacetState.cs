@@ -11,7 +11,7 @@ internal sealed record FacetState(
     string Facet, IReadOnlyList<SystemRow> Rows, IReadOnlyList<UnknownScope> Unknown, IReadOnlyList<HealthProblem> Problems, IReadOnlyList<SystemView> Systems)
 {
     private const int SummarizedProblems = 5;
-    private const int SizeBits = 56;
+    private const int SizeBits = 55;
 
     /// <summary>Null for the present.</summary>
     public DateTimeOffset? RecordedAt { get; init; }
@@ -22,12 +22,16 @@ internal sealed record FacetState(
     /// <summary>Identifies a row among those of all regions.</summary>
     public static string KeyOf(SystemRow row) => row.Region is null ? row.Id : $"{row.Id}\0{row.Region}";
 
-    /// <summary>Orders rows by severity, and rows of equal severity by size.</summary>
+    /// <summary>Orders rows by severity. Among equals, a wave of failures comes first, and then the largest.</summary>
     public static long Weight(SystemRow row)
     {
         var size = row switch { SystemQueue queue => queue.Backlog ?? queue.Depth, SystemLock held => held.Waiters, SystemLag lag => lag.Behind, _ => 0 };
-        return ((long)RowSeverities.Rank(row.Severity) << SizeBits) + Math.Clamp(size ?? 0, 0, (1L << SizeBits) - 1);
+        var rank = RankOf(row.Severity, (row as SystemQueue)?.Failures);
+        return ((long)rank << SizeBits) + Math.Clamp(size ?? 0, 0, (1L << SizeBits) - 1);
     }
+
+    public static int RankOf(string severity, RecentFailures? failures) =>
+        (2 * RowSeverities.Rank(severity)) + (failures is { IsWave: true } ? 1 : 0);
 
     /// <summary>Keeps a row's values, and withdraws the claim that they are current.</summary>
     public static SystemRow AsLastKnown(SystemRow row) =>
@@ -108,6 +112,7 @@ internal sealed record FacetState(
     {
         RecordedAt = RecordedAt,
         Topologies = Topologies,
+        Dormant = Dormancy.Summarize(Rows),
     };
 
     private static bool IsVisible(Rights rights, string system) => system == SystemView.Own || rights.ReadsPartOf(system);

@@ -19,6 +19,24 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     private static readonly TimeSpan MaxVerdictAge = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, Cached> _cache = SystemFacets.All.ToDictionary(facet => facet, _ => new Cached());
+    private volatile Dormancy? _dormancy;
+
+    /// <summary>The same instance until the rules run again.</summary>
+    public Dormancy Dormancy
+    {
+        get
+        {
+            var latest = health.Latest;
+            var dormancy = _dormancy;
+            if (dormancy is null || !ReferenceEquals(dormancy.Evaluation, latest))
+            {
+                dormancy = new(latest);
+                _dormancy = dormancy;
+            }
+
+            return dormancy;
+        }
+    }
 
     /// <summary>The firing problems, without the limit per kind.</summary>
     public IEnumerable<HealthProblem> Problems => health.Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem with { Region = Id });
@@ -57,7 +75,9 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     {
         var verdicts = VerdictsOf(facet);
         return systems.All.Skip(1).SelectMany(watch => Evaluate(
-            WithConflicts(watch.Picture.Worst[facet], watch.Picture.Rows[SystemFacets.Conflicts]), UnknownOf(watch, facet), verdicts));
+            WithConflicts(Dormancy.WorstOf(watch.Picture, facet), watch.Picture.Rows[SystemFacets.Conflicts]),
+            UnknownOf(watch, facet),
+            verdicts));
     }
 
     /// <summary>A server with a rival primary or with corrupt data responds normally, so only the conflict shows that it has failed.</summary>
@@ -76,6 +96,12 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         if (verdicts.Count == 0)
         {
             return row;
+        }
+
+        if (row is SystemQueue queue)
+        {
+            var failures = verdicts.Select(verdict => verdict.Problem.Failures).OfType<RecentFailures>();
+            row = queue with { Failures = failures.FirstOrDefault() };
         }
 
         var firing = verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem.Severity).ToList();
@@ -109,12 +135,12 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             [.. rows.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
             [.. scopes.OfType<UnknownScope>()],
             [.. Problems.Where(problem => (SystemCauses.IsOfServer(problem.Cause) ? SystemFacets.Members : problem.Facet) == facet)],
-            [.. watches.Select(watch => watch.View with { Region = Id })]);
+            [.. watches.Select(watch => Dormancy.ViewOf(watch.Picture) with { Region = Id })]);
     }
 
     private IEnumerable<SystemRow> Evaluate(IEnumerable<SystemRow> rows, UnknownScope? unknown, ILookup<string?, Verdict> verdicts)
     {
-        foreach (var read in rows)
+        foreach (var read in rows.Select(Dormancy.Mark))
         {
             var link = read is SystemLag { System: SystemView.Own, Type: OwnCluster.Link } lag ? lag : null;
             var ofRegions = link is null ? [] : verdicts[null].Where(verdict => Affects(verdict.Problem, link));

@@ -34,7 +34,7 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
             [.. (state?.Systems ?? []).Select(system => system with { Freshness = SystemFreshness.Down, Gaps = [new($"Region {region}", failure)] })]);
     }
 
-    /// <summary>Returns the region's last known problems, up to 20 of each kind.</summary>
+    /// <summary>Returns the region's last known problems: up to 20 of each kind, and those with an incident.</summary>
     public async Task<IEnumerable<HealthProblem>> ProblemsAsync(string region) =>
         (await ProblemsViewAsync(region)).Items.Select(problem => problem with { Region = region });
 
@@ -42,7 +42,12 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
     public async Task<ProblemsView> ProblemsViewAsync(string region)
     {
         var copy = _problems.GetOrAdd(region, _ => new(time));
-        return (await copy.ReadAsync(WatchedInterval, () => GetAsync<ProblemsView>(region, Routes.Problems, "", isWatched: false))).Value ?? ProblemsView.None;
+        var read = await copy.ReadAsync(
+            WatchedInterval, () => GetAsync<ProblemsView>(region, Routes.Problems, "", isWatched: false));
+        var view = read.Value ?? ProblemsView.None;
+
+        // A new problem can be beyond the limit of its kind.
+        return view with { Items = [.. view.Items, .. view.FurtherItems ?? []], FurtherItems = null };
     }
 
     private Task<(FacetState? Value, DateTimeOffset? ReadAt, string? Failure)> CopyAsync(string region, string facet, bool isWatched) =>

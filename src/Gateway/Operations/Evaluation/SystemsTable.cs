@@ -34,6 +34,8 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
         ("acked", long? (SystemQueue row) => Thousandths(row.Queue?.Rates.Acked)),
         ("behind", long? (SystemLag row) => row.Behind),
         ("behindSeconds", long? (SystemLag row) => Thousandths(row.BehindSeconds)),
+        ("dormantSince", long? (SystemQueue row) => row.Dormant?.Since.UtcTicks),
+        ("dormantSince", long? (SystemLag row) => row.Dormant?.Since.UtcTicks),
         ("pending", long? (SystemLag row) => row.Pending),
         ("lastReadAt", long? (SystemLag row) => row.LastReadAt?.UtcTicks),
     }.Where(figure => figure.Of is Func<TRow, long?>).ToDictionary(figure => figure.Name, figure => (Func<TRow, long?>)figure.Of);
@@ -45,7 +47,8 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
 
     public static IEnumerable<string?> TextsOf(TRow item) =>
     [
-        item.Name, item.System == SystemView.Own ? null : item.System, item.State, .. item.Problems ?? [], .. (SystemRow)item switch
+        item.Name, item.System == SystemView.Own ? null : item.System, item.State, .. item.Problems ?? [],
+        item.IsDormant ? "dormant" : null, .. (SystemRow)item switch
         {
             SystemLag lag => [lag.Reads, .. lag.Consumers?.Select(consumer => consumer.Name) ?? []],
             SystemLeader leader => [leader.Leader],

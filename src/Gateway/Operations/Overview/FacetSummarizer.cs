@@ -1,3 +1,5 @@
+using Quorate.Gateway.Evaluation;
+
 namespace Quorate.Gateway.Overview;
 
 /// <summary>Reduces evaluated rows to totals and the worst few. States and severities are taken from the rows as they are.</summary>
@@ -11,7 +13,9 @@ internal static class FacetSummarizer
     {
         var rows = all.ToList();
         var known = rows.FindAll(row => row.State != SystemStates.Unknown);
-        var worst = Worst(facet, rows, facet == SystemFacets.Members ? ListedNodes : ListedRows);
+        var active = rows.FindAll(row => !row.IsDormant);
+        var worstLag = known.Where(row => !row.IsDormant).Max(ValueOf) ?? 0;
+        var worst = Worst(facet, active, facet == SystemFacets.Members ? ListedNodes : ListedRows);
         return new FacetTotals(
             unknown,
             RowSeverities.Worst(rows.Select(row => row.Severity).Append(unknown is null ? RowSeverities.Healthy : RowSeverities.Unknown)),
@@ -23,12 +27,12 @@ internal static class FacetSummarizer
                 SystemFacets.Members => known.Count(row => row.State == SystemStates.Unreachable),
                 SystemFacets.Leaders => known.Count(row => row is SystemLeader { Leader: null }),
                 SystemFacets.Conflicts => known.Count,
-                SystemFacets.Lag => known.Max(ValueOf) ?? 0,
+                SystemFacets.Lag => worstLag,
                 _ => known.Sum(ValueOf) ?? 0,
             },
             [.. worst.Select(RowOf)])
         {
-            IsAtLeast = facet == SystemFacets.Lag && IsWorstLagABound(rows, known.Max(ValueOf) ?? 0),
+            IsAtLeast = facet == SystemFacets.Lag && IsWorstLagABound(active, worstLag),
             DeadLetters = known.Sum(DeadLettersOf) ?? 0,
             DeadLettersUnavailable = known.Count(row => row is SystemQueue { Jobs.Failed: null }),
             Leadership = known.OfType<SystemLeader>().Aggregate(0, (hash, row) => Hash(hash, row.Leader ?? "")),
@@ -37,7 +41,10 @@ internal static class FacetSummarizer
 
     /// <summary>Merges the worst rows of several sources.</summary>
     public static IReadOnlyList<OverviewRow> Worst(string facet, IEnumerable<OverviewRow> rows) =>
-        [.. rows.OrderByDescending(row => (Rank(facet, row.Severity), facet == SystemFacets.Leaders ? 0 : row.Value, row.Since)).Take(ListedRows)];
+    [
+        .. rows.OrderByDescending(row => Rank(facet, row.Severity, row.Failures))
+            .ThenByDescending(row => (facet == SystemFacets.Leaders ? 0 : row.Value, row.Since)).Take(ListedRows),
+    ];
 
     /// <summary>The totals omit an unknown row, but its last lag shows that the worst can be greater.</summary>
     private static bool IsWorstLagABound(List<SystemRow> rows, double worst) => rows.OfType<SystemLag>()
@@ -49,7 +56,8 @@ internal static class FacetSummarizer
         var worst = new List<((int Rank, double Value, long Ticks) Key, SystemRow Row)>(count + 1);
         foreach (var row in rows)
         {
-            var key = (Rank(facet, row.Severity), ValueOf(row) ?? double.MinValue, (row as SystemConflict)?.DetectedAt?.UtcTicks ?? 0);
+            var rank = Rank(facet, row.Severity, (row as SystemQueue)?.Failures);
+            var key = (rank, ValueOf(row) ?? double.MinValue, (row as SystemConflict)?.DetectedAt?.UtcTicks ?? 0);
             var place = worst.Count;
             while (place > 0 && worst[place - 1].Key.CompareTo(key) < 0)
             {
@@ -64,8 +72,10 @@ internal static class FacetSummarizer
     }
 
     /// <summary>The panel names an unknown source, whose thousands of last known locks or queues must not displace the current ones.</summary>
-    private static int Rank(string facet, string severity) =>
-        severity == RowSeverities.Unknown && facet is SystemFacets.Locks or SystemFacets.Queues or SystemFacets.Conflicts ? -1 : RowSeverities.Rank(severity);
+    private static int Rank(string facet, string severity, RecentFailures? failures) =>
+        severity == RowSeverities.Unknown && facet is SystemFacets.Locks or SystemFacets.Queues or SystemFacets.Conflicts
+            ? -1
+            : FacetState.RankOf(severity, failures);
 
     private static double? ValueOf(SystemRow row) => row switch
     {
@@ -103,6 +113,7 @@ internal static class FacetSummarizer
         })
     {
         DeadLetters = DeadLettersOf(row),
+        Failures = (row as SystemQueue)?.Failures,
         IsAtLeast = row is SystemLag { IsAtLeast: true, BehindSeconds: > 0 },
     };
 

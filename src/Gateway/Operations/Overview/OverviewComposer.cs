@@ -96,7 +96,10 @@ internal static class OverviewComposer
                [.. each.Members.Take(ListedProblems)],
                each.Consequences.Count,
                [.. each.Consequences.OrderBy(problem => problem.Kind != ProblemKinds.NodeAway).ThenBy(problem => problem.Subject is null).Take(ListedProblems)],
-               each.Nodes),
+               each.Nodes)
+           {
+               Newest = ProblemRecency.Newest(each.Members) is [_, ..] newest ? newest : null,
+           },
     ];
 
     private static OverviewSource SourceOf(SourceSummary source, List<OverviewTerm> terms)
@@ -110,7 +113,10 @@ internal static class OverviewComposer
             nodes.Unknown ?? source.Facets.Values.Select(totals => totals.Unknown).OfType<UnknownScope>().FirstOrDefault(),
             nodes.Known + nodes.UnknownRows,
             [.. nodes.Rows.OrderBy(node => node.Name, StringComparer.Ordinal)],
-            terms);
+            terms)
+        {
+            WouldBeDormant = source.WouldBeDormant,
+        };
     }
 
     private sealed class FacetOfSources(string facet, List<SourceSummary> sources, Rights rights)

@@ -48,7 +48,10 @@ internal sealed partial class OverviewReading(
         var none = new Dictionary<string, FacetTotals>();
         var external = facets[0].Systems.Where(system => system.Name != SystemView.Own).ToList();
         var sources = regions.Select(region => new SourceSummary(SystemView.Own, region, SystemView.Own, none))
-            .Concat(external.Select(system => new SourceSummary(system.Name, system.Region, system.Kind, none)));
+            .Concat(external.Select(system => new SourceSummary(system.Name, system.Region, system.Kind, none)
+            {
+                WouldBeDormant = system.WouldBeDormant,
+            }));
         var rows = facets.ToDictionary(facet => facet.Facet, facet => facet.Rows.Where(row => rights.Sees(row)).ToLookup(row => (row.System, row.Region)));
         var firing = facets.ToDictionary(
             facet => facet.Facet, facet => facet.Problems.Where(each => rights.Sees(each)).ToLookup(each => each.Target.System));

@@ -45,7 +45,9 @@ internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOn
 
     private static IEnumerable<CountedProblem> Compact(List<HealthProblem> same)
     {
-        var listed = same.Take(OverviewComposer.ListedProblems).Select(problem => new CountedProblem(problem)).ToList();
+        var worst = same.Take(OverviewComposer.ListedProblems).ToList();
+        var newest = ProblemRecency.Newest(same).Except(worst);
+        var listed = worst.Concat(newest).Select(problem => new CountedProblem(problem)).ToList();
         if (same.Count > listed.Count)
         {
             listed.Add(new(ProblemScope.Placeholder(same[^1]) with { Since = same.Min(problem => problem.Since) }, same.Count - listed.Count));
@@ -71,6 +73,9 @@ internal sealed record CountedProblem(HealthProblem Problem, int Count = 1)
 /// <param name="Facets">Has an entry for each of <see cref="SystemFacets"/>.</param>
 internal sealed record SourceSummary(string System, string? Region, string Kind, IReadOnlyDictionary<string, FacetTotals> Facets)
 {
+    /// <summary>See <see cref="SystemView.WouldBeDormant"/>.</summary>
+    public int WouldBeDormant { get; init; }
+
     /// <summary>The area in which the cluster's rows of a facet can be granted by prefix; null if there is none.</summary>
     public static string? AreaOf(string facet) =>
         facet switch { SystemFacets.Locks => AccessAreas.Locks, SystemFacets.Queues => AccessAreas.Queues, _ => null };
@@ -89,9 +94,10 @@ internal sealed record SourceSummary(string System, string? Region, string Kind,
         ? AreaOf(facet) is { } area && rights.PartsOf(area, AccessLevels.Read).Count > 0
         : facet != SystemFacets.Members && rights.ReadsPartOf(System));
 
-    /// <summary>Replaces the causes of unknown states that the caller may not read.</summary>
+    /// <summary>Removes the count and replaces the causes of unknown states that the caller may not read.</summary>
     public SourceSummary WithCausesFor(Rights rights) => this with
     {
+        WouldBeDormant = rights.ReadsAllOf(System) ? WouldBeDormant : 0,
         Facets = Facets.ToDictionary(
             facet => facet.Key, facet => facet.Value.Unknown is { } scope ? facet.Value with { Unknown = rights.Narrow(scope) } : facet.Value),
     };

@@ -21,4 +21,7 @@ public sealed record RecentFailures(DateTimeOffset LastAt, bool HasStopped)
     /// <summary>Whether <c>newCount</c> is only a lower bound, because failures were removed before they were read.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }
+
+    /// <summary>Whether a wave of failures is in progress.</summary>
+    internal bool IsWave => NewSince is not null && !HasStopped;
 }

@@ -53,7 +53,15 @@ public sealed record ProblemGroupView(
     IReadOnlyList<HealthProblem> Items,
     int RelatedCount,
     IReadOnlyList<HealthProblem> Related,
-    IReadOnlyList<string> Nodes);
+    IReadOnlyList<string> Nodes)
+{
+    /// <summary>
+    /// Up to 3 problems that began later than the group, or have a new wave of failures, newest first. They count in
+    /// <c>count</c>. Absent if there are none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<HealthProblem>? Newest { get; init; }
+}
 
 /// <summary>A region's cluster or an attached system.</summary>
 /// <param name="System">The system's name; <c>quorate</c> for a region's cluster.</param>
@@ -72,7 +80,15 @@ public sealed record OverviewSource(
     UnknownScope? Unknown,
     int NodeCount,
     IReadOnlyList<OverviewRow> Nodes,
-    IReadOnlyList<OverviewTerm> Terms);
+    IReadOnlyList<OverviewTerm> Terms)
+{
+    /// <summary>
+    /// For a system without the option <c>dormant</c>, the problems that would be dormant with <c>dormant=1d</c>.
+    /// Absent if there are none, and for a caller that may read only a part of the system.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int WouldBeDormant { get; init; }
+}
 
 /// <summary>A period in which a source's leadership did not change.</summary>
 /// <param name="State">One of <c>ok</c>, <c>leaderless</c>, <c>unknown</c>.</param>
@@ -110,6 +126,10 @@ public sealed record OverviewRow(
     /// <summary>The dead letters of a queue, or the failed jobs of a job queue; absent if the object has no such number.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? DeadLetters { get; init; }
+
+    /// <summary>When a queue's jobs or dead letters failed; absent if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecentFailures? Failures { get; init; }
 
     /// <summary>Whether a reader's <c>value</c> is only a lower bound.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

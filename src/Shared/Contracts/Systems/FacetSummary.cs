@@ -26,6 +26,10 @@ public sealed record FacetSummary(
     IReadOnlyList<UnknownScope> Unknown,
     IReadOnlyList<SystemView> Systems)
 {
+    /// <summary>Absent if no row has a dormant problem. Dormant rows count in <c>total</c> and <c>states</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DormantSummary? Dormant { get; init; }
+
     /// <summary>When the archived rows were evaluated. Absent without <c>at</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? RecordedAt { get; init; }

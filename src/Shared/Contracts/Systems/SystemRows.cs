@@ -83,6 +83,13 @@ public abstract record SystemRow(string Name, string Type, string State)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Problems { get; init; }
 
+    /// <summary>The object's dormant problems, in a system with the option <c>dormant</c>. Absent without any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowDormancy? Dormant { get; init; }
+
+    /// <summary>Whether the whole object is dormant.</summary>
+    internal bool IsDormant => Dormant is { IsActive: false };
+
     /// <summary>The last known state of a row whose state is <c>unknown</c>; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LastState { get; init; }
@@ -162,6 +169,10 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// <summary>The details of a job library's queue; otherwise absent. <c>depth</c> and <c>oldestAt</c> then refer to the ready jobs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JobQueueView? Jobs { get; init; }
+
+    /// <summary>When the jobs or dead letters behind the queue's problem failed. Absent if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecentFailures? Failures { get; init; }
 
     /// <summary>When a Redis queue was last read; otherwise absent. Thousands of queues are read in turns, so it can precede the last poll.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -63,6 +63,13 @@ public sealed record SystemView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? DormantAfterMs { get; init; }
 
+    /// <summary>
+    /// For a system without the option <c>dormant</c>, the problems that would be dormant with <c>dormant=1d</c>.
+    /// Absent if there are none, and for a caller that may read only a part of the system.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int WouldBeDormant { get; init; }
+
     /// <summary>The software version of its first server. Absent if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Version { get; init; }

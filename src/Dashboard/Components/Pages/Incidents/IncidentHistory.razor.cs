@@ -113,7 +113,7 @@ public partial class IncidentHistory
             .Concat(Details.Episodes.Skip(1).Select(episode => new ChartMark(episode.Start, Text["Incident.Reopened"]))).ToList();
         if (Details.Incident.End is { } end)
         {
-            later.Add(new(end, Text["Incident.Resolved"]));
+            later.Add(new(end, Text[Details.Unrepaired() is null ? "Incident.Resolved" : "Failures.Ended"]));
         }
 
         _marks = [new(Details.Incident.Start, Text["Incident.Started"]), .. later.OrderBy(mark => mark.At).TakeLast(MaxMarks - 1)];

@@ -6,10 +6,12 @@ public partial class ObjectRepair
     private const int MaxPendingEntries = 100;
 
     private static readonly string[] NodeRepairs = [FaultActions.Start, FaultActions.Heal];
-    private static readonly SystemActionRequest AllFailed = new() { State = JobStates.Failed, All = true };
 
     /// <summary>Counting errors reads the failed jobs, so it is repeated less often than the row is read.</summary>
     private static readonly TimeSpan CountInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>The count of a wave is also its figure, and reads only the jobs of that wave.</summary>
+    private static readonly TimeSpan WaveCountInterval = TimeSpan.FromSeconds(3);
 
     /// <summary>A holder that got the lock during the incident counts as healthy for this long.</summary>
     private static readonly TimeSpan NewHolderGrace = TimeSpan.FromMinutes(1);
@@ -19,7 +21,8 @@ public partial class ObjectRepair
     private JobQueueState? _jobs;
     private JobFailures? _failures;
     private DateTimeOffset _countedAt;
-    private DateTimeOffset? _countedAction;
+    private (DateTimeOffset? ActedAt, DateTimeOffset? Wave) _counted;
+    private long _olderJobs;
     private IReadOnlyList<string>? _holders;
     private DateTimeOffset? _holdersChangedAt;
 
@@ -42,13 +45,24 @@ public partial class ObjectRepair
 
     private bool IsFiring => Affected.IsFiring;
 
+    private SystemActionRequest FailedSelection =>
+        new() { State = JobStates.Failed, All = true, FailedSince = Affected.WaveSince };
+
+    /// <summary>The retained jobs of the wave; null without a wave, and until they are counted.</summary>
+    private long? WaveJobs => _counted.Wave is not null && _counted.Wave == Affected.WaveSince
+        && _failures is { IsComplete: true } counted
+            ? counted.Groups.Sum(errors => errors.Count) + counted.Others
+            : null;
+
     /// <summary>A purge loses messages, so it is offered only for the problems whose advice names it.</summary>
     private bool AdvisesPurge => Affected.Alerts.Any(alert => alert.State == AlertStates.Firing
         && alert.Problem.Kind is ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended);
 
     protected override Task OnParametersSetAsync()
     {
-        if (_version is not null && _version != Version && FollowedSystem is null && RendererInfo.IsInteractive)
+        var hasNewWave = _failures is not null && _counted.Wave != Affected.WaveSince;
+        if (_version is not null && _version != Version && (FollowedSystem is null || hasNewWave)
+            && RendererInfo.IsInteractive)
         {
             Refresh();
         }
@@ -118,19 +132,32 @@ public partial class ObjectRepair
     {
         var operations = system.Actions.Count == 0 ? [] : (await Client.ListJobOperationsAsync(system.Name)).Items;
         _jobs = new JobQueueState(row, jobs, system, [.. operations.Where(operation => operation.Queue == row.Name)]);
+        var wave = Affected.WaveSince;
+        var interval = wave is null ? CountInterval : WaveCountInterval;
         if (!IsFiring || jobs.CountOf(JobStates.Failed) is null or 0)
         {
             (_failures, _countedAt) = (null, default);
         }
-        else if (Clock.Now - _countedAt >= CountInterval || _jobs.ActedAt != _countedAction)
+        else if (Clock.Now - _countedAt >= interval || (_jobs.ActedAt, wave) != _counted)
         {
             // The errors are a detail. Without them, the row still has its state and its repairs.
+            _failures = wave == _counted.Wave ? _failures : null;
             _countedAt = Clock.Now;
-            _countedAction = _jobs.ActedAt;
-            await Failures.OfAsync(
-                async () => _failures = await Client.GetJobFailuresByPatternAsync(system.Name, row.Name, JobStates.Failed), Text);
+            _counted = (_jobs.ActedAt, wave);
+            await Failures.OfAsync(async () => _failures = await CountAsync(row, wave), Text);
+            _olderJobs = (jobs.Failed - WaveJobs) ?? 0;
         }
     }
+
+    private Task<JobFailures> CountAsync(SystemQueue row, DateTimeOffset? wave) => wave is { } since
+        ? Client.GetJobFailuresSinceAsync(row.System, row.Name, since)
+        : Client.GetJobFailuresByPatternAsync(row.System, row.Name, JobStates.Failed);
+
+    /// <returns>Null while the jobs of a wave are not counted.</returns>
+    private long? FailedOf(JobQueueView jobs) => Affected.WaveSince is null ? jobs.Failed : WaveJobs;
+
+    private string? RetryLabel(JobQueueView jobs) =>
+        FailedOf(jobs) is { } count ? Text.Count("Incident.RetryJobs", count) : null;
 
     /// <summary>Most backlogs are not dead letters, so their repair is offered only where it is allowed.</summary>
     private static IEnumerable<ActionInfo> SystemRepairsOf(SystemRow row, SystemView system) =>
@@ -172,8 +199,8 @@ public partial class ObjectRepair
         ],
         SystemQueue { Jobs: { } jobs } =>
         [
-            ("failed", Text.Word("JobState", JobStates.Failed), Format.Number(jobs.CountOf(JobStates.Failed))),
-            .. _failures?.Groups.Max(errors => errors.LastAt) is { } last
+            ("failed", Text.Word("JobState", JobStates.Failed), Format.Number(FailedOf(jobs))),
+            .. (_failures?.Groups.Max(errors => errors.LastAt) ?? jobs.LastFailedAt) is { } last
                 ? [("last-failure", Text["Incident.LastFailure"], Clock.Second(last))]
                 : Array.Empty<(string, string, string)>(),
             ("ready", Text["Incident.Ready"], Format.Number(jobs.CountOf(JobStates.Ready))),

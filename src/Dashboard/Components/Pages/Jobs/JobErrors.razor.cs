@@ -32,6 +32,10 @@ public partial class JobErrors
     [Parameter, EditorRequired]
     public required string State { get; set; }
 
+    /// <summary>Selects the jobs that failed in this second or later; null for all.</summary>
+    [Parameter]
+    public DateTimeOffset? FailedSince { get; set; }
+
     /// <summary>The id of the group whose jobs are listed; null for all.</summary>
     [Parameter]
     public string? Chosen { get; set; }
@@ -69,9 +73,7 @@ public partial class JobErrors
     /// <summary>Each request continues the gateway's count.</summary>
     private async Task CountAsync(CancellationToken stop)
     {
-        _failure = await Failures.OfAsync(
-            async () =>
-                _failures = await Client.GetJobFailuresByPatternAsync(SystemName, Queue?.Row.Name, State, cancellation: stop), Text);
+        _failure = await Failures.OfAsync(async () => _failures = await ReadAsync(stop), Text);
         Arrange();
         StateHasChanged();
         if (_failure is null && _failures is { IsComplete: false })
@@ -79,6 +81,10 @@ public partial class JobErrors
             Count();
         }
     }
+
+    private Task<JobFailures> ReadAsync(CancellationToken stop) => FailedSince is { } since
+        ? Client.GetJobFailuresSinceAsync(SystemName, Queue!.Row.Name, since, cancellation: stop)
+        : Client.GetJobFailuresByPatternAsync(SystemName, Queue?.Row.Name, State, cancellation: stop);
 
     /// <summary>Under the pointer, the groups keep their places, so that a button stays with its error.</summary>
     private void Arrange()
@@ -97,6 +103,9 @@ public partial class JobErrors
             _groups.AddRange(isKnown[false]);
         }
     }
+
+    private SystemActionRequest RequestOf(JobErrorGroup errors) =>
+        new() { ErrorGroup = errors.Id, State = State, FailedSince = FailedSince };
 
     private void Release()
     {

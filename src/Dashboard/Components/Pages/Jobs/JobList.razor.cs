@@ -35,11 +35,15 @@ public partial class JobList
     [Parameter]
     public string? Search { get; set; }
 
+    /// <summary>Selects the jobs that failed in this second or later; null for all.</summary>
+    [Parameter]
+    public DateTimeOffset? FailedSince { get; set; }
+
     /// <summary>Reports the actions that apply to all jobs in the state.</summary>
     [Parameter]
     public EventCallback<IReadOnlyList<string>> OnActions { get; set; }
 
-    private bool IsFiltered => ErrorGroup is not null || Search is not null;
+    private bool IsFiltered => ErrorGroup is not null || Search is not null || FailedSince is not null;
 
     private bool IsScheduled => State is JobStates.Delayed or JobStates.Retrying;
 
@@ -48,7 +52,14 @@ public partial class JobList
 
     private bool IsOutdated => IsFiltered && _countAtRead is not null && _countAtRead != Queue.Jobs.CountOf(State);
 
-    private SystemActionRequest Listed => new() { State = State, ErrorGroup = ErrorGroup, All = ErrorGroup is null ? true : null, Text = Search };
+    private SystemActionRequest Listed => new()
+    {
+        State = State,
+        ErrorGroup = ErrorGroup,
+        All = ErrorGroup is null ? true : null,
+        Text = Search,
+        FailedSince = FailedSince,
+    };
 
     private string Selection => Text[IsFiltered ? "Jobs.OfFilter" : "Jobs.OfState", Text.Word("JobState", State)];
 
@@ -92,7 +103,10 @@ public partial class JobList
         var (errorGroup, search, scanned) = (ErrorGroup, Search, cursor is null ? 0 : _scanned);
         for (var requests = 1; ; requests++)
         {
-            var page = await Client.ListJobsAsync(Queue.Row.System, Queue.Row.Name, State, search, errorGroup, PageSize, cursor);
+            var row = Queue.Row;
+            var page = await (FailedSince is { } since
+                ? Client.ListJobsFailedSinceAsync(row.System, row.Name, since, search, errorGroup, PageSize, cursor)
+                : Client.ListJobsAsync(row.System, row.Name, State, search, errorGroup, PageSize, cursor));
             (cursor, scanned) = (page.NextCursor, scanned + page.Scanned);
             if (_isDisposed || (errorGroup, search) != (ErrorGroup, Search))
             {

@@ -29,6 +29,9 @@ public partial class JobQueueDetail
     [Parameter]
     public string? Search { get; set; }
 
+    [Parameter]
+    public DateTimeOffset? FailedSince { get; set; }
+
     /// <summary>The id of the job whose panel is open.</summary>
     [Parameter]
     public string? Job { get; set; }
@@ -40,6 +43,8 @@ public partial class JobQueueDetail
     private string SystemName => Name.Split('/')[0];
 
     private string QueueName => Name.Split('/', 2)[1];
+
+    private DateTimeOffset? Since => Current == JobStates.Failed ? FailedSince : null;
 
     private bool IsUnknown => View?.Row.State == SystemStates.Unknown;
 

@@ -69,7 +69,7 @@ public partial class ProblemList : IDisposable
 
     protected override void OnParametersSet()
     {
-        _rows = IncidentRows.Split(Groups);
+        _rows = IncidentRows.WithNewest(Groups);
         var ofFirstGroups = IncidentRows.Split([.. Groups.Take(MaxGroups)]).Count;
         var incidents = _rows.Count(row => row.Severity != ProblemSeverities.Info);
         _firstRows = Math.Min(Math.Max(ofFirstGroups, incidents), MaxRows);
@@ -97,7 +97,7 @@ public partial class ProblemList : IDisposable
     /// <summary>The overview lists only a part of a large group. The problems topic has its incidents.</summary>
     private int CountIncidents()
     {
-        var rows = _rows.FindAll(row => row.Severity != ProblemSeverities.Info);
+        var rows = IncidentRows.Split(Groups).FindAll(row => row.Severity != ProblemSeverities.Info);
         if (Query.At is not null || rows.TrueForAll(IncidentRows.IsComplete))
         {
             return rows.Count;

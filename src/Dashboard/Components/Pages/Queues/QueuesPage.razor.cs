@@ -29,6 +29,9 @@ public partial class QueuesPage(Ticker ticker)
 
     private static long? Dead(SystemQueue row) => row.Queue?.Dead ?? row.Jobs?.Failed;
 
+    private static string? DeadClass(SystemQueue row) =>
+        Dead(row) > 0 && !row.IsQuiet(ProblemKinds.JobsFailed) ? "dead" : null;
+
     /// <summary>Only Quorate's queues have rates. There is no room for them beside the queues of an attached system.</summary>
     private bool HasRates(SystemQueue row) => row.Queue is not null && (SystemName == SystemView.Own
         || !Store.Systems.Any(system => system.Name != SystemView.Own && system.Rows?.GetValueOrDefault(SystemFacets.Queues) > 0));
@@ -40,12 +43,12 @@ public partial class QueuesPage(Ticker ticker)
 
     private async Task<string?> HeadlineAsync(FacetSummary summary)
     {
-        var page = await Client.In(Shown.Listed)
-            .ListViewRowsAsync<SystemQueue>(Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-ready");
+        var page = await Client.In(Shown.Listed).ListViewRowsAsync<SystemQueue>(
+            Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-ready", dormant: false);
         return page.Items is not [var deepest] ? null : Ready(deepest) switch
         {
             null => null,
-            0 => Text.Count("Queues.Headline", summary.Total),
+            0 => Text.Count("Queues.Headline", summary.Total - (summary.Dormant?.Rows ?? 0)),
             long depth => Text.Count(deepest.Queue is null ? "Scope.Deepest" : "Queues.Deepest", depth, deepest.Name),
         };
     }

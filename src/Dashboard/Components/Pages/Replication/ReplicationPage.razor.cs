@@ -48,7 +48,8 @@ public partial class ReplicationPage
     {
         var isLive = Client.PointInTime is null && (SystemPlaces.MatchesFeed(Navigation.Uri, summary) || ShowsRegions);
         var stores = isLive ? Others.Current(Topics.Lag) : null;
-        return stores is null ? summary.Total == 0 ? null : Text["Facet.lag.Well"]
+        var well = summary.Dormant is { Rows: > 0 } ? Text["Dormant.LagWell"] : Text["Facet.lag.Well"];
+        return stores is null ? summary.Total == 0 ? null : well
             : IsConsortium ? Text["Consensus.AllCurrent"]
             : ShowsRegions ? Headlines.Regions(stores, Text)
             : Headlines.Followers(stores, Text) ?? Headlines.Regions(stores, Text);

@@ -93,6 +93,11 @@ public partial class SystemDialog
             _form.Allow(wanted.Operations, isAllowed: true);
         }
 
+        if (_wanted == SystemForm.DormantOption)
+        {
+            _form.HasDormant = true;
+        }
+
         if (_stored is { Setting: null, ConnectionString: not "" })
         {
             await TestAsync();

@@ -28,7 +28,13 @@ public sealed partial class ChangeFeed : IDisposable
         ClusterClient cluster, IEnumerable<ITopic> topics, IEnumerable<IStateFollower> followers, IEnumerable<NoticeSource> notices, ITimeline timeline)
     {
         (_cluster, _timeline) = (cluster, timeline);
-        _topics = topics.Append(_events).ToDictionary(topic => topic.Name, StringComparer.Ordinal);
+        var replaces = topics.Append(_events).ToLookup(topic => topic is IReplacementTopic);
+        _topics = replaces[false].ToDictionary(topic => topic.Name, StringComparer.Ordinal);
+        foreach (var replacement in replaces[true])
+        {
+            _topics[replacement.Name] = replacement;
+        }
+
         _followers = [.. _topics.Values.OfType<IStateFollower>(), .. followers];
         _notices = [.. notices];
         Versions = new VersionWatcher(Changed);

@@ -32,6 +32,9 @@ public interface IFedTopic<in T> : ITopic
     void Add(T item);
 }
 
+/// <summary>A topic that takes the place of the one with its name, which a lower module has registered.</summary>
+internal interface IReplacementTopic : ITopic;
+
 /// <param name="Version">Where the payload brings the subscriber to.</param>
 /// <param name="Payload">A contract record.</param>
 /// <param name="IsDelta">Whether it adds to what the subscriber has, or replaces it.</param>

@@ -75,6 +75,7 @@ internal static class SystemRights
             Rows = visible.ToDictionary(facet => facet.Key, facet => facet.Count()),
             Troubled = visible.ToDictionary(facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity))),
             Commands = 0,
+            WouldBeDormant = 0,
             Version = null,
             Types = null,
         };

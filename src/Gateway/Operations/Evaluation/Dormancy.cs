@@ -1,0 +1,107 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>Applies the dormant problems of one evaluation to the rows and counts that the systems report.</summary>
+internal sealed class Dormancy(HealthEvaluation evaluation)
+{
+    private readonly ILookup<(string? Facet, string? Row), DormantProblem> _quiet =
+        evaluation.Dormant.Where(each => each.IsQuiet).ToLookup(each => PlaceOf(each.Problem));
+
+    private readonly HashSet<(string? Facet, string? Row)> _live =
+        [.. evaluation.Verdicts.Select(verdict => PlaceOf(verdict.Problem))];
+
+    private readonly Dictionary<string, int> _wouldBeQuiet =
+        evaluation.Dormant.Where(each => !each.IsQuiet).CountBy(each => each.Problem.Target.System).ToDictionary();
+
+    public HealthEvaluation Evaluation => evaluation;
+
+    /// <returns>Null if no row has a dormant problem.</returns>
+    public static DormantSummary? Summarize(IEnumerable<SystemRow> rows)
+    {
+        var all = rows.Select(row => row.Dormant).OfType<RowDormancy>().ToList();
+        if (all.Count == 0)
+        {
+            return null;
+        }
+
+        var idle = all.FindAll(each => !each.IsActive);
+        return new(
+            idle.Count,
+            idle.SelectMany(each => each.Problems).CountBy(kind => kind).ToDictionary(),
+            all.Sum(each => each.Problems.Count),
+            idle.Max(each => (DateTimeOffset?)each.Since));
+    }
+
+    /// <summary>A dormant row keeps its state, such as <c>stopped</c>, which then is no warning.</summary>
+    public SystemRow Mark(SystemRow row)
+    {
+        if (_quiet.Count == 0 || row is not (SystemQueue or SystemLag))
+        {
+            return row;
+        }
+
+        var place = (row is SystemQueue ? SystemFacets.Queues : SystemFacets.Lag, row.Id);
+        var problems = _quiet[place].ToList();
+        if (problems.Count == 0)
+        {
+            return row;
+        }
+
+        List<string> kinds = [.. problems.Select(each => each.Problem.Kind).Distinct()];
+        var isActive = _live.Contains(place) || IsInUse(row, kinds);
+        var dormant = new RowDormancy(problems.Max(each => each.IdleSince), kinds) { IsActive = isActive };
+        var keepsSeverity = isActive || row.State == SystemStates.Unknown;
+        return row with { Dormant = dormant, Severity = keepsSeverity ? row.Severity : RowSeverities.Healthy };
+    }
+
+    /// <summary>The view of a system, in which no dormant row counts as unhealthy.</summary>
+    public SystemView ViewOf(SystemPicture system)
+    {
+        var view = system.View with { WouldBeDormant = _wouldBeQuiet.GetValueOrDefault(system.View.Name) };
+        if (_quiet.Count == 0)
+        {
+            return view;
+        }
+
+        return view with
+        {
+            Troubled = view.Troubled.ToDictionary(facet => facet.Key, facet => facet.Value - Quieted(facet.Key)),
+        };
+
+        int Quieted(string facet) =>
+            system.Rows[facet].Count(row => RowSeverities.IsTroubled(row.Severity) && Mark(row).IsDormant);
+    }
+
+    /// <summary>Dormant rows are removed before the worst are chosen, so that they displace no others.</summary>
+    public IEnumerable<SystemRow> WorstOf(SystemPicture system, string facet)
+    {
+        if (_quiet.Count == 0)
+        {
+            return system.Worst[facet];
+        }
+
+        var active = system.Rows[facet].Where(row => !Mark(row).IsDormant);
+        return new SystemPicture(system.View, active.ToLookup(_ => facet)).Worst[facet];
+    }
+
+    private static (string? Facet, string? Row) PlaceOf(HealthProblem problem) =>
+        (problem.Target.Facet, problem.Target.Row);
+
+    /// <summary>
+    /// Old failed jobs say nothing about the use of their queue, whereas dormant ready jobs do. A queue whose workers
+    /// are unknown counts as used.
+    /// </summary>
+    private static bool IsInUse(SystemRow row, List<string> kinds)
+    {
+        if (row is not SystemQueue queue)
+        {
+            return false;
+        }
+
+        var hasIdleBacklog = kinds.Exists(
+            kind => kind is ProblemKinds.JobsUnattended or ProblemKinds.JobsPaused or ProblemKinds.JobsBehind);
+        return !hasIdleBacklog && queue.Jobs is not { Workers: 0, Ready: not > 0, Active: not > 0 };
+    }
+}
