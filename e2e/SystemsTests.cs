@@ -109,10 +109,11 @@ public sealed class SystemsTests(Chromium browser)
         await tab.ShootAsync("systems-disabled-light");
         await tab.TestId("job-error").GetByRole(AriaRole.Link, new() { Name = "Enable “Retry jobs”" }).ClickAsync();
 
-        await Expect(tab.TestId("system-connection")).ToHaveValueAsync($"redis://monitor:***@{redis.Address}?locks=mutex:");
+        await Expect(tab.TestId("system-connection"))
+            .ToHaveValueAsync($"redis://monitor:***@{redis.Address}?locks=mutex:&dormant=1d");
         await Expect(tab.TestId("system-found")).ToContainTextAsync("Connected");
         await Expect(tab.Dialog.GetByLabel("Repair jobs")).ToBeCheckedAsync();
-        await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync("locks=mutex:&allow=retry-jobs,");
+        await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync("locks=mutex:&dormant=1d&allow=retry-jobs,");
         await tab.ShootAsync("systems-edit-light");
         await AccessibilityTests.CheckAsync(tab, "edit dialog");
         await tab.ConfirmAsync();

@@ -31,6 +31,11 @@ internal sealed class FakeGateway : HttpMessageHandler
         var asked = QueryHelpers.ParseQuery(query);
         var search = asked.TryGetValue("search", out var text) ? text.ToString() : "";
         var found = rows().Where(row => JsonSerializer.Serialize(row, ContractJson.Options).Contains(search, StringComparison.OrdinalIgnoreCase)).ToList();
+        if (asked.TryGetValue("dormant", out var dormant))
+        {
+            found.RemoveAll(row => row is SystemRow listed && listed.IsDormant != (dormant == "true"));
+        }
+
         var (offset, limit) = (Number("offset", 0), Number("limit", 100));
         return new Page<T>([.. found.Skip(offset).Take(limit)], null, found.Count) { Missing = missing is null || !asked.ContainsKey("region") ? null : [missing] };
 

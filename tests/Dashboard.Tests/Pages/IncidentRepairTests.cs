@@ -84,6 +84,21 @@ public class IncidentRepairTests : ConsoleContext
         Assert.Matches("(?s)Dead letter 7.*mailer-1.*\"to\":\"<b>\"", Find(page, "incident-dead-letter").TextContent);
     }
 
+    [Fact]
+    public void DeadLetter_OfAWave_IsNotAnOlderOne_WhichTheRedriveAlsoCovers()
+    {
+        var old = Examples.Message(1, "1") with { Since = Examples.Now.AddDays(-20) };
+        Gateway.List($"{Routes.Queue("mail")}/messages", () => new[] { old, old with { Id = 2, Since = Examples.Now } });
+        Gateway.Rows<SystemQueue>(() => [RowExamples.Of(Examples.Queue("mail", dead: 2))]);
+        var alert = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail");
+        var wave = new RecentFailures(Examples.Now, HasStopped: false) { NewSince = Examples.Now, NewCount = 1 };
+
+        var page = Show(alert with { Problem = alert.Problem with { Failures = wave } });
+
+        Assert.Contains("Dead letter 2", Find(page, "incident-dead-letter").TextContent, StringComparison.Ordinal);
+        Assert.Contains("A redrive includes them", Find(page, "incident-older").TextContent, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(LockTransitions.Renewed, "20")]
     [InlineData(LockTransitions.Granted, "never")]

@@ -110,7 +110,8 @@ public class SystemHomeTests : ConsoleContext
         Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
         Type(page, "system-name", "other");
         Eventually(page, () => Assert.Contains(
-            "redis://u:***@cache?queues=q:&allow=replay&payloads=granted", All(page, "command")[^1].TextContent));
+            "redis://u:***@cache?queues=q:&dormant=1d&allow=replay&payloads=granted",
+            All(page, "command")[^1].TextContent));
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Equal("/systems/other", Address));

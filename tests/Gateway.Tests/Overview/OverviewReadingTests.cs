@@ -26,6 +26,22 @@ public sealed class OverviewReadingTests
     }
 
     [Fact]
+    public void NewProblem_IsListedBesideLargerOlderOnes_AlsoInTheArchive()
+    {
+        var old = Enumerable.Range(100, 70).Select(depth => Unattended(Queue($"q{depth}", "eu", depth)));
+        var later = Unattended(Queue("new", "eu", 1)) with { Since = Now.AddMinutes(5) };
+        var reading = Reading([], problems: old.Append(later));
+
+        Assert.All(
+            [reading.ViewFor(Rights.All, Everything), OverviewComposer.Compose(Archived(reading), [], Everything, Rights.All)],
+            overview =>
+            {
+                var group = Assert.Single(overview.Problems);
+                Assert.Equal((71, "new"), (group.Count, Assert.Single(group.Newest!).Subject));
+            });
+    }
+
+    [Fact]
     public void Filter_ListsTheCriticalProblemsThatItExcludes()
     {
         var warning = Unattended(Queue("mails", "us", 1));

@@ -154,7 +154,8 @@ public partial class ObjectRepair
         : Client.GetJobFailuresByPatternAsync(row.System, row.Name, JobStates.Failed);
 
     /// <returns>Null while the jobs of a wave are not counted.</returns>
-    private long? FailedOf(JobQueueView jobs) => Affected.WaveSince is null ? jobs.Failed : WaveJobs;
+    private long? FailedOf(JobQueueView jobs) =>
+        Affected.WaveSince is null || jobs.Failed == 0 ? jobs.Failed : WaveJobs;
 
     private string? RetryLabel(JobQueueView jobs) =>
         FailedOf(jobs) is { } count ? Text.Count("Incident.RetryJobs", count) : null;

@@ -43,14 +43,16 @@ public partial class JobList
     [Parameter]
     public EventCallback<IReadOnlyList<string>> OnActions { get; set; }
 
-    private bool IsFiltered => ErrorGroup is not null || Search is not null || FailedSince is not null;
+    private bool IsSearched => ErrorGroup is not null || Search is not null;
+
+    private bool IsFiltered => IsSearched || FailedSince is not null;
 
     private bool IsScheduled => State is JobStates.Delayed or JobStates.Retrying;
 
     /// <summary>A search can read many jobs, so only an action or the user repeats it.</summary>
-    private object Version => IsFiltered ? (State, Queue.ActedAt) : Queue.VersionOf(State);
+    private object Version => IsSearched ? (State, Queue.ActedAt) : Queue.VersionOf(State);
 
-    private bool IsOutdated => IsFiltered && _countAtRead is not null && _countAtRead != Queue.Jobs.CountOf(State);
+    private bool IsOutdated => IsSearched && _countAtRead is not null && _countAtRead != Queue.Jobs.CountOf(State);
 
     private SystemActionRequest Listed => new()
     {

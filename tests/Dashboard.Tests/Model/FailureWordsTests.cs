@@ -1,0 +1,96 @@
+using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Resources;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Model;
+
+/// <summary>Old failures never read as new ones, and never hide them.</summary>
+public class FailureWordsTests
+{
+    private static readonly DateTimeOffset Now = SettableClock.Start;
+    private static readonly RecentFailures Old = new(Now.AddDays(-20), HasStopped: true);
+
+    private static readonly RecentFailures Wave = new(Now, HasStopped: false)
+    {
+        NewSince = Now.AddMinutes(-24),
+        NewCount = 221,
+    };
+
+    [Theory]
+    [InlineData(Text.English, "bull:mail has 90 failed jobs, the last 20 days ago", "Jobs are failing in bull:mail")]
+    [InlineData(Text.Chinese, "bull:mail 有 90 个失败作业，最近一次在 20 天前", "bull:mail 中的作业正在失败")]
+    public void Title_SaysThatJobsAreFailing_OnlyWhileTheyAre(string language, string old, string failing)
+    {
+        var text = new Text(new SettableClock()) { Language = language };
+
+        Assert.Equal(old, text.Title(IncidentRows.ViewOf(Failed("bull:mail", Old))));
+        Assert.Equal(failing, text.Title(IncidentRows.ViewOf(Failed("bull:mail", Wave))));
+        Assert.NotEqual(failing, text.Title(IncidentRows.ViewOf(Failed("bull:mail", null))));
+    }
+
+    [Theory]
+    [InlineData(ProblemKinds.JobsFailed)]
+    [InlineData(ProblemKinds.DeadLetters)]
+    [InlineData(ProblemKinds.RunsFailed)]
+    [InlineData(ProblemKinds.RunsStuck)]
+    public void ChineseSentence_HasTheTimes(string kind)
+    {
+        var text = new Text(new SettableClock()) { Language = Text.Chinese };
+
+        Assert.EndsWith("最近一次失败在 20 天前。", text.Of(Failed("q", Old) with { Kind = kind }));
+        Assert.EndsWith("内新增 221 次失败。", text.Of(Failed("q", Wave) with { Kind = kind }));
+    }
+
+    [Fact]
+    public void ChineseEnding_KeepsTheNumberThatRemains()
+    {
+        var ending = new AlertEnding(
+            AlertEndings.FailuresStopped, "Nothing failed for 5 minutes. 1,390 failed jobs remain.");
+
+        Assert.EndsWith("仍保留 1,390 个。", new Text { Language = Text.Chinese }.Of(ending, Failed("q", Wave)));
+    }
+
+    [Fact]
+    public void RowState_OfAWave_CountsOnlyTheWave()
+    {
+        var row = new SystemQueue("bull:mail", "bullmq", SystemStates.Alerting, 0, null)
+        {
+            Problems = [ProblemKinds.JobsFailed],
+            Queue = Examples.Queue("mail", dead: 263),
+            Failures = Wave,
+        };
+
+        Assert.Equal($"221 failed in 24{Format.Space}min", RowWords.Of(row, new Text(), Now));
+    }
+
+    [Fact]
+    public void IncidentList_BeginsWithANewProblem_DespiteLargerOldOnes()
+    {
+        var old = Enumerable.Range(0, 70).Select(number => Failed($"old{number}", Old));
+        var other = Failed("idle", null) with { Kind = ProblemKinds.JobsUnattended, Since = Now.AddHours(-1) };
+        var alerts = old.Append(other).Append(Failed("new", Wave) with { Value = 12 })
+            .Select(each => new AlertView(each.Subject!, each.Kind, AlertStates.Firing, each, null)).ToList();
+
+        var groups = AlertTableGroup.Of(alerts, [], problems: null);
+
+        Assert.Equal("jobs/new", groups[0].Alerts[0].Problem.Subject);
+    }
+
+    [Fact]
+    public void Overview_GivesANewProblemItsOwnFirstRow()
+    {
+        var old = Failed("old", Old);
+        var group = IncidentRows.ViewOf(old) with { Count = 71, Newest = [Failed("new", Wave)] };
+
+        var rows = IncidentRows.WithNewest([group]);
+
+        Assert.Equal([("jobs/new", 1), ("jobs/old", 71)], rows.Select(row => (row.Items[0].Subject, row.Count)));
+    }
+
+    private static HealthProblem Failed(string queue, RecentFailures? failures) =>
+        new(ProblemKinds.JobsFailed, ProblemSeverities.Warning, $"jobs/{queue}", Now.AddDays(-1), 90, null, "", "")
+        {
+            Failures = failures,
+            IncidentId = queue,
+        };
+}

@@ -1,0 +1,91 @@
+using System.Text.Json;
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Tests.Systems;
+
+namespace Quorate.Gateway.Tests.Evaluation;
+
+/// <summary>The rows, counts and panels of systems whose objects were abandoned 20 days ago.</summary>
+[Collection(GuardedFixture.Name)]
+[Trait("Category", "Slow")]
+public sealed class DormantRowTests(GuardedFixture gateways)
+{
+    private static readonly long LongAgo = DateTimeOffset.UtcNow.AddDays(-20).ToUnixTimeMilliseconds();
+
+    [RedisFact]
+    public async Task Queues_AreFilteredAndCounted_WithinTheCallersPermissions()
+    {
+        await using var redis = await StartRedisAsync();
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?dormant=1d");
+        var rows = await system.RowsAsync<SystemQueue>(all => all.Count(row => row.Dormant is not null) == 3);
+
+        Assert.Equal(["bull:mine", "bull:other"], await NamesAsync(system, dormant: true));
+        Assert.Equal(["bull:used", "feed"], await NamesAsync(system, dormant: false));
+        Assert.True(rows.Single(row => row.Name == "bull:used").Dormant!.IsActive);
+        var counts = (await gateways.Admin.GetFacetSummaryAsync(SystemFacets.Queues, system.Name)).Dormant!;
+        Assert.Equal((2, 2, 3), (counts.Rows, counts.Kinds[ProblemKinds.JobsFailed], counts.Problems));
+        Assert.Matches(@"dormant +info +\d+ problems are dormant", (await gateways.Plain.QuorateAsync("doctor")).Output);
+
+        await system.AsTeamAsync("bull:mine");
+        Assert.Equal(1, (await system.Actor.GetFacetSummaryAsync(SystemFacets.Queues, system.Name)).Dormant!.Problems);
+    }
+
+    [RedisFact]
+    public async Task SystemWithoutTheOption_CountsWhatWouldBeDormant_OnlyForReadersOfAllOfIt()
+    {
+        await using var redis = await StartRedisAsync();
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}");
+
+        await system.UntilAsync(async () =>
+            (await gateways.Admin.GetOverviewAsync(system.Name)).Sources is [{ WouldBeDormant: >= 3 }]);
+
+        Assert.Empty(await NamesAsync(system, dormant: true));
+        await system.AsTeamAsync("bull:mine");
+        Assert.Equal(0, Assert.Single((await system.Actor.GetOverviewAsync(system.Name)).Sources).WouldBeDormant);
+        Assert.Equal(0, Assert.Single((await system.Actor.ListSystemsAsync()).Items).WouldBeDormant);
+    }
+
+    [RedisFact]
+    public async Task AbandonedGroup_IsNoWarningAnywhere()
+    {
+        await using var redis = await StartRedisAsync();
+        await redis.SayAsync($"XADD feed {LongAgo}-2 a 1", $"XGROUP CREATE feed legacy {LongAgo}-1");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?dormant=1d");
+
+        var group = await system.RowAsync<SystemLag>("legacy", row => row is { IsDormant: true, State: SystemStates.Stopped });
+
+        Assert.Equal(RowSeverities.Healthy, group.Severity);
+        Assert.Equal(1, system.Watch.View.Troubled[SystemFacets.Lag]);
+        var pushed = JsonSerializer.Deserialize<Page<SystemView>>(await PushedAsync(Topics.Systems), ContractJson.Options)!;
+        Assert.All(
+            [pushed, await gateways.Admin.ListSystemsAsync()],
+            page => Assert.Equal(0, page.Items.Single(each => each.Name == system.Name).Troubled.Values.Sum()));
+        var worst = JsonSerializer.Deserialize<Page<SystemLag>>(
+            await PushedAsync(Topics.SystemRows + SystemFacets.Lag), ContractJson.Options)!;
+        Assert.DoesNotContain(worst.Items, row => row.Id == group.Id);
+        await system.UntilAsync(async () => await gateways.Admin.GetOverviewAsync(system.Name) is
+            { Severity: RowSeverities.Healthy, Lag: { Readers: 1, WorstSeconds: 0, Rows: [] } });
+    }
+
+    /// <summary>Three queues have an old failed job, and one of them is also running a job.</summary>
+    private static async Task<RedisServer> StartRedisAsync()
+    {
+        var redis = await RedisServer.StartAsync();
+        foreach (var queue in new[] { "bull:mine", "bull:other", "bull:used" })
+        {
+            await redis.SayAsync(
+                $"HSET {queue}:meta version bullmq:6.0.0", $"SET {queue}:id 2", $"ZADD {queue}:failed {LongAgo} 1",
+                $"HSET {queue}:1 name send failedReason busy finishedOn {LongAgo}");
+        }
+
+        await redis.SayAsync("LPUSH bull:used:active 2", $"XADD feed {LongAgo}-1 a 1");
+        return redis;
+    }
+
+    private async Task<IEnumerable<string>> NamesAsync(Fronted system, bool dormant) =>
+        (await gateways.Admin.ListViewRowsAsync<SystemQueue>(null, system.Name, 100, dormant: dormant))
+        .Items.Select(row => row.Name);
+
+    private async Task<JsonElement> PushedAsync(string topic) => (await gateways.Plain.Service<LiveFeed>()
+        .FollowAsync([topic], new Dictionary<string, long>(), Rights.All).FirstAsync()).Payload;
+}
