@@ -27,7 +27,8 @@ public sealed class ConsoleRecipeTests
         await using var redis = await RedisServer.StartAsync(
             $"tls-port {tlsPort}", $"tls-cert-file {certificate}", $"tls-key-file {key}", "tls-auth-clients no");
         await redis.SayAsync(
-            "HSET bull:mail:meta version bullmq:5.0.0", "HSET bull:mail:1 failedReason busy", "ZADD bull:mail:failed 1 1");
+            "HSET bull:mail:meta version bullmq:5.0.0", "HSET bull:mail:1 failedReason busy",
+            $"ZADD bull:mail:failed {DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()} 1");
         using var kafka = new MockKafka("orders");
         using var pagerDuty = new StubPagerDuty();
         await using var postgres = new LocalPostgres();

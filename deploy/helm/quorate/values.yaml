@@ -62,7 +62,7 @@ gateways:
   origins: []
   # Settings of docs/reference/settings.md, such as "Environment:Name": production.
   settings: {}
-  # A secret with more of them, such as ConnectionStrings__Archive.
+  # A secret with more of them, such as ConnectionStrings__Archive, or Systems__jobs=redis://redis:6379?dormant=1d.
   settingsSecret: ""
   # A gateway holds a copy of the state: give it as much memory as a node.
   resources:

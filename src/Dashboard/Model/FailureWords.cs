@@ -3,6 +3,10 @@ namespace Quorate.Dashboard.Model;
 /// <summary>Says when jobs, messages or runs failed, so that old failures never read as new ones.</summary>
 internal static class FailureWords
 {
+    /// <summary>Conflicts have such times too, but they are no failures.</summary>
+    public static RecentFailures? Of(HealthProblem problem) =>
+        problem.Kind == ProblemKinds.DocumentsBlocked ? null : problem.Failures;
+
     /// <summary>Such as "221 failed in 24 min"; null without a wave.</summary>
     public static string? Wave(RecentFailures? failures, Text text) =>
         WaveOf(failures, text) is var (count, length) ? text["Failures.Wave", count, length] : null;
@@ -21,9 +25,9 @@ internal static class FailureWords
     }
 
     /// <summary>Follows the translated sentence of a problem. The gateway's English sentence has the times.</summary>
-    public static string? Sentence(RecentFailures? failures, Text text)
+    public static string? Sentence(HealthProblem problem, Text text)
     {
-        if (failures is null)
+        if (Of(problem) is not { } failures)
         {
             return null;
         }

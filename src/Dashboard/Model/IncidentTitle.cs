@@ -67,7 +67,7 @@ internal static class IncidentTitle
         else if (cause.Value is not null && text.Has($"Measured.{cause.Kind}"))
         {
             var measured = text[$"Measured.{cause.Kind}", Format.Number((long)cause.Value)];
-            facts.Add(FailureWords.Brief(measured, cause.Failures, text));
+            facts.Add(FailureWords.Brief(measured, FailureWords.Of(cause), text));
         }
 
         return string.Join(" · ", facts.OfType<string>());

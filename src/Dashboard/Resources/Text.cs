@@ -97,7 +97,7 @@ public sealed class Text(TimeProvider? time = null)
         : (_words.GetValueOrDefault($"SystemCause.{problem.Cause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
         ? string.Format(
             CultureInfo.InvariantCulture, words, NameOf(problem.Target), Format.Number((long?)problem.Value), problem.Detail)
-            + FailureWords.Sentence(problem.Failures, this)
+            + FailureWords.Sentence(problem, this)
         : Format.Name(problem.Message);
 
     /// <summary>What to do about a problem. Only built-in advice is translated.</summary>

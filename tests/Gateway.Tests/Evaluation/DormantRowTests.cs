@@ -67,6 +67,24 @@ public sealed class DormantRowTests(GuardedFixture gateways)
             { Severity: RowSeverities.Healthy, Lag: { Readers: 1, WorstSeconds: 0, Rows: [] } });
     }
 
+    [Fact]
+    public async Task AbandonedKafkaGroup_IsMarkedOnItsPage_AndOnThatOfItsTopic()
+    {
+        using var kafka = new StubKafka();
+        kafka.Grant(DocumentedPermissions.Systems, "Monitor depth and lag", "View messages and their timestamps");
+        kafka.Create("orders");
+        await kafka.ProduceAsync("orders", ("k", "1"), ("k", "2"));
+        kafka.Groups["legacy"] = new(0);
+        kafka.Commits[("legacy", "orders", 0)] = 1;
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}?dormant=1s");
+
+        await system.RowAsync<SystemLag>("legacy", row => row.IsDormant);
+
+        Assert.True(Assert.Single((await gateways.Admin.GetSystemTopicAsync(system.Name, "orders")).Groups).IsDormant);
+        Assert.True(Assert.Single((await gateways.Admin.GetSystemGroupAsync(system.Name, "legacy")).Topics).IsDormant);
+        Assert.Equal(RowSeverities.Healthy, Assert.Single(await system.RowsAsync<SystemQueue>()).Severity);
+    }
+
     /// <summary>Three queues have an old failed job, and one of them is also running a job.</summary>
     private static async Task<RedisServer> StartRedisAsync()
     {
