@@ -7,13 +7,16 @@ namespace Quorate.ConsoleActions.Tests;
 public sealed class DormancyTests(OneNode gateway) : SystemTest(gateway), IClassFixture<OneNode>
 {
     [RedisFact]
-    public async Task Option_IsSetFromTheOverview_AndTheDormantQueueIsCleanedUp()
+    public async Task Option_IsOfferedAndSet_AndTheDormantQueueIsCleanedUp()
     {
         var redis = await AttachOldQueueAsync();
         await OpenAsync("/");
         See("dormant-offer", $"1 problem in {Name}");
-        Click("dormant-offer-open");
+        SeeEnabled("dormant-offer-open");
+        await OpenAsync($"/systems/{Name}");
+        Click("system-edit");
         See("system-tested");
+        Check("system-dormant");
         Confirm();
         Assert.Contains("dormant=1d", (await Api.GetSystemConnectionAsync(Name)).ConnectionString);
 
@@ -44,7 +47,7 @@ public sealed class DormancyTests(OneNode gateway) : SystemTest(gateway), IClass
         await OpenAsync(Dashboard.Model.ProblemPlaces.AddressOf(wave!));
         SeeExactly("job-error-count", "6");
         Click("jobs-retry-jobs");
-        See("confirm-submit", "6");
+        See("act-preview", "6 jobs");
         await OpenAsync(Dashboard.Model.ProblemPlaces.AddressOf(wave!));
         Click("jobs-failed-since");
         SeeExactly("job-error-count", "8");

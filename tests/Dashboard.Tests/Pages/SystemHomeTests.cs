@@ -96,6 +96,15 @@ public class SystemHomeTests : ConsoleContext
     }
 
     [Fact]
+    public void Edit_FromTheOfferOfDormancy_SetsTheOption()
+    {
+        var page = OpenHome("?enable=dormant");
+
+        Eventually(page, () => Assert.Contains("dormant=1d", All(page, "command")[^1].TextContent));
+        Assert.True(Find(page, "system-dormant").HasAttribute("checked"));
+    }
+
+    [Fact]
     public void Add_IsPresetToGranted_MasksOnlySecrets_AndReplacesNothing()
     {
         Gateway.Refuse("GET", Routes.OfSystem("other", "connection"), FakeGateway.Problem(404, ErrorCodes.NotFound));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Tests.CliCommands;
 using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.Evaluation;
