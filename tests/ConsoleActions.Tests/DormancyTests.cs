@@ -65,7 +65,7 @@ public sealed class DormancyTests(OneNode gateway) : SystemTest(gateway), IClass
     [
         .. Enumerable.Range(first, count).SelectMany(id => new[]
         {
-            $"HSET bull:mail:{id} name send data 1 opts {{}} failedReason busy finishedOn {at.ToUnixTimeMilliseconds()}",
+            $"HSET bull:mail:{id} name send data 1 failedReason busy finishedOn {at.ToUnixTimeMilliseconds()}",
             $"ZADD bull:mail:failed {at.ToUnixTimeMilliseconds()} {id}",
         }),
     ]);

@@ -78,7 +78,8 @@ internal sealed record AlertTableGroup(string State, ProblemGroupView View, IRea
             .ToLookup(alert => alert.Problem);
         return from each in IncidentRows.Of(byProblem.Select(same => same.Key).Concat(unlisted))
                let members = each.Members.OrderByDescending(ProblemRecency.LateStarts(each.Members))
-               let listed = members.Concat(each.Consequences).Distinct().SelectMany(problem => byProblem[problem]).ToList()
+               let listed = members.Concat(each.Consequences).Distinct()
+                   .SelectMany(problem => byProblem[problem]).ToList()
                where listed.Count > 0
                select new AlertTableGroup(
                    state,

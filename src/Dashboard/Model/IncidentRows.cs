@@ -13,7 +13,7 @@ internal static class IncidentRows
         return Order([.. incidents.Concat(groups[true])], group => group.Severity, group => group.Members);
     }
 
-    /// <summary>As <see cref="Split"/>, with a row of its own for each new problem of a group that stays whole.</summary>
+    /// <summary>As <see cref="Split"/>, with a row for each new problem of a group that stays whole.</summary>
     public static List<ProblemGroupView> WithNewest(IReadOnlyList<ProblemGroupView> groups)
     {
         var rows = Split(groups);
@@ -101,7 +101,8 @@ internal static class IncidentRows
             .. from row in rows
                let members = membersOf(row)
                let isRoot = ProblemGrouping.IsRoot(members[0])
-               orderby ProblemGrouping.Order(severityOf(row)), !isRoot, isRoot ? null : members.Max(lateStart) descending
+               let latest = isRoot ? null : members.Max(lateStart)
+               orderby ProblemGrouping.Order(severityOf(row)), !isRoot, latest descending
                select row,
         ];
     }

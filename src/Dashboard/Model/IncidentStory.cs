@@ -45,7 +45,7 @@ internal static class IncidentStory
         alert.ResolvedAt == entry.Event.At && alert.Problem.Kind == entry.Event.Who
             && alert.Problem.Subject == entry.Event.Subject);
 
-    /// <summary>An alert of a closed incident whose condition still held at its last end; null if there is none.</summary>
+    /// <summary>An alert of a closed incident whose condition held at its last end; null without one.</summary>
     public static AlertView? Unrepaired(this IncidentDetails details) => details.Incident.End is null ? null
         : details.Alerts.OrderByDescending(alert => alert.ResolvedAt)
             .DistinctBy(alert => (alert.Rule, alert.Problem.Subject))

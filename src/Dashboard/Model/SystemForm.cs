@@ -56,7 +56,8 @@ public sealed class SystemForm
     public string Target => Parsed.With(AllowOption, []).With(PayloadsOption, []).With(DormantOption, []).ToString();
 
     public string ConnectionString =>
-        Preset.With(AllowOption, Allowed).With(PayloadsOption, Payloads == PayloadPolicies.Open ? [] : [Payloads]).ToString();
+        Preset.With(AllowOption, Allowed)
+            .With(PayloadsOption, Payloads == PayloadPolicies.Open ? [] : [Payloads]).ToString();
 
     private ConnectionText Parsed => ConnectionText.Parse(Text);
 

@@ -25,7 +25,8 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         Assert.True(rows.Single(row => row.Name == "bull:used").Dormant!.IsActive);
         var counts = (await gateways.Admin.GetFacetSummaryAsync(SystemFacets.Queues, system.Name)).Dormant!;
         Assert.Equal((2, 2, 3), (counts.Rows, counts.Kinds[ProblemKinds.JobsFailed], counts.Problems));
-        Assert.Matches(@"dormant +info +\d+ problems are dormant", (await gateways.Plain.QuorateAsync("doctor")).Output);
+        var doctor = await gateways.Plain.QuorateAsync("doctor");
+        Assert.Matches(@"dormant +info +\d+ problems are dormant", doctor.Output);
 
         await system.AsTeamAsync("bull:mine");
         Assert.Equal(1, (await system.Actor.GetFacetSummaryAsync(SystemFacets.Queues, system.Name)).Dormant!.Problems);
@@ -53,11 +54,13 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         await redis.SayAsync($"XADD feed {LongAgo}-2 a 1", $"XGROUP CREATE feed legacy {LongAgo}-1");
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?dormant=1d");
 
-        var group = await system.RowAsync<SystemLag>("legacy", row => row is { IsDormant: true, State: SystemStates.Stopped });
+        var group = await system.RowAsync<SystemLag>(
+            "legacy", row => row is { IsDormant: true, State: SystemStates.Stopped });
 
         Assert.Equal(RowSeverities.Healthy, group.Severity);
         Assert.Equal(1, system.Watch.View.Troubled[SystemFacets.Lag]);
-        var pushed = JsonSerializer.Deserialize<Page<SystemView>>(await PushedAsync(Topics.Systems), ContractJson.Options)!;
+        var pushed = JsonSerializer.Deserialize<Page<SystemView>>(
+            await PushedAsync(Topics.Systems), ContractJson.Options)!;
         Assert.All(
             [pushed, await gateways.Admin.ListSystemsAsync()],
             page => Assert.Equal(0, page.Items.Single(each => each.Name == system.Name).Troubled.Values.Sum()));

@@ -33,7 +33,10 @@ public sealed class OverviewReadingTests
         var reading = Reading([], problems: old.Append(later));
 
         Assert.All(
-            [reading.ViewFor(Rights.All, Everything), OverviewComposer.Compose(Archived(reading), [], Everything, Rights.All)],
+            [
+                reading.ViewFor(Rights.All, Everything),
+                OverviewComposer.Compose(Archived(reading), [], Everything, Rights.All),
+            ],
             overview =>
             {
                 var group = Assert.Single(overview.Problems);

@@ -83,7 +83,7 @@ public abstract record SystemRow(string Name, string Type, string State)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Problems { get; init; }
 
-    /// <summary>The object's dormant problems, in a system with the option <c>dormant</c>. Absent without any.</summary>
+    /// <summary>The object's dormant problems, under the option <c>dormant</c>. Absent without any.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowDormancy? Dormant { get; init; }
 
