@@ -27,7 +27,8 @@ public sealed class ConsoleRecipeTests
         await using var redis = await RedisServer.StartAsync(
             $"tls-port {tlsPort}", $"tls-cert-file {certificate}", $"tls-key-file {key}", "tls-auth-clients no");
         await redis.SayAsync(
-            "HSET bull:mail:meta version bullmq:5.0.0", "HSET bull:mail:1 failedReason busy", "ZADD bull:mail:failed 1 1");
+            "HSET bull:mail:meta version bullmq:5.0.0", "HSET bull:mail:1 failedReason busy",
+            $"ZADD bull:mail:failed {DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()} 1");
         using var kafka = new MockKafka("orders");
         using var pagerDuty = new StubPagerDuty();
         await using var postgres = new LocalPostgres();
@@ -51,7 +52,8 @@ public sealed class ConsoleRecipeTests
         await Terminal.RunAsync(gateway: null, script: $"""
             export QUORATE_URL=https://localhost:{ports[("first", 8443)]} SSL_CERT_FILE={first.PathOf("/https/ca.crt")}
             export QUORATE_TOKEN=$(cat {first.PathOf("/data/gateway/admin-token")})
-            export REDIS_URL='rediss://127.0.0.1:{tlsPort}?ca={first.PathOf("/trust/ca.crt")}' KAFKA_URL=kafka://{kafka.Hosts}
+            export REDIS_URL='rediss://127.0.0.1:{tlsPort}?ca={first.PathOf("/trust/ca.crt")}&dormant=1d'
+            export KAFKA_URL='kafka://{kafka.Hosts}?dormant=1d'
             export PAGERDUTY_URL='{pagerDuty.Address()}'
             quorate config apply '{Recipe}/quorate.yaml'
             """);

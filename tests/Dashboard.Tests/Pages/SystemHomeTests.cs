@@ -96,6 +96,15 @@ public class SystemHomeTests : ConsoleContext
     }
 
     [Fact]
+    public void Edit_FromTheOfferOfDormancy_SetsTheOption()
+    {
+        var page = OpenHome("?enable=dormant");
+
+        Eventually(page, () => Assert.Contains("dormant=1d", All(page, "command")[^1].TextContent));
+        Assert.True(Find(page, "system-dormant").HasAttribute("checked"));
+    }
+
+    [Fact]
     public void Add_IsPresetToGranted_MasksOnlySecrets_AndReplacesNothing()
     {
         Gateway.Refuse("GET", Routes.OfSystem("other", "connection"), FakeGateway.Problem(404, ErrorCodes.NotFound));
@@ -110,7 +119,8 @@ public class SystemHomeTests : ConsoleContext
         Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
         Type(page, "system-name", "other");
         Eventually(page, () => Assert.Contains(
-            "redis://u:***@cache?queues=q:&allow=replay&payloads=granted", All(page, "command")[^1].TextContent));
+            "redis://u:***@cache?queues=q:&dormant=1d&allow=replay&payloads=granted",
+            All(page, "command")[^1].TextContent));
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Equal("/systems/other", Address));

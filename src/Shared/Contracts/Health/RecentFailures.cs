@@ -27,4 +27,7 @@ public sealed record RecentFailures(DateTimeOffset LastAt, bool HasStopped)
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }
+
+    /// <summary>Whether a wave of failures is in progress.</summary>
+    internal bool IsWave => NewSince is not null && !HasStopped;
 }
