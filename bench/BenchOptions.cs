@@ -22,7 +22,7 @@ internal sealed record BenchOptions(
     private static readonly string[] OtherParts =
     [
         "queues", "raft", "snapshot", "longqueue", "blobs", "regions", "flood", "signin", "tls", "archive", "engine", "observing", "workflows",
-        "procedures", "ledger", "byzantine", "kafka", "redis", "discovery", "kafka-groups", "jobs", "opening", "celery",
+        "procedures", "ledger", "byzantine", "kafka", "redis", "discovery", "kafka-groups", "jobs", "opening", "celery", "past",
     ];
 
     private static readonly string[] Parts = [.. DefaultParts, .. OtherParts, "earlier"];

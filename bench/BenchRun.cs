@@ -57,6 +57,7 @@ internal sealed class BenchRun(BenchOptions options, string repository, Action<B
         await PartAsync("jobs", JobsPart.Title, () => JobsPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("opening", OpeningPart.Title, () => OpeningPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("celery", CeleryPart.Title, () => CeleryPart.MeasureAsync(workspace, options, cancel), cancel);
+        await PartAsync("past", PastPart.Title, () => PastPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("workflows", WorkflowPart.Title, () => WorkflowPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("procedures", ProcedurePart.Title, () => ProcedurePart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("ledger", LedgerPart.Title, () => LedgerPart.MeasureAsync(workspace, options, cancel), cancel);

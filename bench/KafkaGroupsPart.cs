@@ -12,8 +12,8 @@ namespace Quorate.Bench;
 internal static class KafkaGroupsPart
 {
     public const string Title = "Lag of many Kafka groups";
+    public const string BrokersVariable = "QUORATE_TEST_KAFKA";
 
-    private const string BrokersVariable = "QUORATE_TEST_KAFKA";
     private const string ToolVariable = "QUORATE_BENCH_KAFKA_GROUPS";
     private const string Name = "events";
     private const int Topics = 100;

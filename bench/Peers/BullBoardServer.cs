@@ -28,12 +28,11 @@ internal sealed class BullBoardServer : IDisposable
 
     public int Port { get; } = FreePort.Next();
 
-    public static async Task<BullBoardServer> StartAsync(
-        Workspace workspace, string name, int redisPort, int queues, CancellationToken cancel)
+    /// <summary>Installs Bull Board and BullMQ, and returns their directory.</summary>
+    public static async Task<string> InstallAsync(Workspace workspace, string name, CancellationToken cancel)
     {
-        var source = Path.Combine(workspace.Repository, "bench", "BullBoard");
         var folder = workspace.Folder(name);
-        File.Copy(Path.Combine(source, "package.json"), Path.Combine(folder, "package.json"));
+        File.Copy(Path.Combine(SourceOf(workspace), "package.json"), Path.Combine(folder, "package.json"));
         using var npm = Process.Start(
             "npm", ["install", "--prefix", folder, "--silent", "--ignore-scripts", "--no-audit", "--no-fund"]);
         await npm.WaitForExitAsync(cancel);
@@ -42,7 +41,16 @@ internal sealed class BullBoardServer : IDisposable
             throw new BenchException("npm could not install Bull Board.");
         }
 
-        var board = new BullBoardServer(source, folder, redisPort, queues);
+        return folder;
+    }
+
+    public static string SourceOf(Workspace workspace) => Path.Combine(workspace.Repository, "bench", "BullBoard");
+
+    public static async Task<BullBoardServer> StartAsync(
+        Workspace workspace, string name, int redisPort, int queues, CancellationToken cancel)
+    {
+        var folder = await InstallAsync(workspace, name, cancel);
+        var board = new BullBoardServer(SourceOf(workspace), folder, redisPort, queues);
         try
         {
             await Wait.UntilAsync("Bull Board lists the queues", StartLimit, async attempt =>
