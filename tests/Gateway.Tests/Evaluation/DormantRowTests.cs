@@ -18,11 +18,13 @@ public sealed class DormantRowTests(GuardedFixture gateways)
     {
         await using var redis = await StartRedisAsync();
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?dormant=1d");
-        var rows = await system.RowsAsync<SystemQueue>(all => all.Count(row => row.Dormant is not null) == 3);
+        await system.UntilAsync(async () =>
+            (await gateways.Admin.GetFacetSummaryAsync(SystemFacets.Queues, system.Name)).Dormant?.Problems == 3);
+        await system.RowAsync<SystemQueue>("feed", _ => true);
 
         Assert.Equal(["bull:mine", "bull:other"], await NamesAsync(system, dormant: true));
         Assert.Equal(["bull:used", "feed"], await NamesAsync(system, dormant: false));
-        Assert.True(rows.Single(row => row.Name == "bull:used").Dormant!.IsActive);
+        await system.RowAsync<SystemQueue>("bull:used", row => row.Dormant is { IsActive: true });
         var counts = (await gateways.Admin.GetFacetSummaryAsync(SystemFacets.Queues, system.Name)).Dormant!;
         Assert.Equal((2, 2, 3), (counts.Rows, counts.Kinds[ProblemKinds.JobsFailed], counts.Problems));
         var doctor = await gateways.Plain.QuorateAsync("doctor");
