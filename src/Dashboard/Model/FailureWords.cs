@@ -36,10 +36,6 @@ internal static class FailureWords
         return failures.IsWave ? wave : wave + text["Failures.SaidLast", text.Age(failures.LastAt)];
     }
 
-    /// <summary>Whether an alert has ended although its condition still holds.</summary>
-    public static bool LeavesCondition(this AlertEnding? ending) =>
-        ending?.Code is AlertEndings.FailuresStopped or AlertEndings.Dormant or AlertEndings.Displaced;
-
     private static (string Count, string Length)? WaveOf(RecentFailures? failures, Text text)
     {
         if (failures is not { NewSince: { } since, NewCount: { } count })

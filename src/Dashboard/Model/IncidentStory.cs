@@ -46,10 +46,8 @@ internal static class IncidentStory
             && alert.Problem.Subject == entry.Event.Subject);
 
     /// <summary>An alert of a closed incident whose condition held at its last end; null without one.</summary>
-    public static AlertView? Unrepaired(this IncidentDetails details) => details.Incident.End is null ? null
-        : details.Alerts.OrderByDescending(alert => alert.ResolvedAt)
-            .DistinctBy(alert => (alert.Rule, alert.Problem.Subject))
-            .FirstOrDefault(alert => alert.Ending.LeavesCondition());
+    public static AlertView? Unrepaired(this IncidentDetails details) =>
+        details.Incident.End is null ? null : AlertOutcome.Unrepaired(details.Alerts);
 
     private static bool HasDelay(HealthProblem problem) =>
         problem.Kind == ProblemKinds.Custom || problem.Info.After > TimeSpan.Zero;

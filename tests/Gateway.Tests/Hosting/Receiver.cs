@@ -39,9 +39,6 @@ internal sealed class Receiver : IDisposable
     private async Task ReceiveAsync(HttpListenerContext context)
     {
         using var answer = context.Response;
-
-        // The listener sometimes closes a reused connection when its next request follows immediately.
-        answer.KeepAlive = false;
         var body = await new StreamReader(context.Request.InputStream, Encoding.Latin1).ReadToEndAsync();
         if ((answer.StatusCode = Refuses ? 503 : 200) == 200)
         {

@@ -47,6 +47,7 @@ public sealed class DormantProblemTests : PastTestBase
         var ended = Assert.Single(await RunAsync(60));
         Assert.Equal(("jobs/obsolete", AlertEndings.Dormant), (ended.Problem.Subject, ended.Ending!.Code));
 
+        Assert.Equal(ended.Ending, Round.Incidents.Single(each => each.Incident.End is not null).Incident.Ending);
         Assert.Empty(await ReplaceGatewayAsync());
         Assert.Empty(await RunAsync(72 * Hour, step: Hour));
         Assert.Equal(2, OpenIncidents.Count());
@@ -69,6 +70,39 @@ public sealed class DormantProblemTests : PastTestBase
         group.Committed++;
         Round.Restart();
         Assert.Single(await RunAsync(600, step: 5));
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(600)]
+    public async Task CommitThatAGatewayObserved_OutweighsOldRecords_AfterARestart(int secondsBeforeRestart)
+    {
+        Dormant = null;
+        var group = Add(new SimulatedGroup("abandoned") { End = 100, NextAt = Now.AddDays(-3) });
+        Assert.Single(await RunAsync(600, step: 5));
+        group.Committed++;
+        await RunAsync(secondsBeforeRestart, step: 5);
+        Round.Restart();
+        await RunAsync(600, step: 5);
+
+        Dormant = TimeSpan.FromDays(1);
+        Assert.Empty(await RunAsync(23 * Hour, step: Hour));
+        Assert.Equal(AlertEndings.Dormant, Assert.Single(await RunAsync(3 * Hour, step: 600)).Ending!.Code);
+    }
+
+    [Fact]
+    public async Task RestoredThreshold_DoesNotRepeatAWaveThatHasEnded()
+    {
+        var queue = Add(new SimulatedQueue("mail"));
+        await RunAsync(10);
+        queue.Fail(30, Now);
+        Assert.Equal(2, (await RunAsync(600, step: 5)).Count);
+
+        await PutRuleAsync(ProblemKinds.JobsFailed, """{"expression": "job_queue.failed > 50"}""");
+        await RunAsync(60);
+        await PutRuleAsync(ProblemKinds.JobsFailed, """{"expression": "job_queue.failed > 0"}""");
+
+        Assert.Empty(await RunAsync(60));
     }
 
     [Fact]
@@ -143,6 +177,6 @@ public sealed class DormantProblemTests : PastTestBase
 
         Assert.Equal([AlertStates.Firing, AlertStates.Resolved], sent.Select(alert => alert.State));
         Assert.EndsWith("has 7 failed jobs, the last 3 hours ago.", sent[0].Problem.Message);
-        Assert.EndsWith("had 7 failed jobs, the last 3 hours earlier.", sent[1].Problem.Message);
+        Assert.EndsWith("had 7 failed jobs.", sent[1].Problem.Message);
     }
 }

@@ -100,7 +100,7 @@ public sealed class IncidentRecordTests : IDisposable
         var report = await admin.GetIncidentReportAsync(id);
         var message = Chat("had 5 failed jobs")!;
         var isOpen = payloads == PayloadPolicies.Open;
-        Assert.Matches("had 5 failed jobs, the last [0-9,]+ days earlier.$", details.Incident.Group.Message);
+        Assert.EndsWith("had 5 failed jobs.", details.Incident.Group.Message);
         Assert.True(Assert.Single(details.Alerts[0].Errors!) is { Error: Pattern, Count: 5, Example: { } example, ExampleJob: { } job }
             && example == $"{Error}(421),job={job}");
         Assert.Contains(new("failed", 5, "jobs", null, null), details.Alerts[0].Evidence!.Figures);

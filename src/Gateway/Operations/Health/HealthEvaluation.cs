@@ -63,6 +63,11 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
             return !View.IsLoading;
         }
 
+        if (answer.Tolerated.Contains(key.Subject))
+        {
+            return false;
+        }
+
         var problem = new HealthProblem(answer.Kind, "", key.Subject, after, null, null, "", "");
         return !answer.IsUnknown(problem) && answer.Facts!.ReadAt(problem) > after;
     }
@@ -112,12 +117,21 @@ internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findi
     /// <summary>The kind of the rule's problems.</summary>
     public string Kind { get; private init; } = "";
 
+    /// <summary>The subjects of the findings that only a raised threshold leaves out.</summary>
+    public HashSet<string?> Tolerated { get; private init; } = [];
+
     public static RuleAnswer Of(HealthRule rule, AreaFacts facts)
     {
         var threshold = Threshold.Parse(rule.Expression);
         var meets = rule.Find(facts).ToLookup(found => threshold is null ? true : threshold.Decide(found.Compared));
         var undecided = meets[true].Where(found => found.IsUnknown).Concat(meets[null]);
-        return new(facts, [.. meets[true]], [.. undecided.Select(found => found.Target.Subject)]) { Kind = rule.Kind };
+        var preset = Threshold.Parse(ProblemKindInfo.Of(rule.Kind).Expression);
+        var tolerated = meets[false].Where(found => preset?.Decide(found.Compared) == true);
+        return new(facts, [.. meets[true]], [.. undecided.Select(found => found.Target.Subject)])
+        {
+            Kind = rule.Kind,
+            Tolerated = [.. tolerated.Select(found => found.Target.Subject)],
+        };
     }
 
     public bool IsUnknown(HealthProblem problem) =>

@@ -38,6 +38,12 @@ internal sealed class SystemReach(
         {
             if (questions.GetValueOrDefault(NameOf(system, gateway.Value))?.Value.ReadBy is { } reader)
             {
+                if (!_answers.ContainsKey(system))
+                {
+                    // The system may have returned, while this gateway still waits for its next attempt.
+                    systems.Find(system)?.Refresh();
+                }
+
                 _answers[system] = (reader, now);
             }
         }

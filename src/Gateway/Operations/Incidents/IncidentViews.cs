@@ -63,6 +63,7 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
         {
             Region = whole.Cause.Region ?? regions.First.Id,
             MostAtOnce = group.MostAtOnce,
+            Ending = end is null ? null : AlertOutcome.Unrepaired(alerts)?.Ending,
             AcknowledgedBy = acknowledgement?.By,
             AcknowledgedAt = acknowledgement?.At,
             EpisodeCount = episodes.Count,

@@ -31,6 +31,9 @@ internal static partial class HttpDelivery
                 Content = new StringContent(JsonSerializer.Serialize(body, ContractJson.Options), null, "application/json"),
                 Headers = { { Headers.IdempotencyKey, notification.Id } },
             };
+
+            // A simple receiver closes each connection unannounced, which fails the next message of a burst.
+            request.Headers.ConnectionClose = true;
             request.Headers.Authorization = address.BasicCredentials is { } credentials ? new("Basic", credentials) : null;
             using var response = await (own ?? Shared).SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
             if (!response.IsSuccessStatusCode)

@@ -25,6 +25,16 @@ internal static partial class AlertOutcome
         return alert with { Problem = problem with { Message = InPastTense(problem.Message, problem) } };
     }
 
+    /// <summary>Whether an alert has ended although its condition still holds.</summary>
+    public static bool LeavesCondition(this AlertEnding? ending) =>
+        ending?.Code is AlertEndings.FailuresStopped or AlertEndings.Dormant or AlertEndings.Displaced;
+
+    /// <summary>One of the resolved alerts whose condition held at its last end; null without one.</summary>
+    public static AlertView? Unrepaired(IEnumerable<AlertView> alerts) => alerts
+        .OrderByDescending(alert => alert.ResolvedAt)
+        .DistinctBy(alert => (alert.Rule, alert.Problem.Subject))
+        .FirstOrDefault(alert => alert.Ending.LeavesCondition());
+
     public static HealthProblem AtPeak(AlertView alert) => alert.Peak is { } peak
         ? alert.Problem with { Value = peak.Value, Detail = peak.Detail, Message = peak.Message, Failures = peak.Failures }
         : alert.Problem;
@@ -69,11 +79,9 @@ internal static partial class AlertOutcome
         var names = quoted.OfType<string>().Where(name => name.Contains(' '));
         var kept = names.Select(name => (Start: sentence.IndexOf(name, StringComparison.Ordinal), name.Length))
             .Where(name => name.Start >= 0).ToList();
-        if (sentence.EndsWith(" ago.", StringComparison.Ordinal))
-        {
-            sentence = $"{sentence[..^4]}earlier.";
-        }
 
+        // An age would count from a time that the sentence no longer names.
+        sentence = LastAge().Replace(sentence, ".");
         return QuoteOrWord().Replace(
             sentence, word => IsInName(word) ? word.Value : PastTense.GetValueOrDefault(word.Value, word.Value));
 
@@ -97,6 +105,9 @@ internal static partial class AlertOutcome
         { Info.LowerIsWorse: true } => -value,
         _ => Math.Abs(value),
     };
+
+    [GeneratedRegex(@", the last [a-z0-9, ]+ ago\.$")]
+    private static partial Regex LastAge();
 
     /// <summary>A word after a preposition is a name.</summary>
     [GeneratedRegex(@"(?<=^| )'.*?'(?=[ .,:]|$)|(?<= )(?<! (?:in|of|by|to|on|at) )[a-z]+(?= )", RegexOptions.Singleline)]

@@ -64,6 +64,10 @@ public sealed record IncidentView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MostAtOnce { get; init; }
 
+    /// <summary>Why the incident ended although a problem remained, as a dormant one does; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AlertEnding? Ending { get; init; }
+
     /// <summary>The number of notes that the caller may read.</summary>
     public int NoteCount { get; init; }
 

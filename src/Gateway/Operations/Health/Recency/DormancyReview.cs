@@ -27,13 +27,19 @@ internal static class DormancyReview
         var idleSince = verdict.Problem.Failures?.LastAt;
         if (found.Activity is { } activity)
         {
-            idleSince = IdleSinceOf(activity, stored);
+            var period = IdlePeriodOf(activity, stored?.Idle);
+            idleSince = period.Since;
             var hasEvidence = (activity.ObservedAt ?? activity.RecordedAt ?? activity.WaitingSince) is not null;
             var wasInUse = hasEvidence && verdict.Problem.Since - idleSince < age;
             var isWitnessed = stored?.IsWitnessed == true || activity.IsScheduled
                 || (wasInUse && BeganWhileWatched(verdict, activity, system, stored));
-            var isOwnFinding = idleSince != activity.RecordedAt && readAt - idleSince >= NotablePause && !isWitnessed;
-            var idle = isOwnFinding ? new IdlePeriod(idleSince.Value, activity.Mark) : null;
+            IdlePeriod? idle = null;
+            if (idleSince != activity.RecordedAt && !isWitnessed)
+            {
+                // The old mark shows a restarted gateway that there has been activity since.
+                idle = readAt - idleSince >= NotablePause ? period : stored?.Idle;
+            }
+
             verdict = verdict with { Note = verdict.Note with { IsWitnessed = isWitnessed, Idle = idle } };
         }
 
@@ -52,15 +58,26 @@ internal static class DormancyReview
         return isEnabled ? SettledIfStopped(rule, verdict, readAt) : verdict;
     }
 
-    /// <summary>Earlier gateways can have observed the same state for longer.</summary>
-    private static DateTimeOffset IdleSinceOf(ObjectActivity activity, ProblemNote? stored)
+    /// <summary>Combines this gateway's observations with those of earlier gateways.</summary>
+    private static IdlePeriod IdlePeriodOf(ObjectActivity activity, IdlePeriod? stored)
     {
-        if (stored?.Idle is { } idle && idle.Mark == activity.Mark && activity.ObservedAt is null)
+        if (stored is null || activity.ObservedAt is not null)
         {
-            return new[] { idle.Since, activity.IdleSince }.Min();
+            return new(activity.IdleSince, activity.Mark) { FollowsActivity = activity.ObservedAt is not null };
         }
 
-        return activity.IdleSince;
+        if (stored.Mark != activity.Mark)
+        {
+            // The object was used while no gateway watched it.
+            return new(activity.FirstSeenAt, activity.Mark) { FollowsActivity = true };
+        }
+
+        if (stored.FollowsActivity)
+        {
+            return stored with { Since = new[] { stored.Since, activity.RecordedAt ?? stored.Since }.Max() };
+        }
+
+        return stored with { Since = new[] { stored.Since, activity.IdleSince }.Min() };
     }
 
     private static bool BeganWhileWatched(

@@ -42,7 +42,12 @@ internal sealed record ProblemNote(DateTimeOffset At)
 }
 
 /// <param name="Mark">The object's <see cref="ObjectActivity.Mark"/> during that time.</param>
-internal sealed record IdlePeriod(DateTimeOffset Since, long Mark);
+internal sealed record IdlePeriod(DateTimeOffset Since, long Mark)
+{
+    /// <summary>Whether it began with activity that a gateway observed, rather than with a first reading.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FollowsActivity { get; init; }
+}
 
 /// <summary>Identifies a problem within its region.</summary>
 internal readonly record struct ProblemKey(string Rule, string? Subject)
