@@ -33,7 +33,7 @@ internal sealed class FakeGateway : HttpMessageHandler
         var found = rows().Where(row => JsonSerializer.Serialize(row, ContractJson.Options).Contains(search, StringComparison.OrdinalIgnoreCase)).ToList();
         if (asked.TryGetValue("dormant", out var dormant))
         {
-            found.RemoveAll(row => row is SystemRow listed && listed.IsDormant != (dormant == "true"));
+            found.RemoveAll(row => row is SystemRow listed && (listed.Dormant?.IsActive == false) != (dormant == "true"));
         }
 
         var (offset, limit) = (Number("offset", 0), Number("limit", 100));
