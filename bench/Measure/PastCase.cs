@@ -16,7 +16,7 @@ internal sealed record PastCase(string Label, string Address, int Objects, strin
     private static readonly TimeSpan Settling = TimeSpan.FromMinutes(4);
 
     private static readonly TimeSpan Steady = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan AfterFaults = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan AfterFaults = TimeSpan.FromMinutes(4);
 
     public async Task<Result> MeasureAsync<TRow>(AllInOne peer, RedisServer? redis, CancellationToken cancel)
         where TRow : SystemRow
