@@ -85,7 +85,7 @@ internal sealed class Doctor(Call call)
                     : $"When all members are upgraded, vote with 'quorate consortium format {FormatTable.Newest}'.");
         }
 
-        _findings.AddRange((await ReadAsync("problems", client.GetProblemsAsync(stop)))?.Items.Select(problem => new Finding(problem.Kind, problem.Severity, problem.Message, problem.Advice)) ?? []);
+        AddProblems(await ReadAsync("problems", client.GetProblemsAsync(stop)) ?? ProblemsView.None);
         var dormant = await CountDormantAsync(SystemFacets.Queues) + await CountDormantAsync(SystemFacets.Lag);
         if (dormant > 0)
         {
@@ -97,6 +97,19 @@ internal sealed class Doctor(Call call)
         {
             await ReadAsync("beliefs", client.GetBeliefsAsync(stop));
             await ReadAsync("timeline", client.GetTimelineAsync(cancellation: stop));
+        }
+    }
+
+    /// <summary>The further items include the new problems that the longest-lasting of their kind would hide.</summary>
+    private void AddProblems(ProblemsView problems)
+    {
+        List<HealthProblem> listed = [.. problems.Items, .. problems.FurtherItems ?? []];
+        _findings.AddRange(listed.Select(each => new Finding(each.Kind, each.Severity, each.Message, each.Advice)));
+        var omitted = problems.Counts.Sum(each => each.Count) - listed.Count;
+        if (omitted > 0)
+        {
+            var message = omitted == 1 ? "1 similar problem is not listed." : $"{omitted} similar problems are not listed.";
+            _findings.Add(new("omitted", ProblemSeverities.Info, message, "Review Incidents in the console."));
         }
     }
 

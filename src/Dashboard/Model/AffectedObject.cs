@@ -11,9 +11,25 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
 
     public bool IsFiring => Alert.State == AlertStates.Firing;
 
-    /// <summary>When the latest wave of its failures began; null if no firing alert has one.</summary>
-    public DateTimeOffset? WaveSince =>
-        Alerts.Where(alert => alert.State == AlertStates.Firing).Max(alert => alert.Problem.Failures?.NewSince);
+    /// <summary>When the latest wave of its failures began; null without one.</summary>
+    public DateTimeOffset? WaveSince
+    {
+        get
+        {
+            var firing = Alerts.Where(alert => alert is { State: AlertStates.Firing, Problem.Failures: not null }).ToList();
+            if (firing.Count > 0)
+            {
+                return firing.Max(alert => alert.Problem.Failures!.NewSince);
+            }
+
+            // The repairs of another alert must not include the failures that preceded an ended wave.
+            return Alerts.Max(alert => AlertOutcome.AtPeak(alert).Failures?.NewSince);
+        }
+    }
+
+    /// <summary>Whether its wave has ended with its failed jobs still there, and nothing has failed since.</summary>
+    public bool HasRemainsOfWave(JobQueueView jobs) =>
+        Alert.Ending?.Code == AlertEndings.FailuresStopped && WaveSince is not null && jobs.LastFailedAt <= Alert.ResolvedAt;
 
     /// <summary>One alert for each of its other rules.</summary>
     public List<AlertView> OtherRules =>

@@ -62,7 +62,8 @@ internal static class IncidentTitle
         else if (cause is { Kind: ProblemKinds.JobsFailed, Failures.HasStopped: true })
         {
             // The title has the number and the age.
-            facts.Add(FailureWords.Wave(cause.Failures, text));
+            var isPart = cause.Failures.NewCount != cause.Value;
+            facts.Add(isPart ? FailureWords.Wave(cause.Failures, text) : null);
         }
         else if (cause.Value is not null && text.Has($"Measured.{cause.Kind}"))
         {

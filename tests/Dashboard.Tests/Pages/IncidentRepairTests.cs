@@ -99,6 +99,27 @@ public class IncidentRepairTests : ConsoleContext
         Assert.Contains("A redrive includes them", Find(page, "incident-older").TextContent, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void EndedWave_StillLimitsTheRetry_WhileAnotherAlertFires()
+    {
+        var began = Examples.Now.AddMinutes(-9);
+        var failed = IncidentExamples.Alert(ProblemKinds.JobsFailed, "shop/bull:mail");
+        var wave = new RecentFailures(began, HasStopped: true) { NewSince = began, NewCount = 300 };
+        failed = failed with
+        {
+            Problem = failed.Problem with { Failures = wave },
+            State = AlertStates.Resolved,
+            ResolvedAt = Examples.Now,
+            Peak = null,
+        };
+        var unattended = IncidentExamples.Alert(ProblemKinds.JobsUnattended, "shop/bull:mail");
+
+        var affected = Assert.Single(AffectedObject.Of([failed, unattended]));
+
+        Assert.True(affected.IsFiring);
+        Assert.Equal(began, affected.WaveSince);
+    }
+
     [Theory]
     [InlineData(LockTransitions.Renewed, "20")]
     [InlineData(LockTransitions.Granted, "never")]

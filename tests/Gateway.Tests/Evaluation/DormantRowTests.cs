@@ -50,6 +50,25 @@ public sealed class DormantRowTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task Doctor_ListsANewProblem_BesideMoreOldOnesThanItsLimit()
+    {
+        await using var redis = await StartRedisAsync();
+        await redis.SayAsync([.. Enumerable.Range(0, 25).SelectMany(index => FailedJob($"bull:old{index}", LongAgo))]);
+        await redis.SayAsync("HSET bull:new:meta version bullmq:6.0.0", "SET bull:new:id 2");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}");
+        await system.UntilAsync(async () =>
+            (await gateways.Admin.GetOverviewAsync(system.Name)).Sources is [{ WouldBeDormant: >= 28 }]);
+
+        await redis.SayAsync(FailedJob("bull:new", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+        await system.UntilAsync(async () => (await gateways.Admin.GetProblemsAsync()).FurtherItems?
+            .Any(problem => problem.Subject == $"{system.Name}/bull:new") == true);
+
+        var doctor = await gateways.Plain.QuorateAsync("doctor");
+        Assert.Contains("'bull:new'", doctor.Output);
+        Assert.Matches(@"omitted +info +\d+ similar problems are not listed", doctor.Output);
+    }
+
+    [RedisFact]
     public async Task AbandonedGroup_IsNoWarningAnywhere()
     {
         await using var redis = await StartRedisAsync();
@@ -97,14 +116,18 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         var redis = await RedisServer.StartAsync();
         foreach (var queue in new[] { "bull:mine", "bull:other", "bull:used" })
         {
-            await redis.SayAsync(
-                $"HSET {queue}:meta version bullmq:6.0.0", $"SET {queue}:id 2", $"ZADD {queue}:failed {LongAgo} 1",
-                $"HSET {queue}:1 name send failedReason busy finishedOn {LongAgo}");
+            await redis.SayAsync(FailedJob(queue, LongAgo));
         }
 
         await redis.SayAsync("LPUSH bull:used:active 2", $"XADD feed {LongAgo}-1 a 1");
         return redis;
     }
+
+    private static string[] FailedJob(string queue, long at) =>
+    [
+        $"HSET {queue}:meta version bullmq:6.0.0", $"SET {queue}:id 2",
+        $"HSET {queue}:1 name send failedReason busy finishedOn {at}", $"ZADD {queue}:failed {at} 1",
+    ];
 
     private async Task<IEnumerable<string>> NamesAsync(Fronted system, bool dormant) =>
         (await gateways.Admin.ListViewRowsAsync<SystemQueue>(null, system.Name, 100, dormant: dormant))

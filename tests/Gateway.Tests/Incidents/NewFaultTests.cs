@@ -43,6 +43,11 @@ public sealed class NewFaultTests : PastTestBase
             Assert.Equal(Math.Min(count, queue.Keeps), Assert.Single(incident.Alerts).Problem.Failures!.NewCount);
         }
 
+        var renewed = OpenIncidents.SelectMany(each => each.Alerts)
+            .Single(alert => alert.Problem.Subject == $"jobs/{alerted.Name}");
+        Assert.Equal(
+            $"A wave of failures began in 'jobs/{alerted.Name}'.", IncidentEntries.Of(renewed).Last().Event.Message);
+
         Round.Restart();
         Assert.Empty(await RunAsync(40));
         Assert.Empty(await ReplaceGatewayAsync());

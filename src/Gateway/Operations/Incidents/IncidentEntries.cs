@@ -30,10 +30,13 @@ internal static class IncidentEntries
     public static IEnumerable<IncidentEntry> Of(AlertView alert)
     {
         var problem = alert.Problem;
-        yield return OfStart(problem, problem.Since);
+        yield return OfStart(CodedMessage.Of("alert.fired", problem), problem, problem.Since);
         if (problem.RenewedAt is { } renewedAt)
         {
-            yield return OfStart(AlertOutcome.AtPeak(alert), renewedAt);
+            // The figures of the new fault are from a later time, so its entry has none.
+            var isWave = problem.Failures is not null && problem.Kind != ProblemKinds.DocumentsBlocked;
+            var message = CodedMessage.Of(isWave ? "alert.wave" : "alert.renewed", ("subject", problem.Subject));
+            yield return OfStart(message, problem, renewedAt);
         }
 
         if (alert.ResolvedAt is { } end)
@@ -74,8 +77,6 @@ internal static class IncidentEntries
 
     public static bool IsKeyWrite(IncidentEntry entry) => entry.Event.Topic == KeyTopic || entry.OperationId is "putKey" or "deleteKey";
 
-    private static IncidentEntry OfStart(HealthProblem problem, DateTimeOffset at) => Of(
-        CodedMessage.Of("alert.fired", problem)
-            .ToEvent(at, "system.alert.fired", problem.Severity, problem.Subject, problem.Kind),
-        problem.Region!);
+    private static IncidentEntry OfStart(CodedMessage message, HealthProblem problem, DateTimeOffset at) =>
+        Of(message.ToEvent(at, "system.alert.fired", problem.Severity, problem.Subject, problem.Kind), problem.Region!);
 }

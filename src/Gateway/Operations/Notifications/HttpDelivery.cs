@@ -31,9 +31,6 @@ internal static partial class HttpDelivery
                 Content = new StringContent(JsonSerializer.Serialize(body, ContractJson.Options), null, "application/json"),
                 Headers = { { Headers.IdempotencyKey, notification.Id } },
             };
-
-            // A simple receiver closes each connection unannounced, which fails the next message of a burst.
-            request.Headers.ConnectionClose = true;
             request.Headers.Authorization = address.BasicCredentials is { } credentials ? new("Basic", credentials) : null;
             using var response = await (own ?? Shared).SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
             if (!response.IsSuccessStatusCode)
@@ -45,7 +42,8 @@ internal static partial class HttpDelivery
 
     public static HttpClient CreateClient(X509ChainPolicy? trust) => new(new SocketsHttpHandler
     {
-        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        // A simple receiver closes each connection unannounced. Reusing one would fail the next message of a burst.
+        PooledConnectionLifetime = TimeSpan.Zero,
         AllowAutoRedirect = false,
         SslOptions = { CertificateChainPolicy = trust, CertificateRevocationCheckMode = X509RevocationMode.NoCheck },
     });

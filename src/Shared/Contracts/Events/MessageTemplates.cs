@@ -8,7 +8,9 @@ internal static class MessageTemplates
     {
         ["reason"] = "Reason: {reason}",
         ["alert.fired"] = "{problem}",
+        ["alert.renewed"] = "A further fault began in '{subject}'.",
         ["alert.resolved"] = "Resolved: {problem}",
+        ["alert.wave"] = "A wave of failures began in '{subject}'.",
         ["archive.buffer_overflow"] = "The archive dropped {count:n} samples and records because its buffer was full.",
         ["archive.buffer_lost"] = "The buffer of {gateway} lost the records from {from} to {to}.",
         ["archive.buffer_lost_before"] = "The buffer of {gateway} lost the records before {to}.",

@@ -134,7 +134,7 @@ public partial class ObjectRepair
         _jobs = new JobQueueState(row, jobs, system, [.. operations.Where(operation => operation.Queue == row.Name)]);
         var wave = Affected.WaveSince;
         var interval = wave is null ? CountInterval : WaveCountInterval;
-        if (!IsFiring || jobs.CountOf(JobStates.Failed) is null or 0)
+        if (!(IsFiring || Affected.HasRemainsOfWave(jobs)) || jobs.CountOf(JobStates.Failed) is null or 0)
         {
             (_failures, _countedAt) = (null, default);
         }
@@ -156,6 +156,9 @@ public partial class ObjectRepair
     /// <returns>Null while the jobs of a wave are not counted.</returns>
     private long? FailedOf(JobQueueView jobs) =>
         Affected.WaveSince is null || jobs.Failed == 0 ? jobs.Failed : WaveJobs;
+
+    /// <summary>If only older jobs remain, the incident has nothing to retry.</summary>
+    private bool Applies(ActionInfo action) => !action.SelectsJobs || WaveJobs != 0;
 
     private string? RetryLabel(JobQueueView jobs) =>
         FailedOf(jobs) is { } count ? Text.Count("Incident.RetryJobs", count) : null;
@@ -200,7 +203,7 @@ public partial class ObjectRepair
         ],
         SystemQueue { Jobs: { } jobs } =>
         [
-            ("failed", Text.Word("JobState", JobStates.Failed), Format.Number(FailedOf(jobs))),
+            ("failed", Text.Word("JobState", JobStates.Failed), Format.Number(IsFiring ? FailedOf(jobs) : jobs.Failed)),
             .. (_failures?.Groups.Max(errors => errors.LastAt) ?? jobs.LastFailedAt) is { } last
                 ? [("last-failure", Text["Incident.LastFailure"], Clock.Second(last))]
                 : Array.Empty<(string, string, string)>(),
