@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Quorate.Node.Tests.Golden;
 
 namespace Quorate.Gateway.Tests.Compatibility;
@@ -69,7 +70,9 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
         var responses = new JsonObject();
         foreach (var (path, recorded) in Read(recording))
         {
-            var response = responses[path] = JsonNode.Parse((await api.GetAsync(path)).Ok().Text)!;
+            // The message of a firing alert is current, and since 0.7.0 it gives the age of old failures.
+            var text = Regex.Replace((await api.GetAsync(path)).Ok().Text, @", the last [\d,]+ days ago\.", ".");
+            var response = responses[path] = JsonNode.Parse(text)!;
 
             // An alert that fires after the start is dated back to its cause, which can be within the recorded period.
             response["items"]?.AsArray().RemoveAll(item => item!["topic"]?.GetValue<string>() == "system.alert.fired"

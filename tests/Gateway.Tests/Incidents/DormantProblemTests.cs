@@ -90,17 +90,19 @@ public sealed class DormantProblemTests : PastTestBase
         Assert.Equal(AlertEndings.Dormant, Assert.Single(await RunAsync(3 * Hour, step: 600)).Ending!.Code);
     }
 
-    [Fact]
-    public async Task RestoredThreshold_DoesNotRepeatAWaveThatHasEnded()
+    [Theory]
+    [InlineData("""{"expression": "job_queue.failed > 50"}""")]
+    [InlineData("""{"enabled": false}""")]
+    public async Task RestoredRule_DoesNotRepeatAWaveThatHasEnded(string change)
     {
         var queue = Add(new SimulatedQueue("mail"));
         await RunAsync(10);
         queue.Fail(30, Now);
         Assert.Equal(2, (await RunAsync(600, step: 5)).Count);
 
-        await PutRuleAsync(ProblemKinds.JobsFailed, """{"expression": "job_queue.failed > 50"}""");
+        await PutRuleAsync(ProblemKinds.JobsFailed, change);
         await RunAsync(60);
-        await PutRuleAsync(ProblemKinds.JobsFailed, """{"expression": "job_queue.failed > 0"}""");
+        await PutRuleAsync(ProblemKinds.JobsFailed, """{"expression": "job_queue.failed > 0", "enabled": true}""");
 
         Assert.Empty(await RunAsync(60));
     }

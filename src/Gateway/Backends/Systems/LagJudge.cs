@@ -182,8 +182,9 @@ internal sealed class LagJudge
             var gained = first.Behind - reader.Behind;
             var isOverdue = waits.Exists(wait => wait.IsOverdue);
 
-            // A stored schedule does not explain a backlog that has waited for longer than the group ever pauses.
-            var hasMissedItsTurn = waits.TrueForAll(wait => wait.Part.IsUnchanged) && now - oldest.Since >= oldest.Patience;
+            // A short stored interval does not explain a backlog that has waited for longer than the group ever pauses.
+            var hasMissedItsTurn = Longest.Length <= ScheduleStore.Short && now - oldest.Since >= oldest.Patience
+                && waits.TrueForAll(wait => wait.Part.IsUnchanged);
             var mayBePausing = (_movedAt is not null && !hasMissedItsTurn)
                 || now - PartitionProgress.LastContactOf(reader) < oldest.Patience;
             var isStopped = isUnread && (isOverdue ? !(now - _movedAt < Patience) : !mayBePausing);

@@ -81,6 +81,9 @@ internal sealed class ProblemNotebook
             }
         }
 
+        // Enabling a rule again must not repeat the waves that had ended.
+        present.UnionWith(_notes.Where(each => each.Value.IsSettled).Select(each => each.Key)
+            .Where(key => !evaluation.Answers.ContainsKey(key.Rule)));
         _absent = _notes.Where(each => !present.Contains(each.Key) && evaluation.HasEnded(each.Key, each.Value.At))
             .ToDictionary(each => each.Key, each => _absent.GetValueOrDefault(each.Key) + 1);
         foreach (var (key, _) in _absent.Where(each => each.Value >= AbsentRounds))

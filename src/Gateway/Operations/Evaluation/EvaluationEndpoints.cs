@@ -47,8 +47,9 @@ internal static class EvaluationEndpoints
         Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc, AccessAreas.Cluster);
         Map(Routes.SystemRows(SystemFacets.Locks), ListSystemLocks, IdDoc, AccessAreas.Locks);
         Map(Routes.SystemRows(SystemFacets.Queues), ListSystemQueues, IdDoc, AccessAreas.Queues)
-            .WithMetadata(HasJobsDoc, DormantDoc);
-        Map(Routes.SystemRows(SystemFacets.Lag), ListSystemLag, IdDoc, AccessAreas.Cluster).WithMetadata(DormantDoc);
+            .WithMetadata(HasJobsDoc, DormantDoc).Ignores("format");
+        Map(Routes.SystemRows(SystemFacets.Lag), ListSystemLag, IdDoc, AccessAreas.Cluster)
+            .WithMetadata(DormantDoc).Ignores("format");
         Map(Routes.SystemRows(SystemFacets.Conflicts), ListSystemConflicts, IdDoc, AccessAreas.Documents);
 
         // A caller who may read only the cluster's own objects uses the same lists.

@@ -68,7 +68,7 @@ internal static partial class AlertOutcome
             return one ?? other;
         }
 
-        var order = RankOf(problem, one).CompareTo(RankOf(problem, other));
+        var order = RankOf(problem, Against(one, other)).CompareTo(RankOf(problem, Against(other, one)));
         return order > 0 || (order == 0 && one.At <= other.At) ? one : other;
     }
 
@@ -86,6 +86,17 @@ internal static partial class AlertOutcome
             sentence, word => IsInName(word) ? word.Value : PastTense.GetValueOrDefault(word.Value, word.Value));
 
         bool IsInName(Match word) => kept.Exists(name => word.Index >= name.Start && word.Index < name.Start + name.Length);
+    }
+
+    /// <summary>A peak of release 0.6.0 has no failure times. Only a wave that began after it is new.</summary>
+    private static AlertPeak Against(AlertPeak peak, AlertPeak rival)
+    {
+        if (rival.Failures is null && peak.Failures?.NewSince <= rival.At)
+        {
+            return peak with { Failures = null };
+        }
+
+        return peak;
     }
 
     /// <summary>

@@ -179,6 +179,9 @@ internal sealed class ActionAttribute(ActionObject about) : AllowAttribute
     /// <summary>Whether the side panel of the target's row offers the action.</summary>
     public bool IsInRowPanel { get; set; }
 
+    /// <summary>For what the list of dormant objects offers the action: states of jobs, or <c>group</c>.</summary>
+    public string CleansUp { get; set; } = "";
+
     /// <summary>Whether the selected jobs can be downloaded before the action.</summary>
     public bool HasDownload { get; set; }
 

@@ -38,6 +38,8 @@ internal sealed class ActionInfo(string name, ActionAttribute declared)
 
     public string[] States { get; } = Words(declared.States);
 
+    public string[] CleansUp { get; } = Words(declared.CleansUp);
+
     /// <summary>Whether the action can change all jobs of a state.</summary>
     public bool SelectsJobs => About == ActionObject.JobQueue && Reads("all");
 

@@ -67,14 +67,14 @@ public static class SystemActions
 
     /// <summary>Deletes a Kafka consumer group that has no members, with its offsets.</summary>
     [Action(ActionObject.ConsumerGroup, Kafka = DeleteGroups, Ignores = "jobName",
-        Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys, CleansUp = "group")]
     public const string DeleteGroup = "delete-group";
 
     /// <summary>Makes failed jobs of a library's queue ready again.</summary>
     [Action(ActionObject.JobQueue, Redis = RepairJobs,
         RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
         Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes,
-        Repairs = RepairCondition.FailedJobs, ExpectedIn = JobStates.Failed)]
+        Repairs = RepairCondition.FailedJobs, ExpectedIn = JobStates.Failed, CleansUp = "failed")]
     public const string RetryJobs = "retry-jobs";
 
     /// <summary>Makes delayed jobs ready now.</summary>
@@ -85,7 +85,8 @@ public static class SystemActions
 
     [Action(ActionObject.JobQueue, Redis = ChangeJobs,
         RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
-        Shows = Names, MovesTo = Nowhere, Effect = Destroys, ExpectedIn = "*", HasDownload = true)]
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys, ExpectedIn = "*", HasDownload = true,
+        CleansUp = "failed ready")]
     public const string DeleteJobs = "delete-jobs";
 
     [Action(ActionObject.JobQueue, Redis = RepairJobs, Ignores = "jobName", Shows = Names, MovesTo = Nowhere, Effect = Changes)]

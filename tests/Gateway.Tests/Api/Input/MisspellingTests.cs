@@ -119,6 +119,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
             // This selects only the contents of the overview.
             "view",
 
+            // This selects only rows of queues and lag. Callers of 0.6.0 may send it to other operations.
+            "dormant",
+
             // These select only the keys and pending entries of an attached system.
             "type", "delimiter", "element", "consumer",
 

@@ -158,7 +158,8 @@ public partial class ObjectRepair
         Affected.WaveSince is null || jobs.Failed == 0 ? jobs.Failed : WaveJobs;
 
     /// <summary>If only older jobs remain, the incident has nothing to retry.</summary>
-    private bool Applies(ActionInfo action) => !action.SelectsJobs || WaveJobs != 0;
+    private bool Applies(ActionInfo action) =>
+        !action.SelectsJobs || (WaveJobs != 0 && View?.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) != true);
 
     private string? RetryLabel(JobQueueView jobs) =>
         FailedOf(jobs) is { } count ? Text.Count("Incident.RetryJobs", count) : null;
