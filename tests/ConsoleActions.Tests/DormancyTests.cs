@@ -59,6 +59,15 @@ public sealed class DormancyTests(OneNode gateway) : SystemTest(gateway), IClass
 
         See("jobs-operation", "6 jobs retried");
         Assert.Equal("2", (await redis.SayAsync("ZCARD bull:mail:failed")).Trim());
+
+        await Eventually.HoldsAsync(async () =>
+        {
+            await Api.ListSystemRowsAsync<SystemQueue>(Name);
+            return (await Api.GetProblemsAsync()).Items.Any(each => each.Subject == wave.Subject && each.Value == 2);
+        });
+        await OpenAsync(Routes.IncidentPage(wave.IncidentId!));
+        See("incident-older", "2 older failed jobs");
+        SeeNo("jobs-retry-jobs");
     }
 
     private static Task FailAsync(RedisServer redis, int first, int count, DateTimeOffset at) => redis.SayAsync(

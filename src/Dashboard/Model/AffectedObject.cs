@@ -11,21 +11,13 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
 
     public bool IsFiring => Alert.State == AlertStates.Firing;
 
-    /// <summary>When the latest wave of its failures began; null without one.</summary>
-    public DateTimeOffset? WaveSince
-    {
-        get
-        {
-            var firing = Alerts.Where(alert => alert is { State: AlertStates.Firing, Problem.Failures: not null }).ToList();
-            if (firing.Count > 0)
-            {
-                return firing.Max(alert => alert.Problem.Failures!.NewSince);
-            }
-
-            // The repairs of another alert must not include the failures that preceded an ended wave.
-            return Alerts.Max(alert => AlertOutcome.AtPeak(alert).Failures?.NewSince);
-        }
-    }
+    /// <summary>
+    /// When the latest wave of its failures began; null without one. The peak keeps a wave that has ended or been
+    /// retried, so that no repair extends to older failures afterwards.
+    /// </summary>
+    public DateTimeOffset? WaveSince => Alerts
+        .SelectMany(alert => new[] { alert.Problem.Failures, alert.Peak?.Failures })
+        .Max(failures => failures?.NewSince);
 
     /// <summary>Whether its wave has ended with its failed jobs still there, and nothing has failed since.</summary>
     public bool HasRemainsOfWave(JobQueueView jobs) =>

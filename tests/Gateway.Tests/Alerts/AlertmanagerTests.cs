@@ -43,12 +43,18 @@ public sealed class AlertmanagerTests
         var queue = production.Service<NotificationQueue>();
         await Eventually.HoldsAsync(() => queue.All.SelectMany(each => each.Alerts)
             .Any(alert => alert is { IsRepeat: true, View.SilencedUntil: not null }));
-        await ActivatorUtilities.CreateInstance<AlertSender>(production.Service<IServiceProvider>())
-            .SendAsync(queue.All, default);
 
-        var after = Assert.Single(await ActiveAsync());
+        // A repetition that the gateway composed before the silence can still arrive, and replaces the annotations.
+        JsonElement after = default;
+        await Eventually.HoldsAsync(async () =>
+        {
+            await ActivatorUtilities.CreateInstance<AlertSender>(production.Service<IServiceProvider>())
+                .SendAsync(queue.All, default);
+            after = Assert.Single(await ActiveAsync());
+            return after.GetProperty("annotations").TryGetProperty("silenced_until", out _);
+        });
+
         Assert.True(after.GetProperty("endsAt").GetDateTimeOffset() > before.GetProperty("endsAt").GetDateTimeOffset());
-        Assert.True(after.GetProperty("annotations").TryGetProperty("silenced_until", out _));
 
         async Task<List<JsonElement>> ActiveAsync() => (await http.GetFromJsonAsync<List<JsonElement>>($"http://{server.Address}/api/v2/alerts"))!
             .FindAll(alert => alert.GetProperty("labels").GetProperty("alertname").GetString() == "always");

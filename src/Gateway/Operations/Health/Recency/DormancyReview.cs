@@ -37,7 +37,8 @@ internal static class DormancyReview
             if (idleSince != activity.RecordedAt && !isWitnessed)
             {
                 // The old mark shows a restarted gateway that there has been activity since.
-                idle = readAt - idleSince >= NotablePause ? period : stored?.Idle;
+                var isFirstActivity = period.FollowsActivity && stored?.Idle is null;
+                idle = isFirstActivity || readAt - idleSince >= NotablePause ? period : stored?.Idle;
             }
 
             verdict = verdict with { Note = verdict.Note with { IsWitnessed = isWitnessed, Idle = idle } };
