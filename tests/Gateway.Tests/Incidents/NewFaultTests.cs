@@ -43,6 +43,9 @@ public sealed class NewFaultTests : PastTestBase
             Assert.Equal(Math.Min(count, queue.Keeps), Assert.Single(incident.Alerts).Problem.Failures!.NewCount);
         }
 
+        var late = OpenIncidents.SelectMany(each => each.Alerts)
+            .Single(alert => alert.Problem.Subject == $"jobs/{unalerted.Name}");
+        Assert.Equal(late.Problem.Failures!.NewSince, late.Problem.Since);
         var renewed = OpenIncidents.SelectMany(each => each.Alerts)
             .Single(alert => alert.Problem.Subject == $"jobs/{alerted.Name}");
         Assert.Equal(

@@ -152,6 +152,13 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             verdict = _waves.Apply(verdict, found, note?.Wave, readAt, area.Now);
         }
 
+        // The alert that a wave raises for an old problem begins with that wave. A delay must keep its start.
+        var wave = verdict.Problem.Failures?.NewSince;
+        if (verdict is { HasAlert: false, IsDated: false } && rule.After == TimeSpan.Zero && wave > verdict.Problem.Since)
+        {
+            verdict = verdict with { Problem = verdict.Problem with { Since = wave.Value } };
+        }
+
         verdict = NewsReview.Apply(rule, verdict, found, firing, note, area.Now);
         if (area.SystemOf(verdict.Problem.Target) is { } system)
         {
