@@ -5,7 +5,9 @@ using Quorate.Contracts;
 
 namespace Quorate.Bench;
 
-/// <summary>Measures notifications and CPU on systems with old faults. All cases run together, each with a gateway.</summary>
+/// <summary>
+/// Measures notifications and CPU on systems with old faults. All cases run together, each with a gateway.
+/// </summary>
 internal static class PastPart
 {
     public const string Title = "Systems with a past";

@@ -12,7 +12,9 @@ internal sealed record PastCase(string Label, string Address, int Objects, strin
 {
     private const string Name = "past";
 
-    /// <summary>With <see cref="Steady"/>, it outlasts the 5 minutes for which an unused group raises no alert.</summary>
+    /// <summary>
+    /// With <see cref="Steady"/>, it outlasts the 5 minutes for which an unused group raises no alert.
+    /// </summary>
     private static readonly TimeSpan Settling = TimeSpan.FromMinutes(4);
 
     private static readonly TimeSpan Steady = TimeSpan.FromMinutes(3);

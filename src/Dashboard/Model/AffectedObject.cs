@@ -12,12 +12,11 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
     public bool IsFiring => Alert.State == AlertStates.Firing;
 
     /// <summary>
-    /// When the latest wave of its failures began; null without one. The peak keeps a wave that has ended or been
-    /// retried, so that no repair extends to older failures afterwards.
+    /// When the incident's wave began; null without one. An alert's peak keeps a wave that has ended or been retried,
+    /// so that no repair extends to older failures afterwards. A wave that reopens the incident joins the earlier one.
     /// </summary>
-    public DateTimeOffset? WaveSince => Alerts
-        .SelectMany(alert => new[] { alert.Problem.Failures, alert.Peak?.Failures })
-        .Max(failures => failures?.NewSince);
+    public DateTimeOffset? WaveSince =>
+        Alerts.Min(alert => new[] { alert.Problem.Failures?.NewSince, alert.Peak?.Failures?.NewSince }.Max());
 
     /// <summary>Whether its wave has ended with its failed jobs still there, and nothing has failed since.</summary>
     public bool HasRemainsOfWave(JobQueueView jobs) =>

@@ -118,6 +118,10 @@ public class IncidentRepairTests : ConsoleContext
 
         Assert.True(affected.IsFiring);
         Assert.Equal(began, affected.WaveSince);
+
+        var again = IncidentExamples.Alert(ProblemKinds.JobsFailed, "shop/bull:mail");
+        again = again with { Problem = again.Problem with { Failures = wave with { NewSince = Examples.Now } } };
+        Assert.Equal(began, Assert.Single(AffectedObject.Of([failed, again])).WaveSince);
     }
 
     [Theory]

@@ -6,7 +6,9 @@ namespace Quorate.Gateway.Tests.Alerts;
 
 public sealed class SimpleReceiverTests
 {
-    /// <summary>Python's <c>http.server</c> answers one request on each connection, and does not announce that.</summary>
+    /// <summary>
+    /// Python's <c>http.server</c> answers one request on each connection, and does not announce that.
+    /// </summary>
     [Fact]
     public async Task EachRequest_HasItsOwnConnection()
     {
