@@ -71,7 +71,7 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
         foreach (var (path, recorded) in Read(recording))
         {
             // The message of a firing alert is current, and since 0.7.0 it gives the age of old failures.
-            var text = Regex.Replace((await api.GetAsync(path)).Ok().Text, @", the last [\d,]+ days ago\.", ".");
+            var text = Regex.Replace((await api.GetAsync(path)).Ok().Text, @", the last [\d,]+ \w+ ago\.", ".");
             var response = responses[path] = JsonNode.Parse(text)!;
 
             // An alert that fires after the start is dated back to its cause, which can be within the recorded period.
