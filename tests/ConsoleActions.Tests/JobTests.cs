@@ -97,6 +97,25 @@ public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixtu
         Assert.Equal("0", (await redis.SayAsync("LLEN celery")).Trim());
     }
 
+    [RedisFact]
+    public async Task RetriedCeleryTask_LinksToItsNewTask()
+    {
+        var redis = await StartRedisAsync();
+        await redis.SayAsync(
+            "SADD _kombu.binding.celery celery::celery",
+            """SET celery-task-meta-1 {"status":"FAILURE","name":"a","args":[],"kwargs":{},"worker":"w","queue":"celery"}""");
+        await AttachAsync($"redis://{redis.Address}", RetryJobs, SystemCapabilities.WatchCelery);
+        await Eventually.HoldsAsync(async () =>
+            (await Api.ListSystemRowsAsync<SystemQueue>(Name)).Items.Any(row => row.Jobs?.Failed == 1));
+        await OpenAsync(Dashboard.Model.Addresses.JobQueue($"{Name}/celery:celery", JobStates.Failed));
+
+        Click("job-row");
+        Act("job-retry-jobs");
+
+        SeeExactly("job-state", "Retried");
+        See("job-retried", (await Api.ListJobsAsync(Name, "celery:celery", JobStates.Ready)).Items[0].Id);
+    }
+
     private async Task AssertReadyAfterAsync(string state, string action)
     {
         var redis = await OpenQueueAsync(state);

@@ -25,7 +25,7 @@ def run(label, data=None, **options):
         raise ValueError(message)
     with Path("runs").open("a", encoding="utf-8") as runs:
         runs.write(f"{label}|{data!r}|{options!r}\n")
-    return label
+    return "x" * data if label == "large" else label
 
 
 TASKS = {
@@ -43,6 +43,36 @@ def send(request):
     return signature.delay().id
 
 
+def send_workflow(request):
+    """The first task and the last have their labels as their ids."""
+    label = request["label"]
+    first, second, last, errback = (TASKS["send"].si(label + end) for end in ("", "-second", "-last", "-errback"))
+    first.set(task_id=label)
+    last.set(task_id=f"{label}-last").link_error(errback)
+    workflow = celery.chord([first, second], last) if request["kind"] == "chord" else first | second | last
+    workflow.delay()
+
+
+def flood(request):
+    """Reads and forgets large results, between failures that only events report."""
+    for _ in range(request["count"]):
+        TASKS["ignored"].delay("bad" + "x" * 5000)
+        result = TASKS["send"].delay("large", 100_000)
+        result.get(timeout=30)
+        result.forget()
+
+
+COMMANDS = {
+    "send": send,
+    "workflow": send_workflow,
+    "flood": flood,
+    "unregistered": lambda _: app.send_task("missing").id,
+    "revoke": lambda request: app.control.revoke(request["id"], reply=True, limit=1, timeout=30),
+    "purge": lambda _: app.control.purge(),
+    "state": lambda request: app.AsyncResult(request["id"]).state,
+}
+
+
 def start(request):
     command = [sys.executable, __file__, PORT, SETTINGS, "worker", *request["arguments"]]
     return subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=sys.stderr, process_group=0)
@@ -53,8 +83,8 @@ def serve():
     for line in sys.stdin:
         request = json.loads(line)
         reply = None
-        if request["command"] == "send":
-            reply = send(request)
+        if request["command"] in COMMANDS:
+            reply = COMMANDS[request["command"]](request)
         elif request["command"] == "start":
             workers[request["name"]] = start(request)
         elif request["command"] == "kill":

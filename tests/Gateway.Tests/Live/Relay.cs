@@ -22,6 +22,9 @@ internal sealed class Relay : IDisposable
 
     public Uri Address => new($"http://{_listener.LocalEndpoint}");
 
+    /// <summary>While it is set, nothing is read or passed on, as if the client's process were stopped.</summary>
+    public bool IsFrozen { get; set; }
+
     /// <summary>Closes every connection, and each that comes until <see cref="Heal"/>.</summary>
     public void Cut()
     {
@@ -90,6 +93,11 @@ internal sealed class Relay : IDisposable
             var buffer = new byte[64 << 10];
             while (await from.GetStream().ReadAsync(buffer) is > 0 and var read && Interlocked.Add(ref _allowance, -read) >= 0)
             {
+                while (IsFrozen && !_isCut)
+                {
+                    await Task.Delay(20);
+                }
+
                 await to.GetStream().WriteAsync(buffer.AsMemory(0, read));
             }
         }

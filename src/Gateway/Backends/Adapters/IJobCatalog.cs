@@ -15,7 +15,8 @@ internal interface IJobCatalog
 
     Task<JobPage> ListAsync(string queue, JobFilter filter, int limit, string? cursor);
 
-    Task<JobView> GetAsync(string queue, string id, string? state);
+    /// <param name="readsAll">Whether the caller may read a job whose queue is not recorded.</param>
+    Task<JobView> GetAsync(string queue, string id, string? state, bool readsAll = false);
 
     Task<JobFailures> GroupFailuresAsync(
         string queue, string state, bool byPattern = false, DateTimeOffset? failedSince = null);

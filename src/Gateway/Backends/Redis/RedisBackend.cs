@@ -28,7 +28,7 @@ internal sealed class RedisBackend(SharedStamps stamps) : IBackend
         redis.IsExpectedRedirect = topology.IsExpectedRedirect;
         var data = new RedisDataPath(address, redis, topology, guard, budget.Stopping);
         return new(
-            new RedisMonitor(topology, tracker, queues, jobs),
+            new RedisMonitor(redis, topology, tracker, queues, jobs, data.Leases),
             tracker,
             new RedisInspector(redis, topology),
             new RedisKeyBrowser(redis, topology, new(redis, topology, address.Path ?? "0")),

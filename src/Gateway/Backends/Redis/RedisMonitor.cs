@@ -3,7 +3,9 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Polls the servers, then their keys, and then their job queues.</summary>
-internal sealed class RedisMonitor(RedisTopology topology, RedisKeyTracker keys, RedisQueues queues, JobQueues jobs) : ISystemMonitor
+internal sealed class RedisMonitor(
+    RedisServers redis, RedisTopology topology, RedisKeyTracker keys, RedisQueues queues, JobQueues jobs,
+    ChannelLeases leases) : ISystemMonitor
 {
     private readonly RedisServerStatistics _statistics = new(topology);
 
@@ -11,6 +13,8 @@ internal sealed class RedisMonitor(RedisTopology topology, RedisKeyTracker keys,
     {
         await topology.ReadAsync(reading);
         _statistics.AddTo(reading);
+        redis.ReplyBytes = topology.Stores.Min(server => (int?)RedisMemory.Of(server).ReplyBytes) ?? redis.ReplyBytes;
+        leases.Report(reading);
         await reading.OrGapAsync(keys.ReadAsync(reading));
         await jobs.ReadAsync(reading);
         reading.RawRows.AddRange(jobs.All.SelectMany(queue => queue.RawRows).Where(row => queues.Accepts(row.Name, row.Type)));

@@ -22,11 +22,12 @@ internal sealed class RedisPager(RedisServers redis)
     private const int ConcurrentRanges = 8;
 
     /// <summary>
-    /// ARGV: whether to abbreviate, the text that exempts a value from that, and seven values for each key. Returns the elements
-    /// and the next position of the first ranges. A step that exceeds the limit is repeated with single elements.
+    /// ARGV: whether to abbreviate, the text that exempts a value from that, seven values for each key, and the limit.
+    /// Returns the elements and the next position of the first ranges. A step that exceeds the limit is repeated with
+    /// single elements.
     /// </summary>
     private const string Script = """
-        local MAX, LARGE, DISCOUNT, bytes, pages = 1048576, 32768, 16, 0, {}
+        local MAX, LARGE, DISCOUNT, bytes, pages = tonumber(ARGV[#ARGV]), 32768, 16, 0, {}
         local function call(...)
             local reply = redis.pcall(...)
             if not reply.err then return reply end
@@ -93,6 +94,8 @@ internal sealed class RedisPager(RedisServers redis)
     /// <summary>A script with this header also runs while a failover pauses writes. Redis 6 cannot compile it.</summary>
     private string _header = "#!lua flags=no-writes\n";
 
+    private int Limit => Math.Min(MaxBytes, redis.ReplyBytes);
+
     public static long SizeOf(RedisResult reply) =>
         reply.Length < 0 ? ((RedisValue)reply).Length() : RedisServers.Items(reply).Sum(SizeOf);
 
@@ -113,7 +116,7 @@ internal sealed class RedisPager(RedisServers redis)
             var words = some.SelectMany(
                 range => new object[] { range.Command, range.From, range.Count, range.Overlaps ? 1 : 0, range.Match, range.Min, range.Max });
             var reply = await TryScriptAsync(
-                server, Script, some.Select(range => range.Key), [abbreviates ? 1 : 0, sought ?? "", .. words]);
+                server, Script, some.Select(range => range.Key), [abbreviates ? 1 : 0, sought ?? "", .. words, Limit]);
             pages.AddRange(reply is null ? await StepAsync(server, some) : some.Zip(RedisServers.Items(reply), PageOf));
         }
 
@@ -150,7 +153,7 @@ internal sealed class RedisPager(RedisServers redis)
         }
     }
 
-    private static async Task<RedisPage> StepAsync(Func<object[], Task<RedisResult>> send, RedisRange range, Func<bool> hasTime)
+    private async Task<RedisPage> StepAsync(Func<object[], Task<RedisResult>> send, RedisRange range, Func<bool> hasTime)
     {
         var rows = new List<RedisResult[]>();
         var next = range.From;
@@ -171,7 +174,7 @@ internal sealed class RedisPager(RedisServers redis)
             bytes += size;
             count = size > 4096 * step.Count ? 1 : Math.Min(2 * count, most);
         }
-        while (next is not null && left > 0 && ((range.Overlaps && rows.Count < 2) || (bytes < MaxBytes && hasTime())));
+        while (next is not null && left > 0 && ((range.Overlaps && rows.Count < 2) || (bytes < Limit && hasTime())));
         return new(rows, next);
     }
 

@@ -27,14 +27,11 @@ internal static class RedisProbe
     /// <exception cref="OperationCanceledException">The server does not respond.</exception>
     public static async Task<(string? Error, string? Second)> PingAsync(ConnectionString address, string server, params string[] second)
     {
-        var (user, password) = CredentialsOf(address, server);
-        string[] auth = user is not null ? ["AUTH", user, password ?? ""] : password is not null ? ["AUTH", password] : [];
+        var auth = AuthOf(address, server);
         var commands = new[] { auth, ["PING"], second }.Where(command => command.Length > 0).ToList();
-        var request = commands.Select(words =>
-            $"*{words.Length}\r\n" + string.Concat(words.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n")));
         using var limit = new CancellationTokenSource(Patience + DeadlineExtension.Current);
         await using var stream = await ConnectAsync(address, server, limit.Token);
-        await stream.WriteAsync(Encoding.UTF8.GetBytes(string.Concat(request)), limit.Token);
+        await stream.WriteAsync(Encode(commands), limit.Token);
 
         var (buffer, length, ping, lines) = (new byte[MaxReplyBytes], 0, auth is [] ? 0 : 1, Array.Empty<string>());
         try
@@ -66,7 +63,23 @@ internal static class RedisProbe
     public static (string? User, string? Password) CredentialsOf(ConnectionString address, string server) =>
         address.Hosts.Contains(server) && address["sentinelPassword"] is { } password ? (null, password) : (address.User, address.Password);
 
-    private static async Task<Stream> ConnectAsync(ConnectionString address, string server, CancellationToken cancel)
+    /// <returns>Empty without credentials.</returns>
+    public static string[] AuthOf(ConnectionString address, string server) => CredentialsOf(address, server) switch
+    {
+        ({ } user, var password) => ["AUTH", user, password ?? ""],
+        (_, { } password) => ["AUTH", password],
+        _ => [],
+    };
+
+    public static byte[] Encode(IEnumerable<string[]> commands)
+    {
+        var encoded = commands.Select(words => $"*{words.Length}\r\n" + string.Concat(words.Select(Bulk)));
+        return Encoding.UTF8.GetBytes(string.Concat(encoded));
+
+        static string Bulk(string word) => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n";
+    }
+
+    public static async Task<Stream> ConnectAsync(ConnectionString address, string server, CancellationToken cancel)
     {
         var host = server[..server.LastIndexOf(':')].Trim('[', ']');
         var port = int.TryParse(server[(server.LastIndexOf(':') + 1)..], out var number) && number is > 0 and <= IPEndPoint.MaxPort ? number

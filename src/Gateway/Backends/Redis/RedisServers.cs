@@ -27,6 +27,11 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     /// <summary>Replaces the usual timeout of a command.</summary>
     public TimeSpan? Timeout { get; init; }
 
+    public ConnectionString Address => address;
+
+    /// <summary>The least <see cref="RedisMemory.ReplyBytes"/> of the primaries, as of the last poll.</summary>
+    public int ReplyBytes { get; set; } = int.MaxValue;
+
     public RedisPager Pager => field ??= new(this);
 
     /// <summary>

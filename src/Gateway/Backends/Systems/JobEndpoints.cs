@@ -62,7 +62,10 @@ internal static class JobEndpoints
         var state = QueryFilters.Word(context, "state", JobRequests.States);
         var scope = JobSystemEndpoints.ScopeOf(name, queue.Value, context);
         return ReadAsync(
-            systems.Require(name.Value), async jobs => scope.Readable(await jobs.GetAsync(queue.Value, id.Value, state)), context, queue.Value);
+            systems.Require(name.Value),
+            async jobs => scope.Readable(await jobs.GetAsync(queue.Value, id.Value, state, scope.IsWholeSystem)),
+            context,
+            queue.Value);
     }
 
     /// <summary>Groups the failed jobs of a library's queue by error. For a large queue, repeat the request until the result is complete.</summary>

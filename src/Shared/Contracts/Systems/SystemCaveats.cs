@@ -58,6 +58,12 @@ public static class SystemCaveats
     /// <summary>The Celery queue has the most failed tasks that are listed. Further ones are not counted.</summary>
     public const string FailuresCapped = "failures_capped";
 
+    /// <summary>Failed Celery tasks can be missing, because the gateway has left the memory of Redis free.</summary>
+    public const string FailuresOmitted = "failures_omitted";
+
+    /// <summary>Redis is too small for a subscription to Celery's results. Events and scans find failures.</summary>
+    public const string ResultsPolled = "results_polled";
+
     /// <summary>The gateway may not read this topic. Timestamps are unknown, and transaction markers and aborted records count as lag.</summary>
     public const string ReadDenied = "read_denied";
 

@@ -38,6 +38,15 @@ public static class JobStates
     public const string Failed = "failed";
 
     public const string Completed = "completed";
+
+    /// <summary>Celery has stored that the task was revoked, or has expired. Only a request by id returns it.</summary>
+    public const string Revoked = "revoked";
+
+    /// <summary>A failed Celery task was sent again as its only child. Only a request by id returns it.</summary>
+    public const string Retried = "retried";
+
+    /// <summary>The failure of a Celery task was dismissed. Only a request by id returns it.</summary>
+    public const string Dismissed = "dismissed";
 }
 
 /// <summary>The job counts of a library's queue. A null value is not available: the library does not record it, or the row has a caveat.</summary>
@@ -289,6 +298,10 @@ public sealed record JobOperation(
 
     /// <summary>The number of skipped jobs for each reason.</summary>
     public IReadOnlyDictionary<string, long> SkipReasons { get; init; } = new Dictionary<string, long>();
+
+    /// <summary>The new ids of the first 100 retried Celery tasks, by their old ids; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? RetryIds { get; init; }
 
     /// <summary>Why the operation failed; otherwise null. The jobs that it has changed stay changed.</summary>
     public string? Error { get; init; }

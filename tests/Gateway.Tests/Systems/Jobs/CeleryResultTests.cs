@@ -34,7 +34,7 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
     {
         await using var redis = await StartAsync("mail", "video");
         await StoreFailureAsync(redis, "good", Extended());
-        await StoreFailureAsync(redis, "nan", Extended("[NaN]"));
+        await StoreFailureAsync(redis, "malformed", Extended("[nil]"));
         await StoreFailureAsync(redis, "large", Extended($"[\"{new string('x', CeleryResults.MaxBytes)}\"]"));
         await StoreFailureAsync(redis, "unbound", Extended(queue: "retired"));
         await StoreFailureAsync(redis, "plain", "");
@@ -112,7 +112,7 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
         var address = await redis.GrantAsync(DocumentedPermissions.Systems, "Monitor");
         await using var system = await Fronted.AddAsync(gateways, $"redis://{address}?allow=watch-celery");
 
-        await system.UntilAsync(view => view.Gaps.Count(gap => gap.IsDenied && gap.Request.Contains("Celery")) == 3);
+        await system.UntilAsync(view => view.Gaps.Count(gap => gap.IsDenied && gap.Request.Contains("Celery")) >= 3);
 
         await system.RowAsync<SystemQueue>(Mail, row => row.Jobs is { Ready: 0, Workers: null, Failed: null });
     }

@@ -161,7 +161,9 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         var store = new JobStore(servers, new(address, servers), "0", new(redis.Address));
         var mailbox = new CeleryMailbox(servers, store, CeleryNames.Of(address)!);
         await mailbox.CallAsync([("ping", new { })], null, TimeSpan.Zero);
-        await redis.SayAsync("CONFIG SET maxmemory 1", "CONFIG RESETSTAT");
+        await redis.SayAsync(
+            "SETRANGE backlog 25000000 x", "CONFIG SET maxmemory-policy volatile-lru", "CONFIG SET maxmemory 30mb",
+            "CONFIG RESETSTAT");
 
         await Assert.ThrowsAsync<SystemFailure>(() => mailbox.CallAsync([("ping", new { })], null, TimeSpan.Zero));
 
@@ -177,7 +179,9 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         app.Driver.IsHolding = true;
         await app.StartAsync("w", CeleryApp.Prefork, CeleryApp.Events);
         var id = await app.SendAsync("hold");
-        await celery.RowAsync(Mail, jobs => jobs is { Active: 1, Reserved: 1 });
+        await celery.RowAsync(Mail, jobs => jobs is { Active: 1, Reserved: 0 });
+        Assert.Empty((await celery[Mail].ListAsync(JobStates.Reserved)).Items);
+        Assert.Equal(JobStates.Active, (await celery[Mail].GetAsync(id)).State);
         var preview = await celery[Mail].PreviewAsync(RevokeJobs, new() { Jobs = [id], State = JobStates.Reserved });
         Assert.Equal(JobStates.Active, Assert.Single(preview.Changes).Before);
 

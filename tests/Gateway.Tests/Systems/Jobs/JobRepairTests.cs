@@ -90,7 +90,7 @@ public sealed class JobRepairTests(GuardedFixture gateways)
         await library.CallAsync(
             new { command = "failing", label = "old", options = new { repeat = new { every = 1e9 } } });
         request = new() { Schedule = (await redis.SayAsync("ZRANGE bull:mail:repeat 0 -1")).Trim() };
-        Assert.Contains("legacy", await queue.RefusalAsync(RemoveSchedule, request));
+        Assert.Matches("legacy.* 5.36", await queue.RefusalAsync(RemoveSchedule, request));
     }
 
     private static Task<string> AddProcessAsync(RedisServer redis, string prefix, string id, string queues) =>

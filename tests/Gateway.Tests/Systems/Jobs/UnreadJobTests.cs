@@ -10,6 +10,19 @@ public sealed class UnreadJobTests(GuardedFixture gateways)
     private QuorateClient Admin => gateways.Admin;
 
     [RedisFact]
+    public async Task AQueueWhoseOnlyJobIsScheduled_IsReadOnRequest()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}");
+        foreach (var name in new[] { "first", "second" })
+        {
+            await redis.SayAsync($$"""ZADD schedule 4000000000 {"jid":"1","class":"A","args":[],"queue":"{{name}}"}""");
+
+            Assert.Single((await gateways.Admin.ListJobsAsync(system.Name, $"sidekiq:{name}", JobStates.Delayed)).Items);
+        }
+    }
+
+    [RedisFact]
     public async Task DeniedQueue_IsAGap_UntilItIsGranted()
     {
         await using var redis = await RedisServer.StartAsync();

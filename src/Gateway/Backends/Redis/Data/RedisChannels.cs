@@ -51,6 +51,7 @@ internal sealed class RedisChannels(RedisDataPath path)
             }
 
             feed.Backlogs = [.. feed.Backlogs, backlog];
+            path.Leases.Channels = _feeds.Count;
             return feed;
         }
     }
@@ -98,6 +99,7 @@ internal sealed class RedisChannels(RedisDataPath path)
             lock (_feeds)
             {
                 _ = _feeds.GetValueOrDefault(channel) == feed && _feeds.Remove(channel);
+                path.Leases.Channels = _feeds.Count;
                 feed.Started.TrySetResult();
                 Array.ForEach(feed.Backlogs, backlog => backlog.End());
                 feed.End.Dispose();
@@ -105,26 +107,28 @@ internal sealed class RedisChannels(RedisDataPath path)
         }
     }
 
-    /// <summary>Ends with an exception when the connection is lost or the feed ends.</summary>
+    /// <summary>Throws when the connection is lost or the feed ends. Returns if the feed must subscribe again.</summary>
     private async Task ReceiveAsync(string channel, Feed feed, CancellationToken end)
     {
         var session = await path.Subscriptions.ConnectAsync();
         using var either = CancellationTokenSource.CreateLinkedTokenSource(end, session.Closed);
+        if (path.Leases.IsOffered)
+        {
+            await path.Leases.ReceiveAsync(session.Address, channel, feed.Begin, feed.Add, either.Token);
+            return;
+        }
+
         var subscriber = session.Multiplexer.GetSubscriber();
         Task<ChannelMessageQueue>? subscribing = null;
         try
         {
             await ChangeAsync(session, () => subscribing = subscriber.SubscribeAsync(RedisChannel.Literal(channel)));
             var messages = await subscribing!;
-            if (!feed.Started.TrySetResult())
+            feed.Begin();
+            while (!path.Leases.IsOffered)
             {
-                feed.Report(null);
-            }
-
-            while (true)
-            {
-                var message = new ChannelBacklog.Message((byte[]?)(await messages.ReadAsync(either.Token)).Message ?? []);
-                Array.ForEach(feed.Backlogs, backlog => backlog.Add(message));
+                var message = await messages.ReadAsync(either.Token);
+                feed.Add((byte[]?)message.Message ?? []);
             }
         }
         catch (Exception error) when (error is System.Threading.Channels.ChannelClosedException || session.Closed.IsCancellationRequested)
@@ -175,8 +179,24 @@ internal sealed class RedisChannels(RedisDataPath path)
 
         public string? Warning => _warning;
 
-        /// <param name="warning">Null when the subscription works again.</param>
-        public void Report(string? warning)
+        public void Add(byte[] bytes)
+        {
+            var message = new ChannelBacklog.Message(bytes);
+            Array.ForEach(_backlogs, backlog => backlog.Add(message));
+        }
+
+        /// <summary>Messages can have been lost before any subscription but the first.</summary>
+        public void Begin()
+        {
+            var isFirst = Started.TrySetResult();
+            if (!isFirst)
+            {
+                _warning = null;
+                Array.ForEach(_backlogs, backlog => backlog.Interrupt());
+            }
+        }
+
+        public void Report(string warning)
         {
             if (_warning != warning)
             {

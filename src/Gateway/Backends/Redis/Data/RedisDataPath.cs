@@ -26,6 +26,7 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
         // The client library ignores the reply to its own SELECT, and would run a command in database 0.
         (_select, _guard, Stopping) = (database == 0 ? "" : $"redis.call('SELECT', {database})\n", guard, stop);
         Time = redis.Time;
+        Leases = new(redis, topology);
         _commands = new(redis, topology, database, subscribes: false, Suspect, stop);
         Subscriptions = new(redis, topology, database, subscribes: true, Suspect, stop);
     }
@@ -33,6 +34,8 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
     public event Action? ConnectionChanged;
 
     public RedisLink Subscriptions { get; }
+
+    public ChannelLeases Leases { get; }
 
     public CancellationToken Stopping { get; }
 

@@ -43,7 +43,7 @@ internal sealed record Job(JobEntry Entry, string Id)
     /// <summary>The settings that the producer gave the job, in the library's terms.</summary>
     public Dictionary<string, JsonElement> Options { get; init; } = [];
 
-    /// <summary>The job's real state, if a reused id has left this entry behind; otherwise null.</summary>
+    /// <summary>The job's real state, if it has ended or a reused id has left this entry behind.</summary>
     public string? CurrentState { get; init; }
 
     /// <summary>Whether a job of another queue has reused the id. The keys of that id are not part of this queue.</summary>
@@ -96,6 +96,9 @@ internal sealed record Job(JobEntry Entry, string Id)
 
     /// <summary>Why this failed job cannot be retried, although others of its library can; otherwise null.</summary>
     public string? WhyNoRetry { get; init; }
+
+    /// <summary>Why a retry could run the wrong work; otherwise null.</summary>
+    public string? RetryWarning { get; init; }
 
     /// <summary>The bytes that a retry sends to Redis beside the entry.</summary>
     public int CopiedBytes { get; init; }

@@ -37,14 +37,33 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
 
     public Task OpenAsync(string queue) => queues.OpenAsync(queue);
 
-    public Task<JobPage> ListAsync(string queue, JobFilter filter, int limit, string? cursor) => JobSearch.ListAsync(Require(queue), filter, limit, cursor);
-
-    public async Task<JobView> GetAsync(string queue, string id, string? state)
+    public async Task<JobPage> ListAsync(string queue, JobFilter filter, int limit, string? cursor)
     {
         var known = Require(queue);
-        return await JobSearch.FindAsync(known, [id], known.States.OrderBy(each => each != state).ThenBy(each => each == JobStates.Ready), JobDepth.Full) is [var job]
-            ? await JobRecords.ViewOfAsync(known, job)
-            : throw NotFound($"The queue '{queue}' has no job '{id}'.");
+        if (filter.State == JobStates.Reserved)
+        {
+            // Only Celery's workers know which of these tasks have started.
+            await known.Library.RefreshAsync([]);
+        }
+
+        return await JobSearch.ListAsync(known, filter, limit, cursor);
+    }
+
+    public async Task<JobView> GetAsync(string queue, string id, string? state, bool readsAll = false)
+    {
+        var known = Require(queue);
+        var states = known.States.OrderBy(each => each != state).ThenBy(each => each == JobStates.Ready);
+        var job = (await JobSearch.FindAsync(known, [id], states, JobDepth.Full)).FirstOrDefault();
+        if (job?.State is null or JobStates.Reserved && known.Library is CeleryLibrary { Watch: { } watch })
+        {
+            // The task can have started since the workers were asked.
+            await watch.Workers.ReadAsync(isForced: true);
+            var running = await JobSearch.FindAsync(known, [id], states.Intersect([JobStates.Active]), JobDepth.Full);
+            job = running.FirstOrDefault() ?? job;
+            job ??= await watch.Failed.FindEndedAsync(known.Layout.Queue, id, watch.Routes, readsAll);
+        }
+
+        return await JobRecords.ViewOfAsync(known, job ?? throw NotFound($"The queue '{queue}' has no job '{id}'."));
     }
 
     public Task<JobPage> ListAsync(JobScope scope, JobFilter filter, int limit, string? cursor) =>

@@ -65,8 +65,20 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
     }
 
     /// <param name="name">The name of a row.</param>
-    public Task ReadNowAsync(string name) => ReadAsync(
-        [.. Known.Where(queue => name.EndsWith(queue, StringComparison.Ordinal) && RowNameOf(queue) == name)], store.Time.GetUtcNow());
+    public async Task ReadNowAsync(string name)
+    {
+        // A queue whose only jobs are scheduled is in no registry.
+        var now = store.Time.GetUtcNow();
+        if (library.SharedSets is not [] && name.StartsWith(RowNameOf(""), StringComparison.Ordinal)
+            && !Known.Any(IsNamed))
+        {
+            await Counter.CountSharedAsync(new(now));
+        }
+
+        await ReadAsync([.. Known.Where(IsNamed)], now);
+
+        bool IsNamed(string queue) => name.EndsWith(queue, StringComparison.Ordinal) && RowNameOf(queue) == name;
+    }
 
     /// <summary>Reads a queue again, and what its library records for all queues, such as the workers.</summary>
     public async Task RereadAsync(JobQueue queue)

@@ -98,7 +98,7 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
             {
                 if (each.RecognizedIn == reading)
                 {
-                    await each.Counter.CountSharedAsync(reading);
+                    await InTurnAsync(() => each.Counter.CountSharedAsync(reading));
                     await InTurnAsync(() => each.ReadTurnAsync(reading, isOpen));
                     continue;
                 }

@@ -26,6 +26,9 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
     /// <summary>After this time, a list returns the jobs that it has read, and a cursor.</summary>
     public TimeSpan TimePerPage => redis.Deadlines.Of(Budget.Patience);
 
+    /// <inheritdoc cref="RedisMemory.ReplyBytes"/>
+    public int ReplyBytes => redis.ReplyBytes;
+
     public RedisNode Primary { get; set; } = primary;
 
     /// <inheritdoc cref="Budget.Time"/>

@@ -228,6 +228,7 @@ internal static class PayloadViews
         new(run.Id, run.Action, run.Queue, run.State, run.Total, run.Scanned, run.Changed, run.Skipped, run.StartedAt, run.EndedAt)
         {
             SkipReasons = run.SkipReasons,
+            RetryIds = run.RetryIds,
             Unconfirmed = run.Unconfirmed,
             Error = run.Error,
         };

@@ -159,6 +159,7 @@ internal sealed class JobActions(
             [
                 "Jobs that arrive or fail after this preview are left unchanged.",
                 .. older,
+                .. counted?.Findings.Warnings ?? [],
                 .. counted?.Findings.Effects ?? [], .. ConsequencesOf(queue, action, filter.State),
             ],
         };
@@ -233,7 +234,7 @@ internal sealed class JobActions(
             Skipped = findings.Skipped,
             Objects = findings.OtherQueues,
             Notes = findings.Notes,
-            Consequences = [.. findings.Effects, .. ConsequencesOf(queue, action, states)],
+            Consequences = [.. findings.Warnings, .. findings.Effects, .. ConsequencesOf(queue, action, states)],
             Follow = _ => run!.Progress,
         };
 

@@ -42,6 +42,9 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
         {
             jobs.AddRange((await script.NextAsync(walk)).FindAll(claims.Take));
             var isSorted = run.Progress.Action != SystemActions.DeleteJobs && sets is [{ Kind: JobSetKind.SortedSet }];
+
+            // Celery's failures are read oldest first, and must be retried soon after their check.
+            isSorted &= queue.Library is not CeleryLibrary;
             if (isSorted && !walk.IsDone && jobs.Count < MaxSorted && jobs.Sum(job => job.Size) < MaxSortedBytes)
             {
                 continue;

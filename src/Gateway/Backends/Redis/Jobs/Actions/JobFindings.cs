@@ -6,12 +6,15 @@ namespace Quorate.Gateway.Redis;
 /// <param name="maxNamed">The number of effects, and of skipped jobs for each reason, that are named.</param>
 internal sealed class JobFindings(int maxNamed)
 {
+    private const int MaxWarnings = 100;
+
     private readonly Dictionary<string, long> _reasons = [];
     private readonly List<SystemGap> _skipped = [];
     private readonly List<string> _effects = [];
     private readonly SortedDictionary<string, RelatedObject> _otherQueues = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Queue, string State), long> _descendants = [];
     private readonly List<ObjectNote> _notes = [];
+    private readonly Dictionary<string, (List<string> Ids, long Count)> _warnings = [];
     private long _effectCount;
 
     /// <summary>The number of jobs in each queue and state that are deleted with their parents.</summary>
@@ -37,6 +40,10 @@ internal sealed class JobFindings(int maxNamed)
         ? [.. _effects, $"The change of {Jobs(_effectCount - maxNamed, "more ")} also affects other jobs or schedules."]
         : _effects;
 
+    /// <summary>Each warning once, with the first jobs that it applies to.</summary>
+    public IEnumerable<string> Warnings =>
+        _warnings.Select(each => $"{SubjectOf(each.Value.Ids, each.Value.Count)}: {each.Key}");
+
     public static string Jobs(long count, string kind = "") =>
         string.Create(CultureInfo.InvariantCulture, $"{count:N0} {kind}{(count == 1 ? "job" : "jobs")}");
 
@@ -53,6 +60,11 @@ internal sealed class JobFindings(int maxNamed)
             {
                 _descendants[place] = _descendants.GetValueOrDefault(place) + 1;
             }
+        }
+
+        if (outcome is { IsChanged: true, Warning: { } warning })
+        {
+            Warn(id, warning);
         }
 
         if (!outcome.IsChanged)
@@ -72,5 +84,19 @@ internal sealed class JobFindings(int maxNamed)
                 _notes.AddRange(outcome.NotesOn(id));
             }
         }
+    }
+
+    private static string SubjectOf(List<string> ids, long count) =>
+        count == 1 ? $"Job {ids[0]}" : $"Each of {Jobs(count)}, including {string.Join(", ", ids)}";
+
+    private void Warn(string id, string warning)
+    {
+        if (_warnings.Count >= MaxWarnings && !_warnings.ContainsKey(warning))
+        {
+            warning = "It has a warning too, which a preview of fewer jobs shows.";
+        }
+
+        var (ids, count) = _warnings.GetValueOrDefault(warning, ([], 0));
+        _warnings[warning] = ([.. ids.Append(id).Take(maxNamed)], count + 1);
     }
 }

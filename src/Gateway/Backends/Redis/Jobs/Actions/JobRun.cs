@@ -5,6 +5,8 @@ namespace Quorate.Gateway.Redis;
 /// <summary>One executed action on jobs, and its progress.</summary>
 internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, long total)
 {
+    private const int MaxRetryIds = 100;
+
     public JobOperation Progress { get; private set; } =
         new(Guid.NewGuid().ToString("N")[..16], action, queue.Name, JobOperation.Running, total, 0, 0, 0,
             queue.Store.Time.GetUtcNow(), null)
@@ -65,6 +67,14 @@ internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, 
         if (outcome.IsChanged)
         {
             Progress = Progress with { Changed = Progress.Changed + job.Weight };
+            var retry = action == SystemActions.RetryJobs ? job.Detail(CeleryFailedTasks.RetryId) : null;
+            if (retry is not null && Progress.Changed <= MaxRetryIds)
+            {
+                var ids = Progress.RetryIds?.ToDictionary() ?? [];
+                ids[job.Id] = retry;
+                Progress = Progress with { RetryIds = ids };
+            }
+
             return;
         }
 

@@ -13,6 +13,9 @@ internal sealed record JobOutcome(string Reason, string Note = "")
 
     public JobFlow? Flow { get; init; }
 
+    /// <inheritdoc cref="Job.RetryWarning"/>
+    public string? Warning { get; init; }
+
     /// <summary>Some children that a retried parent needs, and that have failed.</summary>
     public JobLink[] FailedChildren { get; init; } = [];
 
@@ -51,6 +54,8 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
     private const int MaxPreviewed = 100;
 
     private const int MaxBytes = 512 << 10;
+
+    private CeleryRetryCheck? _retries;
 
     /// <summary>Lua that defines the function <c>change</c>.</summary>
     public string Transitions { get; init; } = queue.Library.Script;
@@ -105,14 +110,22 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
     public JobOutcome WithLoss(Job job, JobOutcome outcome) =>
         action == SystemActions.DeleteJobs && outcome is { IsChanged: true, Note: "" } && queue.Library.LossOf(job) is { } loss
             ? outcome with { Note = loss }
-            : outcome;
+            : outcome with { Warning = action == SystemActions.RetryJobs ? job.RetryWarning : null };
 
     /// <summary>Returns the queue's jobs among the next entries of a walk.</summary>
     public async Task<List<Job>> NextAsync(JobWalk walk) => await WithFlowsAsync((await walk.NextAsync()).FindAll(queue.Has));
 
-    /// <summary>Adds to each parent the jobs that its deletion also deletes.</summary>
+    /// <summary>
+    /// Adds to each parent the jobs that its deletion also deletes, and to a task what prevents its retry.
+    /// </summary>
     public async Task<List<Job>> WithFlowsAsync(List<Job> jobs)
     {
+        if (action == SystemActions.RetryJobs && queue.Library is CeleryLibrary { Watch: { } watch } celery)
+        {
+            _retries ??= new(queue, celery, watch);
+            return await _retries.MarkAsync(jobs);
+        }
+
         var parents = jobs.FindAll(job => job.HasChildren && action == SystemActions.DeleteJobs);
         var flows = parents.Zip(await PreviewAsync(parents)).ToLookup(each => each.First.Id, each => each.Second.Flow);
         return jobs.ConvertAll(

@@ -18,7 +18,8 @@ internal sealed class SchedulerRemoval(JobQueue queue, string id, JobWriter writ
             local due = read('ZSCORE', schedulers, id)
             if not due then return 'The queue has no such job scheduler.' end
             if read('HEXISTS', key, 'ic') == 0 then
-                return "This is a legacy repeatable job, not a job scheduler. Use BullMQ's removeRepeatableByKey."
+                return "This is a legacy repeatable job, or a job scheduler that BullMQ before 5.36 has stored. "
+                    .. "Use BullMQ's removeRepeatableByKey or removeJobScheduler."
             end
             local settings = read(
                 'HMGET', key, 'name', 'pattern', 'every', 'tz', 'limit', 'startDate', 'endDate', 'opts', 'data')

@@ -15,7 +15,6 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
     public const int FirstBatch = 100;
 
     private const int MaxBatch = 2000;
-    private const int MaxBytes = 2 << 20;
 
     /// <summary>The size of a key on a server without MEMORY USAGE.</summary>
     private const int AssumedBytes = 8 << 10;
@@ -28,6 +27,8 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
         """;
 
     public IJobLibrary Library => library;
+
+    private int MaxBytes => Math.Min(2 << 20, store.ReplyBytes);
 
     /// <summary>The number of entries to request after a batch of this many. Those that do not fit are requested in vain.</summary>
     public static int BatchAfter(int count) => Math.Min((count * 4) + 5, MaxBatch);

@@ -10,7 +10,8 @@ internal sealed class CeleryEditor : IJobEditor
     public string? EditScript => null;
 
     public string AddConsequence => "A worker discards the task if it does not know the name, or does not accept unsigned JSON. "
-        + "The task waits in the list of the highest priority, unless its template is ready. Only a JSON template passes on its callbacks.";
+        + "The task waits in the list of the highest priority, unless its template is ready. Only a JSON template passes on its callbacks. "
+        + "Unlike apply_async, this applies neither task_routes nor the task's default options, and sends no signal.";
 
     /// <summary>The tasks of a chain or chord already have their ids, so a copy would overwrite their results.</summary>
     public string[] OwnOptions => ["eta", "expires", "group", "group_index", "compression", "chain", "chord"];

@@ -22,16 +22,19 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
 
     public const string DismissalConsequence =
         "The failures are dismissed: they are no longer listed, raise no alert, and cannot be retried. "
-        + "Their stored results stay in Redis until they expire.";
+        + "Unlike Celery's forget, this leaves their stored results in Redis until they expire.";
 
     public const string RetryConsequence =
         "Each retry is a new task with a new id, at the highest priority. The old id keeps its failed result. "
+        + "Unlike Celery's own retry, it does not continue a chain or complete a chord. "
         + "Not restored: its chain, chord, group, callbacks, priority, expiry, time limits, custom headers and count "
         + "of retries. Celery stores the arguments as JSON when a task fails, so they include any change that the "
         + "task has made to a list or dict. The retry is JSON too: a worker that does not accept JSON discards it, "
         + "and the arguments of a pickled task can have lost their types.";
 
-    private const string RetryId = "retryId";
+    public const string RetryId = "retryId";
+
+    private const int SameFailureMs = 5000;
 
     public async Task<int> CountFittingAsync(List<JobEntry> entries, int maxBytes)
     {
@@ -62,6 +65,51 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
             JobOf(each.Item, RedisServers.Fields(each.Replies[0]), stored.GetValueOrDefault(each.Item.Text)));
     }
 
+    /// <summary>What became of a task that is in none of its queue's sets.</summary>
+    /// <param name="readsAll">Whether the caller may read a task whose queue is not known.</param>
+    public async Task<Job?> FindEndedAsync(string queue, string id, CeleryRoutes routes, bool readsAll)
+    {
+        var record = RedisServers.Fields((await store.ReadAsync([["HGETALL", names.Failures + id]]))[0]);
+        var (_, result) = await results.ReadAsync([id]).FirstOrDefaultAsync();
+        var at = (long?)JobData.NumberOf(record.GetValueOrDefault("at"));
+        if (result?.DoneAt?.ToUnixTimeMilliseconds() > at + SameFailureMs || result?.Status == "SUCCESS")
+        {
+            // The record is that of an earlier run with this id.
+            record.Clear();
+        }
+
+        var state = (record.GetValueOrDefault("handled"), result?.Status) switch
+        {
+            (SystemActions.RetryJobs, _) => JobStates.Retried,
+            (SystemActions.DeleteJobs, _) => JobStates.Dismissed,
+            (_, "SUCCESS") => JobStates.Completed,
+            (_, "REVOKED") => JobStates.Revoked,
+            (_, CeleryResult.Failure) => JobStates.Failed,
+            _ => null,
+        };
+        var consumed = workers.Current.Find(result?["worker"].AsText())?.Queues;
+        var routed = result?["queue"].AsText() is { } key ? routes.QueueOf(key, consumed).Queue : null;
+        var own = record.GetValueOrDefault("queue") ?? routed ?? CeleryRoutes.UnknownQueue;
+        var isVisible = own is CeleryRoutes.UnknownQueue ? readsAll : own == queue;
+        if (state is null || !isVisible)
+        {
+            return null;
+        }
+
+        var entry = new JobEntry(new(state, "", JobSetKind.SortedSet), Encoding.UTF8.GetBytes(id), $"{at}");
+        var job = JobOf(entry, record, null);
+        job = result is null ? job : WithResult(job, result);
+        return job with
+        {
+            CurrentState = state,
+            Queue = own,
+            Details = [.. job.Details, (RetryId, state == JobStates.Retried ? RetryIdOf(entry) : null)],
+            WhyNoRetry = result is { HasFailed: true }
+                ? "The failure is not in the index yet, or the index has no room for it."
+                : "The task has not run, because a task before it has failed.",
+        };
+    }
+
     /// <summary>The message of the task that retries a failed one.</summary>
     public static string RetryOf(Job job)
     {
@@ -78,6 +126,11 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
 
     private string? WhyNoRetry(CeleryResult result, Dictionary<string, string> record)
     {
+        if (result.IsUnregistered)
+        {
+            return "The worker does not know the task's name, and has not stored its arguments.";
+        }
+
         if (!result.IsWhole)
         {
             return "The result is larger than 1 MiB, or is not valid JSON, so its exact arguments are not known.";
@@ -132,15 +185,42 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
         }
 
         var why = WhyNoRetry(result, record);
-        var hasArguments = result.Members.ContainsKey("kwargs");
-        byte[] call = [(byte)'[', .. result["args"].AsBytes(), (byte)',', .. result["kwargs"].AsBytes(), (byte)']'];
+        job = WithResult(job, result);
         return job with
         {
-            Name = result["name"].AsText() ?? name,
-            Arguments = hasArguments ? call : job.Arguments,
-            Attempts = JobData.NumberOf(result["retries"].AsText()) + 1,
+            Details = [.. job.Details, (RetryId, why is null ? RetryIdOf(entry) : null)],
+            WhyNoRetry = why,
+            RetryWarning = WhyForeign(job, record),
+
+            // A preview must not cover a task whose result has ceased to be usable.
+            Ties = why ?? RetryId,
+        };
+    }
+
+    /// <summary>Applications with different brokers can share a result backend, and the names of queues.</summary>
+    private string? WhyForeign(Job job, Dictionary<string, string> record)
+    {
+        const string Doubt = "It may belong to another application that shares the result backend";
+        var roster = workers.Current;
+        if (!record.ContainsKey("seen") && roster.Find(job.Detail("worker")) is null)
+        {
+            return $"{Doubt}: its worker {JobData.Cut(job.Detail("worker"), 200)} was never seen on this broker.";
+        }
+
+        var areKnown = roster.Workers is not [] && roster.Workers.All(worker => worker.Registered is not null);
+        return areKnown && roster.Registered(job.Name) is null ? $"{Doubt}: no worker here knows its name." : null;
+    }
+
+    private static Job WithResult(Job job, CeleryResult result)
+    {
+        var call = result.Call;
+        return job with
+        {
+            Name = result["name"].AsText() ?? job.Name,
+            Arguments = call ?? job.Arguments,
+            Attempts = result.Status == "REVOKED" ? null : JobData.NumberOf(result["retries"].AsText()) + 1,
             FinishedAt = result.DoneAt ?? job.FinishedAt,
-            Error = result.Error,
+            Error = result.Status == "SUCCESS" ? null : result.Error,
             StackTrace = result["traceback"].AsText(),
             Details =
             [
@@ -148,13 +228,8 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
                 ("shadow", result.IsExtended ? null : job.Detail("shadow")),
                 ("parent", result["parent_id"].AsText()),
                 ("group", result["group_id"].AsText()),
-                (RetryId, why is null ? RetryIdOf(entry) : null),
             ],
-            WhyNoRetry = why,
-
-            // A preview must not cover a task whose result has ceased to be usable.
-            Ties = why ?? RetryId,
-            CopiedBytes = call.Length,
+            CopiedBytes = call?.Length ?? 0,
         };
     }
 }

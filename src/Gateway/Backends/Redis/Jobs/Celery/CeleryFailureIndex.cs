@@ -21,7 +21,8 @@ internal sealed record FailureNote(
 /// failure has a hash that outlives its result. A retry or a dismissal sets <c>handled</c> in that hash, so that no
 /// scan lists the failure again. ADR 42 gives the reasons.
 /// </summary>
-internal sealed class CeleryFailureIndex(RedisServers redis, JobStore store, CeleryNames names, CeleryResults results)
+internal sealed class CeleryFailureIndex(
+    RedisServers redis, JobStore store, CeleryNames names, CeleryResults results, CeleryIndexBudget budget)
 {
     public const int MaxPerQueue = 100_000;
 
@@ -29,16 +30,21 @@ internal sealed class CeleryFailureIndex(RedisServers redis, JobStore store, Cel
     public const int MaxWithTexts = 1000;
 
     private const int NotesPerScript = 25;
+    private const int LargeNoteBytes = 12 << 10;
     private const int CheckedPerTurn = 1000;
     private const int QueuesPerTurn = 20;
 
     /// <summary>
     /// Celery can store one failure twice, and its event has a later time, so times within 5 s are one failure. A known
     /// failure causes no write. The sets expire 8 days after the last gateway has stopped watching.
+    /// Texts may fill only half of the index, so that it still counts a flood of failures.
     /// </summary>
-    private const string Note = """
-        local own, now, most, mostWithTexts = ARGV[1], ARGV[2], tonumber(ARGV[3]), tonumber(ARGV[4])
-        local call, added = redis.call, 0
+    private const string Note = CeleryIndexBudget.Lua + """
+        local now, most, mostWithTexts = ARGV[2], tonumber(ARGV[3]), tonumber(ARGV[4])
+        local addedBefore, listed, lost = added, 0, 0
+        local function fits(bytes, limit)
+            return added - freed + bytes <= limit and added - addedBefore + bytes <= headroom
+        end
         local function keep(key, seconds)
             local left = call('TTL', key)
             if left ~= -2 and left < seconds then call('EXPIRE', key, seconds + 3600) end
@@ -47,7 +53,13 @@ internal sealed class CeleryFailureIndex(RedisServers redis, JobStore store, Cel
             local id, record = failure.Id, own .. 'failure:' .. failure.Id
             local at, queue, evidence, handled = unpack(call('HMGET', record, 'at', 'queue', 'evidence', 'handled'))
             if at and failure.At < at - 5000 then return end
-            if at and failure.At > at + 5000 then
+            local isNew = not at or failure.At > at + 5000
+            if not fits(RECORD, keyBudget) then
+                if isNew and not failure.Fields.backend then lost = lost + 1 end
+                return keep(record, failure.Ttl)
+            end
+            local before = sizeOf(record)
+            if at and isNew then
                 call('ZREM', own .. 'failed:' .. queue, id)
                 call('DEL', record)
                 at, handled = false, false
@@ -64,20 +76,24 @@ internal sealed class CeleryFailureIndex(RedisServers redis, JobStore store, Cel
                     if at and queue ~= target then call('ZREM', own .. 'failed:' .. queue, id) end
                     keep(set, 8 * 86400)
                     keep(own .. 'queues', 8 * 86400)
-                    added = added + 1
+                    listed = listed + 1
                 end
                 if isBetter then
                     call('HSET', record, 'at', at or failure.At, 'queue', target, 'evidence', failure.Evidence)
                 end
                 for field, value in pairs(failure.Fields) do call('HSETNX', record, field, value) end
-                for field, value in pairs(size < mostWithTexts and failure.Texts or {}) do
-                    call('HSETNX', record, field, value)
+                local bytes = RECORD
+                for _, value in pairs(failure.Texts) do bytes = bytes + #value * 1.25 end
+                if size < mostWithTexts and fits(bytes, keyBudget / 2) then
+                    for field, value in pairs(failure.Texts) do call('HSETNX', record, field, value) end
                 end
+                added = added + math.max(0, sizeOf(record) - before)
             end
             keep(record, failure.Ttl)
         end
         for _, failure in ipairs(cjson.decode(ARGV[5])) do note(failure) end
-        return added
+        if added > addedBefore then saveUsage() end
+        return {listed, lost}
         """;
 
     /// <summary>ARGV: the queue, the time before which an empty queue is forgotten, and the ids to remove.</summary>
@@ -109,10 +125,18 @@ internal sealed class CeleryFailureIndex(RedisServers redis, JobStore store, Cel
     public async Task<long> AddAsync(IEnumerable<FailureNote> notes)
     {
         var now = store.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        var calls = notes.Chunk(NotesPerScript).Select(some => redis.EvalArguments(
+
+        // Redis buffers the arguments of a script too.
+        var perScript = Math.Min(NotesPerScript, budget.Memory.ReplyBytes / LargeNoteBytes);
+        var calls = notes.Chunk(perScript).Select(some => redis.EvalArguments(
             Note, [names.FailedQueues], [names.Own, now, MaxPerQueue, MaxWithTexts, JsonSerializer.Serialize(some)]));
         var replies = await redis.AskEachAsync(store.Primary.Address, "EVAL", calls);
-        return replies.Sum(added => (long)added);
+        if (replies.Exists(reply => (long)reply[1] > 0))
+        {
+            budget.NoteLoss();
+        }
+
+        return replies.Sum(reply => (long)reply[0]);
     }
 
     /// <summary>Checks the next failures in turn, and removes those whose result has expired or changed.</summary>

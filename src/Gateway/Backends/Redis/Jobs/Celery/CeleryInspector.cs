@@ -14,6 +14,16 @@ internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
             records.Parents.Add(new(null, parent));
         }
 
+        if (job is { CurrentState: not null, Queue: CeleryRoutes.UnknownQueue })
+        {
+            records.AddGap("Queue", "The result does not name the task's queue, which can be another one.");
+        }
+
+        if (job.State == JobStates.Retried)
+        {
+            records.Children.Add(new(queue.Name, job.Detail(CeleryFailedTasks.RetryId)!));
+        }
+
         if (job.State == JobStates.Failed)
         {
             DescribeFailure(job, records);
@@ -25,9 +35,9 @@ internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
         var replies = await (watch?.Results.SendAsync(commands) ?? queue.Store.ReadAsync(commands));
         records.Limit("Bytes of the stored result", JobRecords.MaxBytes, (long?)replies[0] ?? 0);
         var stored = CeleryResult.Parse((byte[]?)replies[1] ?? [], [], null);
-        if (stored.Status == "SUCCESS")
+        if (stored.Status == "SUCCESS" && stored.Members.ContainsKey("result"))
         {
-            records.Result = stored["result"].AsBytes();
+            records.Result = PythonJson.BytesOf(stored["result"]);
         }
         else if (stored.Error is { } error)
         {
@@ -70,9 +80,9 @@ internal sealed class CeleryInspector(CeleryWatch? watch) : IJobInspector
             records.AddGap("Retry", why);
         }
 
-        if (job is { StackTrace: null, CopiedBytes: 0, Error: not null })
+        if (job is { StackTrace: null, Ties: null, CurrentState: null, Error: not null })
         {
-            var first = $"the first {CeleryFailureIndex.MaxWithTexts} failures of a queue";
+            var first = $"the first {CeleryFailureIndex.MaxWithTexts} failures of a queue, within the memory budget";
             records.AddGap("Traceback", $"A traceback that only an event had is kept for {first}.");
         }
     }

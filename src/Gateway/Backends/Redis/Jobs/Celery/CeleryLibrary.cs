@@ -64,6 +64,9 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     public string PayloadMember => "body";
 
+    /// <summary>The lists of all queues that have a binding.</summary>
+    public IEnumerable<JobSet> ReadySets => _known.Lists.Select(ReadySet);
+
     private string[] UnackedKeys => [prefix + "unacked", prefix + "unacked_index"];
 
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
@@ -101,7 +104,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     public JobLayout LayoutOf(string queue)
     {
         var lists = ListsOf(queue, _known.Separators.GetValueOrDefault(queue, Separator));
-        var ready = lists.Select(key => new JobSet(JobStates.Ready, key, JobSetKind.List, IsReversed: true));
+        var ready = lists.Select(ReadySet);
         var layout = new JobLayout($"{prefix}celery:{queue}", queue, prefix, [.. ready, .. _unacked]);
         return Watch?.AddTo(layout) ?? layout;
     }
@@ -199,7 +202,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     /// <summary>The third part of a body has the signatures that run after the task.</summary>
     public string? LossOf(Job job)
     {
-        var workflow = JobData.Json(job.Arguments).Elements().ElementAtOrDefault(2);
+        var workflow = PythonJson.Parse(job.Arguments).Elements().ElementAtOrDefault(2);
 
         // A chain is stored with its last task first.
         var chain = Enumerable.Reverse(workflow.Member("chain").Elements());
@@ -225,6 +228,8 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     /// <summary>The channel of a broadcast queue: the database, the exchange, and optionally a routing key.</summary>
     [GeneratedRegex(@"^/[0-9]+\.([^/]+)")]
     private static partial Regex FanoutChannel();
+
+    private static JobSet ReadySet(string key) => new(JobStates.Ready, key, JobSetKind.List, IsReversed: true);
 
     private static bool IsBookkeeping(string name) => Fixed.Contains(name) || name.StartsWith("_kombu.", StringComparison.Ordinal)
         || name.StartsWith("celery-task", StringComparison.Ordinal)
@@ -254,6 +259,22 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         "application/x-brotli" => body => JobData.Decompress(new BrotliStream(new MemoryStream(body), CompressionMode.Decompress)),
         _ => null,
     };
+
+    private string StateOf(JobEntry entry, string id, DateTimeOffset? eta)
+    {
+        if (entry.Set.Kind == JobSetKind.List)
+        {
+            return JobStates.Ready;
+        }
+
+        if (eta > store.Time.GetUtcNow())
+        {
+            return JobStates.Delayed;
+        }
+
+        // With acks_late, a task stays unacknowledged while it runs.
+        return Watch?.Workers.Current.Running.Contains(id) == true ? JobStates.Active : JobStates.Reserved;
+    }
 
     private Job JobOf(JobEntry entry, JobDepth depth)
     {
@@ -293,8 +314,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         var eta = JobData.TimeOf(task.TextOf("eta"));
         return new(entry, id)
         {
-            State = entry.Set.Kind == JobSetKind.List ? JobStates.Ready
-                : eta > store.Time.GetUtcNow() ? JobStates.Delayed : JobStates.Reserved,
+            State = StateOf(entry, id, eta),
             Queue = string.IsNullOrEmpty(exchange) ? route
                 : _known.Bindings.Where(each => each.Exchange == exchange).MaxBy(each => each.Fit(route))?.Queue,
             Name = task.TextOf("task"),
@@ -309,6 +329,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
                 ("args", headers.TextOf("argsrepr")), ("kwargs", headers.TextOf("kwargsrepr")), ("contentType", message.TextOf("content-type")),
                 ("eta", task.TextOf("eta")), ("priority", properties.TextOf("priority")), ("parent", task.TextOf("parent_id")),
                 ("origin", task.TextOf("origin")), ("compression", headers.TextOf("compression")),
+                ("group", headers.TextOf("group")),
             ],
         };
     }

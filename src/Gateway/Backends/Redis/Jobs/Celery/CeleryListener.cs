@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
 using Quorate.Gateway.Adapters;
-using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
@@ -19,14 +18,12 @@ internal sealed record FailureHint(
 internal sealed class CeleryListener(
     RedisServers redis, JobStore store, CeleryNames names, CeleryWorkers workers, Action workersChanged)
 {
-    /// <summary>
-    /// The limit of unread messages, of unrecorded failures, and of each generation of remembered tasks.
-    /// </summary>
+    /// <summary>The limit of unrecorded failures, and of each generation of remembered tasks.</summary>
     private const int MaxWaiting = 10_000;
 
     private const int MaxRememberedBytes = 4 << 10;
 
-    private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(5);
+    private const int AmpleTermMs = 2000;
 
     private readonly Channel<FailureHint> _hints = Channel.CreateBounded<FailureHint>(MaxWaiting);
     private readonly TaskCompletionSource _firstAttempt = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -42,78 +39,59 @@ internal sealed class CeleryListener(
     /// <summary>Changes whenever messages can have been missed.</summary>
     public int Interruptions => Volatile.Read(ref _interruptions);
 
-    /// <summary>Returns when the primary has changed.</summary>
+    /// <summary>Returns when the primary has changed, or its memory calls for another subscription.</summary>
     /// <exception cref="SystemFailure">The subscription was refused, or the connection is lost.</exception>
-    public async Task ListenAsync(Action subscribed, CancellationToken stop)
+    public async Task ListenAsync(Func<RedisMemory> memory, Action subscribed, CancellationToken stop)
     {
         var server = store.Primary.Address;
-        using var lost = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var reading = Task.CompletedTask;
+
+        // Celery shortens the values in an event, but publishes each result whole.
+        var isAmple = memory().IsAmple;
+        string[] patterns = isAmple ? [names.EventPattern, names.ResultPattern] : [names.EventPattern];
+        var lease = new LeasedSubscription(redis.Address, ["PSUBSCRIBE", .. patterns], names.Own + "lease")
+        {
+            TermMs = isAmple ? AmpleTermMs : LeasedSubscription.ShortTermMs,
+            Received = OnMessage,
+            IsWanted = () => store.Primary.Address == server && memory().IsAmple == isAmple && !memory().IsScarce,
+            Subscribed = () =>
+            {
+                NoteInterruption();
+                subscribed();
+                _firstAttempt.TrySetResult();
+            },
+        };
         try
         {
-            await using var connection = await redis.OpenAsync(
-                server, EndPointCollection.TryParse(server)!, subscribes: true);
-            var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            connection.ConnectionFailed += (_, _) => failed.TrySetResult();
-            var subscriber = connection.GetSubscriber();
-            var events = await subscriber.SubscribeAsync(RedisChannel.Pattern(names.EventPattern));
-            var results = await subscriber.SubscribeAsync(RedisChannel.Pattern(names.ResultPattern));
-            reading = Task.WhenAll(ReadAsync(events, OnEvents, lost.Token), ReadAsync(results, OnResult, lost.Token));
-            NoteInterruption();
-            subscribed();
-            _firstAttempt.TrySetResult();
-            while (store.Primary.Address == server)
-            {
-                await Task.WhenAny(failed.Task, Task.Delay(PingInterval, RealTime.Clock, stop));
-                stop.ThrowIfCancellationRequested();
-                if (failed.Task.IsCompleted)
-                {
-                    throw new IOException($"{Budget.Unreachable} The connection failed.");
-                }
-
-                await subscriber.PingAsync();
-            }
+            await lease.RunAsync(server, redis.Deadlines, stop);
         }
-        catch (Exception error) when (error is RedisException or IOException or TimeoutException or SocketException)
+        catch (Exception error) when (error is IOException or OperationCanceledException or SocketException)
         {
             throw new SystemFailure(Budget.GapOf($"PSUBSCRIBE at {server}", error));
         }
         finally
         {
             _firstAttempt.TrySetResult();
-            await lost.CancelAsync();
-            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private void NoteInterruption() => Interlocked.Increment(ref _interruptions);
+    public void NoteInterruption() => Interlocked.Increment(ref _interruptions);
 
-    private async Task ReadAsync(ChannelMessageQueue queue, Action<ChannelMessage> handle, CancellationToken lost)
+    private void OnMessage(string channel, byte[] message)
     {
-        await foreach (var message in queue.WithCancellation(lost))
+        if (JobData.After(channel, names.ResultPrefix) is not { } id)
         {
-            if (queue.TryGetCount(out var waiting) && waiting > MaxWaiting)
-            {
-                NoteInterruption();
-                continue;
-            }
-
-            handle(message);
+            OnEvents(message);
         }
-    }
-
-    /// <summary>All databases share the channels, so the message only says which key to read.</summary>
-    private void OnResult(ChannelMessage message)
-    {
-        if (CeleryResult.StatusIn(((ReadOnlyMemory<byte>)message.Message).Span) is CeleryResult.Failure or "")
+        else if (CeleryResult.StatusIn(message) is CeleryResult.Failure or "")
         {
-            Offer(new($"{message.Channel}"[names.ResultPrefix.Length..]));
+            // All databases share the channels, so the message only says which key to read.
+            Offer(new(id));
         }
     }
 
-    private void OnEvents(ChannelMessage message)
+    private void OnEvents(byte[] message)
     {
-        var body = CeleryMessage.BodyOf(JobData.Json((byte[]?)message.Message));
+        var body = CeleryMessage.BodyOf(JobData.Json(message));
         foreach (var each in body.ValueKind == JsonValueKind.Array ? body.Elements() : [body])
         {
             var type = each.TextOf("type") ?? "";

@@ -23,19 +23,26 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
 {
     private const string Suffix = ".celery.pidbox";
 
-    /// <summary>The share of <c>maxmemory</c> above which a reply could be rejected.</summary>
-    private const double MaxMemoryShare = 0.95;
+    /// <summary>The memory that must be free for the replies of each worker.</summary>
+    private const int BytesPerWorker = 32 << 10;
 
     /// <summary>
-    /// ARGV: the channel and the commands. Redis checks its memory only at a script's first write. The list's last
-    /// element holds its expiry, so that even a very late reply leaves no key behind.
+    /// ARGV: the channel, the bytes for the replies, and the commands. The first write fails if Redis rejects writes.
+    /// The list's last element holds its expiry, so that even a very late reply leaves no key behind. A worker
+    /// subscribes with a pattern that matches only this channel, so any other subscriber is not a worker.
     /// </summary>
-    private const string Send = """
+    private const string Send = RedisMemory.Lua + """
+        if headroom < 0 or (maxMemory > 0 and maxMemory - usedMemory < tonumber(ARGV[2])) then
+            return {err = 'ERR Redis is above 80% of maxmemory, or too full to take the replies. No command was sent.'}
+        end
         if redis.call('LPUSH', KEYS[1], '') > 1 then redis.call('LPOP', KEYS[1]) end
         redis.call('EXPIRE', KEYS[1], 8 * 86400)
         local listeners
-        for at = 2, #ARGV do listeners = redis.call('PUBLISH', ARGV[1], ARGV[at]) end
-        return listeners
+        for at = 3, #ARGV do listeners = redis.call('PUBLISH', ARGV[1], ARGV[at]) end
+        if listeners == 0 then return 0 end
+        local wildcards = tonumber(redis.pcall('PUBLISH', ARGV[1] .. '.quorate.celery.pidbox', '{}')) or 0
+        local literals = redis.pcall('PUBSUB', 'NUMSUB', ARGV[1])[2] or 0
+        return math.max(0, listeners - wildcards - literals)
         """;
 
     private const string Receive = """
@@ -55,19 +62,21 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
 
     private readonly string _list = $"{CeleryNames.OwnReplies}{Guid.NewGuid():N}.reply{Suffix}";
 
+    /// <summary>The workers that have received the last call.</summary>
+    public int Listeners { get; private set; }
+
     /// <summary>Sends commands, and waits until every listener has replied to each. Calls must not overlap.</summary>
     /// <param name="destination">The workers that reply; null for all.</param>
     /// <param name="silent">The listeners that get only a short time.</param>
     public async Task<WorkerReplies> CallAsync(
         (string Method, object Arguments)[] commands, string[]? destination, TimeSpan patience, int silent = 0)
     {
-        RequireMemory();
         var mailboxes = await ReadMailboxesAsync();
         var ticket = $"{Guid.NewGuid():N}";
         var messages = commands.Select(each => MessageOf(each.Method, each.Arguments, destination, ticket));
-        var sent = await redis.EvaluateAsync(
-            store.Primary.Address, Send, [names.Prefix + _list], [names.Commands, .. messages]);
-        var call = new WorkerReplies((int)sent, [], mailboxes);
+        object[] arguments = [names.Commands, Listeners * BytesPerWorker, .. messages];
+        Listeners = (int)await redis.EvaluateAsync(store.Primary.Address, Send, [names.Prefix + _list], arguments);
+        var call = new WorkerReplies(Listeners, [], mailboxes);
         var missing = destination?.Length ?? call.Listeners;
         var expected = missing;
         var began = RealTime.Clock.GetTimestamp();
@@ -102,17 +111,6 @@ internal sealed class CeleryMailbox(RedisServers redis, JobStore store, CeleryNa
         var body = IJobEditor.Json(
             new { method, arguments, destination, ticket = $"{ticket} {method}", reply_to = replyTo });
         return CeleryMessage.Write($"{Guid.NewGuid()}", new("", 0, "celery.pidbox"), new { clock = 1 }, body);
-    }
-
-    private void RequireMemory()
-    {
-        var server = store.Primary;
-        var limit = server["maxmemory_policy"] == "noeviction" ? server.Number("maxmemory") : null;
-        if (limit > 0 && server.Number("used_memory") > limit * MaxMemoryShare)
-        {
-            throw new SystemFailure(
-                new($"PUBLISH at {server.Address}", "Redis is nearly out of memory, and could reject the replies."));
-        }
     }
 
     private async Task<List<string>> ReadMailboxesAsync()

@@ -39,6 +39,6 @@ internal static class CeleryMessage
             return default;
         }
 
-        return JobData.Json(JobData.FromBase64(message.TextOf("body")));
+        return PythonJson.Parse(JobData.FromBase64(message.TextOf("body")));
     }
 }

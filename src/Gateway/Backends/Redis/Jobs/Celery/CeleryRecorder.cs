@@ -12,7 +12,7 @@ internal sealed class CeleryRecorder(
     /// <summary>
     /// The lifetime of a failure that only an event has reported. It is Celery's default for results.
     /// </summary>
-    private static readonly TimeSpan EventLifetime = TimeSpan.FromDays(1);
+    public static readonly TimeSpan EventLifetime = TimeSpan.FromDays(1);
 
     /// <summary>The lifetime of the record of a result that never expires. Each scan renews it.</summary>
     private static readonly TimeSpan RenewedLifetime = TimeSpan.FromDays(30);
@@ -115,7 +115,8 @@ internal sealed class CeleryRecorder(
         var label = JobData.Cut(received.TextOf("name"), Job.ListedBytes);
         var fields = Present(
             ("backend", result is null ? null : names.Backend),
-            ("worker", result?.IsExtended == true ? null : JobData.Cut(worker, Job.ListedBytes)),
+            ("worker", result?["worker"].AsText() is null ? JobData.Cut(worker, Job.ListedBytes) : null),
+            ("seen", roster.Find(worker) is not null || hint.Failed.ValueKind == JsonValueKind.Object ? "1" : null),
             (roster.Registered(label) is null ? "label" : "name", label),
             ("error", JobData.Cut(ErrorOf(failed), MaxError)));
 

@@ -4,9 +4,7 @@ using System.Text.RegularExpressions;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>The stored result of a task, as far as it is JSON.</summary>
-/// <param name="IsWhole">
-/// False if the value is too large, or has a literal such as <c>NaN</c>. Members are then missing.
-/// </param>
+/// <param name="IsWhole">False if the value is too large or malformed. Members are then missing.</param>
 /// <param name="Lifetime">Null if the key does not expire.</param>
 internal sealed partial record CeleryResult(Dictionary<string, JsonElement> Members, bool IsWhole, TimeSpan? Lifetime)
 {
@@ -27,7 +25,16 @@ internal sealed partial record CeleryResult(Dictionary<string, JsonElement> Memb
     /// <summary>
     /// Whether the task itself has failed. Celery also stores a failure for the tasks that were to follow it.
     /// </summary>
-    public bool HasFailed => Status == Failure && !IsOfSuccessor;
+    public bool HasFailed => Status == Failure && (IsUnregistered || !IsOfSuccessor);
+
+    /// <summary>Whether a worker has discarded the task because it does not know its name.</summary>
+    public bool IsUnregistered =>
+        this["result"].TextOf("exc_type") == "NotRegistered" && this["traceback"].AsText() is null;
+
+    /// <summary>The stored bytes of <c>[args, kwargs]</c>; null if the result lacks them.</summary>
+    public byte[]? Call => this["kwargs"].ValueKind is JsonValueKind.Undefined or JsonValueKind.Null
+        ? null
+        : [.. "["u8, .. PythonJson.BytesOf(this["args"]), .. ","u8, .. PythonJson.BytesOf(this["kwargs"]), .. "]"u8];
 
     public string? Error
     {
@@ -64,7 +71,7 @@ internal sealed partial record CeleryResult(Dictionary<string, JsonElement> Memb
     public static CeleryResult Parse(byte[] head, byte[] tail, TimeSpan? lifetime)
     {
         var members = new Dictionary<string, JsonElement>();
-        var isWhole = TryRead(head, members);
+        var isWhole = TryRead(PythonJson.Quote(head), members);
         var worker = tail.AsSpan().LastIndexOf("\"worker\":"u8);
         if (!isWhole && members.Count > 0 && worker >= 0)
         {

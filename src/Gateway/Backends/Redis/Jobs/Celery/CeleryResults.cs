@@ -44,7 +44,7 @@ internal sealed class CeleryResults(RedisServers redis, JobStore store, CeleryNa
         {
             var batch = new List<string>();
             var bytes = 0L;
-            while (left.Count > 0 && bytes < BytesPerRequest)
+            while (left.Count > 0 && bytes < Math.Min(BytesPerRequest, store.ReplyBytes))
             {
                 var (id, size) = left.Dequeue();
                 batch.Add(id);

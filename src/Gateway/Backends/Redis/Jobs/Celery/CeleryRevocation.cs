@@ -4,6 +4,7 @@ namespace Quorate.Gateway.Redis;
 
 /// <summary>
 /// Plans <c>revoke-jobs</c>. Workers keep revoked ids in memory, so a ready task is also removed from its list.
+/// A member of a group or chord stays there if its queue has a worker, because only a worker can fail the chord.
 /// </summary>
 internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWriter writer)
 {
@@ -16,7 +17,7 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
     {
         string[] ids = [.. request.Jobs!.Distinct()];
 
-        // A task with acks_late is both active and reserved. The ready lists can be long.
+        // A task with acks_late can have started since it was listed as reserved. The ready lists can be long.
         string[] revocable = [JobStates.Active, JobStates.Delayed, JobStates.Reserved, JobStates.Ready];
         string[] wanted = request.State switch
         {
@@ -46,6 +47,8 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
             throw Plan.Refuse("No worker is connected, so none would remember the revocation. Start a worker first.");
         }
 
+        var isServed = roster.Workers.Any(worker => worker.Replies > 0 && worker.MayServe(queue.Layout.Queue));
+        ready.RemoveAll(job => isServed && IsGrouped(job));
         await _deletion.PreviewAsync(ready);
         var outcome = new PlanOutcome();
         var changes = jobs.ConvertAll(job => new SystemChange(job.Id, job.State, "revoked"));
@@ -53,16 +56,32 @@ internal sealed class CeleryRevocation(JobQueue queue, CeleryWatch watch, JobWri
         {
             Count = new(jobs.Count, skipped.Count, ids.Length, ids.Length, IsComplete: true),
             Skipped = skipped,
-            Consequences = [.. ConsequencesOf(jobs, roster)],
+            Seen = new object[] { changes, ready.Count },
+            Consequences = [.. ConsequencesOf(jobs, ready, roster)],
             Outcome = outcome,
         };
     }
 
-    private IEnumerable<string> ConsequencesOf(List<Job> jobs, CeleryRoster roster)
+    private static bool IsGrouped(Job job) => job.Detail("group") is not null;
+
+    private IEnumerable<string> ConsequencesOf(List<Job> jobs, List<Job> removed, CeleryRoster roster)
     {
-        if (jobs.Exists(job => job.State == JobStates.Ready))
+        if (removed is not [])
         {
-            yield return "A ready task is removed from its queue.";
+            yield return "A ready task is removed from its queue. Unlike with Celery's own revocation, no task_revoked "
+                + "signal or event follows, and its result stays pending unless a worker of Celery 5.6 confirms.";
+        }
+
+        if (removed.Exists(IsGrouped))
+        {
+            yield return "No worker of this queue replies. The chord of a removed task therefore stays pending, and "
+                + "its error callback does not run. Celery's own revocation would fail the chord.";
+        }
+
+        if (jobs.Except(removed).Any(IsGrouped))
+        {
+            yield return "A member of a group or chord stays listed until a worker discards it. Its chord then fails, "
+                + "and runs its error callback. If the workers forget the revocation before that, the task runs.";
         }
 
         if (jobs.Exists(job => job.State == JobStates.Active))

@@ -43,6 +43,10 @@ internal sealed record CeleryRoster(IReadOnlyList<CeleryWorker> Workers, int? Si
 {
     public IEnumerable<string> Queues => Workers.SelectMany(worker => worker.Queues ?? []).Distinct();
 
+    /// <summary>The ids of the running tasks.</summary>
+    public HashSet<string> Running { get; } =
+        [.. Workers.SelectMany(worker => worker.Tasks).Select(task => task.TextOf("id") ?? "")];
+
     /// <summary>Shortened arguments, as Celery prints them.</summary>
     public static byte[] CallOf(string? args, string? kwargs) => Encoding.UTF8.GetBytes($"{args} {kwargs}".Trim());
 

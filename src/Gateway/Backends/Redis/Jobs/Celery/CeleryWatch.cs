@@ -6,7 +6,8 @@ namespace Quorate.Gateway.Redis;
 
 /// <summary>
 /// Adds workers, running tasks and failed tasks to Celery's queues. Loops in the background listen, record what was
-/// announced, scan the results, remove the failures whose results are gone, and request a poll after a change.
+/// announced, scan the results, remove the failures whose results are gone, keep the index within its budget, and
+/// request a poll after a change.
 /// </summary>
 internal sealed class CeleryWatch : IDisposable
 {
@@ -34,6 +35,7 @@ internal sealed class CeleryWatch : IDisposable
     private readonly JobStore _store;
     private readonly CeleryListener _listener;
     private readonly CeleryFailureIndex _index;
+    private readonly CeleryIndexBudget _budget;
     private readonly CeleryRecorder _recorder;
     private readonly CeleryScan _scan;
     private readonly CancellationTokenSource _stop;
@@ -54,7 +56,8 @@ internal sealed class CeleryWatch : IDisposable
         Workers = new(new(host.Broker, store, Names), store.Time);
         Failed = new(store, Names, Results, Workers);
         _listener = new(host.Broker, store, Names, Workers, _change.Beat);
-        _index = new(host.Broker, store, Names, Results);
+        _budget = new(host.Broker, store, Names, host.Pace);
+        _index = new(host.Broker, store, Names, Results, _budget);
         _recorder = new(Names, Results, _index, Workers, Routes);
         _scan = new(Results, _recorder, _listener, store, host.Pace);
     }
@@ -78,6 +81,8 @@ internal sealed class CeleryWatch : IDisposable
     /// <summary>The queues that have workers or failures, whether or not they have a binding.</summary>
     public IEnumerable<string> Queues => _failedQueues.Union(Workers.Current.Queues);
 
+    private bool IsSuspended => _budget.IsSuspended || _budget.Memory.IsScarce;
+
     private bool HasResults => _scan.HasResults || _recorder.IsExtended is not null;
 
     /// <summary>Reads the workers and the queues with failures. Call it before the library's recognition.</summary>
@@ -85,7 +90,7 @@ internal sealed class CeleryWatch : IDisposable
     {
         _failedQueues = await reading.OrGapAsync(_index.QueuesAsync()) ?? _failedQueues;
         await Workers.ReadAsync();
-        reading.Gaps.UnionWith(_gaps.Values.Append(Workers.Gap).OfType<SystemGap>());
+        reading.Gaps.UnionWith(_gaps.Values.Append(Workers.Gap).Append(_budget.Gap).OfType<SystemGap>());
     }
 
     /// <summary>Call it after the recognition, so that the first scan knows the bindings.</summary>
@@ -93,6 +98,7 @@ internal sealed class CeleryWatch : IDisposable
     {
         Routes.IsComplete = hasAllBindings;
         _loops ??= Task.WhenAll(
+            RepeatAsync(nameof(BudgetAsync), BudgetAsync),
             RepeatAsync(nameof(ListenAsync), ListenAsync),
             RepeatAsync(nameof(RecordAsync), RecordAsync),
             RepeatAsync(nameof(ScanAsync), ScanAsync),
@@ -116,12 +122,14 @@ internal sealed class CeleryWatch : IDisposable
         {
             Option = Names.Failures,
             MaxFailed = CeleryFailureIndex.MaxPerQueue,
-            MayMissFailures = !hasSource || !_scan.IsCurrent || !_gaps.IsEmpty,
+            MayMissFailures = !hasSource || !_scan.IsCurrent || !_gaps.IsEmpty || _budget.Gap is not null,
         };
         if (queue == CeleryRoutes.UnknownQueue)
         {
             string[] lacking = [SystemActions.RetryJobs, SystemActions.AddJob];
-            return layout with { Sets = [failed], Caveats = [SystemCaveats.QueueNotRecorded], LackingActions = lacking };
+            string[] omitted = _budget.HasOmitted ? [SystemCaveats.FailuresOmitted] : [];
+            string[] caveats = [SystemCaveats.QueueNotRecorded, .. omitted];
+            return layout with { Sets = [failed], Caveats = caveats, LackingActions = lacking };
         }
 
         var running = roster.CountRunning(queue, Routes);
@@ -146,6 +154,21 @@ internal sealed class CeleryWatch : IDisposable
         if (running is null)
         {
             yield return SystemCaveats.WorkersSilent;
+        }
+
+        if (_budget.HasOmitted)
+        {
+            yield return SystemCaveats.FailuresOmitted;
+        }
+
+        if (IsSuspended)
+        {
+            yield break;
+        }
+
+        if (!_budget.Memory.IsAmple && HasResults && !hasEvents)
+        {
+            yield return SystemCaveats.ResultsPolled;
         }
 
         if (!_scan.IsCurrent)
@@ -207,7 +230,32 @@ internal sealed class CeleryWatch : IDisposable
         }
     }
 
-    private Task ListenAsync(CancellationToken stop) => _listener.ListenAsync(() => Recover(nameof(ListenAsync)), stop);
+    private async Task BudgetAsync(CancellationToken stop)
+    {
+        var before = _budget.Gap;
+        await _budget.StepAsync();
+        if (_budget.Gap != before)
+        {
+            // A scan must find what was left out.
+            _listener.NoteInterruption();
+            _change.Beat();
+        }
+    }
+
+    private Task ListenAsync(CancellationToken stop)
+    {
+        if (!IsSuspended)
+        {
+            return _listener.ListenAsync(() => _budget.Memory, () => Recover(nameof(ListenAsync)), stop);
+        }
+
+        if (Workers.Current.Workers.Any(worker => worker.SendsEvents))
+        {
+            _budget.NoteLoss();
+        }
+
+        return Task.Delay(RetryPause, _store.Time, stop);
+    }
 
     /// <summary>
     /// A batch that fails is kept, because no scan can find a failure that only an event has reported.
@@ -235,6 +283,12 @@ internal sealed class CeleryWatch : IDisposable
     private async Task ScanAsync(CancellationToken stop)
     {
         await _listener.FirstAttempt.WaitAsync(stop);
+        if (IsSuspended)
+        {
+            await Task.Delay(RetryPause, _store.Time, stop);
+            return;
+        }
+
         var hasChanged = await _scan.StepAsync();
         if (hasChanged)
         {

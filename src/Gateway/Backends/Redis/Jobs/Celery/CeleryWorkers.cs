@@ -17,6 +17,9 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     /// <summary>With more unexplained mailboxes, most are those of killed workers, and none is listed.</summary>
     private const int MaxGuessed = 20;
 
+    /// <summary>After this many calls without a reply, a worker is asked only once in as many calls.</summary>
+    private const int MaxUnanswered = 30;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Reuse = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReusePerWorker = TimeSpan.FromMilliseconds(20);
@@ -37,6 +40,7 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     private readonly ConcurrentDictionary<string, CeleryWorker> _workers = new();
     private Task _lastCall = Task.CompletedTask;
     private long _askedAt;
+    private int _unanswered;
     private volatile bool _hasChanged = true;
 
     public CeleryRoster Current { get; private set; } = new([], null);
@@ -100,10 +104,11 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     }
 
     /// <summary>Updates <see cref="Current"/>, unless that is recent. A failure makes every worker silent.</summary>
-    public Task ReadAsync() => InTurnAsync(async () =>
+    /// <param name="isForced">Whether a recent call is not enough, provided that all workers reply.</param>
+    public Task ReadAsync(bool isForced = false) => InTurnAsync(async () =>
     {
         var age = time.GetElapsedTime(_askedAt);
-        if (age < Interval && !(_hasChanged && age > Reuse))
+        if (age < Interval && !(_hasChanged && age > Reuse) && !(isForced && Current.Silent == 0))
         {
             return Current;
         }
@@ -119,6 +124,9 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
         {
             Gap = failure.Gap with { Request = $"Asking Celery's workers: {failure.Gap.Request}" };
             Record([]);
+
+            // The workers were not asked, so they have ignored nothing.
+            _workers.Keys.ToList().ForEach(name => Update(name, worker => worker with { Ignored = 0 }));
         }
 
         _askedAt = time.GetTimestamp();
@@ -139,13 +147,17 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
             _workers.TryRemove(gone.Name, out _);
         }
 
+        var listeners = mailbox.Listeners;
+
         // With 'safe', a worker returns shortened arguments.
         var call = await mailbox.CallAsync(
-            [(ActiveQueues, new { }), (Active, new { safe = true })], null, Patience, Current.Silent ?? 0);
+            [(ActiveQueues, new { }), (Active, new { safe = true })], Destination(), Patience, Current.Silent ?? 0);
         Learn(call.Replies);
         var replies = call.To(Active).FindAll(reply => reply.Value.ValueKind == JsonValueKind.Array);
         Record(replies);
         var silent = Math.Max(0, call.Listeners - replies.Count);
+        var isStuck = silent > 0 && call.Listeners == listeners && !call.Replies.Exists(reply => reply.IsLate);
+        _unanswered = isStuck ? _unanswered + 1 : 0;
         Forget(silent > 0 ? SilentLifetime : DisconnectedLifetime);
 
         // A solo worker can have been busy since before this gateway started.
@@ -164,6 +176,22 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
         }
 
         return silent;
+    }
+
+    /// <summary>
+    /// A busy solo worker later replies to all waiting commands in one burst, so few may be addressed to it.
+    /// </summary>
+    /// <returns>Null for all workers. Celery reads an empty list in the same way.</returns>
+    private string[]? Destination()
+    {
+        if (_unanswered < MaxUnanswered || _unanswered % MaxUnanswered == 0)
+        {
+            return null;
+        }
+
+        var now = time.GetUtcNow();
+        var awake = _workers.Values.Where(worker => worker.Replies > 0 || now - worker.HeardAt < HeartbeatLifetime);
+        return ["", .. awake.Select(worker => worker.Name)];
     }
 
     /// <summary>Keeps the facts that also hold if their reply is late.</summary>
