@@ -5,6 +5,7 @@ namespace Quorate.Cli;
 /// <summary>Attached systems and their records.</summary>
 internal static class SystemCommands
 {
+    private const int MaxStrictRecords = 1000;
     private const int BatchRecords = 100;
 
     private static readonly Argument<string> Name = Word("system", "The name of the attached system.");
@@ -17,6 +18,9 @@ internal static class SystemCommands
     private static readonly Option<bool> Base64 = Flag<bool>("--base64", "The value is bytes in base64.");
     private static readonly Option<bool> Lines = Flag<bool>("--lines", "With --base64, each line is a record even if the input looks wrapped.");
     private static readonly Option<bool> Tombstone = Flag<bool>("--tombstone", "Write one record without a value. Requires --key.");
+    private static readonly Option<bool> Strict = Flag<bool>(
+        "--strict",
+        "Write nothing unless all records fit the topic's subjects. The input is one batch of up to 1,000 records.");
     private static readonly SchemaOptions ValueSchema = new("--", "value");
     private static readonly SchemaOptions KeySchema = new("--key-", "key");
     private static readonly Option<string> Group = new("--group") { Description = "The consumer group.", Required = true };
@@ -47,7 +51,7 @@ internal static class SystemCommands
     {
         var command = new Command("produce", "Writes records, and prints their positions.")
         {
-            Name, Topic, Value, Key, NewHeaders, Partition, Base64, Lines, Tombstone,
+            Name, Topic, Value, Key, NewHeaders, Partition, Base64, Lines, Tombstone, Strict,
         };
         ValueSchema.AddTo(command);
         KeySchema.AddTo(command);
@@ -73,6 +77,15 @@ internal static class SystemCommands
             : throw new ExitException(Exit.Usage, $"--header must be name=value, but is '{header}'."));
         var isSingle = call.Get(Tombstone) || call.Get(Value) is not (null or "-");
         IEnumerable<string?> values = isSingle ? new[] { call.Get(Value) } : InputRecords(call);
+        if (call.Get(Strict))
+        {
+            var records = values.Select(value => RecordOf(call, value) with { RawHeaders = headers });
+            var batch = await Task.Run(() => records.Take(MaxStrictRecords + 1).ToList()).WaitAsync(call.Stop);
+            await ProduceStrictlyAsync(call, batch);
+            return;
+        }
+
+        string? lastWarning = null;
         var (each, written) = (values.GetEnumerator(), 0L);
         try
         {
@@ -81,11 +94,12 @@ internal static class SystemCommands
                 var record = RecordOf(call, each.Current) with { RawHeaders = headers };
                 var response = await call.Client.ProduceRecordsAsync(
                     call.Get(Name), call.Get(Topic), [record], null, call.Reason, call.Stop);
-                if (written == 0 && response.Warning is { } warning)
+                if (response.Warning is { } warning && warning != lastWarning)
                 {
-                    Call.Complain(warning);
+                    Call.Complain(warning.Replace("'records[0]", $"'records[{written}]", StringComparison.Ordinal));
                 }
 
+                lastWarning = response.Warning;
                 var result = response.Results[0];
                 var position = result.Position
                     ?? throw new ExitException(Exit.Failed, $"The record {(result.MayBeWritten ? "may not have been" : "was not")} written: {result.Error}");
@@ -99,6 +113,38 @@ internal static class SystemCommands
             var message = error.Message.Replace("'records[0]", $"'records[{written}]", StringComparison.Ordinal);
             throw new ExitException(
                 code, $"{message.TrimEnd('.')}. Stopped at this point; records written: {written}.");
+        }
+    }
+
+    private static async Task ProduceStrictlyAsync(Call call, List<NewRecord> records)
+    {
+        if (records.Count > MaxStrictRecords)
+        {
+            throw new ExitException(Exit.Usage, $"--strict takes up to {MaxStrictRecords} records. Nothing was sent.");
+        }
+
+        if (records is [])
+        {
+            return;
+        }
+
+        var response = await call.Client.ProduceBatchAsync(
+            call.Get(Name), call.Get(Topic), new(records) { Strict = true }, null, call.Reason, call.Stop);
+        foreach (var (i, result) in response.Results.Index())
+        {
+            if (result.Position is { } position)
+            {
+                call.Print(result, position);
+                continue;
+            }
+
+            var outcome = result.MayBeWritten ? "may not have been" : "was not";
+            Call.Complain($"'records[{i}]' {outcome} written: {result.Error}");
+        }
+
+        if (response.Failed > 0)
+        {
+            throw new ExitException(Exit.Failed, $"Records that failed: {response.Failed} of {records.Count}.");
         }
     }
 

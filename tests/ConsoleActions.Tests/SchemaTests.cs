@@ -25,7 +25,7 @@ public sealed class SchemaTests(OneNode gateway) : SystemTest(gateway), IClassFi
         log.InSync = [1];
         _registry.Register("orders-value", 1, 5, Order);
         _registry.Register("orders-value", 2, 6, Order.Replace("Order", "Purchase"));
-        await AttachAsync($"kafka://{_kafka.Address}", $"produce,tail&registry={_registry.Url}");
+        await AttachAsync($"kafka://{_kafka.Address}", $"produce,publish,tail&registry={_registry.Url}");
     }
 
     public void Dispose()
@@ -53,7 +53,7 @@ public sealed class SchemaTests(OneNode gateway) : SystemTest(gateway), IClassFi
     }
 
     [Fact]
-    public async Task PlainJson_IsSentAfterAWarning()
+    public async Task PlainJson_IsSentOnlyWithSendAnyway()
     {
         await OpenAsync(TopicPage);
 
@@ -61,10 +61,40 @@ public sealed class SchemaTests(OneNode gateway) : SystemTest(gateway), IClassFi
         Choose("produce-value-schema", "none");
         Type("produce-value", "{}");
         See("produce-schema-warning", "orders-value");
+        Submit();
+        See("produce-finding", "'value' has no schema id");
+        Check("produce-send-anyway");
         Confirm();
 
         See("produce-result", "0:0");
         Assert.Equal(["e30="], await StoredAsync());
+    }
+
+    [Fact]
+    public async Task TestMessage_ListsItsFinding_AndIsSentAnyway()
+    {
+        await OpenAsync(TopicPage);
+
+        Click("act-publish");
+        Type("act-field", "{}");
+        See("act-consequence", "orders-value");
+        Check("act-send-anyway");
+        Confirm();
+
+        Assert.Equal(["e30="], await StoredAsync());
+    }
+
+    [Fact]
+    public async Task ProtobufExample_IsTheMessageOfTheNewestRecord()
+    {
+        _registry.Register("orders-value", 3, 7, "message Address {} message Customer {}", "PROTOBUF");
+        await _kafka.ProduceAsync("orders", [(null, "\0\0\0\0\u0007\u0002\u0002")]);
+        await OpenAsync(TopicPage);
+
+        Act("records-produce");
+
+        See("produce-result", "0:1");
+        Assert.Single((await StoredAsync()).Distinct());
     }
 
     [Fact]

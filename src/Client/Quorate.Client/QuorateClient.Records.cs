@@ -9,9 +9,16 @@ public sealed partial class QuorateClient
     /// <exception cref="QuorateException"><c>action_not_allowed</c> without <c>allow=produce</c>; <c>not_found</c> if the topic does not exist.</exception>
     public Task<ProduceResponse> ProduceRecordsAsync(
         string system, string topic, IReadOnlyList<NewRecord> records, string? idempotencyKey = null, string? reason = null,
+        CancellationToken cancellation = default) =>
+        ProduceBatchAsync(system, topic, new(records), idempotencyKey, reason, cancellation);
+
+    /// <summary>As <see cref="ProduceRecordsAsync"/>, with the option <see cref="ProduceRequest.Strict"/>.</summary>
+    /// <exception cref="QuorateException"><c>invalid_argument</c> if a strict batch fails the check.</exception>
+    public Task<ProduceResponse> ProduceBatchAsync(
+        string system, string topic, ProduceRequest batch, string? idempotencyKey = null, string? reason = null,
         CancellationToken cancellation = default)
     {
-        var request = Request(HttpMethod.Post, Routes.OfSystem(system, "records", topic), new ProduceRequest(records), reason);
+        var request = Request(HttpMethod.Post, Routes.OfSystem(system, "records", topic), batch, reason);
         if (idempotencyKey is not null)
         {
             request.Headers.Add(Headers.IdempotencyKey, idempotencyKey);

@@ -46,6 +46,12 @@ internal static class Failures
         _ => text["Failure.Other", exception.Message],
     };
 
+    /// <summary>Why the gateway has rejected the records of a strict request; null for any other error.</summary>
+    public static string[]? FindingsOf(QuorateException error) =>
+        error.Problem.Extensions?.TryGetValue(ProduceRequest.FindingsMember, out var findings) == true
+            ? findings.Deserialize<string[]>()
+            : null;
+
     /// <summary>Which regions a list lacks; null when it has all that were asked.</summary>
     public static string? Missing<T>(Page<T> page, Text text) =>
         page.Missing is null ? null : text["Region.Missing", string.Join(' ', page.Missing.Select(each => $"{each.Region}: {each.Detail}"))];

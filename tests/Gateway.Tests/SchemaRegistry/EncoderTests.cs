@@ -59,6 +59,7 @@ public sealed class EncoderTests
     [InlineData("map<bool, E> a = 1; enum E { option allow_alias = true; X = 0; Y = 0; }", "{'a':{'true':'Y'}}",
         "0A0408011000")]
     [InlineData("confluent.type.Decimal a = 1;", "{'a':'1.50'}", "0A080A02009610031802")]
+    [InlineData("google.protobuf.FieldMask a = 1;", "{'a':'xY,x_y'}", "0A0A0A03785F790A03785F79")]
     [InlineData("google.protobuf.FieldMask a = 1;", "{'a':'x,y'}", "0A060A01780A0179")]
     public void Protobuf_EncodesAsGeneratedCodeDoes(string fields, string json, string hex) =>
         Assert.Equal(hex, Proto(fields, json));

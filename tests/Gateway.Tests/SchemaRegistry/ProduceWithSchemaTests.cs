@@ -24,7 +24,7 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         var response = await First.ProduceRecordsAsync(Name, Topic, [.. shown.Select(AsJson)]);
 
         var copies = await ReadAsync(samples.Count, samples.Count);
-        Assert.Contains("does not validate", response.Warning);
+        Assert.Equal(0, response.Failed);
         foreach (var (sample, original, copy) in samples.Zip(shown, copies))
         {
             Assert.True(JsonElement.DeepEquals(sample.Json, copy.DecodedValue!.Json!.Value), sample.Name);
@@ -48,12 +48,26 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
             """);
 
         Assert.Equal("0:0\n0:1\n", outcome.Succeeded());
-        Assert.Contains("does not validate", outcome.Errors);
+        Assert.Contains("not found among the versions", outcome.Errors);
         var records = await ReadAsync(0, 2);
         Assert.Equal("k", records[0].DecodedKey!.Json!.Value.GetString());
         Assert.Equal(["5", "6"], records.Select(record => record.DecodedValue!.SchemaId));
         (await shell.RunAsync($$"""{{produce}} '{"id":1.5}' --schema""")).Failed(64, "value.id' must be an integer");
         (await shell.RunAsync($"{produce} word --schema")).Failed(64, "must be JSON");
+    });
+
+    [Fact]
+    public Task CommandLine_WarnsAboutAnyLine_OrRejectsItsWholeInput() => WithRegistryAsync(async registry =>
+    {
+        registry.Register($"{Topic}-value", 1, 5, """{"maximum":5}""", "JSON");
+        using var shell = new Shell(Gateways.First);
+        var produce = $"quorate system produce {Name} {Topic} --partition 0 --schema";
+
+        (await shell.RunAsync($"seq 5 6 | {produce} --strict")).Failed(64, "'records[1].value' violates");
+        var outcome = await shell.RunAsync($"seq 2 | {produce} --strict; seq 5 6 | {produce}");
+
+        Assert.Equal("0:0\n0:1\n0:2\n0:3\n", outcome.Succeeded());
+        Assert.Contains("'records[1].value' violates", outcome.Errors);
     });
 
     [Fact]

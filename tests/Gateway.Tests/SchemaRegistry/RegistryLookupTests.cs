@@ -11,6 +11,22 @@ public sealed class RegistryLookupTests : RegistryTestBase
     private const string IntResponse = """{"schema":"\"int\""}""";
 
     [Fact]
+    public async Task Writer_WaitsForItsSchema_AfterASlowLookup()
+    {
+        var response = new TaskCompletionSource<SchemaLookup>();
+        var schemas = new SchemaCache((_, _) => response.Task, Clock, default);
+        using var subjects = new RegistrySubjects(null!, schemas, default);
+        var slow = schemas.FetchAsync([new("1", "t-value")]);
+        Clock.Advance(SchemaCache.MaxWait);
+        await slow;
+
+        var loading = subjects.LoadAsync(new("2", "t-value"));
+        response.SetResult(new(SchemaTypes.Json, new JsonRecordSchema("{}"), null));
+
+        Assert.NotNull((await loading).Schema);
+    }
+
+    [Fact]
     public async Task Id_IsResolvedInTheContextOfItsSubject_AndSoAreItsReferences()
     {
         Registry.Add(1, Record("User", "age", "\"int\""));

@@ -76,7 +76,7 @@ public sealed class KafkaAdministrationTests(GuardedFixture gateways) : IAsyncLi
             ErrorCodes.ActionRefused,
             gateways.Admin.ActOnSystemAsync(_system.Name, SystemActions.SetRetention, topic, shorter with { Preview = preview.Id }, "a test"));
         Assert.Contains("deletes no records", (await PreviewAsync(SystemActions.SetRetention, topic, new() { RetentionMs = -1 })).Consequences!.Single());
-        Assert.Contains("size limit", (await PreviewAsync(SystemActions.SetRetention, topic, new() { RetentionBytes = 1 })).Consequences!.Single());
+        Assert.Contains("size limit", (await PreviewAsync(SystemActions.SetRetention, topic, new() { RetentionBytes = 1 })).Consequences![0]);
     }
 
     [Fact]

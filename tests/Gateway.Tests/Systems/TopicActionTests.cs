@@ -89,6 +89,47 @@ public sealed class TopicActionTests(GuardedFixture gateways) : IAsyncLifetime
         await RefusedAsync(ErrorCodes.ActionRefused, ApplyAsync(DeleteRecords, new(To: "latest", Preview: all.Id)));
     }
 
+    [Theory]
+    [InlineData(DeleteRecords, null, null)]
+    [InlineData(DeleteTopic, null, null)]
+    [InlineData(ConfigureTopic, "retention.ms", "86400000")]
+    [InlineData(ConfigureTopic, "retention.bytes", "1")]
+    [InlineData(ConfigureTopic, "cleanup.policy", "compact")]
+    public async Task Loss_ThatThePreviewDidNotReport_IsRefused(string action, string? setting, string? value)
+    {
+        var request = setting is null ? new(To: action == DeleteRecords ? "latest" : null) : Setting(setting, value!);
+        await _kafka.CommitAsync(_topic, 10);
+
+        // The first preview names no loss, and the second a smaller one. Then the group advances.
+        await RefusedAsync(ErrorCodes.ActionRefused, ActAfterCommitAsync(4));
+        await RefusedAsync(ErrorCodes.ActionRefused, ActAfterCommitAsync(3));
+        Says(await ActAfterCommitAsync(5), _kafka.Group);
+
+        Task<SystemPreview> ActAfterCommitAsync(long offset) =>
+            ActAsync(action, request, between: () => _kafka.CommitAsync(_topic, offset));
+    }
+
+    [Fact]
+    public async Task SizeLimit_AppliesBesideAProducer_AndATimestampLimitIsNamed()
+    {
+        Says(
+            await PreviewAsync(ConfigureTopic, Setting("message.timestamp.before.max.ms", "60000")), "rejects records");
+        await ActAsync(
+            ConfigureTopic, Setting("retention.bytes", "99999"), between: () => _kafka.ProduceAsync(_topic, 2));
+    }
+
+    [Fact]
+    public async Task Records_AreDeleted_WithAnEmptyCleanupPolicy()
+    {
+        var topic = await _kafka.CreateAsync(settings: new() { ["cleanup.policy"] = "" });
+        await _kafka.ProduceAsync(topic, 2);
+
+        var preview = await gateways.Admin.PreviewSystemActionAsync(_system.Name, DeleteRecords, topic, new(To: "1"));
+
+        await gateways.Admin.ActOnSystemAsync(
+            _system.Name, DeleteRecords, topic, new(To: "1", Preview: preview.Id), "a test");
+    }
+
     [Fact]
     public async Task Topic_IsDeleted_OnlyAsItWasPreviewed()
     {

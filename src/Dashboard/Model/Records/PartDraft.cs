@@ -21,9 +21,6 @@ public sealed class PartDraft
     /// <summary>The schema with which the gateway encodes the JSON; null if the part is sent as it is.</summary>
     internal SchemaChoice? Schema { get; private set; }
 
-    /// <summary>Whether <see cref="Schema"/> is a JSON Schema, against which the gateway validates nothing.</summary>
-    internal bool IsUnvalidated { get; set; }
-
     /// <summary>Null unless the part is a copy of one that was decoded with a schema.</summary>
     internal DecodedPart? Original { get; private init; }
 
@@ -59,7 +56,6 @@ public sealed class PartDraft
     internal void Use(SchemaChoice? schema)
     {
         Schema = schema;
-        IsUnvalidated = schema is not null && schema == Original?.Schema && Original.IsJsonSchema;
         if (schema is not null)
         {
             Content = Content == Original?.Base64 ? Original?.Json : Content;
@@ -95,10 +91,9 @@ public sealed class PartDraft
             ? new SchemaChoice(Id: id, Message: message)
             : new SchemaChoice(SchemaGuid: decoded.SchemaId, Message: message);
         var json = (decoded.ExactJson ?? decoded.Json) is { } value ? KeyEditor.Write(value) : "null";
-        var isJsonSchema = decoded.SchemaType == SchemaTypes.Json;
         var draft = new PartDraft
         {
-            Original = new(decoded.SchemaId!, schema, json, Convert.ToBase64String(part.Bytes()), isJsonSchema),
+            Original = new(decoded.SchemaId!, schema, json, Convert.ToBase64String(part.Bytes())),
             Content = json,
         };
         draft.Use(schema);
@@ -106,5 +101,5 @@ public sealed class PartDraft
     }
 
     /// <param name="Base64">The stored bytes, which are sent again as long as the JSON is not edited.</param>
-    internal sealed record DecodedPart(string Id, SchemaChoice Schema, string Json, string Base64, bool IsJsonSchema);
+    internal sealed record DecodedPart(string Id, SchemaChoice Schema, string Json, string Base64);
 }

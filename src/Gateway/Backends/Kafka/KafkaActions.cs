@@ -3,13 +3,14 @@ using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
 using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.SchemaRegistry;
 
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>Plans the actions on a Kafka.</summary>
 internal sealed class KafkaActions(
     KafkaClient kafka, KafkaChecks checks, IRecordLog log, KafkaReplay replay, KafkaAdministration administration,
-    KafkaOffsets offsets)
+    KafkaOffsets offsets, TopicLookups? lookups)
     : ISystemActions
 {
     /// <summary>
@@ -19,7 +20,9 @@ internal sealed class KafkaActions(
         ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history)
     {
         var parts = request.Preview?.Split('~');
-        var plan = await PlanChangeAsync(action, target, request with { Preview = parts?[0] }, checkpoints, history);
+        var guard = new LossGuard(request.Preview);
+        var plan = await PlanChangeAsync(
+            action, target, request with { Preview = parts?[0] }, checkpoints, history, guard);
 
         // The id of version 0.4.0 has neither identities nor epochs.
         var isNewer =
@@ -35,7 +38,7 @@ internal sealed class KafkaActions(
             suffix += $"~{(await log.DescribeAsync(topic))?.LogId}";
         }
 
-        return plan with { IdSuffix = suffix };
+        return guard.AddTo(plan with { IdSuffix = suffix });
     }
 
     /// <summary>The plan of <c>delete-group</c> covers the identities of the topics that it finds.</summary>
@@ -48,14 +51,15 @@ internal sealed class KafkaActions(
     };
 
     private Task<Plan> PlanChangeAsync(
-        ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history) => action.Name switch
+        ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints,
+        OffsetHistory history, LossGuard guard) => action.Name switch
     {
         SystemActions.Replay => replay.PlanAsync(target, request, checkpoints),
         SystemActions.Publish => PlanPublishAsync(target, request),
         SystemActions.ResetOffsets => offsets.PlanResetAsync(target, request, history),
         SystemActions.DeleteOffsets => offsets.PlanDeleteAsync(target, request.Topic!, history),
         SystemActions.DeleteGroup => offsets.PlanDeleteGroupAsync(target, history),
-        _ => administration.PlanAsync(action.Name, target, request),
+        _ => administration.PlanAsync(action.Name, target, request, guard),
     };
 
     private async Task<Plan> PlanPublishAsync(string topic, SystemActionRequest request)
@@ -63,6 +67,9 @@ internal sealed class KafkaActions(
         var message = new KafkaMessage(request.Key is null ? null : Encoding.UTF8.GetBytes(request.Key), Encoding.UTF8.GetBytes(request.Value!), []);
         (await checks.RequireDestinationAsync(topic, request.Partition)).Require(message, "The message");
         var produce = new ProduceMessage(new(topic, request.Partition ?? Partition.Any), message);
-        return new Plan([new(topic, null, request.Value)], () => kafka.AskAsync("Produce", produce, ProduceMessage.Timeout));
+        var check = new RecordCheck(lookups, topic, request.Strict == true);
+        await check.AddSentAsync(new(Partition.Any, message.Key, message.Value, message.Headers), prefix: "");
+        return check.AddTo(
+            new([new(topic, null, request.Value)], () => kafka.AskAsync("Produce", produce, ProduceMessage.Timeout)));
     }
 }

@@ -10,17 +10,18 @@ internal sealed class KafkaAdministration(
 {
     private const string BrokerDefault = "broker default";
 
-    public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) => action switch
+    public Task<Plan> PlanAsync(
+        string action, string target, SystemActionRequest request, LossGuard guard) => action switch
     {
         _ when kafka.IsOld => throw Plan.Refuse($"This broker is too old for the action {action}."),
         _ when target.StartsWith("__", StringComparison.Ordinal) => throw Plan.Refuse("Names that begin with '__' belong to Kafka's internal topics."),
         SystemActions.CreateTopic => PlanCreateAsync(target, request),
         SystemActions.AddPartitions => WarnAsync(target, PlanAddPartitionsAsync(target, request.Partitions!.Value)),
-        SystemActions.SetRetention => WarnAsync(target, PlanSettingsAsync(target, request, showsSources: false)),
+        SystemActions.SetRetention => WarnAsync(target, PlanSettingsAsync(target, request, guard, showsSources: false)),
         _ when NoticeOf(target) is { } notice => throw Plan.Refuse(notice),
-        SystemActions.ConfigureTopic => PlanSettingsAsync(target, request, showsSources: true),
-        SystemActions.DeleteRecords => deletions.PlanRecordsAsync(target, request),
-        SystemActions.DeleteTopic => deletions.PlanTopicAsync(target),
+        SystemActions.ConfigureTopic => PlanSettingsAsync(target, request, guard, showsSources: true),
+        SystemActions.DeleteRecords => deletions.PlanRecordsAsync(target, request, guard),
+        SystemActions.DeleteTopic => deletions.PlanTopicAsync(target, guard),
         _ => throw Plan.Unplanned(action),
     };
 
@@ -78,7 +79,8 @@ internal sealed class KafkaAdministration(
             ? ["This is the name of an internal topic of Kafka Streams. Its application fails if the number of partitions changes."]
             : [];
 
-    private async Task<Plan> PlanSettingsAsync(string topic, SystemActionRequest request, bool showsSources)
+    private async Task<Plan> PlanSettingsAsync(
+        string topic, SystemActionRequest request, LossGuard guard, bool showsSources)
     {
         await RequirePartitionsAsync(topic);
         var known = (await kafka.AskAsync("DescribeConfigs", new ListTopicSettings(topic)))
@@ -106,7 +108,7 @@ internal sealed class KafkaAdministration(
         }
 
         var plan = await ValidatedAsync("IncrementalAlterConfigs", new SetTopicSettings(topic, wanted), changes, []);
-        var (consequences, skipped) = await losses.ForecastAsync(topic, new(before, after, [.. wanted.Keys]));
+        var (consequences, skipped) = await losses.ForecastAsync(topic, new(before, after, [.. wanted.Keys]), guard);
 
         // What a change loses also depends on the settings that it leaves alone.
         object? context = showsSources ? before : before.GetValueOrDefault(SettingChange.Policy);

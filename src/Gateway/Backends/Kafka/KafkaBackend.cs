@@ -25,6 +25,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
 
         var decoder = IRecordDecoder.None;
         RegistrySubjects? subjects = null;
+        TopicLookups? lookups = null;
         if (address.Registry is not null)
         {
             // The cache's clock also limits its requests to the registry.
@@ -33,6 +34,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
                 registry.LoadAsync, RealTime.Clock, budget.Stopping) { Deadlines = budget.Deadlines };
             decoder = new RegistryDecoder(schemas);
             subjects = new RegistrySubjects(registry, schemas, budget.Stopping);
+            lookups = new TopicLookups(subjects, decoder, topics.SampleAsync) { Deadlines = budget.Deadlines };
         }
 
         return new(
@@ -41,10 +43,11 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             new KafkaInspector(topics, log, decoder),
             decoder,
             subjects,
+            lookups,
             new KafkaActions(
-                kafka, checks, log, new(kafka, budget, topics, groups, checks, log, decoder),
+                kafka, checks, log, new(kafka, budget, topics, groups, checks, log, decoder, lookups),
                 new(kafka, topics, new(topics, readers, budget.Time), deletions),
-                new(kafka, topics, groups, checks, log, poller)),
+                new(kafka, topics, groups, checks, log, poller), lookups),
             log,
             kafka);
     }

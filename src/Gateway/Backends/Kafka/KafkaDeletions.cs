@@ -18,16 +18,18 @@ internal sealed class KafkaDeletions(
 {
     private static readonly TimeSpan Recently = TimeSpan.FromHours(1);
 
-    public async Task<Plan> PlanRecordsAsync(string topic, SystemActionRequest request)
+    public async Task<Plan> PlanRecordsAsync(string topic, SystemActionRequest request, LossGuard guard)
     {
         var source = await checks.RequireSourceAsync(topic, request.Partition);
         var wanted = await FirstKeptAsync(source, request.To!);
         await checks.RequireOnTopicAsync(topic, AclOperation.Delete);
-        var policy = (await checks.SettingsOfAsync(topic)).GetValueOrDefault(SettingChange.Policy);
-        if (policy?.Contains("delete", StringComparison.Ordinal) == false)
+        var settings = await checks.SettingsOfAsync(topic);
+        var policy = settings.GetValueOrDefault(SettingChange.Policy) ?? "";
+        if (policy.Contains("compact", StringComparison.Ordinal)
+            && !policy.Contains("delete", StringComparison.Ordinal))
         {
-            throw Plan.Refuse(
-                $"Kafka deletes records only if cleanup.policy includes delete, but '{topic}' has '{policy}'.");
+            throw Plan.Refuse("Kafka deletes the records of a compacted topic only if cleanup.policy includes delete, "
+                + $"but '{topic}' has '{policy}'.");
         }
 
         // The records of an open transaction arrive only when it commits.
@@ -46,6 +48,8 @@ internal sealed class KafkaDeletions(
         // A later epoch shows that a new leader has replaced the records that the preview counted.
         var (epochs, _) = await log.ReadEpochsAsync(
             topic, kept.ToDictionary(each => each.Key.Partition.Value, each => each.Value));
+        var readers = await groups.ReadAsync(topic, source);
+        guard.Require(readers, kept);
         var count = kept.Sum(each => each.Value - source.Ranges[each.Key].Low);
         var total = source.Ranges.Values.Sum(range => range.High - range.Low);
         var changes = kept.OrderBy(each => each.Key.Partition.Value).Select(
@@ -60,7 +64,7 @@ internal sealed class KafkaDeletions(
             [
                 $"Kafka permanently deletes {OffsetRequests.Records(count)} in {Partitions([.. kept.Keys])}, and keeps "
                     + $"{OffsetRequests.Records(total - count)}. Records that arrive after the preview stay.",
-                .. (await groups.ReadAsync(topic, source)).Unread(kept),
+                .. readers.Unread(kept),
                 .. StreamsWarningOf(topic),
                 CountsOffsets,
             ],
@@ -68,7 +72,7 @@ internal sealed class KafkaDeletions(
         };
     }
 
-    public async Task<Plan> PlanTopicAsync(string topic)
+    public async Task<Plan> PlanTopicAsync(string topic, LossGuard guard)
     {
         var source = await checks.RequireSourceAsync(topic, null);
         if (source.Offline is [_, ..])
@@ -81,6 +85,7 @@ internal sealed class KafkaDeletions(
         var ends = source.Ranges.ToDictionary(each => each.Key, each => each.Value.High);
         var count = source.Ranges.Values.Sum(range => range.High - range.Low);
         var readers = await groups.ReadAsync(topic, source);
+        guard.Require(readers, ends);
         var newest = await new Reading(default).OrGapAsync(new NewestRecords(topics, source.Ranges, 1).SearchAsync());
         List<SystemChange> changes =
             [new("topic", topic, null), new("partitions", $"{ends.Count}", null), new("records", $"{count}", null)];

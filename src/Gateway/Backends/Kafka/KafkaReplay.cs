@@ -3,6 +3,7 @@ using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
 using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.SchemaRegistry;
 
 namespace Quorate.Gateway.Kafka;
 
@@ -12,7 +13,7 @@ namespace Quorate.Gateway.Kafka;
 /// </summary>
 internal sealed class KafkaReplay(
     KafkaClient kafka, Budget budget, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRecordLog log,
-    IRecordDecoder decoder)
+    IRecordDecoder decoder, TopicLookups? lookups)
 {
     private const string Group = ReplayCheckpoints.Group;
 
@@ -28,12 +29,13 @@ internal sealed class KafkaReplay(
         List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
         var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic), skipped), new List<Slice>());
         await checks.RequireCommitAsync(Group, topic);
+        var check = new RecordCheck(lookups, to, request.Strict == true);
         if (RecordFilter.Of(request.Filter) is { } filter)
         {
             var unreplayed = starts.Select(each => new Slice(each.Key, each.Value, source.Ranges[each.Key].Stable))
                 .ToList();
-            var matches = await PlanMatchesAsync(topic, request, unreplayed, filter, destination);
-            return matches with { Skipped = [.. skipped, .. filter.Gaps] };
+            var matches = await PlanMatchesAsync(topic, request, unreplayed, filter, AdmitAsync);
+            return check.AddTo(matches with { Skipped = [.. skipped, .. filter.Gaps] });
         }
 
         var remaining = 0L;
@@ -42,7 +44,11 @@ internal sealed class KafkaReplay(
             Slice? taken = null;
             await foreach (var records in BatchesAsync([new(partition, from, source.Ranges[partition].Stable)], count))
             {
-                records.ForEach(record => destination.Require(record.Message, $"The message at {record.Position()}"));
+                foreach (var record in records)
+                {
+                    await AdmitAsync(record);
+                }
+
                 (taken, count) = (new(partition, taken?.From ?? records[0].Offset, records[^1].Offset + 1), count - records.Count);
             }
 
@@ -62,7 +68,13 @@ internal sealed class KafkaReplay(
 
         var changes = slices.ConvertAll(each => new SystemChange($"{each.Partition.Partition.Value}:{each.From}–{each.End - 1}", topic, to));
         var plan = new Plan(changes, ApplyAsync) { Skipped = skipped };
-        return plan.Leaving(remaining, $"messages in '{topic}'", isAtMost: true);
+        return check.AddTo(plan).Leaving(remaining, $"messages in '{topic}'", isAtMost: true);
+
+        Task AdmitAsync(KafkaRecord record)
+        {
+            destination.Require(record.Message, $"The message at {record.Position()}");
+            return check.AddStoredAsync(KafkaInspector.RawOf(record));
+        }
 
         async Task ApplyAsync()
         {
@@ -81,7 +93,7 @@ internal sealed class KafkaReplay(
     /// </summary>
     private async Task<Plan> PlanMatchesAsync(
         string topic, SystemActionRequest request, List<Slice> slices, RecordFilter filter,
-        KafkaDestination destination)
+        Func<KafkaRecord, Task> admit)
     {
         var count = request.Count ?? Plan.DefaultCount;
         List<(TopicPartition Partition, long Offset)> matches = [];
@@ -103,7 +115,7 @@ internal sealed class KafkaReplay(
                     bytes += (raw.Key?.Length ?? 0) + (raw.Value?.Length ?? 0) + decoded.Bytes;
                     if (filter.Matches(raw, decoded))
                     {
-                        destination.Require(record.Message, $"The message at {record.Position()}");
+                        await admit(record);
                         matches.Add((record.Partition, record.Offset));
                     }
                 }

@@ -24,6 +24,8 @@ internal sealed class KafkaTopics(KafkaClient kafka)
 {
     public const int PartitionsPerRequest = 2000;
 
+    private const int SampleSize = 100;
+
     /// <summary>Check a name before it is sent: the native library would cut it at a zero byte, and so address another topic.</summary>
     public static bool IsName(string topic) => topic.Length <= 249 && topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-');
 
@@ -95,6 +97,26 @@ internal sealed class KafkaTopics(KafkaClient kafka)
             : await OffsetsAsync([.. topic.Ranges.Keys], Math.Max(time.ToUnixTimeMilliseconds(), 0));
         topic.Offline.AddRange(topic.Ranges.Keys.Except(found.Keys));
         return found.ToDictionary(each => each.Key, each => each.Value < 0 ? topic.Ranges[each.Key].High : each.Value);
+    }
+
+    /// <summary>Reads the last records of the partitions in one bounded fetch. The newest come first.</summary>
+    public async Task<List<RawRecord>> SampleAsync(string topic)
+    {
+        var ranges = (await RangesOfAsync(topic))?.Ranges ?? [];
+        var filled = ranges.Where(each => each.Value.Low < each.Value.Stable).Take(SampleSize).ToList();
+
+        // The last offset can be the marker of a transaction.
+        var depth = (SampleSize / Math.Max(filled.Count, 1)) + 1;
+        var slices = filled.ConvertAll(
+            each => new Slice(each.Key, Math.Max(each.Value.Stable - depth, each.Value.Low), each.Value.Stable));
+        var found = await FetchAsync(new(slices, depth * slices.Count));
+        if (found is { Records: [], Rest: [_, ..] })
+        {
+            throw new SystemFailure(
+                Budget.GapOf("Fetch", found.Errors.Values.FirstOrDefault()?.Reason ?? Budget.TimedOut));
+        }
+
+        return [.. found.Records.OrderByDescending(each => (each.UnixMs, each.Offset)).Select(KafkaInspector.RawOf)];
     }
 
     /// <summary>Leaves out empty slices.</summary>

@@ -48,11 +48,20 @@ internal sealed record SettingChange(
 /// </summary>
 internal sealed class SettingLosses(KafkaTopics topics, TopicGroups groups, TimeProvider time)
 {
+    private const string TimestampType = "message.timestamp.type";
+
+    private static readonly (string Name, string Where)[] TimestampLimits =
+    [
+        ("message.timestamp.before.max.ms", "before"),
+        ("message.timestamp.after.max.ms", "after"),
+        ("message.timestamp.difference.max.ms", "before or after"),
+    ];
+
     private static readonly string[] CompactionDelays =
         ["min.compaction.lag.ms", "max.compaction.lag.ms", "min.cleanable.dirty.ratio"];
 
     public async Task<(List<string> Consequences, List<SystemGap> Skipped)> ForecastAsync(
-        string topic, SettingChange change)
+        string topic, SettingChange change, LossGuard guard)
     {
         List<string> consequences = [];
         List<SystemGap> skipped = [];
@@ -65,15 +74,25 @@ internal sealed class SettingLosses(KafkaTopics topics, TopicGroups groups, Time
             var kept = await topics.OffsetsAtAsync(source, cutoff, "retentionMs");
             var expired = kept.Sum(each => Math.Max(each.Value - source.Ranges[each.Key].Low, 0));
             consequences.Add(Expiring(expired, source));
-            if (expired > 0)
+            if (expired > 0 || source.Offline is [_, ..])
             {
-                consequences.AddRange((await groups.ReadAsync(topic, source)).Unread(kept));
+                var readers = await groups.ReadAsync(topic, source);
+                guard.Require(readers, kept);
+                consequences.AddRange(readers.Unread(kept));
             }
 
             skipped.AddRange(source.OfflineGaps);
         }
 
         consequences.AddRange([.. CleanupLosses(change), .. OtherLosses(change)]);
+        if (HasUncountedLosses(change) && await topics.RangesOfAsync(topic) is { } all)
+        {
+            var ends = all.Ranges.ToDictionary(each => each.Key, each => each.Value.High);
+            var readers = await groups.ReadAsync(topic, all);
+            guard.Require(readers, ends, isCertain: false);
+            consequences = [.. consequences.Union(readers.AtRisk(ends))];
+        }
+
         var isRetention = change.Names.Any(name => name is RetentionMs or RetentionBytes);
         if (isRetention && !SettingChange.HasPolicy(change.After, "delete"))
         {
@@ -98,9 +117,13 @@ internal sealed class SettingLosses(KafkaTopics topics, TopicGroups groups, Time
             && (change.Lowers(limit) || change.Starts("delete"));
     }
 
+    private static bool HasUncountedLosses(SettingChange change) =>
+        CleanupLosses(change).Any() || change.Names.Any(name => name == RetentionMs && change.After[name] is null);
+
     private static string Expiring(long expired, TopicRanges source) => (expired, source.Offline) switch
     {
-        ( > 0, _) => $"Kafka permanently deletes up to {expired} records that are older than the new retention.",
+        ( > 0, _) => $"Kafka permanently deletes up to {expired} records that are older than the new retention. "
+            + "Further records follow as they reach that age, even if they are unread.",
         (_, []) => "No record is older than the new retention yet. "
             + "Kafka permanently deletes records when they reach that age.",
         _ => "Kafka permanently deletes the records that are older than the new retention. "
@@ -130,6 +153,12 @@ internal sealed class SettingLosses(KafkaTopics topics, TopicGroups groups, Time
         if (compacts && change.Lowers("delete.retention.ms"))
         {
             yield return "Kafka deletes tombstones sooner. A consumer that is further behind misses those deletions.";
+        }
+
+        if (change.Sets("remote.storage.enable", "false")
+            && change.Before.GetValueOrDefault("remote.storage.enable") == "true")
+        {
+            yield return "Kafka permanently deletes the records that are only in remote storage.";
         }
 
         if (change.Lowers("segment.ms") || change.Lowers("segment.bytes"))
@@ -162,15 +191,22 @@ internal sealed class SettingLosses(KafkaTopics topics, TopicGroups groups, Time
             yield return "The topic rejects record batches above the new max.message.bytes.";
         }
 
-        if (change.Sets("message.timestamp.type", "LogAppendTime"))
+        if (change.Sets(TimestampType, "LogAppendTime"))
         {
             yield return "The broker overwrites the producer's timestamp in each new record.";
         }
 
-        if (change.Sets("remote.storage.enable", "false")
-            && change.Before.GetValueOrDefault("remote.storage.enable") == "true")
+        // The broker applies these limits only to the producer's timestamps.
+        var startsLimits = change.Sets(TimestampType, "CreateTime");
+        foreach (var (name, where) in TimestampLimits)
         {
-            yield return "Kafka permanently deletes the records that are only in remote storage.";
+            var isLimited = SettingChange.NumberOf(change.After, name) < long.MaxValue;
+            var isApplied = change.After.GetValueOrDefault(TimestampType) != "LogAppendTime";
+            if (isLimited && isApplied && (startsLimits || change.Lowers(name)))
+            {
+                yield return
+                    $"The topic rejects records whose timestamp is more than {name} {where} the broker's time.";
+            }
         }
 
         foreach (var name in change.Names.Where(name => change.After[name] is null))

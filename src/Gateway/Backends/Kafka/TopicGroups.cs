@@ -19,6 +19,12 @@ internal sealed record FoundGroups(TopicRanges Source, List<TopicGroup> Groups, 
         (group, unread) => $"The group '{group.Name}' has not read up to {unread} of these records.",
         "more groups have not read some of these records.");
 
+    /// <summary>For a change whose deletions cannot be counted.</summary>
+    public List<string> AtRisk(Offsets ends) => Sentences(
+        Groups.Where(group => UnreadBy(group, ends) > 0), ends,
+        (group, unread) => $"The group '{group.Name}' has up to {unread} unread records, and can lose them.",
+        "more groups can lose unread records.");
+
     public List<string> All(Offsets ends) => Sentences(
         Groups, ends,
         (group, unread) => $"The group '{group.Name}' reads the topic, and loses its offsets in it. Unread records: "
@@ -27,7 +33,7 @@ internal sealed record FoundGroups(TopicRanges Source, List<TopicGroup> Groups, 
         "more groups read the topic.");
 
     /// <summary>A partition without a commit counts as unread.</summary>
-    private long UnreadBy(TopicGroup group, Offsets kept) => kept.Sum(
+    public long UnreadBy(TopicGroup group, Offsets kept) => kept.Sum(
         each => Math.Max(each.Value - NextOf(group, each.Key), 0));
 
     private long NextOf(TopicGroup group, TopicPartition partition) =>

@@ -85,6 +85,7 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
                 foreach (var (name, field) in type.Names.Zip(type.Parts))
                 {
                     json.Writer.WritePropertyName(name);
+                    json.Field = name;
                     Write(field);
                 }
 
@@ -102,7 +103,13 @@ internal sealed class AvroDecoder(WireReader data, BoundedJson json)
                 break;
             default:
                 var value = ReadPrimitive(type);
-                json.Write(Logical(type, value) ?? value);
+                var text = Logical(type, value);
+                if (text is null && AvroLogicalTypes.NanosPerUnit(type.Logical) is not null)
+                {
+                    json.NoteInvalidTime(type.Logical!);
+                }
+
+                json.Write(text ?? value);
                 break;
         }
     }

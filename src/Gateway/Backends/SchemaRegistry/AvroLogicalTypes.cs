@@ -46,7 +46,7 @@ internal static partial class AvroLogicalTypes
         _ => JsonScalars.Bytes(value),
     };
 
-    private static long? NanosPerUnit(string? logical) => logical switch
+    public static long? NanosPerUnit(string? logical) => logical switch
     {
         "date" => NanosPerDay,
         "time-millis" or "timestamp-millis" or "local-timestamp-millis" => 1_000_000,

@@ -31,6 +31,12 @@ internal sealed class BoundedJson(int budget) : IDisposable
     /// <summary>Set by a decoder if the plain form has lost something that the exact form keeps.</summary>
     public bool NeedsExact { get; set; }
 
+    /// <summary>The schema's name of the field that a decoder has entered last.</summary>
+    public string? Field { get; set; }
+
+    /// <summary>The first date, time or duration that is outside the range of its type.</summary>
+    public RecordFault? InvalidTime { get; private set; }
+
     public Utf8JsonWriter Writer => field ??= new(_bytes, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
     /// <summary>The written bytes, plus the work that wrote none.</summary>
@@ -60,6 +66,9 @@ internal sealed class BoundedJson(int budget) : IDisposable
         Decimals.Add(text);
         return text;
     }
+
+    public void NoteInvalidTime(string type) =>
+        InvalidTime ??= new($"has a {type} outside its range" + (Field is null ? "" : $" in the field '{Field}'"));
 
     /// <summary>Raises the limit for output that stands for no bytes of the data, such as the zero value of an absent field.</summary>
     public void Allow(int cost) => _limit = Math.Min(_limit + cost, MaxCost);

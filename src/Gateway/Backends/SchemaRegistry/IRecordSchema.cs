@@ -22,6 +22,10 @@ internal interface IRecordSchema
     /// <returns>The bytes that follow the schema id, and the data.</returns>
     (byte[] Framing, byte[] Data) Encode(JsonElement value, string? message, ValueWalk walk);
 
+    /// <summary>Checks the rules that decoding does not enforce.</summary>
+    /// <returns>Null if the decoded value is valid.</returns>
+    RecordFault? Validate(JsonElement value, TimeSpan limit) => null;
+
     /// <summary>Writes a value that <see cref="Encode"/> accepts.</summary>
     void WriteExample(string? message, BoundedJson json);
 }

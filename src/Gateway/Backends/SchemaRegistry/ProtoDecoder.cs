@@ -14,11 +14,21 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
         json.Step();
         var fields = ProtoValue.ReadFields(type, data, json);
         var name = types.WellKnownNameOf(type);
+        var text = TextOf(type, fields);
+        var isTooLong = (long)Last(fields, 1).Bits is > ProtoScalars.MaxDuration or < -ProtoScalars.MaxDuration;
+        if (name is "Timestamp" or "Duration" && (text is null || isTooLong))
+        {
+            json.NoteInvalidTime(name);
+        }
+
+        // The encoder would read a capital letter in the string form as camel case.
+        var needsFields = name == "FieldMask" && text!.Any(char.IsAsciiLetterUpper);
+        json.NeedsExact |= needsFields;
         if (type.Name == "confluent.type.Decimal" && json.DecimalOf(Last(fields, 1).Bytes.Span, (int)Last(fields, 3).Bits) is { } amount)
         {
             json.Write(amount);
         }
-        else if (TextOf(type, fields) is { } text)
+        else if (text is not null && !(needsFields && json.IsExact))
         {
             json.Write(text);
         }
@@ -105,6 +115,7 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
                 || (field.HasDefault && (field.Type?.Symbols is not null || ProtoValue.WireTypeOf(field.TypeName) is not null)))
             {
                 Writer.WritePropertyName(field.Name);
+                json.Field = field.Name;
                 WriteField(field, values);
             }
 

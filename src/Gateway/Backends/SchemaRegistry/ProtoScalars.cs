@@ -10,7 +10,7 @@ namespace Quorate.Gateway.SchemaRegistry;
 internal static class ProtoScalars
 {
     /// <summary>The range of a duration, in seconds: about 10,000 years.</summary>
-    private const long MaxDuration = 315_576_000_000;
+    public const long MaxDuration = 315_576_000_000;
 
     public static ProtoValue Of(string scalar, JsonElement value)
     {
@@ -112,7 +112,10 @@ internal static class ProtoScalars
         var data = new WireWriter();
         foreach (var path in JsonScalars.Text(value).Split(',', StringSplitOptions.RemoveEmptyEntries))
         {
-            new ProtoValue(WireType.Delimited, 0, Encoding.UTF8.GetBytes(path)).WriteTo(data, 1);
+            // Protobuf's JSON has paths in lower camel case, and the wire format has the names of the fields.
+            var letters = path.Select(
+                each => char.IsAsciiLetterUpper(each) ? $"_{char.ToLowerInvariant(each)}" : $"{each}");
+            new ProtoValue(WireType.Delimited, 0, Encoding.UTF8.GetBytes(string.Concat(letters))).WriteTo(data, 1);
         }
 
         return data.ToArray();

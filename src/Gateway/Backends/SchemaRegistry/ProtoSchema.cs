@@ -114,6 +114,8 @@ internal sealed class ProtoSchema : IRecordSchema
 
     public IReadOnlyList<string> Messages => [.. Indexed().Keys];
 
+    public bool HasSeveralRoots => _file.Nested.Count > 1;
+
     public (byte[] Framing, byte[] Data) Encode(JsonElement value, string? message, ValueWalk walk)
     {
         if (_types.HasUnreadEncoding)

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 
@@ -7,7 +9,11 @@ namespace Quorate.Gateway.SchemaRegistry;
 /// <param name="Value">A number or a GUID.</param>
 /// <param name="Subject">Selects the registry's context, in which a number is unique. Null for a GUID.</param>
 /// <param name="MayBePlain">The bytes may resemble an id by chance, so the schema counts only if it is registered under the subject.</param>
-internal sealed record SchemaId(string Value, string? Subject, bool MayBePlain = false);
+internal sealed record SchemaId(string Value, string? Subject, bool MayBePlain = false)
+{
+    /// <summary>Whether to fetch the references of a JSON Schema. Only validation depends on them.</summary>
+    public bool NeedsReferences { get; init; }
+}
 
 /// <param name="Type">One of <see cref="SchemaTypes"/>; null if the registry did not return the schema.</param>
 /// <param name="Schema">Null if there is an error.</param>
@@ -20,6 +26,17 @@ internal sealed record SchemaLookup(string? Type, IRecordSchema? Schema, string?
     /// Whether the registry responded, and the schema is missing or not usable. A retry would not help.
     /// </summary>
     public bool IsRejected { get; init; }
+
+    /// <summary>See <see cref="SchemaId.NeedsReferences"/>.</summary>
+    public bool LacksReferences { get; init; }
+
+    /// <summary>Null if the schema has no data rules.</summary>
+    public EncryptionRules? Encryption { get; init; }
+
+    /// <summary>Identifies the schema's text.</summary>
+    public string? Digest { get; init; }
+
+    public static string DigestOf(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 }
 
 /// <summary>Fetches a schema with its references from a Confluent-compatible Schema Registry, and parses them.</summary>
@@ -62,15 +79,25 @@ internal sealed class RegistryClient(ConnectionString address)
             var size = new SchemaSize();
             var text = type == SchemaTypes.Protobuf ? await PreferDescriptorAsync(registry, root, path, query) : TextOf(root);
             size.Add(text.Length);
-            if (type == SchemaTypes.Json)
+            List<SchemaSource> sources = [new("", text)];
+            if (type != SchemaTypes.Json || id.NeedsReferences)
             {
-                return new(type, new JsonRecordSchema(text), null, size.Total);
+                await AddReferencesAsync(registry, root, sources, size);
             }
 
-            List<SchemaSource> sources = [new("", text)];
-            await AddReferencesAsync(registry, root, sources, size);
-            IRecordSchema schema = type == SchemaTypes.Avro ? new AvroSchema(sources, size) : new ProtoSchema(sources, size);
-            return new(type, schema, null, size.Total);
+            IRecordSchema schema = type switch
+            {
+                SchemaTypes.Json => new JsonRecordSchema(text, sources[1..]),
+                SchemaTypes.Avro => new AvroSchema(sources, size),
+                _ => new ProtoSchema(sources, size),
+            };
+            var texts = sources.Skip(1).Select(source => source.Text).Prepend(TextOf(root));
+            return new(type, schema, null, size.Total)
+            {
+                LacksReferences = sources.Count == 1 && root.References is [_, ..],
+                Encryption = root.RuleSet is null ? null : new(root.RuleSet, root.Metadata, type, texts),
+                Digest = SchemaLookup.DigestOf(TextOf(root)),
+            };
         }
         catch (RegistryException error)
         {
@@ -206,7 +233,8 @@ internal sealed class RegistryClient(ConnectionString address)
     }
 
     private sealed record Registered(
-        string? Schema, string? SchemaType, string? Subject, List<Reference>? References, int? Id, int? Version);
+        string? Schema, string? SchemaType, string? Subject, List<Reference>? References, int? Id, int? Version,
+        SchemaRuleSet? RuleSet, SchemaMetadata? Metadata);
 
     private sealed record Reference(string? Name, string Subject, int Version);
 }

@@ -40,6 +40,10 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
     /// <summary>The limit of the work for one key or value of this many bytes.</summary>
     public static int BudgetFor(int size) => (int)Math.Min(MinCost + ((long)MaxGrowth * size), BoundedJson.MaxCost);
 
+    /// <summary>Whether an exception of a decoder means that the data does not fit the schema.</summary>
+    public static bool IsOfData(Exception error) =>
+        error is InvalidDataException or JsonException or InvalidOperationException or ArgumentException;
+
     /// <returns>Null if the names of the branches make the value too deep or too large.</returns>
     private static JsonElement? DecodeExactly(
         Action<ReadOnlyMemory<byte>, BoundedJson> write, ReadOnlyMemory<byte> data, ref int spent)
@@ -61,7 +65,7 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
     }
 
     /// <returns>Null if the data refers to no schema. A registry's ids begin at 1, so a small big-endian integer is not mistaken for one.</returns>
-    private static Framed? FrameOf(byte[]? data, byte[]? header, string subject, bool mayBePlain) => (data, header) switch
+    public static Framed? FrameOf(byte[]? data, byte[]? header, string subject, bool mayBePlain) => (data, header) switch
     {
         (null, _) => null,
         (_, [1, ..] and { Length: >= 17 } id) =>
@@ -70,7 +74,7 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
         _ => NumberIn(data, subject) is { } id ? new(id with { MayBePlain = mayBePlain }, new(data.AsMemory(5)), null) : null,
     };
 
-    private static byte[]? HeaderOf(RawRecord record, string name) => Array.FindLast(record.Headers, each => each.Key == name).Value;
+    public static byte[]? HeaderOf(RawRecord record, string name) => Array.FindLast(record.Headers, each => each.Key == name).Value;
 
     private static SchemaId? NumberIn(byte[] bytes, string subject) =>
         bytes is [0, _, _, _, _, ..] && BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(1)) is > 0 and var id ? new($"{id}", subject) : null;
@@ -103,7 +107,7 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
             result = result with { Json = json.ToElement(), Decimals = json.Decimals };
             return json.NeedsExact ? result with { ExactJson = DecodeExactly(write, data, ref spent) } : result;
         }
-        catch (Exception error) when (error is InvalidDataException or JsonException or InvalidOperationException or ArgumentException)
+        catch (Exception error) when (IsOfData(error))
         {
             return result with { Error = SchemaCache.Shorten($"The data cannot be decoded with schema {frame.Id.Value}. {error.Message}") };
         }
@@ -116,5 +120,5 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
     /// <param name="Id">Null if the header is not valid.</param>
     /// <param name="Framing">The bytes after the id.</param>
     /// <param name="Data">Null if the data follows the framing.</param>
-    private sealed record Framed(SchemaId? Id, WireReader Framing, byte[]? Data);
+    public sealed record Framed(SchemaId? Id, WireReader Framing, byte[]? Data);
 }

@@ -35,6 +35,15 @@ internal sealed class RegistrySubjects(
         }
 
         RequireMessage(schema, message, "message");
+        try
+        {
+            schema = (await LoadWithReferencesAsync(new($"{found.Id}", found.Subject))).Schema ?? schema;
+        }
+        catch (RefusedRequestException)
+        {
+            // The version can still be shown. An example that depends on a reference is left out.
+        }
+
         return found with { Messages = schema.Messages, Example = ExampleOf(schema, message) };
     }
 
@@ -42,9 +51,15 @@ internal sealed class RegistrySubjects(
     /// <exception cref="RefusedRequestException">The registry is not available.</exception>
     public async Task<SchemaLookup> LoadAsync(SchemaId id)
     {
-        await schemas.FetchAsync([id]);
-        var lookup = schemas.Find(id);
+        var lookup = await schemas.WaitForAsync(id, Timeout);
         return lookup.Schema is not null || lookup.IsRejected ? lookup : throw Unavailable(lookup.Error!);
+    }
+
+    /// <inheritdoc cref="LoadAsync"/>
+    public async Task<SchemaLookup> LoadWithReferencesAsync(SchemaId id)
+    {
+        var lookup = await LoadAsync(id);
+        return lookup.LacksReferences ? await LoadAsync(id with { NeedsReferences = true }) : lookup;
     }
 
     /// <exception cref="InvalidArgumentException">The schema has no such message.</exception>
@@ -64,13 +79,15 @@ internal sealed class RegistrySubjects(
         throw new InvalidArgumentException(field, $"'{field}' must be one of {names}.");
     }
 
-    private static string? ExampleOf(IRecordSchema schema, string? message)
+    private string? ExampleOf(IRecordSchema schema, string? message)
     {
         using var json = new BoundedJson(ExampleBudget) { IsExact = true };
         try
         {
             schema.WriteExample(message, json);
-            return json.ToElement().GetRawText();
+            var example = json.ToElement();
+            var fault = schema.Validate(example, schemas.Deadlines.Of(JsonRecordSchema.MaxCheckTime));
+            return fault is null ? example.GetRawText() : null;
         }
         catch (Exception error) when (
             error is InvalidDataException or JsonException or InvalidOperationException or OverflowException)
@@ -79,7 +96,7 @@ internal sealed class RegistrySubjects(
         }
     }
 
-    private static RefusedRequestException Unavailable(string why) =>
+    public static RefusedRequestException Unavailable(string why) =>
         new(new ProblemResult(SystemFailure.Kind, why));
 
     private async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> request)

@@ -13,11 +13,6 @@ internal sealed class SchemaBatch(RegistrySubjects? registry, string topic)
     private readonly Dictionary<SchemaChoice, Chosen> _chosen = [];
     private int _spent;
 
-    /// <summary>See <see cref="ProduceResponse.Warning"/>.</summary>
-    public string? Warning => _chosen.Values.Any(each => each.Schema is JsonRecordSchema)
-        ? "The gateway does not validate data against a JSON Schema. It was sent as written."
-        : null;
-
     /// <param name="plain">The record as it would be without its schemas.</param>
     /// <param name="at">The record's place in the request, for errors.</param>
     /// <exception cref="InvalidArgumentException">A schema does not exist, or its data does not fit it.</exception>

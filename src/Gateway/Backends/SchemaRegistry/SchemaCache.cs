@@ -51,6 +51,19 @@ internal sealed class SchemaCache(Func<SchemaId, CancellationToken, Task<SchemaL
         }
     }
 
+    /// <summary>For a writer, which cannot continue without its schema. It also waits for a slow registry.</summary>
+    public async Task<SchemaLookup> WaitForAsync(SchemaId id, TimeSpan limit)
+    {
+        Task lookup;
+        lock (_entries)
+        {
+            lookup = Start(id)?.Pending ?? Task.CompletedTask;
+        }
+
+        await lookup.WaitAsync(Deadlines.Of(limit), time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return Find(id);
+    }
+
     public SchemaLookup Find(SchemaId id)
     {
         lock (_entries)

@@ -10,6 +10,8 @@ internal static class RecordProducer
 {
     public const int MaxRecords = 1000;
 
+    private static readonly TimeSpan MetadataWait = TimeSpan.FromSeconds(2);
+
     public static async Task<ProduceResponse> ProduceAsync(SystemTopics topics, string system, string topic, ProduceRequest request, HttpContext context)
     {
         if (request.Records is { Count: > MaxRecords })
@@ -45,12 +47,38 @@ internal static class RecordProducer
             records = await EncodeAsync(schemas, request.Records, records);
         }
 
+        var isStrict = request.Strict == true;
+        var check = new RecordCheck(topics.Lookups, topic, isStrict);
+        foreach (var (i, record) in records.Index())
+        {
+            await check.AddSentAsync(record, $"records[{i}].", request.Records[i]);
+        }
+
+        // A rejected batch does not use up its idempotency key.
+        if (isStrict && check.Findings.HasFaults)
+        {
+            check.Findings.RequireNone();
+        }
+
         var results = await IdempotentWrite.RunAsync<ProduceResult[]>(
             context, identity, SendAsync, all => !all.Any(IsUnwritten));
-        return new(results, results.Count(result => result.Error is not null)) { Warning = schemas.Warning };
+        var failed = results.Count(result => result.Error is not null);
+        if (failed == results.Length && topics.Log is not IEntryLog)
+        {
+            await RequireTopicAsync(topics, topic);
+        }
+
+        var findings = check.Findings.Sentences();
+        return new(results, failed) { Warning = findings is [] ? null : string.Join(' ', findings) };
 
         async Task<ProduceResult[]> SendAsync(ProduceResult[]? earlier)
         {
+            // The retry of a batch that has passed the check gets its results, even if the registry is now down.
+            if (isStrict && earlier is null)
+            {
+                check.Findings.RequireNone();
+            }
+
             var all = earlier ?? new ProduceResult[records.Length];
             var open = Enumerable.Range(0, all.Length).Where(i => IsUnwritten(all[i])).ToList();
             try
@@ -75,6 +103,20 @@ internal static class RecordProducer
         if (partitions.Except(layout.Partitions).ToList() is [var unknown, ..])
         {
             throw new InvalidArgumentException(field, $"'{field}' names partition {unknown}, but the topic has partitions 0 to {layout.Partitions.Max()}.");
+        }
+    }
+
+    /// <summary>The shared layout can be older than the deletion of its topic.</summary>
+    private static async Task RequireTopicAsync(SystemTopics topics, string topic)
+    {
+        try
+        {
+            _ = await topics.Log.DescribeAsync(topic).WaitAsync(MetadataWait, RealTime.Clock)
+                ?? throw SystemTopics.Missing(topic);
+        }
+        catch (Exception error) when (error is SystemFailure or TimeoutException or OperationCanceledException)
+        {
+            // The results already report that the system is unavailable.
         }
     }
 

@@ -58,7 +58,15 @@ internal static class SubjectEndpoints
         }
 
         var found = await registry.FindAsync(subject.Value, (int?)version) ?? throw NotFound();
-        return TypedResults.Ok(await registry.DescribeAsync(found, QueryFilters.Text(context, MessageDoc.Name)));
+        found = await registry.DescribeAsync(found, QueryFilters.Text(context, MessageDoc.Name));
+        if (found.Messages.Count > 1 && systems.Require(name.Value).Attached.Find<TopicLookups>() is { } lookups)
+        {
+            var used = await lookups.MessagesAsync(topic.Value, isStrict: true);
+            var newest = used.Of(keys: subject.Value == $"{topic.Value}-key").FirstOrDefault(found.Messages.Contains);
+            found = found with { NewestMessage = newest };
+        }
+
+        return TypedResults.Ok(found);
     }
 
     private static RefusedRequestException NotFound() =>

@@ -32,6 +32,9 @@ internal sealed class SystemTopics(AttachedSystem system, ClusterClient cluster,
     /// <summary>Null if the system has no Schema Registry.</summary>
     public RegistrySubjects? Subjects => system.Find<RegistrySubjects>();
 
+    /// <inheritdoc cref="Subjects"/>
+    public TopicLookups? Lookups => system.Find<TopicLookups>();
+
     public CancellationToken Detached => detached;
 
     public TimeProvider Time => time;
@@ -61,7 +64,10 @@ internal sealed class SystemTopics(AttachedSystem system, ClusterClient cluster,
     /// <exception cref="RefusedRequestException">The topic does not exist.</exception>
     public async Task<TopicLayout> LayoutAsync(string topic) =>
         await Recent(("layout", topic), () => Log.DescribeAsync(topic)) ?? await Log.DescribeAsync(topic)
-        ?? throw new RefusedRequestException(new ProblemResult(ApiProblems.NotFound, $"The topic '{topic}' does not exist."));
+        ?? throw Missing(topic);
+
+    public static RefusedRequestException Missing(string topic) =>
+        new(new ProblemResult(ApiProblems.NotFound, $"The topic '{topic}' does not exist."));
 
     /// <summary>Reads with the shared layout, and again if a failure shows that the topic was created again.</summary>
     public async Task<T> WithLayoutAsync<T>(string topic, Func<TopicLayout, Task<T>> read)

@@ -179,7 +179,7 @@ internal static class SystemUseEndpoints
                 var plan = await system.Get<ISystemActions>().PlanAsync(
                     action, target, revealed, systems.CheckpointsOf(watch.View.Name), systems.OffsetHistoryOf(watch.View));
                 scope.Require(plan.Objects, context.Rights());
-                var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([SaltOf(watch, context), action.Name, target, request with { Preview = null, ReportsCount = null }, plan.Seen])), 0, 12);
+                var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([SaltOf(watch, context), action.Name, target, request with { Preview = null, ReportsCount = null, Strict = null }, plan.Seen])), 0, 12);
                 id = plan.Count is { IsComplete: false } ? "" : id + PreviewSuffix.Conceal(plan.IdSuffix, watch, context);
                 if (request.Preview is { } previewed)
                 {

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 /// <summary>A registered schema. Name it in one way: by subject and version, by id or by GUID.</summary>
@@ -36,4 +38,9 @@ public sealed record SubjectVersion(
     IReadOnlyList<string> References,
     IReadOnlyList<string> Messages,
     string? Example,
-    string? Error);
+    string? Error)
+{
+    /// <summary>Which of several Protobuf messages the topic's newest record has. Absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? NewestMessage { get; init; }
+}

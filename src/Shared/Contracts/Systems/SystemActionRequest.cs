@@ -177,6 +177,13 @@ public sealed record SystemActionRequest(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
     public DateTimeOffset? FailedSince { get; init; }
+
+    /// <summary>
+    /// For <c>publish</c> and <c>replay</c>: if true, the request fails unless every message passes the check against
+    /// the target topic's subjects. By default, the findings are listed in <c>consequences</c>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
+    public bool? Strict { get; init; }
 }
 
 /// <summary>The changes that an action makes.</summary>

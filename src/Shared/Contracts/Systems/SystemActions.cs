@@ -33,14 +33,14 @@ public static class SystemActions
 
     /// <summary>Dead letters from one topic, stream or list into another.</summary>
     [Action(ActionObject.Queue, Redis = RepairStreams, Kafka = RepairGroups,
-        Requires = "to", Accepts = "count keepSource filter", Ignores = FirstMembers,
+        Requires = "to", Accepts = "count keepSource filter strict", Ignores = FirstMembers,
         Audits = "count keepSource filter",
         Shows = Names, MovesTo = ContentDestination.Queue, Effect = Destroys,
         Repairs = RepairCondition.Backlog, IsInRowPanel = true, IsInVersion020 = true)]
     public const string Replay = "replay";
 
     [Action(ActionObject.Queue, Redis = RepairStreams, Kafka = ServeRecords,
-        Requires = "value", Accepts = "key partition", Ignores = FirstMembers,
+        Requires = "value", Accepts = "key partition strict", Ignores = FirstMembers,
         Shows = Payloads, MovesTo = Nowhere, Effect = Appends, IsInRowPanel = true, IsInVersion020 = true)]
     public const string Publish = "publish";
 

@@ -60,7 +60,18 @@ public static class RecordEncodings
 
 /// <param name="Records">1 to 1,000 records. Records for one partition are written in this order.</param>
 /// <example>{ "records": [{ "key": "k", "value": "text" }] }</example>
-public sealed record ProduceRequest(IReadOnlyList<NewRecord> Records);
+public sealed record ProduceRequest(IReadOnlyList<NewRecord> Records)
+{
+    /// <summary>The member of a problem that lists why a strict request was rejected.</summary>
+    internal const string FindingsMember = "findings";
+
+    /// <summary>
+    /// If true, nothing is sent unless every record passes the check against the topic's subjects in the Schema
+    /// Registry. By default, the records are sent, and the response has a warning.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Strict { get; init; }
+}
 
 /// <param name="Value">A string is stored as text, and any other value as JSON. Null is a tombstone.</param>
 /// <param name="Key">Stored like the value. Records with the same key go to the same partition.</param>
@@ -97,7 +108,7 @@ public sealed record RawRecordHeader(string Name, string? Base64 = null);
 /// <param name="Failed">The number of results with an error.</param>
 public sealed record ProduceResponse(IReadOnlyList<ProduceResult> Results, int Failed)
 {
-    /// <summary>What the gateway did not check, such as a JSON Schema. Absent if there is nothing.</summary>
+    /// <summary>What does not fit the topic's subjects, or was not checked. Absent if there is nothing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Warning { get; init; }
 }

@@ -32,6 +32,13 @@ internal sealed class SharedProducer(KafkaConnection kafka, bool isOrdered = tru
     /// <param name="layout">The latest layout of the topic; null if it is unknown.</param>
     public async Task<Delivery[]> SendAsync(string topic, TopicLayout? layout, RawRecord[] records)
     {
+        // The library would wait for the topic until the records time out.
+        if (layout is { Partitions: [] })
+        {
+            var missing = new Delivery(new(null, "The topic does not exist.")) { Code = ErrorCode.UnknownTopicOrPart };
+            return Array.ConvertAll(records, _ => missing);
+        }
+
         var (results, open) = (new Delivery[records.Length], records.Length);
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_gate)

@@ -53,11 +53,18 @@ internal sealed class TopicLayouts(KafkaSession session)
     /// <summary>
     /// Waits briefly for a new layout if the latest is old. It never fails, because the write that follows reports its own error.
     /// </summary>
+    /// <returns>A layout without partitions if the broker has just reported that the topic does not exist.</returns>
     public async Task<TopicLayout?> RecentAsync(string topic)
     {
         if (!_latest.TryGetValue(topic, out var latest) || RealTime.Clock.GetTickCount() - latest.At > MaxAgeMs)
         {
-            await RefreshAsync(topic).WaitAsync(RefreshWait, RealTime.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var refresh = RefreshAsync(topic);
+            Task wait = refresh.WaitAsync(RefreshWait, RealTime.Clock);
+            await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (refresh.IsCompletedSuccessfully)
+            {
+                return await refresh ?? new([], []);
+            }
         }
 
         return _latest.GetValueOrDefault(topic).Layout;
@@ -66,12 +73,12 @@ internal sealed class TopicLayouts(KafkaSession session)
     public void Forget(string topic) => _latest.TryRemove(topic, out _);
 
     /// <summary>The read can outlast its call, and the session must not destroy the client meanwhile.</summary>
-    private async Task RefreshAsync(string topic)
+    private async Task<TopicLayout?> RefreshAsync(string topic)
     {
         session.Retain();
         try
         {
-            await ReadAsync(topic);
+            return await ReadAsync(topic);
         }
         finally
         {

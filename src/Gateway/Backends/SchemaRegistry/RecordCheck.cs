@@ -1,0 +1,184 @@
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <summary>
+/// Checks the records of one request against the subjects of their target topic. It reads the final bytes as a
+/// consumer would, so it does not matter whether the gateway, the caller or an earlier producer has encoded them.
+/// </summary>
+/// <param name="lookups">Null if the system has no Schema Registry. There are then no findings.</param>
+internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isStrict)
+{
+    private const int MaxSchemas = 32;
+
+    private readonly Dictionary<SchemaId, (SchemaLookup? Lookup, bool IsForeign)> _schemas = [];
+    private TopicSubjects? _subjects;
+    private TopicMessages? _messages;
+    private TimeSpan _timeLeft = lookups?.Deadlines.Of(JsonRecordSchema.MaxCheckTime) ?? default;
+    private bool _hasChecked;
+
+    public RecordFindings Findings { get; } = new();
+
+    /// <param name="prefix">Precedes <c>key</c> and <c>value</c> in the names of the request's fields.</param>
+    /// <param name="given">Names the schemas with which the gateway has encoded the record.</param>
+    public Task AddSentAsync(RawRecord record, string prefix, NewRecord? given = null) =>
+        AddAsync(record, given, (part, fault) => Findings.AddSent(prefix + part, fault));
+
+    public Task AddStoredAsync(RawRecord record) => AddAsync(
+        record, null, (part, fault) => Findings.AddStored($"The {part} at {record.Partition}:{record.Offset}", fault));
+
+    /// <summary>Lists the findings in the plan of an action, or rejects a strict action.</summary>
+    public Plan AddTo(Plan plan)
+    {
+        if (isStrict)
+        {
+            Findings.RequireNone();
+        }
+
+        return plan with { Consequences = [.. Findings.Sentences(), .. plan.Consequences] };
+    }
+
+    private async Task AddAsync(RawRecord record, NewRecord? given, Action<string, RecordFault> report)
+    {
+        if (lookups is null || Findings.Failure is not null)
+        {
+            return;
+        }
+
+        Part[] parts =
+        [
+            new("key", record.Key, RegistryDecoder.HeaderOf(record, RegistryDecoder.KeyHeader), given?.KeySchema),
+            new("value", record.Value, RegistryDecoder.HeaderOf(record, RegistryDecoder.ValueHeader), given?.Schema),
+        ];
+        try
+        {
+            foreach (var part in parts.Where(part => part.Data is not null))
+            {
+                await CheckAsync(part, fault => report(part.Name, fault));
+            }
+
+            _hasChecked = true;
+        }
+        catch (RefusedRequestException failure)
+        {
+            var what = _hasChecked || Findings.HasFaults ? "Not everything" : "Nothing";
+            Findings.Failure = $"{what} was checked against the subjects of '{topic}'. {failure.Problem.Detail}";
+        }
+    }
+
+    private async Task CheckAsync(Part part, Action<RecordFault> report)
+    {
+        _subjects ??= await lookups!.SubjectsAsync(topic, isStrict);
+        var subjects = _subjects.Subjects.Where(each => (each.Name == $"{topic}-key") == part.IsKey).ToList();
+        if (subjects is [] && part.Choice is null)
+        {
+            return;
+        }
+
+        var subject = part.Choice?.Subject ?? $"{topic}-{part.Name}";
+        if (RegistryDecoder.FrameOf(part.Data, part.Header, subject, mayBePlain: false) is not { Id: { } id } frame)
+        {
+            report(new($"has no schema id, but the topic has the subject '{subjects.FirstOrDefault()?.Name}'. "
+                + "Consumers that use the subject cannot read it, and may stop at this record"));
+            return;
+        }
+
+        if (!_schemas.ContainsKey(id) && _schemas.Count < MaxSchemas)
+        {
+            // Binary data can resemble an id. Failed lookups of such ids would throttle those of real schemas.
+            var isKnown = subjects is [] || await lookups!.IsVersionAsync(topic, subjects, id, isStrict);
+            var loaded = isKnown || part.Choice is not null ? await lookups!.SchemaAsync(id, isStrict) : null;
+            _schemas[id] = (loaded, !isKnown);
+        }
+
+        if (!_schemas.TryGetValue(id, out var found) || _timeLeft <= TimeSpan.Zero)
+        {
+            report(RecordFault.Unchecked($"The request has more than {MaxSchemas} schemas, or takes too long."));
+            return;
+        }
+
+        if (found.IsForeign)
+        {
+            var names = string.Join("' or '", subjects.Select(each => each.Name));
+            report(new($"has a schema that was not found among the versions of '{names}'", $"Its id is {id.Value}"));
+        }
+
+        if (found.Lookup is { Schema: { } schema } lookup)
+        {
+            var message = CheckData(lookup, frame, part, report);
+            if (message is not null && schema is ProtoSchema { Messages.Count: > 1 } file)
+            {
+                await CheckMessageAsync(file, message, part, report);
+            }
+        }
+        else if (found.Lookup is not null)
+        {
+            report(RecordFault.Unchecked(found.Lookup.Error!));
+        }
+    }
+
+    /// <returns>The name of the data's type; null if it has none.</returns>
+    private string? CheckData(SchemaLookup lookup, RegistryDecoder.Framed frame, Part part, Action<RecordFault> report)
+    {
+        var began = RealTime.Clock.GetTimestamp();
+        using var json = new BoundedJson(RegistryDecoder.BudgetFor(part.Data!.Length));
+        try
+        {
+            var (name, write) = lookup.Schema!.Select(frame.Framing);
+            write(frame.Data ?? frame.Framing.Take(frame.Framing.Left), json);
+            var value = json.ToElement();
+            RecordFault?[] faults =
+            [
+                json.InvalidTime,
+                lookup.Schema.Validate(value, _timeLeft),
+                lookup.Encryption?.Check(value, mayBeEncrypted: part.Choice is null),
+            ];
+            foreach (var fault in faults.OfType<RecordFault>())
+            {
+                report(fault);
+            }
+
+            return name;
+        }
+        catch (Exception error) when (RegistryDecoder.IsOfData(error))
+        {
+            if (lookup.Encryption?.CoversPayload != true || part.Choice is not null)
+            {
+                report(new("cannot be decoded with its schema", error.Message));
+            }
+
+            return null;
+        }
+        finally
+        {
+            _timeLeft -= RealTime.Clock.GetElapsedTime(began);
+        }
+    }
+
+    /// <summary>A subject names a file. Only the topic's records show which of its messages consumers expect.</summary>
+    private async Task CheckMessageAsync(ProtoSchema file, string message, Part part, Action<RecordFault> report)
+    {
+        _messages ??= await lookups!.MessagesAsync(topic, isStrict);
+        var used = _messages.Of(part.IsKey).Intersect(file.Messages).ToList();
+        var isUnnamed = part.Choice is { Message: null };
+        if (used is [_, ..] && !used.Contains(message))
+        {
+            report(new(
+                $"is the Protobuf message {message}, but the topic's newest records are {string.Join(", ", used)}"));
+        }
+        else if (isUnnamed && used.Count != 1 && file.HasSeveralRoots)
+        {
+            report(new($"is encoded as {message}, the first of several Protobuf messages. Name one in 'message'"));
+        }
+        else if (_messages.Failure is { } why && file.HasSeveralRoots)
+        {
+            report(new($"was not compared with the Protobuf messages of the topic. {why}"));
+        }
+    }
+
+    /// <param name="Choice">Null unless the gateway has encoded the data.</param>
+    private sealed record Part(string Name, byte[]? Data, byte[]? Header, SchemaChoice? Choice)
+    {
+        public bool IsKey => Name == "key";
+    }
+}

@@ -1,0 +1,136 @@
+using Microsoft.Extensions.Caching.Memory;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <summary>The names of the types in a topic's newest records, newest first.</summary>
+/// <param name="Failure">Why the records could not be read.</param>
+internal sealed record TopicMessages(List<(string? Key, string? Value)> Names, string? Failure = null)
+{
+    public IEnumerable<string> Of(bool keys) => Names.Select(each => keys ? each.Key : each.Value).OfType<string>();
+}
+
+/// <summary>
+/// What a <see cref="RecordCheck"/> needs to know about a topic. Requests share each result briefly, so a producer of
+/// single records causes no registry request for each. A failure is a <see cref="RefusedRequestException"/>.
+/// </summary>
+/// <param name="readNewest">Reads some of a topic's newest records, newest first.</param>
+internal sealed class TopicLookups(
+    RegistrySubjects registry, IRecordDecoder decoder, Func<string, Task<List<RawRecord>>> readNewest)
+{
+    private const int MaxVersions = 100;
+
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxStrictAge = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitAfterFailure = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A version changes only if its subject is deleted permanently.</summary>
+    private static readonly TimeSpan MaxVersionAge = TimeSpan.FromMinutes(1);
+
+    private readonly MemoryCache _recent = RealTime.Clock.CreateCache(sizeLimit: 10_000);
+
+    public Deadlines Deadlines { get; init; } = new();
+
+    public Task<TopicSubjects> SubjectsAsync(string topic, bool isStrict) =>
+        ShareAsync(topic, isStrict, () => registry.ListAsync(topic));
+
+    public Task<SchemaLookup> SchemaAsync(SchemaId id, bool isStrict) =>
+        ShareAsync(id, isStrict, () => registry.LoadWithReferencesAsync(id));
+
+    public Task<bool> IsVersionAsync(string topic, List<TopicSubject> subjects, SchemaId id, bool isStrict) =>
+        ShareAsync((topic, subjects[0].Name, id), isStrict, () => FindVersionAsync(subjects, id));
+
+    public async Task<TopicMessages> MessagesAsync(string topic, bool isStrict)
+    {
+        try
+        {
+            var found = await ShareAsync(topic, isStrict, () => ReadMessagesAsync(topic));
+            if (found.Names is [])
+            {
+                // The topic is about to receive its first record.
+                _recent.Remove((typeof(TopicMessages), (object)topic));
+            }
+
+            return found;
+        }
+        catch (Exception error) when (error is SystemFailure or RefusedRequestException)
+        {
+            return new([], $"Its newest records could not be read. {(error as SystemFailure)?.Gap.Why}".TrimEnd());
+        }
+    }
+
+    private async Task<TopicMessages> ReadMessagesAsync(string topic)
+    {
+        var records = await readNewest(topic);
+        var decoded = records.Select(await decoder.PrepareAsync(topic, records));
+        return new([.. decoded.Select(each => (each.Key?.MessageName, each.Value?.MessageName)).Distinct()]);
+    }
+
+    private async Task<bool> FindVersionAsync(List<TopicSubject> subjects, SchemaId id)
+    {
+        // A version does not state its GUID in every registry, so such a schema is recognized by its text.
+        var wanted = id.Subject is null ? (await registry.LoadAsync(id)).Digest : id.Value;
+        foreach (var subject in subjects)
+        {
+            // The list can lack a version that has just been registered.
+            if ((await IdentitiesAsync(subject.Name, null)).Contains(wanted))
+            {
+                return true;
+            }
+        }
+
+        var versions = subjects.SelectMany(each => each.Versions.Reverse(), (each, version) => (each.Name, version));
+        foreach (var (name, version) in versions.Take(MaxVersions))
+        {
+            var found = await ShareAsync(
+                (name, version), isStrict: true, () => IdentitiesAsync(name, version), MaxVersionAge);
+            if (found.Contains(wanted))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private async Task<List<string?>> IdentitiesAsync(string subject, int? version) =>
+        await registry.FindAsync(subject, version) is { } found
+            ? [$"{found.Id}", SchemaLookup.DigestOf(found.Schema)]
+            : [];
+
+    /// <param name="isStrict">
+    /// Whether to wait for a slow lookup and to retry a failed one. A registry's outage must not stall other producers.
+    /// </param>
+    private async Task<T> ShareAsync<T>(object key, bool isStrict, Func<Task<T>> read, TimeSpan? maxAge = null)
+    {
+        maxAge ??= isStrict ? MaxStrictAge : MaxAge;
+        Shared<T>? shared;
+        lock (_recent)
+        {
+            shared = _recent.Get<Shared<T>>((typeof(T), key));
+            var isOld = shared is { Result.IsCompleted: true } && shared.Age > maxAge;
+            if (shared is null || isOld || (isStrict && shared.Result.IsFaulted))
+            {
+                var wait = shared is { Result.IsFaulted: true } ? WaitAfterFailure : SchemaCache.MaxWait;
+                shared = new(Task.Run(read), RealTime.Clock.GetTimestamp(), Deadlines.Of(wait));
+                var options = new MemoryCacheEntryOptions { Size = 1, AbsoluteExpirationRelativeToNow = MaxVersionAge };
+                _recent.Set((typeof(T), key), shared, options);
+            }
+        }
+
+        var left = TimeSpan.FromTicks(Math.Max((shared.Wait - shared.Age).Ticks, 0));
+        try
+        {
+            return await shared.Result.WaitAsync(isStrict ? Timeout.InfiniteTimeSpan : left, RealTime.Clock);
+        }
+        catch (TimeoutException)
+        {
+            throw RegistrySubjects.Unavailable("The Schema Registry has not responded yet.");
+        }
+    }
+
+    private sealed record Shared<T>(Task<T> Result, long StartedAt, TimeSpan Wait)
+    {
+        public TimeSpan Age => RealTime.Clock.GetElapsedTime(StartedAt);
+    }
+}
