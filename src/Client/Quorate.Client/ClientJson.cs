@@ -12,7 +12,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(AlertPreview)), JsonSerializable(typeof(Page<AlertMetricView>)), JsonSerializable(typeof(PutAlertChannelRequest))]
 [JsonSerializable(typeof(UpdateAlertRuleRequest))]
 [JsonSerializable(typeof(Page<IncidentView>)), JsonSerializable(typeof(IncidentDetails)), JsonSerializable(typeof(IncidentTimeline))]
-[JsonSerializable(typeof(AddIncidentNoteRequest))]
+[JsonSerializable(typeof(AddIncidentNoteRequest)), JsonSerializable(typeof(OpenIncidentsView))]
 [JsonSerializable(typeof(AlertChannelView)), JsonSerializable(typeof(AlertRuleView)), JsonSerializable(typeof(AlertView)), JsonSerializable(typeof(AnnotateRequest))]
 [JsonSerializable(typeof(ApproveResponse)), JsonSerializable(typeof(ArchiveStatus)), JsonSerializable(typeof(AuditVerification)), JsonSerializable(typeof(BarrierView))]
 [JsonSerializable(typeof(BatchRequest)), JsonSerializable(typeof(BatchResponse)), JsonSerializable(typeof(BlobStatus)), JsonSerializable(typeof(BlobUploadView))]

@@ -10,6 +10,13 @@ public sealed partial class QuorateClient
         GetAsync<Page<IncidentView>>(
             WithQuery(Routes.Incidents, ("state", state), ("search", search), ("cursor", cursor), ("limit", Text(limit))), cancellation);
 
+    /// <summary>Lists and counts the open incidents, as the console shows them. Works without a quorum.</summary>
+    /// <param name="system">The name of a system; null for all.</param>
+    /// <param name="view">The name of a saved view; null for none.</param>
+    public Task<OpenIncidentsView> GetOpenIncidentsAsync(
+        string? system = null, string? view = null, CancellationToken cancellation = default) =>
+        GetAsync<OpenIncidentsView>(WithQuery(Routes.OpenIncidents, ("system", system), ("view", view)), cancellation);
+
     /// <summary>Returns an incident with its alerts and notes.</summary>
     /// <param name="id">The id of the incident or of one of its alerts.</param>
     /// <exception cref="QuorateException"><c>incident_not_found</c>: there is no such incident, or the caller may read none of its alerts.</exception>

@@ -68,8 +68,12 @@ public sealed class IncidentTests : IDisposable
         [
             await developer.ListIncidentsAsync(), await developer.GetIncidentAsync(ids["mine"]),
             await developer.GetIncidentTimelineAsync(ids["mine"]), await developer.GetIncidentReportAsync(ids["mine"]),
-            live.Snapshot().Payload,
+            live.Snapshot().Payload, await developer.GetOpenIncidentsAsync(),
         ];
+        (await cluster.Api.GetAsync($"{Routes.OpenIncidents}?system=misspelled")).Ok(HttpStatusCode.NotFound);
+        var ofDeletedView = cluster.Service<OpenIncidentTopics>().Open(Topics.OpenIncidents, ":all/quorate/deleted");
+        using var subscription = (IDisposable)ofDeletedView;
+        Assert.Contains(id, JsonSerializer.Serialize(ofDeletedView.Since(ofDeletedView.Version)!.Payload));
         Assert.All(limited.Select(each => JsonSerializer.Serialize(each)), text => Assert.True(text.Contains("mine") && !text.Contains("secret"), text));
         Assert.Equal(ErrorCodes.IncidentNotFound, (await Assert.ThrowsAsync<QuorateException>(() => stranger.GetIncidentAsync(id))).Code);
 

@@ -132,6 +132,20 @@ public sealed class IncidentTimelineTests(IncidentTimelineTests.Fixture fixture)
     }
 
     [Fact]
+    public async Task Story_OfAnOutage_OmitsEarlierEditsOfItsVictims()
+    {
+        var start = DateTimeOffset.UtcNow.AddHours(-12);
+        var victim = Alert("v1", "print", start, 60);
+        victim = victim with { Problem = victim.Problem with { Region = Region } };
+        var cause = victim with { Id = "c1", Problem = victim.Problem with { Kind = ProblemKinds.NoQuorum, Subject = null } };
+        var edit = IncidentEntries.OfAction(start.AddMinutes(-9), Region, "ann", "putQueue", "queues/print", "done", null);
+        Cluster.Service<ArchiveIntake>().Add([RecordRow.Of(RecordKinds.Activity, Region, edit.Event.At, "ann", edit)]);
+
+        await Eventually.HoldsAsync(async () => (await ReadAsync(Of(victim))).Entries[0] is { Actor: "ann", IsRelated: true });
+        Assert.True((await ReadAsync(Of(cause, victim))).Entries[0] is { Actor: "ann", IsRelated: false });
+    }
+
+    [Fact]
     public async Task FurtherObject_WithAKnownKindOfProblem_GetsAnEarlySnapshotForTheScrubber()
     {
         var (intake, start) = (new ArchiveIntake(Cluster.Service<ArchiveIntake>().Options with { Interval = TimeSpan.FromSeconds(5) }), DateTimeOffset.UtcNow);

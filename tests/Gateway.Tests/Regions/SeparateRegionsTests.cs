@@ -83,6 +83,10 @@ public sealed class SeparateRegionsTests
             IReadOnlyList<IncidentView> incidents = [];
             await Eventually.HoldsAsync(async () => (incidents = (await client.ListIncidentsAsync(search: "mail")).Items).Count > 0);
             await Eventually.HoldsAsync(async () => (await first.Api.GetAsync(Routes.Incident(incidents[0].Id))).Status == HttpStatusCode.OK);
+            await Eventually.HoldsAsync(
+                async () => (await client.GetOpenIncidentsAsync()).Items.Any(row => row.Incident.Id == incidents[0].Id));
+            var ofEurope = await client.In("eu").GetOpenIncidentsAsync();
+            Assert.DoesNotContain(ofEurope.Items, row => row.Incident.Id == incidents[0].Id);
             Assert.Single((await client.In(incidents[0].Region).AddIncidentNoteAsync(incidents[0].Id, "Looking.")).Notes);
             Assert.Contains("Looking.", await client.In("us").GetIncidentReportAsync(incidents[0].Id), StringComparison.Ordinal);
         }
@@ -91,6 +95,7 @@ public sealed class SeparateRegionsTests
         Assert.Contains("It last responded", problem["detail"].GetString(), StringComparison.Ordinal);
         var listed = await client.In("all").ListKeysAsync();
         Assert.Equal(("a", "us"), (listed.Items.Single().Key, listed.Missing!.Single().Region));
+        await Eventually.HoldsAsync(async () => await client.GetOpenIncidentsAsync() is { Missing: [{ Region: "us" }] });
     }
 
     /// <summary>The other gateway believes this one: what it would have to look into itself must not get there.</summary>

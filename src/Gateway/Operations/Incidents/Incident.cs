@@ -17,9 +17,9 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
 {
     public const int MaxAlerts = 300;
     public const int MaxNotes = 100;
+    public const int MaxDeliveries = 100;
 
     private const int MaxAcknowledgements = 20;
-    private const int MaxDeliveries = 100;
 
     /// <summary>An alert is resolved only after a longer absence, so a shorter gap lies between two different problems.</summary>
     private static readonly TimeSpan MinGap = TimeSpan.FromSeconds(4);

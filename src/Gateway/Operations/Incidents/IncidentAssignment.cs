@@ -23,9 +23,12 @@ internal static class IncidentAssignment
 
         // An alert that returns with its id would replace its earlier occurrence, so that one gets another id.
         var earlier = homes.SelectMany(home => home.Alerts).FirstOrDefault(each => each.View.Id == alert.Id);
+
+        // The merge must not carry the earlier occurrence's acknowledgement over to this one.
+        var raisedAt = earlier?.View.AcknowledgedBy is null ? (DateTimeOffset?)null : alert.Problem.Since;
         IncidentAlert[] alerts = earlier is null ? [new(alert)] :
         [
-            new(alert, earlier.Version + 1),
+            new(alert, earlier.Version + 1) { RaisedAt = raisedAt },
             earlier with { View = earlier.View with { Id = RecordRow.KeyOf($"{alert.Id} {earlier.View.ResolvedAt?.UtcTicks}") } },
         ];
         var ownId = isReturning ? RecordRow.KeyOf($"{alert.Id} {alert.Problem.Since.UtcTicks}") : alert.Id;

@@ -3,11 +3,14 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Overview;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Regions;
+using Quorate.Gateway.Systems;
 using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Incidents;
@@ -21,12 +24,16 @@ internal static class IncidentEndpoints
     private static readonly ProblemKind NotFound = new(ErrorCodes.IncidentNotFound, StatusCodes.Status404NotFound, "There is no such incident");
     private static readonly ProblemKind[] Finding = [ApiProblems.InvalidArgument, NotFound, RecordReader.Unavailable];
 
+    private static readonly ParameterDoc SystemDoc = new(
+        "system", ParameterLocation.Query, "Selects one system. Use `quorate` for the cluster itself. Default `all`.");
+
     /// <summary>Registers what the process has once.</summary>
     public static IServiceCollection AddIncidents(this IServiceCollection services) => services
         .AddSingleton<IncidentArchive>().AddSingleton<IncidentStore>().AddSingleton<IncidentViews>().AddSingleton<IncidentList>()
         .AddSingleton<NearbyEntries>().AddSingleton<IncidentRepairs>().AddSingleton<IncidentTimelines>()
         .AddSingleton<IncidentTracker>().AddSingleton<IncidentRecords>().AddSingleton<JobErrorRecorder>()
         .AddSingleton<IIncidentLookup>(provider => provider.GetRequiredService<IncidentStore>())
+        .AddSingleton<OpenIncidentReader>().AddSingleton<RemoteOpenIncidents>()
         .AddHostedService<IncidentReplicator>()
         .AddRoutes(Map);
 
@@ -34,7 +41,7 @@ internal static class IncidentEndpoints
     public static IServiceCollection AddRegionIncidents(this IServiceCollection services) => services
         .AddSingleton<ActivityRecorder>().AddHostedService(provider => provider.GetRequiredService<ActivityRecorder>())
         .AddHostedService<KeyPrefixRecorder>()
-        .AddTopicFamily<IncidentTopics>();
+        .AddTopicFamily<IncidentTopics>().AddTopicFamily<OpenIncidentTopics>();
 
     private static void Map(IEndpointRouteBuilder routes)
     {
@@ -47,6 +54,10 @@ internal static class IncidentEndpoints
             new ParameterDoc(IncidentList.StateField, ParameterLocation.Query, $"{ClosedSet.Describe(IncidentList.States)}; default: both."),
             new ParameterDoc(IncidentList.SearchField, ParameterLocation.Query,
                 "Returns only incidents whose id, or the rule, subject or message of one of whose alerts, contains this string (case-insensitive)."));
+        incidents.MapOperation(
+            HttpMethods.Get, Routes.OpenIncidents, GetOpenIncidents,
+            ApiProblems.InvalidArgument, SystemProblems.NotFound, SavedViewStore.NotFound)
+            .WithMetadata(SystemDoc, ViewParameter.Doc);
         incidents.MapOperation(HttpMethods.Get, One, GetIncident, Finding);
         incidents.MapOperation(HttpMethods.Get, One + "/timeline", GetIncidentTimeline, Finding);
         incidents.MapOperation(HttpMethods.Get, One + "/report", ExportIncident, Finding).Produces<Stream>(StatusCodes.Status200OK, Markdown);
@@ -62,6 +73,33 @@ internal static class IncidentEndpoints
     /// </summary>
     private static async Task<Ok<Page<IncidentView>>> ListIncidents(PageQuery page, IncidentList list, HttpContext context) =>
         TypedResults.Ok(await list.ReadAsync(page, context));
+
+    /// <summary>
+    /// Lists and counts the incidents that have a firing alert above <c>info</c>, as the console shows them. Covers all
+    /// regions unless <c>region</c> names one. Works without a quorum.
+    /// </summary>
+    private static async Task<Results<Ok<OpenIncidentsView>, ProblemResult>> GetOpenIncidents(
+        OpenIncidentReader reader, RemoteOpenIncidents remote, OverviewMonitor overview, HttpContext context)
+    {
+        var rights = context.Rights();
+        var filter = OpenIncidentTopics.FilterOf(
+            QueryFilters.Text(context, RegionSet.Parameter), QueryFilters.Text(context, SystemDoc.Name));
+        filter = filter with { View = ViewParameter.Of(context) };
+        var open = reader.Read(rights, filter, await remote.ReadAsync(rights, filter));
+
+        // A misspelled system must not read as a healthy one. A gateway that merges regions checks the name itself.
+        var isPart = context.Request.Headers.ContainsKey(RegionPart.Header);
+        if (filter.System is { } system && open is { Count: 0, IsLoading: false, Missing: [] } && !isPart)
+        {
+            var sources = (await overview.ReadAsync()).SnapshotFor(rights).Sources;
+            if (sources.All(source => source.System != system))
+            {
+                return new ProblemResult(SystemProblems.NotFound, $"There is no system '{system}'.");
+            }
+        }
+
+        return TypedResults.Ok(open);
+    }
 
     /// <summary>Returns an incident with its cause, alerts and notes. The id of any of its alerts is accepted too.</summary>
     private static async Task<Ok<IncidentDetails>> GetIncident(SegmentName id, IncidentList list, HttpContext context)

@@ -83,6 +83,26 @@ internal sealed partial class IncidentStore : IIncidentLookup
         }
     }
 
+    /// <summary>Records a message to a channel that receives every transition of every alert.</summary>
+    public void NoteTransition(string incidentId, IncidentDelivery delivery)
+    {
+        if (Find(incidentId)?.Incident is not { } incident)
+        {
+            return;
+        }
+
+        // A flapping alert must not evict the messages to people, because their next message depends on those.
+        var hasRoom = incident.Deliveries.Count < Incident.MaxDeliveries / 2;
+        var last = incident.Deliveries.LastOrDefault(each => each.Channel == delivery.Channel);
+        var isRecorded = delivery.State == AlertStates.Resolved
+            ? hasRoom && incident.End() is not null
+            : hasRoom || last?.State != delivery.State;
+        if (isRecorded)
+        {
+            Note(incidentId, delivery);
+        }
+    }
+
     public void Acknowledge(AlertView acknowledged, string? reason)
     {
         if (_index.Of(acknowledged) is { } incident)

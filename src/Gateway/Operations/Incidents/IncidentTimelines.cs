@@ -36,7 +36,8 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         var affected = new AffectedObjects(details.Alerts.Concat(details.Alerts.Select(WithAllDocuments)));
         var all = EntryMerging.Merge(found[false]);
         var period = OwnPeriod(view, all.Where(affected.AreAlertedBy).Select(entry => entry.Event));
-        var merged = all.ToLookup(entry => IsOwn(entry.Event) && affected.AreConcernedBy(entry));
+        var causes = CausesOfOutage(details) ?? affected;
+        var merged = all.ToLookup(entry => IsOwn(entry.Event) && ObjectsAt(entry.Event.At).AreConcernedBy(entry));
         var related = InTurns(merged[true], entry => entry.Kind, entry => Distance(entry.Event.At)).Take(MaxNearby);
         var distinct = merged[false].ToLookup(IncidentEntries.IsKeyWrite);
         var kept = InTurns(distinct[true], entry => entry.Actor, entry => (entry.Event.At - view.Start).Duration()).Take(MaxKeyWrites)
@@ -61,6 +62,9 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
                 || merged[true].Count() > MaxNearby,
             HidesActions: !withActions,
             failure);
+
+        // What happened to an outage's victims before it began explains nothing.
+        AffectedObjects ObjectsAt(DateTimeOffset at) => at < view.Start ? causes : affected;
 
         // A lock's holder can have acquired it in the moment that ended the previous incident.
         bool IsOwn(EventView item) => (item.At > period.From && item.At < period.To)
@@ -99,6 +103,14 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         return (from, to);
 
         static TimeSpan Margin(TimeSpan gap) => gap / 2 < Skew ? gap / 2 : Skew;
+    }
+
+    /// <returns>Null unless the incident is an outage with its effects.</returns>
+    private static AffectedObjects? CausesOfOutage(IncidentDetails details)
+    {
+        var causes = details.Alerts
+            .Where(alert => ProblemGrouping.IsRoot(alert.Problem) || ProblemGrouping.IsFailedNode(alert.Problem));
+        return ProblemGrouping.IsRoot(details.Alerts[0].Problem) ? new(causes) : null;
     }
 
     private static TimeSpan Gap(IncidentEntry one, IncidentEntry other) => (one.Event.At - other.Event.At).Duration();

@@ -47,9 +47,7 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
         // A note can name any object of the incident.
         var notes = incident.Notes.Where(note => !isRestricted || note.By == rights.View.Account).ToList();
         var episodes = Incident.EpisodesOf(alerts);
-        var raisedAt = incident.Alerts.Max(alert => alert.RaisedAt);
-        var acknowledgement = AcknowledgementsOf(incident, alerts, rights).Where(each => end is not null || !(each.At < raisedAt))
-            .LastOrDefault(each => end is not null || StillApplies(each, alerts, episodes));
+        var acknowledgement = AcknowledgementRule.Of(incident, alerts, AcknowledgementsOf(incident, alerts, rights));
         var view = new IncidentView(
             incident.Id,
             end is null ? IncidentStates.Open : IncidentStates.Resolved,
@@ -64,8 +62,8 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
             Region = whole.Cause.Region ?? regions.First.Id,
             MostAtOnce = group.MostAtOnce,
             Ending = end is null ? null : AlertOutcome.Unrepaired(alerts)?.Ending,
-            AcknowledgedBy = acknowledgement?.By,
-            AcknowledgedAt = acknowledgement?.At,
+            AcknowledgedBy = acknowledgement.By,
+            AcknowledgedAt = acknowledgement.At,
             EpisodeCount = episodes.Count,
             NoteCount = notes.Count,
             IsRestricted = isRestricted,
@@ -82,18 +80,6 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
     /// <summary>A new wave moves an old incident to the top.</summary>
     private static DateTimeOffset NewsOf(IncidentView incident) =>
         incident.Group.Items.Concat(incident.Group.Related).Max(problem => problem.RenewedAt) ?? incident.Start;
-
-    /// <summary>An incident needs a new acknowledgement when it reopens, or when a more severe alert joins it.</summary>
-    private static bool StillApplies(
-        IncidentAcknowledgement acknowledgement, List<AlertView> alerts, List<IncidentEpisode> episodes)
-    {
-        var firing = alerts.FindAll(alert => alert.ResolvedAt is null);
-        var acknowledged = firing.Exists(alert => alert.AcknowledgedBy is not null) ? firing : alerts;
-        var worst = acknowledged.Where(alert => alert.AcknowledgedBy is not null)
-            .Min(alert => (int?)ProblemGrouping.Order(alert.Problem.Severity));
-        return (episodes.Count == 1 || acknowledgement.At >= episodes[^1].Start)
-            && !firing.Exists(alert => ProblemGrouping.Order(alert.Problem.Severity) < worst);
-    }
 
     private static bool IsRestricted(Incident incident, Rights rights) => incident.Views().Any(alert => !rights.Sees(alert.Problem));
 

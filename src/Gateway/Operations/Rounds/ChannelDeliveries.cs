@@ -59,10 +59,24 @@ internal sealed class ChannelDeliveries(
     public IEnumerable<Candidate> RemainingWith(Candidate alert) => byIncident[alert.View.IncidentId]
         .Where(each => each.Alert.Fires ? channel.Includes(each.View.Problem) : IsHeld(each));
 
-    /// <summary>An acknowledgement does not extend to a more severe alert.</summary>
-    public string? AcknowledgerOf(Candidate alert) => FiringWith(alert)
-        .Where(each => OrderOf(each.View) <= OrderOf(alert.View)).Select(each => each.View.AcknowledgedBy)
-        .FirstOrDefault(account => account is not null);
+    /// <summary>The account that has acknowledged the alert, or else its incident.</summary>
+    public string? AcknowledgerOf(Candidate alert)
+    {
+        if (alert.View.AcknowledgedBy is { } account)
+        {
+            return account;
+        }
+
+        if (incidents.Of(alert.View) is not { } incident || incident.Views().All(each => each.AcknowledgedBy is null))
+        {
+            return null;
+        }
+
+        // An acknowledgement of alerts that only other channels receive must not stop this channel's escalation.
+        var received = incident.Occurrences().FindAll(each => channel.Includes(each.Problem));
+        var recorded = incident.Acknowledgements.Where(each => received.Exists(own => own.AcknowledgedBy == each.By));
+        return AcknowledgementRule.Of(incident, received, recorded).By;
+    }
 
     /// <summary>The messages since the incident's last resolution, newest first.</summary>
     public IEnumerable<IncidentDelivery> UnresolvedIn(Incident? incident) =>

@@ -44,7 +44,12 @@ public sealed record AlertPrefix(string Name, long Keys, long? Bytes);
 /// <summary>What the gateway observed when a problem ended. It does not say why the problem ended.</summary>
 /// <param name="Code">One of <see cref="AlertEndings"/>.</param>
 /// <param name="Message">The observation in English.</param>
-public sealed record AlertEnding(string Code, string Message);
+public sealed record AlertEnding(string Code, string Message)
+{
+    /// <summary>The number of failed jobs that remained after the failures stopped; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Remaining { get; init; }
+}
 
 public static class AlertEndings
 {

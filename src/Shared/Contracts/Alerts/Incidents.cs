@@ -96,7 +96,7 @@ public sealed record IncidentDetails(IncidentView Incident, IReadOnlyList<AlertV
     public IReadOnlyList<IncidentEpisode> Episodes { get; init; } = [];
 
     /// <summary>
-    /// The messages to chat, Teams, mail and PagerDuty channels, oldest first. Empty without <c>cluster</c> read.
+    /// The messages to notification channels, oldest first. Empty without <c>cluster</c> read.
     /// </summary>
     public IReadOnlyList<IncidentDelivery> Deliveries { get; init; } = [];
 }

@@ -144,10 +144,6 @@ internal static class ProblemGrouping
         return new(key, [.. isMember[true]], [.. isMember[false]]);
     }
 
-    /// <summary>The number of groups in a view, which lists only some problems of each kind.</summary>
-    public static int Count(ProblemsView view) =>
-        Group(view.Items).Count + view.Counts.Count(count => !view.Items.Any(item => item.Kind == count.Kind && item.Severity == count.Severity));
-
     /// <summary>0 for the most severe.</summary>
     public static int Order(string severity) => severity switch { ProblemSeverities.Critical => 0, ProblemSeverities.Warning => 1, _ => 2 };
 

@@ -104,6 +104,11 @@ public static class Topics
     /// <summary>A page of <see cref="IncidentView"/>, whole in snapshot and delta: the open and recently resolved incidents of the gateway's regions.</summary>
     public const string Incidents = "incidents";
 
+    /// <summary>
+    /// <see cref="OpenIncidentsView"/>, whole in snapshot and delta. It takes the filters of <see cref="Overview"/>.
+    /// </summary>
+    public const string OpenIncidents = "open-incidents";
+
     /// <summary>A page of <see cref="SystemView"/>, whole in snapshot and delta.</summary>
     public const string Systems = "systems";
 

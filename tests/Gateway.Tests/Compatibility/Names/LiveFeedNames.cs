@@ -36,7 +36,7 @@ internal sealed class LiveFeedNames(IServiceProvider services)
         var payloads = names.Select(feed.Find).OfType<ITopic>().Select(topic => (topic.Name, Type: topic.Snapshot().Payload.GetType())).ToList();
         foreach (var family in services.GetServices<ITopicFamily>())
         {
-            var parameter = family.Prefix is Topics.Overview or Topics.Incidents ? "" : "orders";
+            var parameter = family.Prefix is Topics.Overview or Topics.Incidents or Topics.OpenIncidents ? "" : "orders";
             payloads.AddRange(family.Prefix == Topics.SystemRows ? SystemRows(family) : [(family.Prefix + "*", PayloadOf(family, parameter))]);
         }
 

@@ -77,6 +77,9 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
                 new(AlertEndings.Cleared, $"{target.System} is back."),
             (_, null) when target is { Row: not null, Facet: SystemFacets.Lag or SystemFacets.Queues } =>
                 new(AlertEndings.Removed, $"{target.System} no longer listed '{target.Name}'."),
+            ({ } system, _) when problem.Kind == ProblemKinds.SystemDegraded => SystemEndings.Of(problem, system),
+            _ when problem.Kind == ProblemKinds.SystemConflict =>
+                new(AlertEndings.Cleared, $"{target.System} no longer reported the conflict."),
             (_, { } row) => AlertFigures.EndingOf(row),
             _ => null,
         };

@@ -39,6 +39,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
             OverviewAreas.Append(AccessAreas.Cluster).Any(area => rights.PartsOf(area, AccessLevels.Read).Count > 0),
         Topics.Topology or Topics.Leaders or Topics.Metrics or Topics.Lag or Topics.Events => rights.Reads(AccessAreas.Cluster, null),
         Topics.Proposals => rights.Reads(AccessAreas.Cluster, null) || rights.PartsOf(AccessAreas.Proposals, AccessLevels.Read).Count > 0,
+        _ when name.StartsWith(Topics.OpenIncidents, StringComparison.Ordinal) => MayRead(rights, Topics.Incidents),
         Topics.Problems or Topics.Incidents => rights.Reads(AccessAreas.Cluster, null) || rights.HasSystemGrant(),
         _ => PartsOf(rights, name).Count > 0,
     };
@@ -57,6 +58,8 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
 
             // An account with limited access still reads its own notes.
             Topics.Incidents => grants.Prepend(rights.View.Account ?? ""),
+            _ when name.StartsWith(Topics.OpenIncidents, StringComparison.Ordinal) =>
+                grants.Prepend(rights.View.Account ?? ""),
             _ => grants,
         };
         return string.Concat(parts.Select(part => string.Create(CultureInfo.InvariantCulture, $"{part.Length}:{part}")));
