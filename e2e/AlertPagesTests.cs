@@ -13,7 +13,7 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
     private readonly Gateway _gateway = shared.Gateway;
 
     [BrowserFact]
-    public async Task Alerts_of264Queues_areOneGroup_thatIsSearchedAndSilenced()
+    public async Task Alerts_of264Queues_have40Rows_andTheRestIsSearchedAndSilenced()
     {
         foreach (var region in (string[])["eu", "us"])
         {
@@ -28,17 +28,21 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
         });
 
         await using var tab = await browser.OpenAsync(_gateway, "/alerts");
-        var group = tab.Row("alert-group", ProblemKinds.QueueUnattended);
-        await Expect(group).ToContainTextAsync("264 queues");
-        await Expect(group.GetByTestId("alert-group-toggle")).ToHaveTextAsync("40 alerts");
+        var rest = tab.Row("alert-group", ProblemKinds.QueueUnattended).Filter(new() { HasText = "112 queues" });
+        await Expect(rest).ToHaveCountAsync(2);
+        await Expect(tab.Row("alert", ProblemKinds.QueueUnattended)).ToHaveCountAsync(40);
         await Expect(tab.TestId("nav-alerts-badge")).ToHaveTextAsync(new Regex(@"^4\d$"));
         await Expect(tab.TestId("headline")).ToHaveTextAsync(new Regex(@"^\s*4\d open incidents"));
         await Axe.InspectAsync(tab, "alerts-grouped");
 
-        await group.GetByTestId("alert-group-silence").ClickAsync();
-        await Expect(tab.Dialog).ToContainTextAsync("us: Every alert of the rule");
-        await tab.ConfirmAsync();
-        await Expect(group.GetByTestId("alert-group-silenced")).ToBeVisibleAsync();
+        foreach (var (index, region) in ((string[])["eu", "us"]).Index())
+        {
+            var group = tab.Row("alert-group", ProblemKinds.QueueUnattended).Nth(index);
+            await group.GetByTestId("alert-group-silence").ClickAsync();
+            await Expect(tab.Dialog).ToContainTextAsync($"{region}: Every alert of the rule");
+            await tab.ConfirmAsync();
+            await Expect(group.GetByTestId("alert-group-silenced")).ToBeVisibleAsync();
+        }
 
         await tab.TestId("alerts-search").FillAsync("idle/13");
         await Expect(tab.TestId("alerts-object")).ToHaveCountAsync(10);
@@ -146,7 +150,7 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
     {
         var tab = await browser.OpenAsync(_gateway, "/alerts");
 
-        // The row's center can be on its runbook link or on a button.
+        // The row's center can be on a button.
         await tab.TestId("incident-row").Filter(new() { HasText = text }).Locator("a.opens").ClickAsync();
         return tab;
     }

@@ -201,7 +201,7 @@ public sealed class IncidentTests : IDisposable
         await Expect(tab.TestId("incident-cause")).ToContainTextAsync(cause);
         await Expect(tab.TestId("incident-entry").First).ToBeAttachedAsync();
         await Expect(tab.TestId("incident-charts")).ToBeVisibleAsync();
-        await Expect(tab.TestId("scrubber")).ToBeVisibleAsync();
+        await Expect(tab.TestId("scrubber")).ToHaveCountAsync(0);
         return tab;
     }
 }

@@ -150,6 +150,10 @@ public sealed class ScreenshotTests(Chromium browser)
         await Expect(tab.TestId("incident-charts")).ToBeVisibleAsync();
         await Expect(tab.TestId("incident-charts").GetByTestId("skeleton")).ToHaveCountAsync(0);
         await KeepAsync(tab, "incident");
+
+        await tab.GoAsync("/alerts");
+        await Expect(tab.TestId("incident-row").First).ToBeVisibleAsync();
+        await KeepAsync(tab, "incidents");
     }
 
     /// <param name="part">The part of the page to show; null for the whole window.</param>

@@ -77,7 +77,7 @@ public static class DashboardServiceCollectionExtensions
             provider.GetRequiredService<ShownRegion>().Id, provider.GetRequiredService<LiveState>(), provider.GetRequiredService<QuorateClient>(), provider.GetRequiredService<Curl>()))
         .AddCascadingValue(provider => provider.GetRequiredService<RegionScope>())
         .AddScoped<OtherRegions>()
-        .AddScoped<OverviewCount>()
+        .AddScoped<TabIncidents>()
         .AddScoped<CurrentUser>()
         .AddScoped<Ticker>()
         .AddScoped<Text>()

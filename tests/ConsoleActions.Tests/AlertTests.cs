@@ -80,6 +80,22 @@ public sealed class AlertTests(OneNode gateway) : ConsoleTest(gateway), IClassFi
     }
 
     [Fact]
+    public async Task Alert_OfAnUnfoldedIncident_IsAcknowledgedAlone()
+    {
+        await FireAsync();
+        SeeRow("alert", Name);
+        await Api.PutAlertRuleAsync($"{Name}-2", new(ProblemSeverities.Warning, "Start a consumer.", 0, Condition));
+
+        Click("alert-group-toggle", Name);
+        ActOn($"{Name}-2", "alert-acknowledge");
+        SeeRow("alert-acknowledged", $"{Name}-2");
+        Assert.Null((await AlertAsync()).AcknowledgedBy);
+
+        ActOn(Name, "alert-group-acknowledge");
+        See("incident-acknowledged", AccessRoles.Admin, Name);
+    }
+
+    [Fact]
     public async Task Incident_IsAcknowledged_AndGetsANote()
     {
         await FireAsync();

@@ -3,9 +3,6 @@ namespace Quorate.Dashboard.Hosting;
 /// <summary>Reads alerts and incidents within a saved view. A null view selects all.</summary>
 internal static class ViewReads
 {
-    public static Task<Page<AlertView>> ListAlertsWithinAsync(this QuorateClient client, string? view) =>
-        ReadAsync<AlertView>(client, view, Routes.Alerts);
-
     public static Task<Page<AlertView>> ListAlertHistoryWithinAsync(this QuorateClient client, string? view, string? cursor) =>
         ReadAsync<AlertView>(client, view, Routes.AlertHistory, ("cursor", cursor));
 

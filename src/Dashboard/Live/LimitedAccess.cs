@@ -41,6 +41,7 @@ internal static class LimitedAccess
         _ when topic.StartsWith(Topics.Bus, StringComparison.Ordinal) => ReadsPartOf(user, AccessAreas.Events),
         _ when topic.StartsWith(Topics.Systems, StringComparison.Ordinal) => ReadsPartOf(user, AccessAreas.Systems),
         Topics.Topology or Topics.Leaders or Topics.Metrics or Topics.Lag or Topics.Events => ReadsCluster(user),
+        _ when topic.StartsWith(Topics.OpenIncidents, StringComparison.Ordinal) => ReadsAlerts(user),
         Topics.Problems or Topics.Incidents => ReadsAlerts(user),
         Topics.Kv => ReadsPartOf(user, AccessAreas.Keys),
         Topics.Conflicts => ReadsPartOf(user, AccessAreas.Documents),

@@ -47,6 +47,9 @@ public sealed class LiveStore
     /// <summary>What needs a human; null until it is known.</summary>
     public ProblemsView? Problems { get; private set; }
 
+    /// <summary>Null unless this is the store of <see cref="TabIncidents"/>.</summary>
+    public OpenIncidentsView? OpenIncidents { get; private set; }
+
     public IReadOnlyList<SystemView> Systems { get; private set; } = [];
 
     /// <summary>Oldest first, the last hour as <see cref="MetricsSample.Thin"/> leaves it.</summary>
@@ -111,9 +114,12 @@ public sealed class LiveStore
                 Blobs = Read<BlobStatus>(message.Payload);
                 break;
             case Topics.Problems:
-                // The count of incidents needs every problem that has one.
+                // A new problem can be beyond the limit of its kind.
                 var problems = Read<ProblemsView>(message.Payload);
                 Problems = problems with { Items = [.. problems.Items, .. problems.FurtherItems ?? []] };
+                break;
+            case var topic when topic.StartsWith(Topics.OpenIncidents, StringComparison.Ordinal):
+                OpenIncidents = SharedPayloads<OpenIncidentsView>.Read(message.Payload);
                 break;
             case Topics.Systems:
                 Systems = Read<Page<SystemView>>(message.Payload).Items;

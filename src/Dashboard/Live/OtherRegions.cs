@@ -32,16 +32,8 @@ public sealed class OtherRegions(
 
     /// <summary>What needs a human, wherever it is; null until it is known.</summary>
     public ProblemsView? Problems => All.IsEmpty
-        ? RegionProblems.WithShared(own.Live.Store.Problems, ExcludedFirst?.Live.Store.Problems)
+        ? own.Live.Store.Problems
         : RegionProblems.Join(All.Select(each => (each.Id!, each.Live.Store.Problems)));
-
-    /// <summary>
-    /// The gateway's first region, if the filter excludes it. That region raises the alerts that concern all regions. Its
-    /// feed has only the problems.
-    /// </summary>
-    internal RegionScope? ExcludedFirst => _excluded is [var (id, live), ..] && id == options.Value.Regions[0]
-        ? new(id, live, own.Client.In(id), own.Curl.In(id))
-        : null;
 
     /// <summary>The firing problems that only the excluded regions have.</summary>
     internal IEnumerable<HealthProblem> ExcludedProblems =>
@@ -58,16 +50,6 @@ public sealed class OtherRegions(
                || (freshness == FreshnessKind.Waiting && (each.Live.Feed.Error is not null || seen is { Local: false, Quorum: null }))
            select each.Id,
     ];
-
-    /// <summary><see cref="Problems"/> while it is complete and current; otherwise null.</summary>
-    internal ProblemsView? CurrentProblems
-    {
-        get
-        {
-            var scopes = All.Append(own).Append(ExcludedFirst ?? own);
-            return scopes.All(HasCurrentProblems) ? Problems : null;
-        }
-    }
 
     /// <summary>Changes whenever <see cref="Problems"/> or <see cref="ExcludedProblems"/> does.</summary>
     internal long ProblemsVersion => Owned.Append(own.Live).Sum(live => live.Store.State(Topics.Problems).Version);
@@ -143,9 +125,6 @@ public sealed class OtherRegions(
             await live.DisposeAsync();
         }
     }
-
-    private static bool HasCurrentProblems(RegionScope scope) =>
-        scope.Live.Freshness(Topics.Problems).Kind == FreshnessKind.Live && scope.Live.Store.Problems?.IsLoading == false;
 
     private static (string?, string, string?) KeyOf(HealthProblem problem) =>
         (problem.Region, problem.Kind, problem.Subject);

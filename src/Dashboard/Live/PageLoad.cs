@@ -13,6 +13,7 @@ internal sealed class PageLoad(
     CurrentUser user,
     LiveState live,
     OtherRegions others,
+    TabIncidents incidents,
     Browser browser,
     Clock clock,
     IOptions<DashboardOptions> options,
@@ -90,7 +91,7 @@ internal sealed class PageLoad(
         }
 
         var elsewhere = others.Feeds.Select(feed => feed.LoadAsync(MayRead, OtherFeedLimit));
-        await Task.WhenAll([live.LoadAsync(MayRead, FeedLimit), .. elsewhere]);
+        await Task.WhenAll([live.LoadAsync(MayRead, FeedLimit), incidents.Live.LoadAsync(MayRead, FeedLimit), .. elsewhere]);
 
         bool MayRead(string topic) => LimitedAccess.ReadsTopic(user, topic);
     }

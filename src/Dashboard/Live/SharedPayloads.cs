@@ -4,7 +4,7 @@ namespace Quorate.Dashboard.Live;
 
 /// <summary>Lets circuits that receive the same bytes share one deserialized, immutable payload.</summary>
 /// <remarks>
-/// The key is the whole content, so a circuit gets only what its own subscription has delivered. <see cref="LiveStore"/> does not use this, because
+/// The key is the whole content, so a circuit gets only what its own subscription has delivered. <see cref="LiveStore"/> rarely uses this, because
 /// tables take a new instance of its values as the signal to read again.
 /// </remarks>
 internal static class SharedPayloads<T>

@@ -5,36 +5,21 @@ namespace Quorate.Dashboard.Model;
 internal sealed record BarStatus(string Tone, string Words, string Address)
 {
     /// <param name="health">The health of the cluster and of the attached systems.</param>
-    public static BarStatus Of(QuorumSentence health, ProblemsView? problems, Text text)
+    /// <param name="page">The open page's path and query.</param>
+    public static BarStatus Of(QuorumSentence health, TabIncidents incidents, string page, Text text)
     {
-        var open = IncidentRows.Summary(problems, text);
-        if (problems is not null && IncidentRows.Count(problems, ProblemSeverities.Critical) > 0)
-        {
-            return new(RowSeverities.Critical, open!.Sentence, Addresses.Alerts);
-        }
-
-        if (health.Severity is Severity.Critical or Severity.Unknown || (open is null && health.Severity != Severity.Healthy))
+        var open = incidents.Value ?? new(0, []);
+        var isFiltered = (SystemPlaces.Filter(page) ?? ViewPlaces.Chosen(page)) is not null;
+        var isUnreported = health.Severity is Severity.Critical or Severity.Unknown
+            ? !open.Items.Concat(isFiltered ? open.Outside : []).Any(row => row.Severity == ProblemSeverities.Critical)
+            : health.Severity != Severity.Healthy && open.Count == 0 && !isFiltered;
+        if (isUnreported)
         {
             return new(health.Severity.Name(), health.Brief ?? health.Sentence, Addresses.Overview);
         }
 
-        if (problems is null)
-        {
-            return new(RowSeverities.Unknown, text["Problems.Unknown"], Addresses.Alerts);
-        }
-
-        return new(open?.Severity ?? RowSeverities.Healthy, open?.Sentence ?? text["Incident.NoneOpen"], Addresses.Alerts);
-    }
-
-    /// <param name="open">The incidents that the list shows under a saved view.</param>
-    public static BarStatus InView(long open, bool isCritical, Text text)
-    {
-        if (open == 0)
-        {
-            return new(RowSeverities.Healthy, text["Incident.NoneInView"], Addresses.Alerts);
-        }
-
-        var tone = isCritical ? RowSeverities.Critical : RowSeverities.Warning;
-        return new(tone, text.Count("Incident.OpenCount", open), Addresses.Alerts);
+        var none = text[isFiltered ? "Incident.NoneInView" : "Incident.NoneOpen"];
+        var summary = text.Summary(incidents) ?? new(RowSeverities.Healthy, none);
+        return new(summary.Severity, summary.Sentence, SystemPlaces.Incidents(page));
     }
 }

@@ -8,6 +8,9 @@ internal static class IncidentStory
     /// <summary>The channels receive one notification within this time.</summary>
     private static readonly TimeSpan SameNotification = TimeSpan.FromSeconds(30);
 
+    /// <summary>A channel receives the parts of one notification, such as those for each key, within this time.</summary>
+    private static readonly TimeSpan SameMoment = TimeSpan.FromSeconds(5);
+
     /// <param name="timeline">
     /// Null until it is read. It can be older than the incident, which therefore supplies notes and repairs.
     /// </param>
@@ -19,7 +22,9 @@ internal static class IncidentStory
                 .DistinctBy(alert => alert.Problem.Subject).Skip(1))
             .Select(alert => ((string?)alert.Problem.Kind, alert.Problem.Subject)).ToHashSet();
         var related = (timeline?.Entries ?? []).Where(entry => !entry.IsNearby() && entry.Kind != IncidentEntryKinds.Note)
-            .Where(entry => !repeated.Contains((entry.Event.Who, entry.Event.Subject))).ToList();
+            .Where(entry => !repeated.Contains((entry.Event.Who, entry.Event.Subject)))
+            .SelectMany(entry => Dated(entry, details, text)).ToList();
+        related = [.. related.Where((entry, index) => index == 0 || !Repeats(entry, related[index - 1]))];
         var repairs = details.Repairs.Where(
             repair => !related.Exists(entry => entry.IsRepair && entry.Event.At == repair.Event.At));
         var notes = details.Notes.Select(note => Own(IncidentEntryKinds.Note, note.At, note.Text) with { Actor = note.By });
@@ -32,14 +37,6 @@ internal static class IncidentStory
         ];
     }
 
-    /// <summary>
-    /// Whether an entry has the time at which a problem began, but the value with which its alert fired after a delay.
-    /// </summary>
-    public static bool HasLaterValue(this IncidentDetails details, IncidentEntry entry) =>
-        entry.Event.Topic == "system.alert.fired" && details.Alerts.Select(alert => alert.Problem)
-            .Where(problem => problem.Kind == entry.Event.Who && problem.Subject == entry.Event.Subject)
-            .Any(problem => problem.Value is not null && HasDelay(problem));
-
     /// <summary>The alert whose end an entry reports; null for any other entry.</summary>
     public static AlertView? EndedBy(this IncidentDetails details, IncidentEntry entry) => details.Alerts.FirstOrDefault(alert =>
         alert.ResolvedAt == entry.Event.At && alert.Problem.Kind == entry.Event.Who
@@ -49,8 +46,44 @@ internal static class IncidentStory
     public static AlertView? Unrepaired(this IncidentDetails details) =>
         details.Incident.End is null ? null : AlertOutcome.Unrepaired(details.Alerts);
 
-    private static bool HasDelay(HealthProblem problem) =>
-        problem.Kind == ProblemKinds.Custom || problem.Info.After > TimeSpan.Zero;
+    /// <summary>An application can declare its queue at every start.</summary>
+    private static bool Repeats(IncidentEntry entry, IncidentEntry previous) =>
+        entry is { Kind: IncidentEntryKinds.Configuration, IsRepair: false } && entry.Actor == previous.Actor
+        && entry.Event.Message == previous.Event.Message && entry.Event.Region == previous.Event.Region;
+
+    /// <summary>
+    /// The entries of an alert's start and end have figures from other times. They lose them, and the peak becomes an
+    /// entry at the time of its measurement.
+    /// </summary>
+    private static IncidentEntry[] Dated(IncidentEntry entry, IncidentDetails details, Text text)
+    {
+        var item = entry.Event;
+        var alert = details.EndedBy(entry) ?? details.Alerts.FirstOrDefault(
+            each => each.Problem.Since == item.At && each.Problem.Kind == item.Who && each.Problem.Subject == item.Subject);
+        if (item.Code is not ("alert.fired" or "alert.resolved") || alert?.Peak is not { } peak)
+        {
+            return [entry];
+        }
+
+        var isEnd = item.Code == "alert.resolved";
+        var name = text.ShortTitle(alert.Problem with { Region = null }, isResolved: true)
+            ?? $"{alert.Rule} {alert.Problem.Target.Name ?? alert.Problem.Subject}".Trim();
+        var measured = text.Of(AlertOutcome.AtPeak(alert));
+        if (isEnd)
+        {
+            return [Worded("ended", item.At, text["Story.Ended", name])];
+        }
+
+        if ((peak.At - item.At).Duration() < TimeSpan.FromSeconds(1) && item.Message == peak.Message)
+        {
+            return [entry];
+        }
+
+        return [Worded("began", item.At, text["Story.Began", name]), Worded("peak", peak.At, text["Story.Peak", measured])];
+
+        IncidentEntry Worded(string topic, DateTimeOffset at, string words) =>
+            entry with { Event = item with { At = at, Topic = topic, Message = words, Code = null, Arguments = null } };
+    }
 
     /// <summary>One entry for each notification, which names all its channels.</summary>
     private static IEnumerable<IncidentEntry> Deliveries(IncidentDetails details, Text text)
@@ -61,7 +94,7 @@ internal static class IncidentStory
         {
             var same = sent.FindLastIndex(
                 each => each.State == delivery.State && delivery.At - each.At <= SameNotification);
-            if (same < 0 || sent[same].Channels.Contains(delivery.Channel))
+            if (same < 0 || (sent[same].Channels.Contains(delivery.Channel) && delivery.At - sent[same].At > SameMoment))
             {
                 sent.Add((delivery.State, delivery.At, [delivery.Channel]));
                 continue;
@@ -70,7 +103,8 @@ internal static class IncidentStory
             sent[same].Channels.Add(delivery.Channel);
         }
 
-        return sent.Select(each => Own(Delivery, each.At, text[$"Delivery.{each.State}", text.Join(each.Channels)]));
+        return sent.Select(
+            each => Own(Delivery, each.At, text[$"Delivery.{each.State}", text.Join([.. each.Channels.Distinct()])]));
     }
 
     private static IncidentEntry Own(string kind, DateTimeOffset at, string words) =>

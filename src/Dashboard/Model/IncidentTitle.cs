@@ -7,6 +7,10 @@ internal static class IncidentTitle
     public static AlertView Lead(this IReadOnlyList<AlertView> alerts) =>
         alerts.FirstOrDefault(alert => alert.State == AlertStates.Firing) ?? alerts[0];
 
+    public static ProblemGroupView AsGroup(this HealthProblem problem) => new(
+        $"{problem.Region}/{problem.Kind}/{problem.Subject}", problem.Severity, problem.Since, problem.Message,
+        1, [problem], 0, [], []);
+
     public static string Title(this Text text, IncidentDetails details)
     {
         var group = details.Incident.Group;
@@ -40,7 +44,7 @@ internal static class IncidentTitle
     public static string Facts(this Text text, ProblemGroupView group)
     {
         var cause = group.Items[0];
-        if (group.Count > 1 || !text.Has($"Title.{NameOf(cause)}.open"))
+        if ((group.Count > 1 && cause.Kind != ProblemKinds.SystemDegraded) || !text.Has($"Title.{NameOf(cause)}.open"))
         {
             return "";
         }
@@ -59,15 +63,23 @@ internal static class IncidentTitle
         {
             facts.Add(text["Board.Lag", text.Seconds(cause.Value)]);
         }
+        else if (cause is { Kind: ProblemKinds.LockAwaited, Detail: { } holder })
+        {
+            facts.Add(text["AlertTable.HeldBy", holder, Format.Number((long?)cause.Value)]);
+        }
+        else if (cause is { Kind: ProblemKinds.SystemDegraded, Detail: { } server })
+        {
+            facts.Add(Format.Name(server));
+        }
         else if (cause is { Kind: ProblemKinds.JobsFailed, Failures.HasStopped: true })
         {
             // The title has the number and the age.
             var isPart = cause.Failures.NewCount != cause.Value;
             facts.Add(isPart ? FailureWords.Wave(cause.Failures, text) : null);
         }
-        else if (cause.Value is not null && text.Has($"Measured.{cause.Kind}"))
+        else if (cause.Value is not null && text.Has($"Measured.{NameOf(cause)}"))
         {
-            var measured = text[$"Measured.{cause.Kind}", Format.Number((long)cause.Value)];
+            var measured = text[$"Measured.{NameOf(cause)}", Format.Number((long)cause.Value)];
             facts.Add(FailureWords.Brief(measured, FailureWords.Of(cause), text));
         }
 
@@ -75,7 +87,7 @@ internal static class IncidentTitle
     }
 
     /// <returns>Null if the kind of problem has no short title.</returns>
-    private static string? ShortTitle(this Text text, HealthProblem problem, bool isResolved)
+    public static string? ShortTitle(this Text text, HealthProblem problem, bool isResolved)
     {
         var key = $"Title.{NameOf(problem)}.{(isResolved ? "past" : "open")}";
         if (!text.Has(key))

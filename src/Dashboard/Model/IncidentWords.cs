@@ -1,9 +1,7 @@
-using System.Text.RegularExpressions;
-
 namespace Quorate.Dashboard.Model;
 
 /// <summary>The sentences of incidents and their timelines in the user's language.</summary>
-internal static partial class IncidentWords
+internal static class IncidentWords
 {
     /// <summary>A group as the overview describes it. A sentence that names one of several objects is followed by the number of the others.</summary>
     public static string Sentence(this Text text, ProblemGroupView group)
@@ -30,6 +28,16 @@ internal static partial class IncidentWords
         var sentence = text.Sentence(incident.Group);
         return incident.MostAtOnce is { } most ? $"{sentence} {text["Incident.InTurn", most]}" : sentence;
     }
+
+    /// <returns>Null if it is known that no incident is open.</returns>
+    public static ScopeHealth? Summary(this Text text, TabIncidents incidents) => incidents.Value switch
+    {
+        { Count: > 0 } open => new(
+            incidents.IsStale ? RowSeverities.Unknown : open.Items[0].Severity,
+            text.Count("Incident.OpenCount", open.Count)),
+        { Missing: [var missing, ..] } => new(RowSeverities.Unknown, text["Board.Unknown", missing.Region]),
+        _ => incidents.IsComplete ? null : new(RowSeverities.Unknown, text["Problems.Unknown"]),
+    };
 
     /// <summary>A gateway of an earlier release marks only the incident's own entries.</summary>
     public static bool IsNearby(this IncidentEntry entry) => !entry.IsRelated && entry.Relation != IncidentRelations.Incident;
@@ -66,16 +74,12 @@ internal static partial class IncidentWords
         _ => figure.Text is null ? Format.Number((long?)figure.Value) : Format.Name(figure.Text),
     };
 
-    /// <summary>Only the English message has the number of failures that remain.</summary>
     private static string? Translated(this Text text, AlertEnding ending)
     {
         var words = text.Translation("Ending", ending.Code);
-        var remaining = Remaining().Match(ending.Message);
-        return words is not null && remaining.Success ? words + text["Failures.Remain", remaining.Value] : words;
+        var isCounted = words is not null && ending.Remaining is not null;
+        return isCounted ? words + text["Failures.Remain", Format.Number(ending.Remaining)] : words;
     }
-
-    [GeneratedRegex(@"[\d,]+(?= [a-z ]+ remains?\.$)")]
-    private static partial Regex Remaining();
 
     private static string BriefOfEvent(Text text, IncidentEntry repair)
     {

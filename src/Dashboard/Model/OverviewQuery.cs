@@ -15,9 +15,6 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
     /// <summary>The saved view; null for none.</summary>
     public string? View { get; init; }
 
-    public string Topic => Region is null && System is null && View is null ? Topics.Overview
-        : $"{Topics.Overview}:{Region ?? SystemPlaces.All}/{System ?? SystemPlaces.All}{(View is null ? null : "/" + View)}";
-
     /// <summary>Rounded up, because an address has whole seconds.</summary>
     private string? Moment => At is { } at ? PastQuery.Write(at.AddSeconds(1)) : null;
 
@@ -31,6 +28,10 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
             View = query.GetValueOrDefault(ViewPlaces.Field).ToString() is { Length: > 0 } view ? view : null,
         };
     }
+
+    /// <summary>The name of a topic with these filters.</summary>
+    public string TopicOf(string family) => Region is null && System is null && View is null ? family
+        : $"{family}:{Region ?? SystemPlaces.All}/{System ?? SystemPlaces.All}{(View is null ? null : "/" + View)}";
 
     /// <summary>The page that lists a facet, with the overview's filters.</summary>
     public string List(string facet) =>

@@ -7,9 +7,11 @@ internal static class OverviewWords
 
     /// <summary>Claims health only if the gateway found no problem, no unhealthy row and no unknown source.</summary>
     /// <param name="open">The number of open incidents.</param>
-    public static string Headline(this Text text, OverviewView view, int open)
+    /// <param name="others">The rows that are no incidents.</param>
+    public static string Headline(this Text text, OverviewView view, int open, List<ProblemGroupView> others)
     {
-        var notices = IncidentRows.Split(view.Problems).FindAll(group => group.Severity == ProblemSeverities.Info);
+        var notices = others.FindAll(group => group.Severity == ProblemSeverities.Info);
+        var problems = others.Except(notices).Sum(group => group.Count);
         var unknown = view.Sources.Select(source => source.Unknown).OfType<UnknownScope>().ToList();
 
         // The alert for a lost quorum fires after some seconds. Until then, the headline reports it.
@@ -24,8 +26,9 @@ internal static class OverviewWords
         string?[] parts =
         [
             open > 0 ? text.Count("Incident.OpenCount", open) : null,
-            notices.Count > 0 && open == 0 ? text.Count("Board.Notices", notices.Count) : null,
-            open + unalerted.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
+            problems > 0 && open == 0 ? text.Count("Problems.Title", problems) : null,
+            notices.Count > 0 && open + problems == 0 ? text.Count("Board.Notices", notices.Count) : null,
+            open + problems + unalerted.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
         ];
         string?[] clauses = [quorum, string.Join(text["Board.Comma"], parts.OfType<string>()), text.Unknown([.. unknown.Except(unalerted)])];
         return string.Join(" · ", clauses.Where(clause => !string.IsNullOrEmpty(clause))) is { Length: > 0 } found ? found

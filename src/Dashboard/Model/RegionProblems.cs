@@ -30,23 +30,4 @@ public static class RegionProblems
                 .ToDictionary(facet => facet.Key, facet => facet.Sum()),
         };
     }
-
-    /// <summary>Gives a region the problems that concern all regions, as the region that raises their alerts has them.</summary>
-    /// <param name="first">The problems of the gateway's first region; null while they are unknown.</param>
-    internal static ProblemsView? WithShared(ProblemsView? own, ProblemsView? first)
-    {
-        if (own is null || first is null)
-        {
-            return own;
-        }
-
-        var shared = first.Items.Where(item => item.Info.IsOfProcess).ToList();
-        var items = own.Items.Where(item => !shared.Exists(other => other.Kind == item.Kind)).Concat(shared);
-        var counts = first.Counts.Where(count => ProblemKindInfo.Of(count.Kind).IsOfProcess);
-        return own with
-        {
-            Items = [.. items.OrderBy(item => ProblemGrouping.Order(item.Severity))],
-            Counts = [.. counts.UnionBy(own.Counts, count => (count.Kind, count.Severity))],
-        };
-    }
 }

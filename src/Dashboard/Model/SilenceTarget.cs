@@ -6,6 +6,9 @@ namespace Quorate.Dashboard.Model;
 /// <param name="IncidentId">The incident with which the silence can end; null if there is none, or more than one.</param>
 public sealed record SilenceTarget(string Rule, string? Subject = null, string? Region = null, string? IncidentId = null)
 {
+    /// <summary>The gateway raises this many alerts of one rule in a burst.</summary>
+    private const int AlertsPerRule = 20;
+
     /// <summary>The silences for a group of alerts, most severe first.</summary>
     public static IReadOnlyList<SilenceTarget> Of(IEnumerable<AlertView> alerts) =>
     [
@@ -20,6 +23,6 @@ public sealed record SilenceTarget(string Rule, string? Subject = null, string? 
         var targets = alerts.ConvertAll(
             alert => new SilenceTarget(alert.Rule, alert.Problem.Subject, alert.Problem.Region, alert.IncidentId));
         var common = targets.TrueForAll(target => target.IncidentId == targets[0].IncidentId) ? targets[0].IncidentId : null;
-        return alerts.Count < AlertTableGroup.AlertsPerRule ? targets : [targets[0] with { Subject = null, IncidentId = common }];
+        return alerts.Count < AlertsPerRule ? targets : [targets[0] with { Subject = null, IncidentId = common }];
     }
 }

@@ -25,6 +25,25 @@ public static class SystemPlaces
     public static string? Chosen(string address) =>
         Parameter(address, ObjectAddresses.IsDetail(address) ? CarriedField : SystemField) is var system and not All ? system : null;
 
+    /// <summary>Whether a page has the system filter. The charts of a range have none.</summary>
+    internal static bool HasFilter(string address)
+    {
+        var path = address.Split('?', '#')[0];
+        if (path == Addresses.Alerts)
+        {
+            return Parameter(address, "view") is null or "open";
+        }
+
+        return (path == Addresses.Overview || FacetOf(path) is not null)
+            && PastQuery.Of(address) is { IsPast: false } or { At: not null };
+    }
+
+    /// <summary>The system that the top bar's filter shows; null for all.</summary>
+    internal static string? Filter(string address) => HasFilter(address) ? Chosen(address) : null;
+
+    /// <summary>The list of the incidents that a page counts.</summary>
+    internal static string Incidents(string address) => Addresses.With(Addresses.Alerts, (SystemField, Filter(address)));
+
     /// <summary>Keeps the system filter when a link opens an object on another page, or returns from a detail page.</summary>
     /// <param name="path">The target's path from the root.</param>
     internal static string Carry(string target, string path, string current) =>

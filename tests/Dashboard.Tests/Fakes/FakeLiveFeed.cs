@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Threading.Channels;
@@ -10,6 +11,7 @@ internal sealed class FakeLiveFeed(TimeProvider time) : ILiveFeed
 {
     private readonly Channel<LiveMessage> _messages = Channel.CreateUnbounded<LiveMessage>();
     private readonly Channel<LiveMessage> _events = Channel.CreateUnbounded<LiveMessage>();
+    private readonly ConcurrentDictionary<string, Channel<LiveMessage>> _incidents = [];
     private long _version;
     private int _undelivered;
 
@@ -49,8 +51,16 @@ internal sealed class FakeLiveFeed(TimeProvider time) : ILiveFeed
         Of(topic).Writer.TryWrite(new LiveMessage(topic, ++_version, kind, time.GetUtcNow(), JsonSerializer.SerializeToElement(payload, ContractJson.Options)));
     }
 
-    /// <summary>Events of the bus have subscriptions of their own.</summary>
-    private Channel<LiveMessage> Of(string topic) => topic.StartsWith(Topics.Bus, StringComparison.Ordinal) ? _events : _messages;
+    /// <summary>Events of the bus, and the open incidents of each filter, have subscriptions of their own.</summary>
+    private Channel<LiveMessage> Of(string topic)
+    {
+        if (topic.StartsWith(Topics.OpenIncidents, StringComparison.Ordinal))
+        {
+            return _incidents.GetOrAdd(topic, _ => Channel.CreateUnbounded<LiveMessage>());
+        }
+
+        return topic.StartsWith(Topics.Bus, StringComparison.Ordinal) ? _events : _messages;
+    }
 
     private void Set(FeedStatus status)
     {

@@ -20,6 +20,17 @@ internal static class IncidentExamples
         return new(new(Id, state, problem.Severity, Start, alert.ResolvedAt, group, IsCauseKnown: false, 1, isOpen ? 1 : 0), [alert], [], Truncated: false);
     }
 
+    /// <summary>An incident with the id of its first alert.</summary>
+    public static OpenIncident Row(params AlertView[] alerts) => new(
+        Of(alerts[0]).Incident with { Id = alerts[0].Id },
+        alerts[0].Problem.Severity,
+        [.. alerts.Select(alert => alert with { IncidentId = alerts[0].Id })]);
+
+    public static OpenIncidentsView Listed(params OpenIncident[] rows) => new(rows.Length, rows);
+
+    public static OpenIncidentsView OfQueues(int count) =>
+        Listed([.. Enumerable.Range(1, count).Select(number => Row(Alert(ProblemKinds.DeadLetters, $"q{number}")))]);
+
     public static IncidentEntry Entry(string kind, string relation, string message, string? actor = null) =>
         new(kind, relation, SystemView.Own, actor, new EventView(1, Start, "system.example", ProblemSeverities.Info, null, message));
 }

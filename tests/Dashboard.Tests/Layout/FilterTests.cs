@@ -137,18 +137,6 @@ public class FilterTests : ConsoleContext
         });
     }
 
-    [Fact]
-    public void SavedView_OnAlerts_ReportsThatARuleHasReachedItsLimit()
-    {
-        var layout = Frame("/alerts?saved=team");
-
-        Feed.Snapshot(Topics.Problems, Examples.Problems((ProblemKinds.DeadLetters, 21)));
-        Find(layout, "view-alert-limit");
-
-        Feed.Snapshot(Topics.Problems, Examples.Problems((ProblemKinds.DeadLetters, 20)));
-        Eventually(layout, () => Assert.Empty(All(layout, "view-alert-limit")));
-    }
-
     [Theory]
     [InlineData("/locks?system=bus&at=2026-03-01T14:03:00Z", true)]
     [InlineData("/?system=bus&past=hour", true)]
@@ -174,6 +162,8 @@ public class FilterTests : ConsoleContext
         ShowCluster(Examples.Cluster());
         Feed.Snapshot(Topics.Systems, new Page<SystemView>([new("cache", "redis", "", freshness, null, [], [], true, none, none, 0)], null));
         Feed.Snapshot(Topics.Problems, Problems(kind, subject, ProblemSeverities.Critical));
+        var row = IncidentExamples.Row(IncidentExamples.Alert(kind, subject));
+        Bus.Snapshot(Topics.OpenIncidents, IncidentExamples.Listed(row with { Severity = ProblemSeverities.Critical }));
 
         Eventually(layout, () => Assert.Equal("1 open incident", Find(layout, "quorum-sentence").TextContent.Trim()));
         Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));

@@ -22,7 +22,7 @@ public class LayoutTests : ConsoleContext
 
         Eventually(layout, () => Assert.Equal("true", Find(layout, "frame").GetAttribute("data-ready")));
         Eventually(layout, () => Assert.Equal("Checking health", Find(layout, "quorum-sentence").TextContent.Trim()));
-        Feed.Snapshot(Topics.Problems, Examples.Problems());
+        Bus.Snapshot(Topics.OpenIncidents, IncidentExamples.Listed());
         Eventually(layout, () => Assert.Equal("No open incidents", Find(layout, "quorum-sentence").TextContent.Trim()));
         Assert.Equal("polite", Find(layout, "quorum-sentence").GetAttribute("aria-live"));
         Assert.Contains("demo", Find(layout, "environment-badge").TextContent);
@@ -142,52 +142,25 @@ public class LayoutTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData("mail", "1 open incident")]
-    [InlineData("ended", "No open incidents in this view")]
-    public void TopBar_UnderASavedView_CountsItsDetectedIncidents(string listed, string expected)
-    {
-        var alert = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail");
-        var notice = IncidentExamples.Alert(ProblemKinds.ConflictsOpen, "eu") with { IncidentId = "b" };
-        AlertView[] alerts =
-        [
-            IncidentExamples.Alert(alert.Rule, listed) with { IncidentId = "a" },
-            notice with { Problem = notice.Problem with { Severity = ProblemSeverities.Info } },
-        ];
-        Gateway.Answer("GET", $"{Routes.Alerts}?view=team", new Page<AlertView>(alerts, null));
-        Navigate("/alerts?saved=team");
-        var layout = Frame();
-        ShowCluster(Examples.Cluster());
-
-        HealthProblem[] problems = [alert.Problem with { IncidentId = "a" }, alert.Problem with { IncidentId = "b" }];
-        Feed.Snapshot(Topics.Problems, new ProblemsView(Examples.Now, problems, [new(alert.Rule, "warning", 2)]));
-
-        Eventually(layout, () => Assert.Equal(expected, Find(layout, "quorum-sentence").TextContent.Trim()));
-    }
-
-    [Theory]
-    [InlineData(ProblemSeverities.Warning, "3 open incidents")]
-    [InlineData(ProblemSeverities.Critical, "3 open incidents")]
-    public void TopBar_CountsIncidents_AndLinksToThem(string severity, string expected)
+    [InlineData("/?view=team", "all/all/team", "/alerts?saved=team")]
+    [InlineData("/locks?saved=team", "all/all/team", "/alerts?saved=team")]
+    [InlineData("/queues?system=shop", "all/shop", "/alerts?system=shop")]
+    [InlineData("/alerts?system=shop", "all/shop", "/alerts?system=shop")]
+    public void TopBarAndSidebar_ShowTheCountOfTheFilter_AndLinkToItsList(string address, string filter, string list)
     {
         var layout = Frame();
         ShowCluster(Examples.Cluster());
-        HealthProblem[] problems =
-        [
-            In("a", ProblemKinds.DeadLetters, "mail", severity), In("a", ProblemKinds.QueueBehind, "mail", severity),
-            In("b", ProblemKinds.DeadLetters, "orders", severity),
-            In("c", ProblemKinds.LockAwaited, "report", ProblemSeverities.Warning),
-            In("d", ProblemKinds.ConflictsOpen, "eu", ProblemSeverities.Info),
-        ];
+        Bus.Snapshot(Topics.OpenIncidents, IncidentExamples.OfQueues(3));
+        Eventually(layout, () => Assert.Equal("3 open incidents", Find(layout, "open-incidents").TextContent));
 
-        Feed.Snapshot(Topics.Problems, new ProblemsView(Examples.Now, problems, [.. problems.CountBy(each => (each.Kind, each.Severity))
-            .Select(each => new ProblemCount(each.Key.Kind, each.Key.Severity, each.Value))]));
+        Navigate(address);
+        layout.Render();
+        Bus.Snapshot($"{Topics.OpenIncidents}:{filter}", IncidentExamples.OfQueues(2));
 
-        Eventually(layout, () => Assert.Equal(expected, Find(layout, "quorum-sentence").TextContent.Trim()));
-        Assert.Equal("/alerts", Find(layout, "open-incidents").GetAttribute("href"));
-        Eventually(layout, () => Assert.Equal("3", Find(layout, "nav-alerts-badge").TextContent));
-
-        static HealthProblem In(string incident, string kind, string subject, string severity) =>
-            IncidentExamples.Alert(kind, subject).Problem with { IncidentId = incident, Severity = severity };
+        Eventually(layout, () => Assert.Equal("2 open incidents", Find(layout, "open-incidents").TextContent));
+        Eventually(layout, () => Assert.Equal("2", Find(layout, "nav-alerts-badge").TextContent));
+        Assert.Equal(list, Find(layout, "open-incidents").GetAttribute("href"));
+        Assert.Equal(list, Find(layout, "nav-alerts").GetAttribute("href"));
     }
 
     [Fact]

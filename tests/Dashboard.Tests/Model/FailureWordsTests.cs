@@ -23,9 +23,9 @@ public class FailureWordsTests
     {
         var text = new Text(new SettableClock()) { Language = language };
 
-        Assert.Equal(old, text.Title(IncidentRows.ViewOf(Failed("bull:mail", Old))));
-        Assert.Equal(failing, text.Title(IncidentRows.ViewOf(Failed("bull:mail", Wave))));
-        Assert.NotEqual(failing, text.Title(IncidentRows.ViewOf(Failed("bull:mail", null))));
+        Assert.Equal(old, text.Title(Failed("bull:mail", Old).AsGroup()));
+        Assert.Equal(failing, text.Title(Failed("bull:mail", Wave).AsGroup()));
+        Assert.NotEqual(failing, text.Title(Failed("bull:mail", null).AsGroup()));
     }
 
     [Theory]
@@ -44,8 +44,7 @@ public class FailureWordsTests
     [Fact]
     public void ChineseEnding_KeepsTheNumberThatRemains()
     {
-        var ending = new AlertEnding(
-            AlertEndings.FailuresStopped, "Nothing failed for 5 minutes. 1,390 failed jobs remain.");
+        var ending = new AlertEnding(AlertEndings.FailuresStopped, "") { Remaining = 1390 };
 
         Assert.EndsWith("仍保留 1,390 个。", new Text { Language = Text.Chinese }.Of(ending, Failed("q", Wave)));
     }
@@ -61,30 +60,6 @@ public class FailureWordsTests
         };
 
         Assert.Equal($"221 failed in 24{Format.Space}min", RowWords.Of(row, new Text(), Now));
-    }
-
-    [Fact]
-    public void IncidentList_BeginsWithANewProblem_DespiteLargerOldOnes()
-    {
-        var old = Enumerable.Range(0, 70).Select(number => Failed($"old{number}", Old));
-        var other = Failed("idle", null) with { Kind = ProblemKinds.JobsUnattended, Since = Now.AddHours(-1) };
-        var alerts = old.Append(other).Append(Failed("new", Wave) with { Value = 12 })
-            .Select(each => new AlertView(each.Subject!, each.Kind, AlertStates.Firing, each, null)).ToList();
-
-        var groups = AlertTableGroup.Of(alerts, [], problems: null);
-
-        Assert.Equal("jobs/new", groups[0].Alerts[0].Problem.Subject);
-    }
-
-    [Fact]
-    public void Overview_GivesANewProblemItsOwnFirstRow()
-    {
-        var old = Failed("old", Old);
-        var group = IncidentRows.ViewOf(old) with { Count = 71, Newest = [Failed("new", Wave)] };
-
-        var rows = IncidentRows.WithNewest([group]);
-
-        Assert.Equal([("jobs/new", 1), ("jobs/old", 71)], rows.Select(row => (row.Items[0].Subject, row.Count)));
     }
 
     private static HealthProblem Failed(string queue, RecentFailures? failures) =>

@@ -46,22 +46,6 @@ public class IncidentPageTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(ProblemKinds.QueueUnattended, true)]
-    [InlineData(ProblemKinds.DeadLetters, false)]
-    public void Start_OfADelayedAlert_SaysWhenItsValueWasMeasured(string kind, bool isLater)
-    {
-        var fired = new EventView(1, Examples.Now, "system.alert.fired", "warning", "mail", "It has 41 messages.", kind);
-        IncidentEntry[] entries = [new(IncidentEntryKinds.Alert, IncidentRelations.Incident, SystemView.Own, null, fired)];
-        Gateway.Answer(
-            "GET", Routes.IncidentTimeline(Id), new IncidentTimeline(Examples.Now, Examples.Now, entries, false, true, null));
-
-        var page = OpenIncident(IncidentExamples.Alert(kind, "mail"));
-
-        var entry = Find(page, "incident-entry").TextContent;
-        Assert.Equal(isLater, entry.Contains("Measured when the alert fired", StringComparison.Ordinal));
-    }
-
-    [Theory]
     [InlineData("Denied", true)]
     [InlineData(PayloadPolicies.Placeholder, false)]
     public void Error_IsCalledTheSameInAllJobs_OnlyIfItIsShown(string error, bool isSame)

@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Model;
-using Quorate.Dashboard.Tests.Fakes;
+using static Quorate.Dashboard.Tests.Fakes.IncidentExamples;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
@@ -10,75 +10,92 @@ namespace Quorate.Dashboard.Tests.Pages;
 public class OpenIncidentListTests : ConsoleContext
 {
     private static readonly AlertView Mail = Alert(ProblemKinds.DeadLetters, "mail");
-    private static readonly AlertView Orders = Alert(ProblemKinds.DeadLetters, "orders");
-    private static readonly AlertView Blocked = Alert(ProblemKinds.DocumentsBlocked, "carts");
+    private static readonly AlertView Quorum = Alert(ProblemKinds.NoQuorum, null);
 
     [Fact]
-    public void Incident_WhoseProblemIsNotDetected_FollowsTheCountedRows()
+    public void Incidents_OfOneRule_HaveOneCompleteRowEach()
     {
-        Gateway.List(Routes.Alerts, () => (AlertView[])[Mail, Orders]);
-        Feed.Snapshot(Topics.Problems, ProblemsOf(Orders));
+        var page = Show(OfQueues(7));
 
-        var page = Open<AlertsPage>("/alerts");
-
-        Eventually(page, () => Assert.Equal([Orders.Id, "alerts-undetected", Mail.Id], Sections(page)));
-        Assert.Equal("1 open incident", Find(page, "headline").TextContent);
-    }
-
-    [Theory]
-    [InlineData(true, 1)]
-    [InlineData(false, 21)]
-    public void Incident_ThatTheProblemsMayOmit_StaysAmongTheOpenOnes(bool isLoading, int count)
-    {
-        Gateway.List(Routes.Alerts, () => (AlertView[])[Mail]);
-        ProblemCount[] counts = [new(ProblemKinds.DeadLetters, ProblemSeverities.Warning, count)];
-        Feed.Snapshot(Topics.Problems, ProblemsOf(Orders) with { Counts = counts, IsLoading = isLoading });
-
-        var page = Open<AlertsPage>("/alerts");
-
-        Eventually(page, () => Assert.Equal([Mail.Id], Sections(page)));
+        Eventually(page, () => Assert.Equal("7 open incidents", Find(page, "headline").TextContent));
+        Assert.Equal(7, Query(page, "tbody tr").Count);
+        Assert.Equal(7, All(page, "alert-acknowledge").Count);
     }
 
     [Fact]
-    public void Count_IncludesTheIncidentsBeyondTheListedProblems()
+    public void Row_HasItsKeyFactAndItsChannels_ButNoRuleId()
     {
-        var unalerted = IncidentExamples.Alert(ProblemKinds.DeadLetters, "worst");
-        Gateway.List(Routes.Alerts, () => (AlertView[])[Mail, Orders]);
-        var problems = ProblemsOf(unalerted, Mail, Orders);
-        Feed.Snapshot(Topics.Problems, problems with { Items = [unalerted.Problem], FurtherItems = [Mail.Problem, Orders.Problem] });
+        var stuck = Alert(ProblemKinds.LockAwaited, "report");
+        var row = Row(stuck with { Problem = stuck.Problem with { Detail = "worker-1" } });
 
-        var page = Open<AlertsPage>("/alerts");
+        var page = Show(Listed(row with { SentTo = ["chat", "hook"], IsUndetected = true }));
 
-        Eventually(page, () => Assert.Equal(2, Sections(page).Count));
-        Assert.Equal("2 open incidents", Find(page, "headline").TextContent);
+        var words = Find(page, "incident-row").TextContent;
+        Assert.Matches("(?s)report is stuck.*held by worker-1 · 3 waiting.*not detected.*Sent to chat and hook", words);
+        Assert.DoesNotContain(stuck.Rule, words);
     }
 
     [Fact]
-    public void RegionFilter_ListsAndCountsTheIncidentsThatConcernAllRegions()
+    public void Row_ShowsTheAcknowledgementOfItsIncident_AndUnfoldsItsAlerts()
     {
-        Navigate("/alerts?region=us");
-        ShowRegions();
-        Gateway.Answer("GET", $"{Routes.Alerts}?region=us", new Page<AlertView>([Orders], null));
-        Gateway.Answer("GET", $"{Routes.Alerts}?region=eu", new Page<AlertView>([Mail, Blocked], null));
-        Feed.Snapshot(Topics.Problems, ProblemsOf(Orders));
-        FeedOf("eu").Snapshot(Topics.Problems, ProblemsOf(Mail, Blocked));
+        var row = Row(Quorum, Alert(ProblemKinds.NodeAway, "n1"));
+        var page = Show(Listed(row with { Incident = row.Incident with { AcknowledgedBy = "ann" } }));
 
-        var page = Open<AlertsPage>("/alerts?region=us");
+        Assert.Equal("Acknowledged by ann", Find(page, "incident-acknowledged").TextContent);
+        Assert.Single(Query(page, "tbody tr"));
+        Assert.Empty(All(page, "alert-group-acknowledge"));
 
-        Eventually(page, () => Assert.Equal([Orders.Id, Blocked.Id], Sections(page).Order()));
-        Eventually(page, () =>
+        Press(page, "alert-group-toggle");
+
+        Eventually(page, () => Assert.Equal(2, All(page, "alert").Count));
+    }
+
+    [Fact]
+    public void WhatDoesNotCount_StandsApart_AndASearchReportsHiddenCriticalRows()
+    {
+        var notice = Row(Alert(ProblemKinds.ConflictsOpen, "eu")) with { Severity = ProblemSeverities.Info };
+        var idle = Alert(ProblemKinds.QueueUnattended, "orders") with { State = AlertStates.Pending };
+        Bus.Snapshot($"{Topics.OpenIncidents}:all/all/team", Listed(Row(Mail)) with
         {
-            Feed.Snapshot(Topics.Lag, RegionExamples.Lag(RegionExamples.Three()));
-            Assert.Equal("2 open incidents", Find(page, "headline").TextContent);
+            Outside = [Row(Quorum)],
+            Notices = [notice],
+            Pending = [new(idle, Time.Now.AddSeconds(40))],
+            Unalerted = [new(idle.Rule, idle.Problem.AsGroup() with { Count = 242 }, null)],
         });
+
+        var page = Open<AlertsPage>("/alerts?saved=team");
+
+        Assert.Contains("242", Find(page, "view-alert-limit").TextContent);
+        Assert.Equal(
+            [Mail.Id, "alerts-outside", Quorum.Id, "alerts-unalerted", "alerts-apart", notice.Incident.Id],
+            Sections(page));
+        Assert.Equal("1 open incident", Find(page, "headline").TextContent);
+
+        Navigate("/alerts?saved=team&filter=MAIL+dead");
+
+        Find(page, "alerts-hidden");
+        Assert.Equal([Mail.Id], Sections(page));
+    }
+
+    [Fact]
+    public void EmptyList_ThatIsIncompleteOrStale_IsUnknown()
+    {
+        var page = Show(Listed() with { Missing = [new("us", "No response.")] });
+        Assert.Equal("us", Find(page, "unknown-scope").GetAttribute("data-key"));
+        Assert.Empty(All(page, "incidents-none"));
+
+        Bus.Delta(Topics.OpenIncidents, Listed());
+        Find(page, "incidents-none");
+        Bus.Lose(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(UnknownReasons.Stale, Find(page, "unknown-scope").GetAttribute("data-reason"));
+        Assert.Empty(All(page, "incidents-none"));
     }
 
     [Fact]
     public void ShortList_HasTheChartsTestId_WithoutAClick()
     {
-        Gateway.List(Routes.Alerts, () => (AlertView[])[Mail with { Series = "quorate_queue_messages" }]);
-
-        var page = Open<AlertsPage>("/alerts");
+        var page = Show(Listed(Row(Mail with { Series = "quorate_queue_messages" })));
 
         Assert.NotNull(Find(page, "time-chart").Closest("[data-testid=alert]"));
     }
@@ -97,7 +114,6 @@ public class OpenIncidentListTests : ConsoleContext
     public async Task Account_ThatMayNotReadAlerts_SeesOnlyTheError()
     {
         Gateway.Answer("GET", Routes.Identity, new IdentityView("ada", [], [new(AccessAreas.Queues, AccessLevels.Read, "a/")]));
-        Gateway.Refuse("GET", Routes.Alerts, FakeGateway.Problem(403, ErrorCodes.Forbidden));
         await Services.GetRequiredService<CurrentUser>().StartAsync();
 
         var page = Open<AlertsPage>("/alerts");
@@ -106,17 +122,10 @@ public class OpenIncidentListTests : ConsoleContext
         Assert.DoesNotContain("overdue", Find(page, "incidents").TextContent, StringComparison.Ordinal);
     }
 
-    private static AlertView Alert(string kind, string subject)
+    private IRenderedComponent<AlertsPage> Show(OpenIncidentsView open)
     {
-        var alert = IncidentExamples.Alert(kind, subject);
-        return alert with { IncidentId = alert.Id, Problem = alert.Problem with { IncidentId = alert.Id } };
-    }
-
-    private static ProblemsView ProblemsOf(params AlertView[] alerts)
-    {
-        var counts = alerts.CountBy(alert => alert.Rule)
-            .Select(rule => new ProblemCount(rule.Key, ProblemSeverities.Warning, rule.Value));
-        return new(Examples.Now, [.. alerts.Select(alert => alert.Problem)], [.. counts]);
+        Bus.Snapshot(Topics.OpenIncidents, open);
+        return Open<AlertsPage>("/alerts");
     }
 
     /// <summary>The ids of the incidents and the test ids of the headings, in the order of the page.</summary>

@@ -1,5 +1,6 @@
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Resources;
+using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
@@ -22,7 +23,7 @@ public class OverviewBoardTests : ConsoleContext
         new(0, 0));
 
     [Fact]
-    public void Incidents_OfManyKinds_AreAllListed()
+    public void Groups_AreListed_WhileTheIncidentsAreUnknown()
     {
         var quorum = Group(ProblemKinds.NoQuorum) with { Severity = ProblemSeverities.Critical, Nodes = ["n4", "n5"], RelatedCount = 1 };
         string[] others = [ProblemKinds.DeadLetters, ProblemKinds.BackupOld, "from_a_newer_gateway"];
@@ -36,7 +37,7 @@ public class OverviewBoardTests : ConsoleContext
             ],
         });
 
-        Assert.Equal("5 open incidents", Find(page, "problems-title").TextContent);
+        Assert.Equal("2,004 problems", Find(page, "problems-title").TextContent);
         var rows = All(page, "problem-row");
         Assert.Equal(5, rows.Count);
         Assert.Equal("Details", Find(page, "problems-more").TextContent.Trim());
@@ -51,57 +52,29 @@ public class OverviewBoardTests : ConsoleContext
     }
 
     [Fact]
-    public void Incidents_BeyondTen_AreOneClickAway()
+    public void Incidents_BeyondTen_AreOneClickAway_ButTheSizeOfTheirBurstIsShown()
     {
-        var page = Show(Healthy with { Problems = [.. Enumerable.Range(1, 11).Select(number => Group($"kind_{number}"))] });
+        var burst = Group(ProblemKinds.QueueUnattended) with { Count = 1980 };
+        Bus.Snapshot(Topics.OpenIncidents, IncidentExamples.OfQueues(20) with { Unalerted = [new("", burst, null)] });
+        var page = Show(Healthy);
 
-        Assert.Equal(10, All(page, "problem-row").Count);
-        Assert.Equal("Show all", Find(page, "problems-more").TextContent.Trim());
+        Eventually(page, () => Assert.Equal("20 open incidents", Find(page, "problems-title").TextContent));
+        Assert.Contains("1,980 queues", Assert.Single(All(page, "problem-row").Skip(10)).TextContent);
+        Assert.Equal("/alerts/incidents/dead_letters-q1", First(page, ".problem a").GetAttribute("href"));
 
         Press(page, "problems-more");
 
-        Eventually(page, () => Assert.Equal(11, All(page, "problem-row").Count));
-    }
-
-    [Theory]
-    [InlineData(15, "11 open incidents")]
-    [InlineData(7, "7 open incidents")]
-    public void Headline_OfAView_CountsTheIncidentsOfAGroupThatIsListedInPart(int alerted, string expected)
-    {
-        var group = Group(ProblemKinds.DeadLetters);
-        var problems = Enumerable.Range(1, alerted).Select(number => group.Items[0] with { IncidentId = $"i{number}" });
-        Feed.Snapshot(Topics.Problems, new ProblemsView(Healthy.At, [.. problems], []));
-        var page = Open<OverviewPage>("/?view=team");
-
-        Eventually(page, () =>
-        {
-            Bus.Snapshot($"{Topics.Overview}:all/all/team", Healthy with { Problems = [group with { Count = 11 }] });
-            Assert.Equal(expected, Find(page, "problems-title").TextContent);
-        });
+        Eventually(page, () => Assert.Equal(21, All(page, "problem-row").Count));
     }
 
     [Fact]
-    public void Headline_CountsTheIncidents_WhichHaveOneRowEach_BeforeTheNotices()
+    public void Group_GivesANewProblemItsOwnFirstRow()
     {
-        var group = Group(ProblemKinds.DeadLetters);
-        HealthProblem[] members = [group.Items[0] with { IncidentId = "i1" }, group.Items[0] with { IncidentId = "i2" }];
-        var notice = Group(ProblemKinds.ConflictsOpen) with { Severity = ProblemSeverities.Info };
-        var page = Show(Healthy with { Problems = [group with { Count = 2, Items = members }, notice] });
+        var old = Group(ProblemKinds.DeadLetters);
 
-        Assert.Equal("2 open incidents", Find(page, "problems-title").TextContent);
-        Assert.Equal(
-            ["/alerts/incidents/i1?region=us", "/alerts/incidents/i2?region=us"],
-            Query(page, "[data-testid=problem-row][data-severity=warning] a").Select(Href));
-        Assert.Equal("us: x has dead letters", First(page, "[data-testid=problem-row] b").TextContent);
-        Assert.Single(All(page, "problems-notices"));
+        var page = Show(Healthy with { Problems = [old with { Count = 71, Newest = old.Items }] });
 
-        Press(page, "problem-expand");
-
-        Eventually(page, () => Assert.Equal(
-            ["/alerts/incidents/i1?region=us", "/alerts/incidents/i2?region=us"],
-            Query(page, "[data-testid=problem-member] a").Select(Href)));
-
-        static string? Href(AngleSharp.Dom.IElement link) => link.GetAttribute("href");
+        Assert.Equal(["1", "71"], All(page, "problem-row").Select(row => row.GetAttribute("data-count")));
     }
 
     [Fact]

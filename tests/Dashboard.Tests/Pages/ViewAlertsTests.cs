@@ -6,21 +6,10 @@ namespace Quorate.Dashboard.Tests.Pages;
 /// <summary>The Alerts page within a saved view.</summary>
 public sealed class ViewAlertsTests : ConsoleContext
 {
-    private static readonly AlertView Own = IncidentExamples.Alert(ProblemKinds.DeadLetters, "orders");
-    private static readonly AlertView Foreign = IncidentExamples.Alert(ProblemKinds.LockAwaited, "payroll");
-
-    public ViewAlertsTests() => Gateway.Answer("GET", Routes.Alerts, new Page<AlertView>([Own, Foreign], null));
-
     [Fact]
-    public void Alerts_AndIncidents_AreReadWithinTheView()
+    public void Incidents_AreReadWithinTheView()
     {
-        Gateway.Answer("GET", $"{Routes.Alerts}?view=team", new Page<AlertView>([Own], null));
-
-        var page = Open<AlertsPage>("/alerts?saved=team");
-
-        Eventually(page, () => Assert.Contains("orders", Assert.Single(All(page, "alert")).TextContent));
-
-        Navigate("/alerts?view=incidents&saved=team");
+        var page = Open<AlertsPage>("/alerts?view=incidents&saved=team");
 
         Eventually(page, () =>
             Assert.Contains(Gateway.Requests, request => request.Asked == $"GET {Routes.Incidents}?view=team"));
@@ -37,10 +26,11 @@ public sealed class ViewAlertsTests : ConsoleContext
     [Fact]
     public void View_ThatDoesNotExist_HidesNoAlert()
     {
-        Gateway.Refuse("GET", $"{Routes.Alerts}?view=team", FakeGateway.Problem(404, ErrorCodes.ViewNotFound));
+        Gateway.Refuse("GET", $"{Routes.Incidents}?view=team", FakeGateway.Problem(404, ErrorCodes.ViewNotFound));
+        Gateway.List(Routes.Incidents, () => IncidentExamples.OfQueues(2).Items.Select(row => row.Incident));
 
-        var page = Open<AlertsPage>("/alerts?saved=team");
+        var page = Open<AlertsPage>("/alerts?view=incidents&saved=team");
 
-        Eventually(page, () => Assert.Equal(2, All(page, "alert").Count));
+        Eventually(page, () => Assert.Equal(2, All(page, "incident-row").Count));
     }
 }

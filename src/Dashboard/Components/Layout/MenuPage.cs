@@ -154,6 +154,11 @@ public sealed record MenuPage(
             return Addresses.With(Path, ("level", AccessLevels.Manage));
         }
 
+        if (Address == Addresses.Alerts)
+        {
+            return SystemPlaces.Incidents(current);
+        }
+
         return HasSystems ? Addresses.With(Path, (SystemPlaces.SystemField, SystemPlaces.Chosen(current))) : Address;
     }
 
@@ -166,9 +171,8 @@ public sealed record MenuPage(
         && (problems.Counts.Any(count => count.Severity == ProblemSeverities.Critical && Has(count.Kind))
             || problems.Items.Any(item => item is { Severity: ProblemSeverities.Critical, Facet: { } facet } && Facet == facet));
 
-    /// <summary>Problems that something can be done about here. The list of incidents counts its rows.</summary>
+    /// <summary>Problems that something can be done about here.</summary>
     public long CountOf(ProblemsView? problems) => View is not null || problems is null ? 0
-        : Path == Addresses.Alerts ? IncidentRows.Count(problems)
         : problems.Counts.Where(count => Has(count.Kind)).Sum(count => count.Count) + (problems.CustomCounts?.GetValueOrDefault(Facet ?? "") ?? 0);
 
     /// <summary>Every problem is an alert too. Problems of the quorum count for the leaders, so that the topology counts each failed node once.</summary>

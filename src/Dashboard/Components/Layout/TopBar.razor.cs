@@ -22,8 +22,6 @@ public partial class TopBar(Clock clock, ShownRegion region, OtherRegions others
             .With(others.Problems, Text).WithOtherRegions(Store.Regions, region.Id, Text).WithSystems(Systems, others.Problems, Text)
             .WhileLoading(others.All.Select(each => each.Live.Store).Append(Store).Any(store => store.Topology?.Loading is not null), Text);
 
-    private ProblemsView? Problems => others.Problems;
-
     private IEnumerable<SystemView> Systems => Store.Systems.Concat(others.All.Skip(1).SelectMany(each => each.Live.Store.Systems));
 
     private bool IsStale => Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale;

@@ -22,6 +22,7 @@ public partial class IncidentHistory
     private int _shownCharts = 1;
     private string? _failure;
     private bool _isArchiveOff;
+    private bool _needsFocus;
 
     [Parameter, EditorRequired]
     public required IncidentDetails Details { get; set; }
@@ -64,6 +65,16 @@ public partial class IncidentHistory
         return Task.CompletedTask;
     }
 
+    /// <summary>The focus scrolls the overview into sight.</summary>
+    protected override async Task OnAfterRenderAsync(bool firstRender)
+    {
+        if (_needsFocus)
+        {
+            _needsFocus = false;
+            await _moment.FocusAsync();
+        }
+    }
+
     /// <summary>A query without labels covers several objects, which its legend names.</summary>
     private static string CaptionOf(HealthProblem problem, string query) =>
         string.Join(" · ", new[] { query.Contains('{', StringComparison.Ordinal) ? problem.Subject : null, problem.Region }.OfType<string>());
@@ -88,14 +99,10 @@ public partial class IncidentHistory
         StateHasChanged();
     }
 
-    /// <summary>The focus scrolls the overview into sight.</summary>
-    private async Task ShowAsync(DateTimeOffset at)
+    private void Show(DateTimeOffset at)
     {
         _at = at;
-        if (!_isArchiveOff)
-        {
-            await _moment.FocusAsync();
-        }
+        _needsFocus = !_isArchiveOff && _timeline is not null;
     }
 
     /// <summary>The incident fills most of the chart, after a lead-in that shows the usual values.</summary>

@@ -1,8 +1,8 @@
 namespace Quorate.Dashboard.Components.Pages;
 
-public partial class ProblemList : IDisposable
+public partial class ProblemList
 {
-    /// <summary>The notices of further groups appear on request.</summary>
+    /// <summary>Notices fill the list up to this number of rows.</summary>
     private const int MaxGroups = 4;
 
     private const int MaxRowsOnWallboard = 4;
@@ -10,7 +10,8 @@ public partial class ProblemList : IDisposable
 
     private readonly HashSet<string> _open = [];
     private List<ProblemGroupView> _rows = [];
-    private int _firstRows;
+    private List<ProblemGroupView> _others = [];
+    private List<ProblemGroupView> _first = [];
     private bool _showsAll;
 
     /// <summary>Null while it is loading.</summary>
@@ -31,8 +32,9 @@ public partial class ProblemList : IDisposable
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
 
-    [Inject]
-    private OverviewCount Counted { get; set; } = default!;
+    /// <summary>Null in the past, and if the incidents cannot be read. The rows are then the view's groups.</summary>
+    [Parameter]
+    public OpenIncidentsView? Incidents { get; set; }
 
     private IReadOnlyList<ProblemGroupView> Groups => View?.Problems ?? [];
 
@@ -45,7 +47,7 @@ public partial class ProblemList : IDisposable
     {
         get
         {
-            if (_rows.Count <= _firstRows)
+            if (_rows.Count <= _first.Count)
             {
                 return "Detail.Show";
             }
@@ -58,65 +60,48 @@ public partial class ProblemList : IDisposable
     {
         null => Text["Problems.Unknown"],
         _ when IsStale => Text["Problems.Stale"],
-        _ => Text.Headline(View, CountIncidents()),
+        _ => Text.Headline(View, Incidents?.Count ?? 0, _others),
     };
-
-    public void Dispose()
-    {
-        Counted.Set(null);
-        GC.SuppressFinalize(this);
-    }
 
     protected override void OnParametersSet()
     {
-        _rows = IncidentRows.WithNewest(Groups);
-        var ofFirstGroups = IncidentRows.Split([.. Groups.Take(MaxGroups)]).Count;
-        var incidents = _rows.Count(row => row.Severity != ProblemSeverities.Info);
-        _firstRows = Math.Min(Math.Max(ofFirstGroups, incidents), MaxRows);
-        var isFiltered = (Query.Region ?? Query.System ?? Query.View) is not null;
-        if (View is not null && isFiltered && Query.At is null && !IsSection && !IsStale)
-        {
-            Counted.Set((CountIncidents(), _rows.Exists(row => row.Severity == ProblemSeverities.Critical)));
-        }
-        else
-        {
-            Counted.Set(null);
-        }
+        _others = [.. Incidents is null ? Groups : OthersOf(Incidents)];
+        var isNotice = _others.SelectMany(WithNewest).ToLookup(row => row.Severity == ProblemSeverities.Info);
+        var incidents = Incidents?.Items.Select(RowOf).ToList() ?? [];
+        _rows = [.. incidents, .. isNotice[false], .. isNotice[true]];
+
+        // The incidents of a burst must not displace the row that has its size.
+        _first = [.. incidents.Take(MaxRows), .. isNotice[false].Take(incidents.Count > 0 ? 2 : MaxRows)];
+        _first.AddRange(isNotice[true].Take(MaxGroups - _first.Count));
     }
+
+    private static IEnumerable<ProblemGroupView> WithNewest(ProblemGroupView group) =>
+        (group.Newest ?? []).Select(problem => problem.AsGroup()).Append(group);
+
+    private static ProblemGroupView RowOf(OpenIncident row) => row.Incident.Group with
+    {
+        Key = row.Incident.Id,
+        Severity = row.Severity,
+        Since = row.Incident.Start,
+        Items = [.. row.Incident.Group.Items.Select(problem => problem with { IncidentId = row.Incident.Id })],
+    };
 
     private static IEnumerable<HealthProblem> MembersOf(ProblemGroupView group) =>
         group.Count > 1 ? group.Items.Concat(group.Related) : group.Related;
 
-    private static int IncidentsOfKind(string kind, ProblemsView problems) =>
-        problems.Items.Where(each => each.Kind == kind).Select(each => each.IncidentId).OfType<string>().Distinct().Count();
-
-    /// <summary>The group of several incidents whose first one is this row; null for other rows.</summary>
-    private ProblemGroupView? DividedFrom(ProblemGroupView row) =>
-        Groups.FirstOrDefault(group => group.Count > row.Count && group.Items[0] == row.Items[0]);
-
-    /// <summary>The overview lists only a part of a large group. The problems topic has its incidents.</summary>
-    private int CountIncidents()
+    /// <summary>Only the overview counts the conflicts within a saved view, and recalls an unreadable region.</summary>
+    private IEnumerable<ProblemGroupView> OthersOf(OpenIncidentsView open)
     {
-        var rows = IncidentRows.Split(Groups).FindAll(row => row.Severity != ProblemSeverities.Info);
-        if (Query.At is not null || rows.TrueForAll(IncidentRows.IsComplete))
-        {
-            return rows.Count;
-        }
+        var listed = open.Unalerted.Select(rule => rule.Group).Concat(open.Notices.Select(RowOf));
+        return listed.Where(group => !IsFromOverview(group)).Concat(Groups.Where(IsFromOverview));
 
-        var all = Regions.Problems.Of(Query.System);
-        if (all is null)
-        {
-            return rows.Count;
-        }
-
-        if (Query.View is null)
-        {
-            return Math.Max(rows.Count, IncidentRows.Count(all));
-        }
-
-        // The topic also has the problems outside the view.
-        return rows.Sum(row => Math.Clamp(IncidentsOfKind(row.Items[0].Kind, all), 1, row.Count));
+        bool IsFromOverview(ProblemGroupView group) => open.Missing.Any(each => each.Region == group.Items[0].Region)
+            || group is { Severity: ProblemSeverities.Info, Items: [{ Kind: ProblemKinds.ConflictsOpen }, ..] };
     }
+
+    /// <summary>The group of several incidents whose worst one is this row; null for other rows.</summary>
+    private ProblemGroupView? DividedFrom(ProblemGroupView row) =>
+        Groups.FirstOrDefault(group => group.Count > row.Count && group.Items[0].IncidentId == row.Key);
 
     /// <summary>The label of what a row can unfold; null if it has nothing more.</summary>
     private string? FoldOf(ProblemGroupView group) => DividedFrom(group) is not null ? Text["Board.Similar"]
