@@ -93,11 +93,7 @@ internal sealed class Relay : IDisposable
             var buffer = new byte[64 << 10];
             while (await from.GetStream().ReadAsync(buffer) is > 0 and var read && Interlocked.Add(ref _allowance, -read) >= 0)
             {
-                while (IsFrozen && !_isCut)
-                {
-                    await Task.Delay(20);
-                }
-
+                await ThawedAsync();
                 await to.GetStream().WriteAsync(buffer.AsMemory(0, read));
             }
         }
@@ -106,7 +102,16 @@ internal sealed class Relay : IDisposable
             // Cut.
         }
 
+        await ThawedAsync();
         from.Dispose();
         to.Dispose();
+    }
+
+    private async Task ThawedAsync()
+    {
+        while (IsFrozen && !_isCut)
+        {
+            await Task.Delay(20);
+        }
     }
 }
