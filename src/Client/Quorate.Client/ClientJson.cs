@@ -51,6 +51,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(Page<ConflictView>)), JsonSerializable(typeof(Page<CounterView>)), JsonSerializable(typeof(Page<DeletionGuardView>))]
 [JsonSerializable(typeof(Page<DocumentView>)), JsonSerializable(typeof(Page<ElectionView>)), JsonSerializable(typeof(Page<EventView>)), JsonSerializable(typeof(Page<KeyFolderView>))]
 [JsonSerializable(typeof(Page<KeyRevisionView>)), JsonSerializable(typeof(Page<KeyView>)), JsonSerializable(typeof(Page<LeaderTerm>)), JsonSerializable(typeof(Page<LimitView>))]
+[JsonSerializable(typeof(Page<GatewayView>))]
 [JsonSerializable(typeof(Page<LockView>)), JsonSerializable(typeof(Page<MemberView>)), JsonSerializable(typeof(Page<ProposalView>)), JsonSerializable(typeof(Page<QueueMessageView>))]
 [JsonSerializable(typeof(Page<QueueView>)), JsonSerializable(typeof(Page<RoleView>)), JsonSerializable(typeof(Page<RunSummary>)), JsonSerializable(typeof(Page<SessionView>))]
 [JsonSerializable(typeof(Page<SilenceView>)), JsonSerializable(typeof(Page<SystemView>)), JsonSerializable(typeof(Page<WorkflowView>)), JsonSerializable(typeof(PastView))]

@@ -18,5 +18,15 @@ public sealed partial class QuorateClient
     public Task<MemberChange> RemoveMemberAsync(string id, bool dryRun = false, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<MemberChange>(Request(HttpMethod.Delete, DryRun(Routes.Member(id), dryRun), reason: reason), cancellation);
 
+    /// <summary>Lists the gateways, including those that have vanished without an orderly stop.</summary>
+    public Task<Page<GatewayView>> ListGatewaysAsync(CancellationToken cancellation = default) =>
+        GetAsync<Page<GatewayView>>(Routes.Gateways, cancellation);
+
+    /// <summary>Removes a missing gateway from the topology, which ends its alert.</summary>
+    /// <exception cref="QuorateException"><c>gateway_running</c>.</exception>
+    public Task<DeletedResponse> RemoveGatewayAsync(
+        string id, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.Gateway(id), reason: reason), cancellation);
+
     private static string DryRun(string path, bool dryRun) => WithQuery(path, ("dryRun", dryRun ? "true" : null));
 }

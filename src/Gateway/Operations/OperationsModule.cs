@@ -1,5 +1,6 @@
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Demo;
 using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Health;
@@ -20,6 +21,7 @@ internal sealed class OperationsModule : GatewayModule
         .AddNotifications(AlertChannels.Read(builder.Configuration));
 
     public override void AddToRegion(IServiceCollection services) => services
+        .AddGateways()
         .AddHealth()
         .AddRegionEvaluation()
         .AddAlerts()

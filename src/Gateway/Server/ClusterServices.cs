@@ -36,7 +36,8 @@ internal static class ClusterServices
         }
         else
         {
-            services.AddSingleton(provider => RemoteLinks.Create(cluster, provider.GetRequiredService<ILoggerFactory>()));
+            services.AddSingleton(provider => RemoteLinks.Create(
+                cluster, provider.GetRequiredService<GatewayId>(), provider.GetRequiredService<ILoggerFactory>()));
         }
 
         services.AddSingleton<MonitoringFaults>();
@@ -63,7 +64,9 @@ internal static class ClusterServices
             _ => new ClusterClient(
                 [],
                 new ClusterClientOptions(),
-                RemoteLinks.Connector(cluster, provider.GetService<EmbeddedCluster>(), provider.GetRequiredService<ILoggerFactory>())),
+                RemoteLinks.Connector(
+                    cluster, provider.GetService<EmbeddedCluster>(), provider.GetRequiredService<GatewayId>(),
+                    provider.GetRequiredService<ILoggerFactory>())),
         };
         client.Deadlines = provider.GetRequiredService<Deadlines>();
         observer?.Observe(region, client);

@@ -128,6 +128,7 @@ public sealed partial class TcpNodeLink
 
         var wasUp = _status is { Failure: null };
         _status = null;
+        PresentClients = null;
         if (wasUp)
         {
             _events?.OnDown(this);

@@ -31,6 +31,11 @@ public sealed partial class TcpNodeLink
             case ClientReply.Answer answer:
                 OnAnswer(answer);
                 break;
+            case ClientReply.RollCall call:
+                PresentClients = call.Names;
+                _output?.TryWrite(new ClientRequest.Present());
+                Flush(crowded: true);
+                break;
             default:
                 throw new FormatException($"unexpected {reply.GetType().Name}");
         }

@@ -58,6 +58,9 @@ public sealed partial class TcpNodeLink : INodeLink
     /// <summary>Why there is no connection; null while there is one, and before the first attempt has ended.</summary>
     public string? LastError { get; private set; }
 
+    /// <summary>The clients at the node's last roll call; null while it is down, or if it holds none.</summary>
+    internal IReadOnlyList<string>? PresentClients { get; private set; }
+
     /// <summary>The node may also be elsewhere: the two addresses are tried in turn.</summary>
     public void TryAlso(EndPoint address) => _elsewhere = address;
 

@@ -21,6 +21,8 @@ namespace Quorate.Node.Clients;
 ///                               ◀────────  Behind(epoch)       the client is too slow: it gets no more until it follows again
 ///   Transfer, Campaign(number)  ────────▶
 ///                               ◀────────  Answer(number, yes or no)
+///                               ◀────────  RollCall(names)     once a second, only to gateways
+///   Present                     ────────▶
 /// </code>
 /// The client counts its Follow requests (the epoch), so that what was sent before the latest one is told apart. Reports and
 /// answers may come between the parts of a state.
@@ -31,6 +33,12 @@ internal static class ClientProtocol
 
     /// <summary>Nodes are upgraded before gateways, and so still speak this version, whose reports end before the size of the disk.</summary>
     public const byte WithoutDiskSize = 2;
+
+    /// <summary>
+    /// A client whose name begins with this takes part in roll calls. Earlier nodes ignore the name, and earlier
+    /// clients receive no frame that they cannot read.
+    /// </summary>
+    public const string RollCallPrefix = "gateway.roll-call.";
 
     /// <summary>Longest frame from a client. Less than what nodes send each other, so that every command can be replicated.</summary>
     public const int MaxRequestBytes = 32 << 20;
@@ -52,6 +60,11 @@ internal static class ClientProtocol
 
     /// <summary>A connection on which nothing moves for so long is given up, by either side.</summary>
     public static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(3);
+
+    public static readonly TimeSpan RollCallInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>A frozen client keeps its connection. It is absent after this many unanswered roll calls.</summary>
+    public const int MaxMissedRollCalls = 10;
 
     internal static int BeginFrame(ByteWriter writer, byte kind)
     {

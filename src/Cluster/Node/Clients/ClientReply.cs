@@ -35,4 +35,7 @@ internal abstract record ClientReply
     public sealed record Report(NodeStatus Status) : ClientReply;
 
     public sealed record Answer(long Number, bool Yes) : ClientReply;
+
+    /// <param name="Names">The clients that have responded to the node's recent roll calls.</param>
+    public sealed record RollCall(IReadOnlyList<string> Names) : ClientReply;
 }

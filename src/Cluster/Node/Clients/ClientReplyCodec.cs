@@ -18,6 +18,7 @@ internal static class ClientReplyCodec
         Behind = 8,
         Report = 9,
         Answer = 10,
+        RollCall = 11,
     }
 
     /// <summary>Adds a whole frame, with its length before it.</summary>
@@ -59,6 +60,9 @@ internal static class ClientReplyCodec
                 writer.VarInt(answer.Number);
                 writer.Bool(answer.Yes);
                 break;
+            case ClientReply.RollCall call:
+                writer.List(call.Names, (to, name) => to.String(name));
+                break;
         }
 
         ClientProtocol.EndFrame(writer, start);
@@ -82,6 +86,7 @@ internal static class ClientReplyCodec
             Kind.Behind => new ClientReply.Behind(reader.VarInt()),
             Kind.Report => new ClientReply.Report(ClientStatusCodec.Read(ref reader)),
             Kind.Answer => new ClientReply.Answer(reader.VarInt(), reader.Bool()),
+            Kind.RollCall => new ClientReply.RollCall(reader.List((ref ByteReader from) => from.String())),
             _ => throw new FormatException($"{kind} is not a valid reply type"),
         };
         reader.End();
@@ -156,6 +161,7 @@ internal static class ClientReplyCodec
         ClientReply.Behind => Kind.Behind,
         ClientReply.Report => Kind.Report,
         ClientReply.Answer => Kind.Answer,
+        ClientReply.RollCall => Kind.RollCall,
         _ => throw new UnreachableException(reply.GetType().Name),
     };
 }

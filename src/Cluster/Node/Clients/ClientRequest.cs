@@ -25,4 +25,7 @@ internal abstract record ClientRequest
     public sealed record Transfer(long Number, NodeId Target) : ClientRequest;
 
     public sealed record Campaign(long Number) : ClientRequest;
+
+    /// <summary>The response to <see cref="ClientReply.RollCall"/>.</summary>
+    public sealed record Present : ClientRequest;
 }

@@ -15,6 +15,7 @@ internal static class ClientRequestCodec
         Unfollow = 5,
         Transfer = 6,
         Campaign = 7,
+        Present = 8,
     }
 
     /// <summary>Adds a whole frame, with its length before it.</summary>
@@ -62,6 +63,7 @@ internal static class ClientRequestCodec
             Kind.Propose => new ClientRequest.Propose(EntryCodec.ReadTerm(ref reader), reader.VarInt(), reader.Bytes().ToArray()),
             Kind.ReadIndex => new ClientRequest.ReadIndex(reader.VarInt()),
             Kind.Follow => new ClientRequest.Follow(reader.VarInt(), EntryCodec.ReadIndex(ref reader)),
+            Kind.Present => new ClientRequest.Present(),
             Kind.Unfollow => new ClientRequest.Unfollow(),
             Kind.Transfer => new ClientRequest.Transfer(reader.VarInt(), EntryCodec.ReadNode(ref reader)),
             Kind.Campaign => new ClientRequest.Campaign(reader.VarInt()),
@@ -80,6 +82,7 @@ internal static class ClientRequestCodec
         ClientRequest.Unfollow => Kind.Unfollow,
         ClientRequest.Transfer => Kind.Transfer,
         ClientRequest.Campaign => Kind.Campaign,
+        ClientRequest.Present => Kind.Present,
         _ => throw new UnreachableException(request.GetType().Name),
     };
 }

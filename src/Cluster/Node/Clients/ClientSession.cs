@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Quorate.Node.Hosting;
 using Quorate.Node.Transport;
 
@@ -14,6 +15,8 @@ internal sealed class ClientSession : IProposalSender
     private Exception? _failure;
     private volatile bool _ended;
     private Tap? _subscriber;
+    private long _calledAt;
+    private int _missedRollCalls;
 
     public ClientSession(RaftHost host, ClientConnection connection, ClientLimits limits, TlsFiles? tls)
     {
@@ -25,6 +28,15 @@ internal sealed class ClientSession : IProposalSender
     }
 
     public long QueuedBytes => _output.QueuedBytes;
+
+    public string Name => _connection.Name;
+
+    /// <summary>Returns the names of the node's clients that are present.</summary>
+    public required Func<IReadOnlyList<string>> ListPresent { get; init; }
+
+    public bool IsPresent => TakesRollCalls && Volatile.Read(ref _missedRollCalls) <= ClientProtocol.MaxMissedRollCalls;
+
+    private bool TakesRollCalls => Name.StartsWith(ClientProtocol.RollCallPrefix, StringComparison.Ordinal);
 
     /// <summary>Serves until the client goes, breaks the protocol or the connection is closed.</summary>
     /// <exception cref="FormatException">The client sent something that is no request.</exception>
@@ -95,6 +107,7 @@ internal sealed class ClientSession : IProposalSender
         {
             while (!_ended)
             {
+                CallRoll();
                 _output.Pump();
             }
         }
@@ -104,6 +117,18 @@ internal sealed class ClientSession : IProposalSender
             _failure = e;
             _connection.Stream.Dispose();
         }
+    }
+
+    private void CallRoll()
+    {
+        if (!IsPresent || Stopwatch.GetElapsedTime(_calledAt) < ClientProtocol.RollCallInterval)
+        {
+            return;
+        }
+
+        _calledAt = Stopwatch.GetTimestamp();
+        Interlocked.Increment(ref _missedRollCalls);
+        _output.Reply(new ClientReply.RollCall(ListPresent()));
     }
 
     private void Greet(ClientRequest request)
@@ -132,6 +157,9 @@ internal sealed class ClientSession : IProposalSender
                 break;
             case ClientRequest.Follow follow:
                 Follow(follow);
+                break;
+            case ClientRequest.Present:
+                Volatile.Write(ref _missedRollCalls, 0);
                 break;
             case ClientRequest.Unfollow:
                 Unfollow();

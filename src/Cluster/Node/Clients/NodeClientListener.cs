@@ -26,7 +26,7 @@ public sealed class NodeClientListener(QuorateNode node, ClientLimits? limits = 
             return;
         }
 
-        var session = new ClientSession(host, connection, _limits, node.Tls);
+        var session = new ClientSession(host, connection, _limits, node.Tls) { ListPresent = ListPresent };
         _sessions.TryAdd(session, 0);
         try
         {
@@ -37,4 +37,7 @@ public sealed class NodeClientListener(QuorateNode node, ClientLimits? limits = 
             _sessions.TryRemove(session, out _);
         }
     }
+
+    private List<string> ListPresent() =>
+        [.. _sessions.Keys.Where(session => session.IsPresent).Select(session => session.Name)];
 }

@@ -15,6 +15,8 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
 {
     public const string Election = IRecordWriter.Election;
 
+    private const string AwaitsQuorum = "The cluster has no quorum, so it cannot elect an archive writer.";
+
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(10);
@@ -26,6 +28,11 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     private long _written = (File.Exists(BehindFile(options)) ? File.GetLastWriteTimeUtc(BehindFile(options)) : time.GetUtcNow()).ToUnixTimeMilliseconds();
     private string? _diskFailure;
     private string? _failure;
+    private long _recoveredAt;
+
+    /// <summary>Whether the quorum has just returned, or the backlog has just shrunk, and nothing has failed.</summary>
+    public bool IsRecovering => (_diskFailure ?? _failure) is null or AwaitsQuorum
+        && time.GetElapsedTime(_recoveredAt) < options.Interval + Turn;
 
     public ArchiveStatus Status
     {
@@ -86,7 +93,13 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 do
                 {
                     before = _written;
+                    var began = time.GetTimestamp();
                     await TakeTurnAsync(buffer, stop);
+                    if (_written - before > time.GetElapsedTime(began).TotalMilliseconds)
+                    {
+                        _recoveredAt = time.GetTimestamp();
+                    }
+
                     (_failure, pause) = (null, options.Interval);
                 }
                 while (_written != before && _written < buffer.Last);
@@ -95,6 +108,12 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
 
                 // Nobody restores the file beside the buffer without the buffer.
                 buffer.Trim(options.Connection is null ? _written : 0);
+            }
+            catch (NoQuorumException)
+            {
+                // The database has not failed, so the next batch tries again without a backoff.
+                _failure = AwaitsQuorum;
+                _recoveredAt = time.GetTimestamp();
             }
             catch (Exception error)
             {

@@ -52,6 +52,10 @@ public sealed record Topology(
     /// <summary>The size of the replicated state and its quota.</summary>
     public StateRoom State { get; init; } = StateRoom.Unknown;
 
+    /// <summary>The gateways, by id. They are not among the nodes. Absent while they are not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<GatewayView>? Gateways { get; init; }
+
     /// <summary>Present while this gateway loads the replicated state. It publishes no values of that state meanwhile.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StateLoading? Loading { get; init; }

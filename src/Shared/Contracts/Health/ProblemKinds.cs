@@ -271,6 +271,12 @@ public static class ProblemKinds
         ReleasedAs = ArchiveBehind, IsObserved = true, DetailIsError = true)]
     public const string RecordUnreadable = "record_unreadable";
 
+    /// <summary>A gateway has vanished without an orderly stop. Subject: the gateway.</summary>
+    [Rule(ProblemObject.Other, Warning, 120, "gateway.is_missing",
+        "Start the gateway or check its network. If it is permanently gone, remove it under Topology.",
+        ReleasedAs = ArchiveBehind, Facet = SystemFacets.Members, Page = "/topology")]
+    public const string GatewayMissing = "gateway_missing";
+
     /// <summary>A gateway was paused or starved. Subject: the gateway. Value: seconds.</summary>
     [Rule(ProblemObject.Process, Warning, 0, "gateway.was_stalled",
         "Check the CPU and the memory of the gateway's machine.", ReleasedAs = ArchiveBehind, IsObserved = true,

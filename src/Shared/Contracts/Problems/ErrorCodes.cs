@@ -204,6 +204,9 @@ public static class ErrorCodes
     /// <summary>The node is already a member at this address.</summary>
     public const string NodeExists = "node_exists";
 
+    /// <summary>The gateway is running. Stop it, and it leaves the topology by itself.</summary>
+    public const string GatewayRunning = "gateway_running";
+
     /// <summary>Another member has this address.</summary>
     public const string NodeAddressTaken = "node_address_taken";
 

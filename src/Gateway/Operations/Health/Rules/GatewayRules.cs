@@ -14,6 +14,9 @@ internal sealed record GatewayFacts(Topology Topology) : AreaFacts
 
     public ArchiveStatus? Archive { get; init; }
 
+    /// <inheritdoc cref="ArchiveWriter.IsRecovering"/>
+    public bool IsArchiveRecovering { get; init; }
+
     /// <summary>The channels with a recent failure.</summary>
     public IReadOnlyList<AlertChannelView> Failing { get; init; } = [];
 
@@ -37,8 +40,27 @@ internal sealed record GatewayFacts(Topology Topology) : AreaFacts
     {
         ProblemKinds.RedisAway => Redis?.State == RedisStates.Connecting,
         ProblemKinds.ChannelFailing => Untried.Contains(problem.Target.Name),
+        ProblemKinds.GatewayMissing => Topology.Gateways is null || GatewayOf(problem)?.State == GatewayStates.Unknown,
         _ => false,
     };
+
+    public override AlertEnding? EndingOf(HealthProblem problem)
+    {
+        if (problem.Kind != ProblemKinds.GatewayMissing)
+        {
+            return null;
+        }
+
+        if (GatewayOf(problem) is null)
+        {
+            return new(AlertEndings.Removed, $"Gateway {problem.Subject} was removed from the topology.");
+        }
+
+        return new(AlertEndings.Cleared, $"Gateway {problem.Subject} is back.");
+    }
+
+    private GatewayView? GatewayOf(HealthProblem problem) =>
+        Topology.Gateways?.FirstOrDefault(each => each.Id == problem.Subject);
 }
 
 /// <summary>What the gateway itself depends on: the cache, the archive, channels, certificates and its own monitoring.</summary>
@@ -55,6 +77,7 @@ internal sealed class GatewayRules(
     {
         Redis = cache.Stats().Redis,
         Archive = archive.Status,
+        IsArchiveRecovering = archive.IsRecovering,
         Failing =
             [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],
         Untried =
@@ -88,10 +111,17 @@ internal sealed class GatewayRules(
             Named(certificate.Key), $"Certificate {certificate.Key} expires on {day}.", Detail: day, Measure: daysLeft);
 
     [Finds(ProblemKinds.ArchiveBehind)]
-    public static IEnumerable<Finding> ArchiveBehind(GatewayFacts facts) =>
-        facts is { Archive.MissingSince: not null, Topology.HasQuorum: true }
-        ? [new(WholeCluster, "History cannot be written to the database.", Detail: facts.Archive.Failure)]
-        : [];
+    public static IEnumerable<Finding> ArchiveBehind(GatewayFacts facts)
+    {
+        if (facts is { Archive.MissingSince: not null, Topology.HasQuorum: true })
+        {
+            var detail = facts.Archive.Failure ?? "The database has not kept up with the buffered history.";
+            yield return new(WholeCluster, "History cannot be written to the database.", Detail: detail)
+            {
+                IsUnknown = facts.IsArchiveRecovering,
+            };
+        }
+    }
 
     [Finds(ProblemKinds.ChannelFailing)]
     public static IEnumerable<Finding> FailingChannels(GatewayFacts facts) =>
@@ -104,6 +134,12 @@ internal sealed class GatewayRules(
         from fault in facts.Faults
         let message = $"The monitoring task '{fault.Task}' has failed, so its results may be missing or stale."
         select new Finding(Named(fault.Task), message, Detail: fault.Error);
+
+    [Finds(ProblemKinds.GatewayMissing)]
+    public static IEnumerable<Finding> Missing(GatewayFacts facts) =>
+        from each in facts.Topology.Gateways ?? []
+        where each.MissingSince is not null
+        select new Finding(Named(each.Id), $"Gateway {each.Id} is missing.", Since: each.MissingSince);
 
     [Finds(ProblemKinds.GatewayStalled)]
     public static IEnumerable<Finding> Stalled(GatewayFacts facts) => facts.Stall is { Length.TotalSeconds: var seconds }

@@ -21,6 +21,7 @@ public sealed class ClusterMonitor(
 
     private readonly EmbeddedCluster? _embedded = services.GetService<EmbeddedCluster>();
     private readonly IConsortium? _consortium = services.GetService<IConsortium>();
+    private readonly GatewayRegistry? _gateways = services.GetService<GatewayRegistry>();
     private readonly Dictionary<string, NodeStatus> _lastSeen = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private volatile Topology? _current;
@@ -69,7 +70,7 @@ public sealed class ClusterMonitor(
                 : LogLink.Of(cluster) is { } log ? EngineTopology.Of(ofLinks, log)
                 : ofLinks;
             _leaderlessSince = topology.Leader is null ? _leaderlessSince ?? topology.At : null;
-            return _current = topology with { LeaderlessSince = _leaderlessSince };
+            return _current = topology with { LeaderlessSince = _leaderlessSince, Gateways = _gateways?.List() };
         }
     }
 

@@ -7,6 +7,9 @@ namespace Quorate.Gateway.Settings;
 /// <summary>What this gateway runs with, and where each value comes from. Secrets leave it for nobody.</summary>
 internal static class SettingsFeature
 {
+    public static readonly string Version = typeof(SettingsFeature).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
+
     public static IServiceCollection AddSettings(this IServiceCollection services) => services
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Settings, GetSettings).WithTags("Cluster").Needs(AccessAreas.Cluster));
 
@@ -16,9 +19,8 @@ internal static class SettingsFeature
     /// </summary>
     private static Microsoft.AspNetCore.Http.HttpResults.Ok<SettingsView> GetSettings(IConfiguration configuration, ClusterClient cluster)
     {
-        var version = typeof(SettingsFeature).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
         List<UnknownSetting> unknown = [.. UnknownKeys.Find(configuration).Select(key => new UnknownSetting(key.Key, key.Suggestion, key.Origin.Place))];
-        return TypedResults.Ok(new SettingsView(version, All(configuration, cluster)) { Unknown = unknown.Count > 0 ? unknown : null });
+        return TypedResults.Ok(new SettingsView(Version, All(configuration, cluster)) { Unknown = unknown.Count > 0 ? unknown : null });
     }
 
     /// <summary>Secrets without their values.</summary>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Node.Clients;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Hosting;
@@ -11,6 +12,10 @@ internal sealed class GatewayId(ClusterOptions options)
 
     /// <summary>The file is created on first use, so that a gateway in memory writes none.</summary>
     public string Value => _value.Value;
+
+    /// <summary>The name of this process in the nodes' roll calls.</summary>
+    public string ClientName { get; } =
+        ClientProtocol.RollCallPrefix + RandomNumberGenerator.GetHexString(12, lowercase: true);
 
     private static string Read(string file)
     {

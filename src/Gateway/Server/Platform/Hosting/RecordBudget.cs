@@ -45,6 +45,7 @@ internal static class RecordBudget
     public static readonly RecordLimit Incidents = new("incident/", 1024 * KiB, Reserve);
     public static readonly RecordLimit Schedules = new("reader-schedules/", 160 * KiB, Reserve);
     public static readonly RecordLimit ProblemNotes = new("problem-notes/", 640 * KiB, Reserve);
+    public static readonly RecordLimit Gateways = new("gateway-member/", 128 * KiB, Reserve);
     public static readonly RecordLimit Reach = new("reach/", 128 * KiB, Reserve);
 
     // A lost checkpoint could replay a record twice, so old ones stay.
@@ -52,13 +53,14 @@ internal static class RecordBudget
 
     public static readonly RecordLimit OffsetChanges = new("offset-changes/", 768 * KiB, Reserve, IsEvictable: true);
     public static readonly RecordLimit KnownKeys = new("system-keys/", 576 * KiB, Reserve, IsEvictable: true);
+    public static readonly RecordLimit Observations = new("observed/", 512 * KiB, Reserve, IsEvictable: true);
     public static readonly RecordLimit JobPreviews = new("job-preview/", 384 * KiB, Reserve, IsEvictable: true);
     public static readonly RecordLimit JobOperations = new("job-operation/", 192 * KiB, Reserve, IsEvictable: true);
 
     public static readonly RecordLimit[] All =
     [
         Systems, Channels, PayloadPolicies, Heartbeats, LastResolved, LastBackup, Silences, Alerts, Rules, Views,
-        Leases, ProblemNotes,
+        Leases, ProblemNotes, Gateways, Observations,
         Incidents, Schedules, Reach, ReplayCheckpoints, OffsetChanges, KnownKeys, JobPreviews, JobOperations,
     ];
 

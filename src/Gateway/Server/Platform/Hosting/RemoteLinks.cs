@@ -9,15 +9,23 @@ namespace Quorate.Gateway.Hosting;
 /// <summary>Links to nodes in processes of their own, or to the engine that takes their place.</summary>
 internal static class RemoteLinks
 {
-    public static IReadOnlyList<INodeLink> Create(ClusterOptions options, ILoggerFactory loggers) =>
-        [.. options.Members.Select(member => Create(new NodeId(member.Key), EndPointOf(member.Value), options, loggers))];
+    public static IReadOnlyList<INodeLink> Create(ClusterOptions options, GatewayId gateway, ILoggerFactory loggers) =>
+        [.. options.Members.Select(
+            member => Create(new NodeId(member.Key), EndPointOf(member.Value), options, gateway, loggers))];
 
     /// <summary>How a member is reached that the client has no link to. One that runs in this process serves no clients at its port.</summary>
-    public static Func<NodeId, EndPoint, INodeLink> Connector(ClusterOptions options, EmbeddedCluster? embedded, ILoggerFactory loggers) =>
-        (id, address) => embedded?.Find(id.Value) is { } node && node.EndPoint.Equals(address) ? new InProcessNodeLink(node) : Create(id, address, options, loggers);
+    public static Func<NodeId, EndPoint, INodeLink> Connector(
+        ClusterOptions options, EmbeddedCluster? embedded, GatewayId gateway, ILoggerFactory loggers) =>
+        (id, address) => embedded?.Find(id.Value) is { } node && node.EndPoint.Equals(address)
+            ? new InProcessNodeLink(node)
+            : Create(id, address, options, gateway, loggers);
 
-    private static INodeLink Create(NodeId id, EndPoint address, ClusterOptions options, ILoggerFactory loggers) => new TcpNodeLink(
-        id, address, new TcpNodeLinkOptions { ClientName = "gateway", Secret = options.Secret, Tls = options.Tls }, loggers);
+    private static INodeLink Create(
+        NodeId id, EndPoint address, ClusterOptions options, GatewayId gateway, ILoggerFactory loggers)
+    {
+        var link = new TcpNodeLinkOptions { ClientName = gateway.ClientName, Secret = options.Secret, Tls = options.Tls };
+        return new TcpNodeLink(id, address, link, loggers);
+    }
 
     /// <summary>An engine that is away at the start is waited for, and checked when it is back.</summary>
     /// <exception cref="StartupException">Settings of the engine would lose data.</exception>
