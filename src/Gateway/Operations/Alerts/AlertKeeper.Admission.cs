@@ -9,10 +9,25 @@ namespace Quorate.Gateway.Alerts;
 /// </summary>
 internal sealed partial class AlertKeeper
 {
+    /// <summary>The time that a starting gateway has to find the leader.</summary>
+    private const int ConnectRounds = 5;
+
+    /// <summary>After this time, a duplicate is better than an alert that waits for the end of a replay.</summary>
+    private const int MaxLoadingRounds = 120;
+
+    private int _loadingRounds;
+
     private async Task AdmitAsync(
         Dictionary<string, Shared<AlertRecord>> alerts, Dictionary<(string, string?), Verdict> verdicts,
         DateTimeOffset now, CancellationToken cancel)
     {
+        // The state that is being loaded may already have the alert, or its silence.
+        _loadingRounds = Cluster.IsReplaying ? _loadingRounds + 1 : 0;
+        if (Cluster.IsReplaying && _loadingRounds <= (Cluster.HasLeader ? MaxLoadingRounds : ConnectRounds))
+        {
+            return;
+        }
+
         var covering = silences.Covering();
         var open = alerts.Values.Select(alert => alert.Value).Where(alert => alert.View.State != AlertStates.Resolved)
             .Select(alert => new OpenAlert(alert, verdicts.GetValueOrDefault(KeyOf(alert.View)), IsHandled(alert.View)))
@@ -32,7 +47,7 @@ internal sealed partial class AlertKeeper
             var admission = AlertAdmission.Of([.. rule], ofRule, routing, !Cluster.IsReplaying, now);
             foreach (var verdict in admission.Covered)
             {
-                notebook.Cover(verdict.Key, verdict.Note);
+                notebook.Cover(verdict.Key, verdict.Note, verdict.Problem.Since);
             }
 
             foreach (var verdict in admission.New.Concat(admission.Further.Take(room - admission.New.Count)))
@@ -72,7 +87,7 @@ internal sealed partial class AlertKeeper
             Gateway = gateway.Value,
             Told = alert.Told.RemoveRange(people.Select(channel => channel.View.Name)),
         };
-        notebook.Cover(ProblemKey.Of(view), alert.Note ?? new(view.Problem.Since));
+        notebook.Cover(ProblemKey.Of(view), alert.Note ?? new(view.Problem.Since), view.Problem.Since);
         await MoveAsync(name, displaced, stored.Revision, cancel);
     }
 
@@ -95,7 +110,7 @@ internal sealed partial class AlertKeeper
             view = view with { Id = last!.Value.View.Id };
         }
 
-        var note = verdict.Note with { At = time.GetUtcNow(), IsCovered = false, IsSettled = false };
+        var note = verdict.Note with { At = time.GetUtcNow(), IsCovered = false, IsSettled = false, Since = null };
         var alert = new AlertRecord(view, gateway.Value, told) { Condition = ConditionOf(view.Rule), Note = note };
         if (last is { Value: var earlier } && !told.IsEmpty)
         {

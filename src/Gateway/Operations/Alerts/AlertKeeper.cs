@@ -91,7 +91,7 @@ internal sealed partial class AlertKeeper(
     {
         var verdicts = evaluation.Verdicts.DistinctBy(KeyOf).ToDictionary(KeyOf);
         var alerts = ledger.Read();
-        Observe([.. alerts.Values.Select(alert => alert.Value.View)], verdicts, evaluation);
+        Observe([.. alerts.Values.Select(alert => alert.Value)], verdicts, evaluation);
         if (_writing.IsCompleted)
         {
             var owns = alerts.Values.Select(alert => alert.Value).Where(alert => alert.View.State == AlertStates.Firing)
@@ -175,12 +175,15 @@ internal sealed partial class AlertKeeper(
     private HealthProblem ProblemOf(Verdict verdict) => verdict.Problem with { Region = region.Id, IncidentId = null };
 
     /// <summary>Tracks each problem's peak, and since when the condition of an alert has been absent.</summary>
-    private void Observe(List<AlertView> alerts, Dictionary<(string, string?), Verdict> verdicts, HealthEvaluation evaluation)
+    private void Observe(
+        List<AlertRecord> records, Dictionary<(string, string?), Verdict> verdicts, HealthEvaluation evaluation)
     {
         var now = time.GetUtcNow();
+        var alerts = records.ConvertAll(alert => alert.View);
         _rounds++;
         _conditions = evaluation.Conditions;
-        _absent = alerts.Where(IsAbsent).DistinctBy(alert => alert.Id).ToDictionary(
+        var observed = records.Where(alert => !IsNewerThanReading(alert, evaluation)).Select(alert => alert.View);
+        _absent = observed.Where(IsAbsent).DistinctBy(alert => alert.Id).ToDictionary(
             alert => alert.Id,
             alert => _absent.TryGetValue(alert.Id, out var known)
                 ? known with { Rounds = known.Rounds + 1 }
@@ -210,6 +213,19 @@ internal sealed partial class AlertKeeper(
 
         bool MayHold(AlertView alert) => evaluation.IsUnknown(alert.Rule, alert.Problem)
             || (evaluation.Answers.ContainsKey(alert.Rule) && evaluation.HasWorsened(alert.Problem));
+    }
+
+    /// <summary>A poll from before another gateway's alert does not show that its problem has ended.</summary>
+    private bool IsNewerThanReading(AlertRecord alert, HealthEvaluation evaluation)
+    {
+        var view = alert.View;
+        if (view.State != AlertStates.Firing || !view.Problem.Target.IsAttached || _peaks.ContainsKey(KeyOf(view)))
+        {
+            return false;
+        }
+
+        var system = evaluation.Answers.GetValueOrDefault(view.Rule)?.Facts?.SystemOf(view.Problem.Target);
+        return system?.View.ReadAt < alert.FiredAt && alert.FiredAt <= time.GetUtcNow();
     }
 
     private AlertView WithPeak(AlertView alert) =>
@@ -245,6 +261,12 @@ internal sealed partial class AlertKeeper(
             var verdict = verdicts.GetValueOrDefault(KeyOf(alert.View));
             if (alert.Gateway != gateway.Value && !MustEscalate(alert, verdict))
             {
+                // This gateway has sent a message of the alert, but could not record that.
+                if (ledger.IsUnsaved(name) && Cluster.HasLeader)
+                {
+                    await ledger.SaveAsync(name, alert, revision, cancel);
+                }
+
                 continue;
             }
 
@@ -340,6 +362,13 @@ internal sealed partial class AlertKeeper(
     private async Task MoveAsync(string name, AlertRecord? after, long revision, CancellationToken cancel)
     {
         var moved = after?.View.State == AlertLedger.Alerts.Read(Cluster).GetValueOrDefault(name)?.Value.View.State ? null : after?.View;
+        if (moved?.State == AlertStates.Firing && after!.FiredAt is null)
+        {
+            // The order of these times chooses the sender, so it must hold although the gateways' clocks differ.
+            var earlier = ledger.Read().Values.Select(alert => alert.Value.FiredAt?.AddTicks(1));
+            after = after with { FiredAt = earlier.Append(time.GetUtcNow()).Max() };
+        }
+
         if (moved?.ResolvedAt is { } end)
         {
             await LastResolved.TryPutAsync(Cluster, "", new Stamp(end), expected: -1, cancel);

@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Alerts;
 /// <summary>
 /// An alert as gateways share it. An earlier release drops the members that it lacks when it writes a record.
 /// </summary>
-/// <param name="Gateway">The gateway that evaluates the alert and sends its notifications.</param>
+/// <param name="Gateway">The gateway that evaluates the alert.</param>
 /// <param name="Told">The state that each channel has received; pending for one that could not be reached.</param>
 internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDictionary<string, string> Told)
 {
@@ -43,6 +43,22 @@ internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDict
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ProblemNote? Note { get; init; }
+
+    /// <summary>
+    /// When the alert fired. It is later than that of every alert that its gateway knew then. Null if an earlier
+    /// release wrote the record.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? FiredAt { get; init; }
+
+    /// <summary>The pagers' keys that have been acknowledged, each after the name of its channel.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? AcknowledgedKeys { get; init; }
+
+    public bool HasAcknowledged(string channel, string key) => AcknowledgedKeys?.Contains($"{channel} {key}") == true;
+
+    public AlertRecord WithAcknowledged(string channel, IEnumerable<string> keys) =>
+        this with { AcknowledgedKeys = [.. keys.Select(key => $"{channel} {key}").Union(AcknowledgedKeys ?? [])] };
 
     public string[] Grades() => AlertGrades.With(EarlierGrades, View.Problem);
 

@@ -8,12 +8,12 @@ namespace Quorate.Gateway.Alerts;
 /// Delivers the queued notifications, retries failed ones, and records in each alert what a channel has received.
 /// </summary>
 internal sealed class AlertSender(
-    AlertClaims claims, AlertOrigin origin, IIncidentLookup incidents, GatewayId gateway, TimeProvider time)
+    AlertClaims claims, AlertOrigin origin, IIncidentLookup incidents, TimeProvider time)
 {
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>A group is sent when no alert has joined it for this long, so that a cause and its consequences arrive together.</summary>
-    private static readonly TimeSpan GroupWait = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan GroupWait = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// A wave, or a burst beyond the limit of alerts, can still grow in the next poll of a watched system.
@@ -74,7 +74,7 @@ internal sealed class AlertSender(
     private static async Task RecordAsync(Item item, string state, CancellationToken cancel)
     {
         while (item.Find() is var (alert, revision) && !await item.Alert.Ledger.SaveAsync(
-            item.Alert.Name, alert.WithDelivery(item.ChannelName, state, item.Alert.View.Problem), revision, cancel))
+            item.Alert.Name, item.WithDelivery(alert, state), revision, cancel))
         {
             // The record has changed, and the mirror has that change by now.
         }
@@ -116,7 +116,8 @@ internal sealed class AlertSender(
     {
         // Since the round, an alert can have changed its state, its owner or its delivery status.
         var batch = due.FindAll(item => item.Find()?.Value is { } alert && alert.View.State == item.Alert.View.State
-            && alert.Gateway == gateway.Value && IsUnchanged(alert.Told.GetValueOrDefault(item.ChannelName), item.Alert.Told));
+            && alert.Gateway == item.Alert.Owner
+            && IsUnchanged(alert.Told.GetValueOrDefault(item.ChannelName), item.Alert.Told));
         foreach (var item in batch)
         {
             item.Delivery.TriedAt = time.GetUtcNow();
@@ -146,23 +147,42 @@ internal sealed class AlertSender(
     {
         var channel = queued.Channel;
         var notification = GroupedNotification.Compose(queued.Group, own.ConvertAll(item => item.Alert), origin);
-        foreach (var id in queued.FormerIds)
+
+        // A retry continues after the keys that the pager has accepted.
+        var done = own.SelectMany(item => item.Delivery.Keys).Concat(queued.DoneKeys).ToHashSet();
+        foreach (var item in own)
+        {
+            item.Delivery.Keys = done;
+        }
+
+        foreach (var id in queued.FormerIds.Except(done).ToList())
         {
             if (!await channel.SendAsync(Under(id, notification), time, cancel))
             {
                 return;
             }
+
+            done.Add(id);
         }
+
+        var isDone = done.Contains(own[0].Alert.View.IncidentId!);
 
         notification = queued.Key is null ? notification : Under(queued.Key, notification);
         foreach (var part in own.Zip(notification.Alerts).Chunk(channel.View.Kind == AlertChannelKinds.Webhook ? 1 : own.Count))
         {
-            if (!await channel.SendAsync(notification with { Alerts = [.. part.Select(each => each.Second)] }, time, cancel))
+            var message = notification with { Alerts = [.. part.Select(each => each.Second)] };
+            var isSent = isDone || await channel.SendAsync(message, time, cancel);
+            if (!isSent)
             {
                 return;
             }
 
             Array.ForEach(part, each => each.First.Delivery.IsSent = true);
+        }
+
+        if (isDone && queued.FormerIds.All(queued.DoneKeys.Contains))
+        {
+            return;
         }
 
         if (channel.Summarizes)
@@ -221,6 +241,16 @@ internal sealed class AlertSender(
         /// <summary>Each escalation and each acknowledgement has a claim of its own.</summary>
         public AlertView Claimed => Alert.View with { State = Alert.Message };
 
+        public AlertRecord WithDelivery(AlertRecord record, string state)
+        {
+            if (state == AlertRecord.Acknowledged)
+            {
+                record = record.WithAcknowledged(ChannelName, Delivery.Keys.Append(Alert.View.IncidentId!));
+            }
+
+            return record.WithDelivery(ChannelName, state, Alert.View.Problem);
+        }
+
         public Shared<AlertRecord>? Find() =>
             Alert.Ledger.Read().GetValueOrDefault(Alert.Name) is { } found && found.Value.View.Id == Alert.View.Id ? found : null;
     }
@@ -240,5 +270,8 @@ internal sealed class AlertSender(
         public bool IsSent { get; set; }
 
         public bool HasClaim { get; set; }
+
+        /// <summary>The keys for which a pager has received this state.</summary>
+        public HashSet<string> Keys { get; set; } = [];
     }
 }

@@ -53,8 +53,13 @@ internal sealed class ProblemNotebook
     }
 
     /// <summary>Notes that a problem has been reported without an alert of its own.</summary>
-    public void Cover(ProblemKey key, ProblemNote note) =>
-        Set(key, note with { IsCovered = true, WavesUntil = note.Wave?.LastAt ?? note.WavesUntil, Wave = null });
+    public void Cover(ProblemKey key, ProblemNote note, DateTimeOffset since) => Set(key, note with
+    {
+        IsCovered = true,
+        Since = since.ToUnixTimeMilliseconds(),
+        WavesUntil = note.Wave?.LastAt ?? note.WavesUntil,
+        Wave = null,
+    });
 
     /// <summary>Follows an evaluation.</summary>
     /// <param name="owns">For each problem with a firing alert, whether this gateway owns that alert.</param>

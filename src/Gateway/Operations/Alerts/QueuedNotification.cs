@@ -10,6 +10,9 @@ internal sealed record DueAlert(AlertLedger Ledger, AlertView View, string? Told
 {
     public string Name => AlertLedger.NameOf(View.Rule, View.Problem.Subject);
 
+    /// <summary>Its <see cref="AlertRecord.Gateway"/> during the round.</summary>
+    public string? Owner { get; init; }
+
     /// <summary>Whether the channel has the alert, but not its present severity or cause.</summary>
     public bool IsEscalation { get; init; }
 
@@ -55,6 +58,9 @@ internal sealed record QueuedNotification(AlertChannel Channel, ProblemGroup Gro
 {
     /// <summary>The other ids under which the channel may know the incident.</summary>
     public IReadOnlyList<string> FormerIds { get; init; } = [];
+
+    /// <summary>The keys for which a pager has already received this event.</summary>
+    public IReadOnlyList<string> DoneKeys { get; init; } = [];
 
     /// <summary>Replaces the incident's id at a channel that follows incidents, so that a worse problem pages again.</summary>
     public string? Key { get; init; }

@@ -20,7 +20,7 @@ internal sealed record TrackedAlert(AlertRecord Record, AlertView Current)
     /// <inheritdoc cref="Verdict.IsOld"/>
     public bool IsOld { get; init; }
 
-    /// <summary>Whether this gateway sends its notifications.</summary>
+    /// <summary>Whether this gateway owns it or, in the notification queue, sends its messages.</summary>
     public bool IsOwn { get; init; }
 
     /// <summary>The present measurements of its object; null unless its condition holds.</summary>

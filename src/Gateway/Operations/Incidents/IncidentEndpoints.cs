@@ -34,7 +34,8 @@ internal static class IncidentEndpoints
         .AddSingleton<IncidentTracker>().AddSingleton<IncidentRecords>().AddSingleton<JobErrorRecorder>()
         .AddSingleton<IIncidentLookup>(provider => provider.GetRequiredService<IncidentStore>())
         .AddSingleton<OpenIncidentReader>().AddSingleton<RemoteOpenIncidents>()
-        .AddHostedService<IncidentReplicator>()
+        .AddSingleton<IncidentReplicator>()
+        .AddHostedService(provider => provider.GetRequiredService<IncidentReplicator>())
         .AddRoutes(Map);
 
     /// <summary>Registers what each region has.</summary>

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Incidents;
@@ -14,8 +15,18 @@ internal sealed partial class IncidentReplicator(
 
     /// <summary>The records that this gateway cannot parse. A later version may have written them, so it neither replaces nor deletes them.</summary>
     private readonly HashSet<string> _unreadable = [];
+    private readonly Lock _gate = new();
 
     private Dictionary<string, long> _merged = [];
+
+    /// <summary>Merges the incidents that other gateways have changed.</summary>
+    public void Receive()
+    {
+        if (regions.First.Cluster is { IsReplaying: false } cluster)
+        {
+            Receive(cluster);
+        }
+    }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         faults.RepeatAsync("incident replication", Interval, ReplicateAsync, stoppingToken);
@@ -42,8 +53,10 @@ internal sealed partial class IncidentReplicator(
         }
     }
 
-    private async Task ExchangeAsync(ClusterClient cluster, CancellationToken cancel)
+    /// <returns>The records by id, and the ids of the unreadable ones, which are not among them.</returns>
+    private (Dictionary<string, GatewayRecord> Records, HashSet<string> Unreadable) Receive(ClusterClient cluster)
     {
+        using var scope = _gate.EnterScope();
         var records = cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList()).ToDictionary(record => record.Name[Prefix.Length..]);
         _unreadable.IntersectWith(records.Keys);
         foreach (var (id, record) in records.Where(each => _merged.GetValueOrDefault(each.Key) != each.Value.Revision))
@@ -65,7 +78,12 @@ internal sealed partial class IncidentReplicator(
         }
 
         _merged = records.ToDictionary(each => each.Key, each => each.Value.Revision);
-        records = records.Where(each => !_unreadable.Contains(each.Key)).ToDictionary();
+        return (records.Where(each => !_unreadable.Contains(each.Key)).ToDictionary(), [.. _unreadable]);
+    }
+
+    private async Task ExchangeAsync(ClusterClient cluster, CancellationToken cancel)
+    {
+        var (records, unreadable) = Receive(cluster);
 
         // These incidents were evicted, or were merged into an incident with another id.
         foreach (var (id, record) in records.Where(each => store.Find(each.Key) is not { } kept || (kept.Incident.Id != each.Key && kept.IsReplicated)))
@@ -74,7 +92,7 @@ internal sealed partial class IncidentReplicator(
         }
 
         foreach (var incident in store.All.Where(stored => !stored.IsReplicated).Select(stored => stored.Incident)
-            .Where(incident => !_unreadable.Contains(incident.Id)).OrderBy(incident => incident.End() is not null))
+            .Where(incident => !unreadable.Contains(incident.Id)).OrderBy(incident => incident.End() is not null))
         {
             var record = records.GetValueOrDefault(incident.Id);
             var isStored = await Records.TryPutAsync(cluster, incident.Id, incident, record?.Revision ?? 0, cancel);

@@ -11,9 +11,13 @@ namespace Quorate.Gateway.Rounds;
 /// </summary>
 internal sealed class AlertRound(
     IReadOnlyList<MonitoredRegion> regions, IncidentTracker incidents, IncidentStore store, JobErrorRecorder errors,
-    NotificationQueue queue, AlertSender sender, StallWatch stalls, MonitoringFaults faults) : BackgroundService
+    IncidentReplicator replicator, NotificationQueue queue, AlertSender sender, StallWatch stalls,
+    MonitoringFaults faults) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>At a stop, a message in flight has this time to be recorded. Otherwise it is sent again.</summary>
+    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2);
 
     public async Task RunAsync(CancellationToken cancel)
     {
@@ -32,7 +36,7 @@ internal sealed class AlertRound(
         return Task.WhenAll(
         [
             Repeat("alert round", Interval, WatchedRoundAsync),
-            Repeat("notifications", Interval, cancel => sender.SendAsync(queue.All, cancel)),
+            Repeat("notifications", Interval, SendAsync),
             Repeat("job errors", Interval, errors.RecordAsync),
             .. regions.Select(region => Repeat($"silences {region.Id}", Interval, region.Ledger.SynchronizeAsync)),
             .. regions.Select(region => Repeat($"heartbeat {region.Id}", AlertKeeper.HeartbeatInterval, region.Keeper.BeatAsync)),
@@ -48,8 +52,17 @@ internal sealed class AlertRound(
         }
     }
 
+    private async Task SendAsync(CancellationToken stop)
+    {
+        using var abandon = new CancellationTokenSource();
+        await using var stopping = stop.Register(() => abandon.CancelAfter(StopGrace));
+        await sender.SendAsync(queue.All, abandon.Token);
+    }
+
     private IncidentIndex Assign(List<RegionAlerts> updated, List<AlertCluster> groups)
     {
+        // An alert that another gateway has assigned must not open a second incident here.
+        replicator.Receive();
         var assigned = incidents.Update(updated, groups);
         foreach (var alert in incidents.Lost)
         {

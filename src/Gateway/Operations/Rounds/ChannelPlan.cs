@@ -1,5 +1,6 @@
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
 using Quorate.Gateway.Notifications;
 using static Quorate.Gateway.Rounds.ChannelDeliveries;
@@ -9,7 +10,8 @@ namespace Quorate.Gateway.Rounds;
 /// <summary>Groups the messages that are due at one channel into notifications.</summary>
 internal sealed class ChannelPlan(
     AlertChannel channel, ChannelDeliveries deliveries, IReadOnlyList<AlertCluster> clusters,
-    HashSet<HealthProblem> silenced, IncidentIndex incidents, IncidentRecords records, JobErrorRecorder errors)
+    HashSet<HealthProblem> silenced, IncidentIndex incidents, IncidentRecords records, JobErrorRecorder errors,
+    GatewayId gateway)
 {
     private static readonly string Returned = FormattableString.Invariant(
         $"The problem is back, and may come and go. Its end is reported after {QuietMinutes} quiet minutes.");
@@ -27,14 +29,14 @@ internal sealed class ChannelPlan(
             .SelectMany(alike => Combine([.. alike]));
     }
 
-    private static IEnumerable<ProblemGroup> ResolvedParts(IEnumerable<DueAlert> due) =>
+    private static IEnumerable<ProblemGroup> IncidentParts(IEnumerable<DueAlert> due) =>
         due.GroupBy(each => each.View.IncidentId)
             .Select(incident => ProblemGrouping.OfIncident(incident.Select(each => each.View.Problem)));
 
     /// <param name="alike">The alerts that can share a notification.</param>
     private IEnumerable<QueuedNotification> Combine(List<DueAlert> alike)
     {
-        var parts = alike[0].View.State == AlertStates.Resolved ? ResolvedParts(alike) : FiringParts(alike);
+        var parts = alike[0].Next == AlertStates.Firing ? FiringParts(alike) : IncidentParts(alike);
         var byProblem =
             alike.ToLookup<DueAlert, HealthProblem>(due => due.View.Problem, ReferenceEqualityComparer.Instance);
         foreach (var group in ProblemGrouping.Combine(parts))
@@ -80,6 +82,7 @@ internal sealed class ChannelPlan(
         var due = new DueAlert(alert.Region.Ledger, view, state.Told, next.State)
         {
             IsEscalation = next.IsEscalation,
+            Owner = alert.Alert.Record.Gateway,
             IsOld = alert.Alert.IsOld,
             RaisedAt = alert.Alert.Record.Note?.At,
             Sent = state.Sent ?? [],
@@ -116,7 +119,7 @@ internal sealed class ChannelPlan(
         return due with
         {
             View = hasErrors ? records.ForChannels(incident, due.View) : due.View,
-            AwaitsErrors = errors.IsReading(due.View),
+            AwaitsErrors = due.Owner == gateway.Value ? errors.IsReading(due.View) : !hasErrors,
         };
     }
 
@@ -161,9 +164,12 @@ internal sealed class ChannelPlan(
         if (first.Next != AlertStates.Firing)
         {
             var staysOpen = open.Exists(each => each.Alert.Fires || deliveries.IsHeld(each));
+            var formerKeys = FormerKeysOf(due, order);
+            var keys = formerKeys.Append(first.View.IncidentId!);
             return notification with
             {
-                FormerIds = FormerKeysOf(due, order),
+                FormerIds = formerKeys,
+                DoneKeys = [.. keys.Where(key => IsAcknowledged(first, key))],
                 IsQuiet = first.Next == AlertStates.Resolved && staysOpen,
             };
         }
@@ -178,6 +184,10 @@ internal sealed class ChannelPlan(
         var isWorse = open.Count > 0 && open.TrueForAll(each => OrderOf(each.View) > order);
         return isWorse ? notification with { Key = key } : notification;
     }
+
+    /// <summary>An acknowledgement covers the alerts that join its incident, but a pager needs it only once.</summary>
+    private bool IsAcknowledged(DueAlert due, string key) => due.Next == AlertRecord.Acknowledged
+        && deliveries.OpenIn(due.View.IncidentId).Any(each => each.Alert.Record.HasAcknowledged(channel.View.Name, key));
 
     /// <summary>The further keys that an acknowledgement or a resolution applies to.</summary>
     /// <param name="order">

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
 using Quorate.Gateway.Views;
 
@@ -9,7 +10,7 @@ namespace Quorate.Gateway.Rounds;
 /// round replaces the whole queue, and a restart loses nothing.
 /// </summary>
 internal sealed class NotificationQueue(
-    ChannelRouting routing, IncidentRecords records, JobErrorRecorder errors, TimeProvider time)
+    ChannelRouting routing, IncidentRecords records, JobErrorRecorder errors, GatewayId gateway, TimeProvider time)
 {
     private volatile IReadOnlyList<QueuedNotification> _all = [];
 
@@ -17,6 +18,13 @@ internal sealed class NotificationQueue(
 
     public void Replace(IReadOnlyList<RegionAlerts> regions, IReadOnlyList<AlertCluster> clusters, IncidentIndex incidents)
     {
+        var assigned = regions.Select(region => IncidentSenders.Apply(region, incidents, gateway.Value)).ToList();
+        if (!assigned.SequenceEqual(regions))
+        {
+            regions = assigned;
+            clusters = AlertCluster.Of(assigned);
+        }
+
         var channels = routing.Refresh(time.GetUtcNow()).All;
         var alerts = new List<Candidate>();
         var silenced = new HashSet<HealthProblem>(ReferenceEqualityComparer.Instance);
@@ -38,7 +46,7 @@ internal sealed class NotificationQueue(
         foreach (var channel in channels)
         {
             var deliveries = new ChannelDeliveries(channel, byIncident, incidents, time.GetUtcNow());
-            var plan = new ChannelPlan(channel, deliveries, clusters, silenced, incidents, records, errors);
+            var plan = new ChannelPlan(channel, deliveries, clusters, silenced, incidents, records, errors, gateway);
             queued.AddRange(plan.NotificationsOf(alerts));
         }
 

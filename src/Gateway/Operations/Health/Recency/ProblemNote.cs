@@ -13,6 +13,10 @@ internal sealed record ProblemNote(DateTimeOffset At)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCovered { get; init; }
 
+    /// <summary>When a covered problem began, in Unix milliseconds.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Since { get; init; }
+
     /// <summary>Whether its failures have stopped, so that it stays quiet until the next wave.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSettled { get; init; }
