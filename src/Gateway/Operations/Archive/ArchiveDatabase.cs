@@ -9,12 +9,12 @@ internal abstract class ArchiveDatabase : IAsyncDisposable
     private const string Keep = "ON CONFLICT DO NOTHING";
 
     /// <summary>Steps that are under way grow with each batch, whichever gateway brings it. That is why no batch may be written twice.</summary>
-    private const string Merge = """
+    private static readonly string Merge = $"""
         ON CONFLICT (step, series, at) DO UPDATE SET
-            min = CASE WHEN excluded.min < points.min THEN excluded.min ELSE points.min END,
-            max = CASE WHEN excluded.max > points.max THEN excluded.max ELSE points.max END,
-            sum = points.sum + excluded.sum,
-            count = points.count + excluded.count,
+            {Merged("min", "CASE WHEN excluded.min < points.min THEN excluded.min ELSE points.min END")},
+            {Merged("max", "CASE WHEN excluded.max > points.max THEN excluded.max ELSE points.max END")},
+            {Merged("sum", "points.sum + excluded.sum")},
+            {Merged("count", "points.count + excluded.count")},
             last = CASE WHEN excluded.last_at >= points.last_at THEN excluded.last ELSE points.last END,
             last_at = CASE WHEN excluded.last_at >= points.last_at THEN excluded.last_at ELSE points.last_at END
         """;
@@ -105,6 +105,12 @@ internal abstract class ArchiveDatabase : IAsyncDisposable
         return await InsertAsync("records", records.ConvertAll(row => (object[])[row.Kind, row.Region, row.At, row.Key, row.Body]), Keep, cancel);
     }
 
+    /// <summary>Assigns a column as <see cref="PointRow.Merge"/> does.</summary>
+    private static string Merged(string column, string ofBoth) => $"""
+        {column} = CASE WHEN excluded.last_at >= points.at AND points.last_at >= points.at THEN {ofBoth}
+            WHEN excluded.last_at >= points.last_at THEN excluded.{column} ELSE points.{column} END
+        """;
+
     private static List<PointRow> PointsOf(long series, IEnumerable<BatchSeries> parts)
     {
         var (points, byTime) = (new List<PointRow>(), new Dictionary<long, PointRow>());
@@ -115,7 +121,8 @@ internal abstract class ArchiveDatabase : IAsyncDisposable
                 for (var i = 0; i < Math.Min(part.Times.Count, part.Values.Count); i++)
                 {
                     var (at, value) = (part.Times[i], part.Values[i]);
-                    var point = new PointRow(step, series, at / step * step, value, value, value, 1, value, at);
+                    var readAt = part.ReadTimes?[i] ?? at;
+                    var point = new PointRow(step, series, at / step * step, value, value, value, 1, value, readAt);
                     byTime[point.At] = byTime.TryGetValue(point.At, out var earlier) ? earlier.Merge(point) : point;
                 }
             }

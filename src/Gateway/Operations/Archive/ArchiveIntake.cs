@@ -61,7 +61,14 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
         {
             foreach (var sample in samples.Where(_ => Fits(SampleBytes, MaxBytes)))
             {
-                var series = _series.TryGetValue((region, sample.Series.Text), out var known) ? known : _series[(region, sample.Series.Text)] = new(region, sample.Series.Text, [], []);
+                var text = sample.Series.Text;
+                if (!_series.TryGetValue((region, text), out var series))
+                {
+                    series = new(region, text, [], []) { ReadTimes = sample.ReadAt is null ? null : [] };
+                    _series[(region, text)] = series;
+                }
+
+                series.ReadTimes?.Add((sample.ReadAt ?? at).ToUnixTimeSeconds());
                 series.Times.Add(at.ToUnixTimeSeconds());
                 series.Values.Add(sample.Value);
             }

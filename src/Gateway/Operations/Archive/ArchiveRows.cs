@@ -20,9 +20,27 @@ internal sealed record PointRow(int Step, long Series, long At, double Min, doub
 
     public const long Day = 86_400;
 
-    /// <param name="later">Measured after this one.</param>
-    public PointRow Merge(PointRow later) =>
-        this with { Min = Math.Min(Min, later.Min), Max = Math.Max(Max, later.Max), Sum = Sum + later.Sum, Count = Count + later.Count, Last = later.Last, LastAt = later.LastAt };
+    /// <summary>
+    /// A gateway repeats its last reading of an attached system until the next poll. A reading from before the step
+    /// counts only while no gateway has a newer one. <see cref="ArchiveDatabase"/> has the same rule in SQL.
+    /// </summary>
+    public PointRow Merge(PointRow other)
+    {
+        var newer = other.LastAt >= LastAt ? other : this;
+        if (Math.Min(LastAt, other.LastAt) < At)
+        {
+            return newer with { At = At };
+        }
+
+        return newer with
+        {
+            At = At,
+            Min = Math.Min(Min, other.Min),
+            Max = Math.Max(Max, other.Max),
+            Sum = Sum + other.Sum,
+            Count = Count + other.Count,
+        };
+    }
 }
 
 /// <summary>A number that only grows: how far a gateway's buffer was written, or the newest fencing token of a cluster.</summary>
@@ -34,4 +52,8 @@ internal sealed record PositionRow(string Name, long Value);
 internal sealed record ArchiveBatch(long Number, long Previous, List<BatchSeries> Series, List<RecordRow> Records);
 
 /// <param name="Times">Seconds since 1970, one for each value.</param>
-internal sealed record BatchSeries(string Region, string Text, List<long> Times, List<double> Values);
+internal sealed record BatchSeries(string Region, string Text, List<long> Times, List<double> Values)
+{
+    /// <summary>When each value was read from an attached system; null if that is its time.</summary>
+    public List<long>? ReadTimes { get; init; }
+}

@@ -21,6 +21,7 @@ internal sealed class HistoryRecorder(
 
     private readonly Dictionary<string, DateTimeOffset> _movedAt = [];
     private readonly ChangeCollector _changes = new();
+    private readonly PolledSeries _polled = new(region.Id, systems, archive);
     private readonly Pictures _pictures = new(region.Id, gateway.Value);
     private Dictionary<string, string?>? _settings;
     private DateTimeOffset _pictureAt;
@@ -44,6 +45,7 @@ internal sealed class HistoryRecorder(
             return;
         }
 
+        sampler.Sampling += _polled.Begin;
         sampler.Sampled += OnSampled;
         region.Cluster.Changed += _changes.Note;
         await foreach (var _ in time.EachSecondAsync(stoppingToken))
@@ -94,7 +96,10 @@ internal sealed class HistoryRecorder(
             _movedAt[sample.Series.Text] = now;
         }
 
-        archive.Add(region.Id, now, samples.Where(sample => _movedAt.ContainsKey(sample.Series.Text) || !OmitsZeros(sample.Series)));
+        var isPolled = samples.Where(sample => _movedAt.ContainsKey(sample.Series.Text) || !OmitsZeros(sample.Series))
+            .ToLookup(sample => PolledSeries.Includes(sample.Series.Name));
+        archive.Add(region.Id, now, isPolled[false]);
+        _polled.Add(isPolled[true], now);
     }
 
     private void RecordNotices()

@@ -20,6 +20,9 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
     /// <summary>A gateway records this metric every second, so a period without it was not recorded at all.</summary>
     private const string Heartbeat = "quorate_has_quorum";
 
+    /// <summary>A step of up to two polls has too few readings for a mean, which would be a value that never existed.</summary>
+    private const int MaxReadingStep = 60;
+
     /// <summary>A busy gateway can skip a few samples.</summary>
     private const int MaxSkippedSeconds = 5;
 
@@ -108,10 +111,33 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         return gaps;
     }
 
-    private static IEnumerable<SeriesPoint> Thin(IEnumerable<PointRow> rows, long step) =>
-        from row in rows
-        orderby row.At
-        group row by row.At / step * step into within
-        let point = within.Aggregate((earlier, later) => earlier.Merge(later))
-        select new SeriesPoint(DateTimeOffset.FromUnixTimeSeconds(within.Key), point.Min, point.Max, point.Sum / point.Count, point.Last);
+    private IEnumerable<SeriesPoint> Thin(IEnumerable<PointRow> rows, long step)
+    {
+        PointRow? newest = null;
+        foreach (var within in rows.OrderBy(row => row.At).GroupBy(row => row.At / step * step))
+        {
+            var row = within.Select(each => each with { At = within.Key }).Aggregate((one, other) => one.Merge(other));
+
+            // The gateway with the newest reading can have stopped, or its next batch has not arrived.
+            if (newest?.LastAt >= row.LastAt)
+            {
+                row = newest with { Min = newest.Last, Max = newest.Last, Sum = newest.Last, Count = 1 };
+            }
+
+            newest = row;
+            yield return PointOf(DateTimeOffset.FromUnixTimeSeconds(within.Key), row, step);
+        }
+    }
+
+    private SeriesPoint PointOf(DateTimeOffset at, PointRow row, long step)
+    {
+        var point = new SeriesPoint(at, row.Min, row.Max, row.Sum / row.Count, row.Last);
+        if (!PolledSeries.Includes(Selector.Name))
+        {
+            return point;
+        }
+
+        var mean = step <= MaxReadingStep ? row.Last : point.Mean;
+        return point with { Mean = mean, ReadAt = DateTimeOffset.FromUnixTimeSeconds(row.LastAt) };
+    }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -64,7 +66,13 @@ public static class SeriesAbsences
 public sealed record SeriesLine(string Name, IReadOnlyDictionary<string, string> Labels, IReadOnlyList<SeriesPoint> Points);
 
 /// <param name="At">The start of the point's interval.</param>
-public sealed record SeriesPoint(DateTimeOffset At, double Min, double Max, double Mean, double Last);
+/// <param name="Mean">For an attached system and an interval of up to a minute, this is the newest reading.</param>
+public sealed record SeriesPoint(DateTimeOffset At, double Min, double Max, double Mean, double Last)
+{
+    /// <summary>When <c>last</c> was read from an attached system; absent for other series.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ReadAt { get; init; }
+}
 
 /// <param name="Text">The annotation text. 1 to 512 bytes.</param>
 /// <param name="At">The time to annotate, within the last 30 days. Null: now.</param>

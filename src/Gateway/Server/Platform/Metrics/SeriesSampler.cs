@@ -7,6 +7,9 @@ internal readonly record struct SeriesSample(SeriesSelector Series, double Value
 {
     /// <summary>Whether the value is only a lower bound, or unknown. See <see cref="Estimate"/>.</summary>
     public bool IsAtLeast { get; init; }
+
+    /// <summary>When the value was read from an attached system. Only the archive's samples have it.</summary>
+    public DateTimeOffset? ReadAt { get; init; }
 }
 
 /// <summary>Reads a region's instruments once a second, counters as rates, for the archive and the alert rules.</summary>
@@ -28,6 +31,9 @@ internal sealed class SeriesSampler : BackgroundService
     /// <param name="services">Provides the instruments on first use, because some of them depend on users of the samples.</param>
     public SeriesSampler(IServiceProvider services, GatewayId gateway, TimeProvider time) =>
         (_services, _gateway, _time, _instruments) = (services, gateway, time, new(RegisterInstruments));
+
+    /// <summary>Raised before the instruments are read.</summary>
+    public event Action? Sampling;
 
     /// <summary>Raised with <see cref="Tracked"/>.</summary>
     public event Action<IReadOnlyList<SeriesSample>>? Sampled;
@@ -92,6 +98,7 @@ internal sealed class SeriesSampler : BackgroundService
 
     private void Sample(double seconds, ISeriesDemand demand, PinnedObjects pinned)
     {
+        Sampling?.Invoke();
         var perObject = _instruments.Value.PerObject;
         var rules = demand.OfRules();
         pinned.Set(rules.Concat(demand.OfProblems()));
