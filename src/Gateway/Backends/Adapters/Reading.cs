@@ -7,6 +7,9 @@ internal sealed class Reading(DateTimeOffset at)
     /// <summary>Null if the system is only tested, and not attached.</summary>
     public ReplayCheckpoints? Checkpoints { get; init; }
 
+    /// <summary>By the address of each server.</summary>
+    public SharedObservations<ServerPast> Servers { get; init; } = new();
+
     public List<SystemRow> Rows { get; } = [];
 
     /// <summary>The lists and streams behind the rows of job queues. They are not listed, but each has a depth series under its key.</summary>

@@ -1,30 +1,59 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>The growth of one of a server's counters within a time window.</summary>
 internal sealed class RecentCount(TimeSpan window)
 {
-    private readonly Queue<(DateTimeOffset At, long Growth)> _growth = [];
-    private long? _total;
-    private long _capacity;
+    /// <summary>Bounds the shared state: polls within this share of the window have one entry.</summary>
+    private const int Steps = 60;
 
-    public long Value { get; private set; }
+    private CounterPast? _past;
+
+    public long Value => _past?.Growth.Values.Sum() ?? 0;
+
+    /// <summary>Null without recent growth.</summary>
+    public CounterPast? Past => Value > 0 ? _past : null;
+
+    /// <summary>Continues from the count of another gateway, or of an earlier run of this one.</summary>
+    /// <param name="age">The time since that count. Later growth must be within the window.</param>
+    public void Adopt(CounterPast past, TimeSpan age)
+    {
+        if (age <= window)
+        {
+            _past = past;
+        }
+    }
 
     /// <param name="uptime">The counter of a server that started within the window is recent as a whole.</param>
     /// <param name="capacity">The limit that the counted events ran into. When it rises, the earlier events no longer count.</param>
     public void Note(long total, DateTimeOffset now, TimeSpan uptime, long capacity = 0)
     {
-        var isRelieved = _total is not null && capacity > _capacity;
-        var growth = isRelieved ? 0 : _total is { } last ? total - (total >= last ? last : 0) : uptime < window ? total : 0;
-        while (_growth.TryPeek(out var oldest) && (isRelieved || now - oldest.At > window))
+        var last = _past ?? new(uptime < window ? 0 : total, capacity, []);
+        _past = new(total, capacity, []);
+        if (capacity > last.Capacity)
         {
-            _growth.Dequeue();
+            return;
         }
 
-        if (growth > 0)
+        var second = now.ToUnixTimeSeconds();
+        var step = (long)window.TotalSeconds / Steps;
+        var added = total >= last.Total ? total - last.Total : total;
+        foreach (var (at, growth) in last.Growth.Where(each => second - each.Key <= window.TotalSeconds))
         {
-            _growth.Enqueue((now, growth));
+            if (added > 0 && at / step == second / step)
+            {
+                added += growth;
+            }
+            else
+            {
+                _past.Growth[at] = growth;
+            }
         }
 
-        (_total, _capacity, Value) = (total, capacity, _growth.Sum(each => each.Growth));
+        if (added > 0)
+        {
+            _past.Growth[second] = added;
+        }
     }
 }

@@ -19,6 +19,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     private static readonly TimeSpan RetryPrivate = TimeSpan.FromMinutes(1);
 
     private readonly OrderedDictionary<string, RedisNode> _servers = [];
+    private readonly RedisPast _past = new();
 
     // Each poll replaces the array. Inspections and actions read it concurrently.
     private volatile RedisNode[] _up = [];
@@ -48,6 +49,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     public async Task ReadAsync(Reading reading)
     {
         address.Hosts.ToList().ForEach(host => Meet(host, reading));
+        _past.Restore(reading, (host, namedAt) => Recall(host, namedAt, reading));
         var failures = new List<(RedisNode Server, SystemGap Gap)>();
         for (var i = 0; i < _servers.Count; i++)
         {
@@ -91,6 +93,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         var led = Primaries.Select(GroupOf).ToHashSet();
         servers.ForEach(server => server.Rejection = server.Writes.Evaluate(hasPrimary: led.Contains(GroupOf(server))));
         Identify(reading);
+        _past.Share(reading, _servers.Values);
         reading.Rows.AddRange(servers.Select(MemberOf));
         reading.Rows.AddRange(servers.Where(server => server.Role is "primary" or "replica").GroupBy(GroupOf).SelectMany(RowsOf));
         reading.Rows.AddRange(
@@ -247,6 +250,14 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         }
 
         reading.GapIf(!_servers.ContainsKey(host), "Server discovery", $"Only the first {MaxServers} servers are monitored.");
+        return server;
+    }
+
+    private RedisNode Recall(string host, DateTimeOffset namedAt, Reading reading)
+    {
+        var known = _servers.GetValueOrDefault(host)?.NamedAt;
+        var server = Meet(host, reading);
+        server.NamedAt = known > namedAt ? known.Value : namedAt;
         return server;
     }
 

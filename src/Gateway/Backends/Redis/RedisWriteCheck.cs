@@ -27,6 +27,16 @@ internal sealed class RedisWriteCheck(RedisNode server)
 
     public long Evictions => _evictions.Value;
 
+    /// <summary>By the names under which gateways store them.</summary>
+    public Dictionary<string, RecentCount> Counts => field ??= new()
+    {
+        ["oom"] = _outOfMemory,
+        ["noreplicas"] = _noReplicas,
+        ["readonly"] = _readOnly,
+        ["connections"] = _connections,
+        ["evictions"] = _evictions,
+    };
+
     /// <summary>Whether an error reply comes from a running server that cannot execute commands now.</summary>
     public static bool IsBlocking(string error) => error.Split(' ')[0] is "BUSY" or "LOADING" or "MASTERDOWN" or "MISCONF";
 

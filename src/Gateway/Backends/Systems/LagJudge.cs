@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Systems;
 
@@ -23,12 +24,16 @@ internal sealed class LagJudge
 
     private Dictionary<string, Track> _tracks = [];
     private string? _server;
+    private Dictionary<string, ReaderStall> _stalls = [];
 
     /// <summary>The longest recent pause of each reader, by its id.</summary>
     public Dictionary<string, Schedule> Observed { get; private set; } = [];
 
     /// <summary>Returns the stored schedule of a reader, by its id.</summary>
     public Func<string, Schedule?> Stored { get; set; } = _ => null;
+
+    /// <summary>By the key of each reader.</summary>
+    public SharedObservations<ReaderStall> Stalls { get; } = new();
 
     /// <summary>Readers that a complete reading lacks are forgotten, and so are those of another server.</summary>
     /// <param name="resets">The offsets that operators have set.</param>
@@ -45,7 +50,10 @@ internal sealed class LagJudge
             _server = server;
             var recent = _tracks.Where(each => reading.Gaps.Count > 0 && reading.At - each.Value.SeenAt < MaxAbsence)
                 .ToList();
+            var stored = Stalls.Stored();
+            _stalls = ServerIdentity.AreDifferent(stored?.Server, server) ? [] : stored?.Items ?? [];
             var judged = Judge(reading.Rows.OfType<SystemLag>(), reading.At, resets);
+            Stalls.Offer(stored, new(reading.At, StallsAfter(reading)) { Server = server });
             foreach (var (id, track) in recent)
             {
                 _tracks.TryAdd(id, track);
@@ -64,11 +72,12 @@ internal sealed class LagJudge
         List<SystemLag> judged = [];
         foreach (var reader in readers)
         {
-            var track = before.GetValueOrDefault(reader.Id) ?? new();
+            var track = before.GetValueOrDefault(reader.Id) ?? new(RecordRow.KeyOf(reader.Id));
             _tracks[reader.Id] = track;
             var stored = Stored(reader.Id);
             track.Stored = ServerIdentity.AreDifferent(stored?.Server, _server) ? null : stored;
             track.SeenAt = now;
+            track.Stall = _stalls.GetValueOrDefault(track.Key);
             judged.Add(track.Judge(reader, now, IsReset));
 
             bool IsReset(SystemPosition part) =>
@@ -79,11 +88,28 @@ internal sealed class LagJudge
         return judged;
     }
 
+    /// <summary>An incomplete reading does not end the stalls of the readers that it lacks.</summary>
+    private Dictionary<string, ReaderStall> StallsAfter(Reading reading)
+    {
+        var stalls = reading.Gaps.Count > 0 ? _stalls.ToDictionary() : [];
+        foreach (var track in _tracks.Values)
+        {
+            stalls.Remove(track.Key);
+            if (track.Stall is { } stall)
+            {
+                stalls[track.Key] = stall;
+            }
+        }
+
+        return stalls.OrderByDescending(each => each.Value.Since).ThenBy(each => each.Key, StringComparer.Ordinal)
+            .Take(ReaderStall.MaxShared).ToDictionary();
+    }
+
     /// <summary>A partition in which the reader is behind.</summary>
     private sealed record Wait(
         PartitionProgress Part, DateTimeOffset Since, bool IsOlder, bool IsAtLeast, TimeSpan Patience, bool IsOverdue);
 
-    private sealed class Track
+    private sealed class Track(string key)
     {
         private readonly Dictionary<int, PartitionProgress> _parts = [];
         private readonly Queue<(DateTimeOffset At, long Behind)> _lately = [];
@@ -93,7 +119,12 @@ internal sealed class LagJudge
         private (SystemLag Read, SystemLag Judged) _last;
         private Schedule? _adopted;
 
+        public string Key => key;
+
         public Schedule? Stored { get; set; }
+
+        /// <summary>The stored stall, which a new reading confirms, replaces or ends.</summary>
+        public ReaderStall? Stall { get; set; }
 
         public DateTimeOffset SeenAt { get; set; }
 
@@ -102,6 +133,21 @@ internal sealed class LagJudge
         /// <summary>A row that was not read again says nothing new.</summary>
         public SystemLag Judge(SystemLag reader, DateTimeOffset now, Func<SystemPosition, bool> isReset) =>
             (_last = ReferenceEquals(reader, _last.Read) ? _last : (reader, JudgeAnew(reader, now, isReset))).Judged;
+
+        /// <summary>A poll sees the last move late. A stream has its time, and the wait begins with the next record.</summary>
+        private static DateTimeOffset? StopOf(SystemLag reader, Wait? overdue)
+        {
+            if (overdue is not { Part: { WasWorking: true } part })
+            {
+                return null;
+            }
+
+            var seenAt = part.StillSince;
+            var wasCurrent = overdue.Since > seenAt - Patience;
+            var lastMove = reader.LastReadAt ?? (wasCurrent ? overdue.Since : seenAt);
+            var stop = new[] { lastMove, overdue.Since, seenAt - Patience }.Max();
+            return stop < seenAt ? stop : seenAt;
+        }
 
         private SystemLag JudgeAnew(SystemLag reader, DateTimeOffset now, Func<SystemPosition, bool> isReset)
         {
@@ -123,6 +169,8 @@ internal sealed class LagJudge
             var waits = new List<Wait>();
             var isInDoubt = false;
             var hasUnknownAge = false;
+            var stored = Stall;
+            Stall = null;
             foreach (var position in reader.Parts)
             {
                 var part = _parts[position.Partition] = _parts.GetValueOrDefault(position.Partition) ?? new(position, now);
@@ -151,6 +199,13 @@ internal sealed class LagJudge
                     // Acknowledging leaves a consumer idle. One that was never seen to read may be working on a batch.
                     var mayBeWorking = part.IsUnchanged && reader.Members == 0;
                     var isLate = now - part.StillSince >= patience || (part.WasOnlyAcknowledged && !mayBeWorking);
+                    if (stored?.Holds(position) == true)
+                    {
+                        part.Adopt(stored);
+                        Stall = stored;
+                        isLate = true;
+                    }
+
                     waits.Add(new(part, since, isOlder, isAtLeast, patience, IsOverdue: isLate));
                 }
             }
@@ -183,10 +238,14 @@ internal sealed class LagJudge
             var isOverdue = waits.Exists(wait => wait.IsOverdue);
 
             // A short stored interval does not explain a backlog that has waited for longer than the group ever pauses.
-            var hasMissedItsTurn = Longest.Length <= ScheduleStore.Short && now - oldest.Since >= oldest.Patience
+            // No interval explains consumers that have been silent for that long.
+            var silence = now - PartitionProgress.LastContactOf(reader);
+            var hasWaited = Longest.Length <= ScheduleStore.Short && now - oldest.Since >= oldest.Patience;
+            var hasMissedItsTurn = (hasWaited || silence >= oldest.Patience)
                 && waits.TrueForAll(wait => wait.Part.IsUnchanged);
-            var mayBePausing = (_movedAt is not null && !hasMissedItsTurn)
-                || now - PartitionProgress.LastContactOf(reader) < oldest.Patience;
+            var mayBePausing = (_movedAt is not null && !hasMissedItsTurn) || silence < oldest.Patience;
+            var overdue = waits.Where(wait => wait.IsOverdue).MinBy(wait => wait.Part.StillSince);
+            Stall ??= overdue?.Part.Stall;
             var isStopped = isUnread && (isOverdue ? !(now - _movedAt < Patience) : !mayBePausing);
             _movedAt = isStopped ? null : _movedAt;
             foreach (var wait in waits)
@@ -215,6 +274,7 @@ internal sealed class LagJudge
                 IsAtLeast = isBound,
                 UnreadSince = isBound ? null : oldest.Since,
                 FirstSeenAt = oldest.Part.FirstAt,
+                StoppedAt = StopOf(reader, overdue),
                 HasPace = oldest.Part.HasMovedTwice && now - first.At >= Patience,
                 StillFor = now - waits.Min(wait => wait.Part.StillSince),
                 IsUndecided = !isOverdue && (isStopped || waits.Exists(wait => wait.Part.IsUnchanged)),

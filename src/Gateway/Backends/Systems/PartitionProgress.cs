@@ -31,6 +31,7 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     private int _movesInARow;
     private bool _hasMovedWhileStuck;
     private bool _isBackdated;
+    private DateTimeOffset _resumedAt;
 
     /// <summary>
     /// The arrival of a next record that predates the observations, from the last timestamp that was read.
@@ -43,7 +44,12 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
     public DateTimeOffset StillSince { get; private set; } = firstAt;
 
     /// <summary>Whether it has been behind without progress for as long as this gateway has seen it.</summary>
-    public bool IsUnchanged => StillSince == FirstAt;
+    public bool IsUnchanged => StillSince <= FirstAt;
+
+    /// <summary>Whether this gateway saw it working before it stood still. One move after a stall is not enough.</summary>
+    public bool WasWorking => !IsUnchanged && StillSince > _resumedAt;
+
+    public ReaderStall Stall => new(_last.Partition, ReaderStall.CursorOf(_last), StillSince.ToUnixTimeMilliseconds());
 
     public bool HasMovedTwice => _commits.Moves >= 2;
 
@@ -71,6 +77,16 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
         _reads.Adopt(schedule);
     }
 
+    /// <summary>Takes over the start of a stall that another gateway, or an earlier run of this one, has observed.</summary>
+    public void Adopt(ReaderStall stall)
+    {
+        var since = DateTimeOffset.FromUnixTimeMilliseconds(stall.Since);
+        if (since < StillSince)
+        {
+            StillSince = since;
+        }
+    }
+
     /// <param name="isCommitting">Whether the position advances only with a periodic commit.</param>
     public TimeSpan PatienceOf(bool isCommitting) => isCommitting ? _commits.Patience : _reads.Patience;
 
@@ -95,6 +111,7 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
             _reads.Note(now, waited, atMost);
         }
 
+        _resumedAt = IsStuck && isOwnMove ? now : _resumedAt;
         StillSince = isOwnMove || wasCurrent ? now : StillSince;
         IsStuck &= !isOwnMove && position.End > position.Position;
         _hasMovedWhileStuck = IsStuck && (_hasMovedWhileStuck || hasMoved);

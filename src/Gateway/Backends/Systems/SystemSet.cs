@@ -29,6 +29,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     /// <summary>How long requests to systems may delay the gateway's shutdown.</summary>
     private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan MaxStateWait = TimeSpan.FromSeconds(30);
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _following = new(1);
     private readonly Dictionary<string, (long Revision, SystemWatch Watch)> _kept = [];
@@ -40,6 +42,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     private readonly ChangeFeed _feed;
     private readonly LastPolicies _policies;
     private readonly ScheduleStore _schedules;
+    private readonly ObservationStore<ReaderStall> _stalls;
+    private readonly ObservationStore<ServerPast> _servers;
     private readonly MonitoringFaults _faults;
     private readonly IEnumerable<IBackend> _backends;
     private readonly TimeProvider _time;
@@ -54,6 +58,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         _faults = faults;
         _policies = new(region.Cluster);
         _schedules = new(region.Cluster, time);
+        _stalls = new(region.Cluster, "stalls", watch => watch.Lag.Stalls);
+        _servers = new(region.Cluster, "servers", watch => watch.Servers);
         lifetime.ApplicationStopping.Register(() => _stopping.CancelAfter(ShutdownGrace));
         (_cluster, _feed, _backends, Protector) = (region.Cluster, feed, backends, protection.CreateProtector("systems"));
         All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => new(own), time)];
@@ -220,6 +226,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        await AwaitStateAsync(stoppingToken);
         _fixed.ForEach(Start);
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), _time.OnSharedTicks());
         var names = new KeyMemoryStore(_cluster, _time);
@@ -235,12 +242,31 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             await Task.WhenAll(_checkpoints.Values.Select(each => each.FlushAsync())).WaitAsync(stop);
             await names.SyncAsync(All.Skip(1)).WaitAsync(stop);
             await _schedules.SyncAsync(All.Skip(1).ToDictionary(watch => watch.View.Name, watch => watch.Lag), stop);
+            foreach (var watch in All.Skip(1))
+            {
+                await _stalls.SyncAsync(watch, stop);
+                await _servers.SyncAsync(watch, stop);
+            }
         }
+    }
+
+    /// <summary>The first poll needs what the gateways have observed. Without a leader, it does not wait.</summary>
+    private async Task AwaitStateAsync(CancellationToken stop)
+    {
+        var pause = TimeSpan.FromMilliseconds(50);
+        for (var waited = TimeSpan.Zero; waited < MaxStateWait && IsLoading(); waited += pause)
+        {
+            await Task.Delay(pause, RealTime.Clock, stop);
+        }
+
+        bool IsLoading() => _fixed.Count > 1 && _cluster is { IsReplaying: true, HasLeader: true };
     }
 
     private void Start(SystemWatch watch)
     {
         _schedules.Connect(watch.View.Name, watch.Lag);
+        _stalls.Connect(watch);
+        _servers.Connect(watch);
         watch.Start(Publish, OffsetHistoryOf(watch.View), CheckpointsOf(watch.View.Name));
     }
 

@@ -65,6 +65,9 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     public LagJudge Lag { get; private set; } = new();
 
+    /// <inheritdoc cref="Reading.Servers"/>
+    public SharedObservations<ServerPast> Servers { get; } = new();
+
     /// <summary>The connection string without its secrets; null for our own cluster.</summary>
     public string? MaskedConnection { get; private set; }
 
@@ -270,7 +273,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <returns>Why the poll failed; null if it succeeded.</returns>
     private async Task<SystemGap?> TryReadAsync()
     {
-        var reading = new Reading(Time.GetUtcNow()) { Checkpoints = _checkpoints };
+        var reading = new Reading(Time.GetUtcNow()) { Checkpoints = _checkpoints, Servers = Servers };
         try
         {
             await SuperviseAsync(Task.Run(() => Attached.Get<ISystemMonitor>().ReadAsync(reading)));

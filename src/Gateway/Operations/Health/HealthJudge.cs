@@ -15,6 +15,9 @@ internal sealed record HealthFacts(DateTimeOffset Now, params IReadOnlyList<Area
 
     /// <summary>Whether the mirror replays the log. The rules that need it are then unknown.</summary>
     public bool IsLoading { get; init; }
+
+    /// <summary>The time of the mirror's state while it lacks committed entries; otherwise null.</summary>
+    public DateTimeOffset? MirrorAt { get; init; }
 }
 
 /// <summary>Applies the rules, and remembers when each problem began.</summary>
@@ -69,6 +72,11 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     {
         // One reading does not show that a condition has lasted until the next poll.
         var seenUntil = new[] { facts.Now, area.ReadAt(problem) + ReadingDelay }.Min();
+        if (problem.Info.NeedsMirror)
+        {
+            seenUntil = new[] { facts.Now, area.ScannedAt ?? facts.Now, facts.MirrorAt ?? facts.Now }.Min();
+        }
+
         var isUnconfirmed = rule.After > TimeSpan.Zero && seenUntil - problem.Since < rule.After;
 
         var info = problem.Info;
@@ -80,6 +88,34 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var stall = facts.Areas.OfType<GatewayFacts>().FirstOrDefault()?.Stall;
         var mayBeOwnStall = facts.Now - stall?.EndedAt < StallWatch.Recovery && rule.Kind != ProblemKinds.GatewayStalled;
         return isUnconfirmed || isRoutine || mayBeOwnStall;
+    }
+
+    /// <returns>Null unless a gateway has reported the problem, with an alert or as part of a burst.</returns>
+    private static DateTimeOffset? ReportedStartOf(AlertView? alert, ProblemNote? note)
+    {
+        if (alert?.State == AlertStates.Firing)
+        {
+            return alert.Problem.Since;
+        }
+
+        return note is { IsCovered: true, Since: { } since } ? DateTimeOffset.FromUnixTimeMilliseconds(since) : null;
+    }
+
+    /// <summary>A problem fires with the start of its fault. All gateways then keep the start of its alert.</summary>
+    private static Verdict WithStart(Verdict verdict, Finding found, AlertView? firing)
+    {
+        var since = firing?.Problem.Since;
+        if (firing is null && !verdict.Note.IsCovered && found.BeganAt < verdict.Problem.Since)
+        {
+            since = found.BeganAt;
+        }
+
+        if (!verdict.Fires || since is null)
+        {
+            return verdict;
+        }
+
+        return verdict with { Problem = verdict.Problem with { Since = since.Value } };
     }
 
     private static Verdict Continued(HealthRule rule, AlertView alert)
@@ -183,7 +219,8 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
 
             // A problem that was reported without an alert has already outlasted its delay.
             var coveredSince = note is { IsCovered: true } ? note.At - rule.After : (DateTimeOffset?)null;
-            var since = found.Since ?? earlier?.Since ?? coveredSince ?? now;
+            var reportedSince = ReportedStartOf(alert, note);
+            var since = found.Since ?? reportedSince ?? earlier?.Since ?? coveredSince ?? now;
             var problem = ProblemOf(rule, found, since) with { IncidentId = alert?.IncidentId };
             var isFiring = alert?.State == AlertStates.Firing;
             if (isFiring && found is { IsLowerBound: true, Measure: null } && found.Value < alert!.Problem.Value)
@@ -196,14 +233,16 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
 
             var fires = found.IsUnknown
                 ? isFiring
-                : now - since >= rule.After && (isFiring || !Waits(rule, found, problem, answer.Facts!, facts));
+                : now - since >= rule.After
+                    && (reportedSince is not null || !Waits(rule, found, problem, answer.Facts!, facts));
             unconfirmed.Remove(subject);
             var verdict = new Verdict(rule.Name, problem, fires, IsDated: found.Since is not null)
             {
                 IsUnknown = found.IsUnknown,
                 HasAlert = alert is not null,
             };
-            yield return Review(rule, verdict, found, isFiring ? alert : null, note, answer.Facts!);
+            verdict = Review(rule, verdict, found, isFiring ? alert : null, note, answer.Facts!);
+            yield return WithStart(verdict, found, isFiring ? alert : null);
         }
 
         var kept = unconfirmed.Select(subject => alerts[subject].First());

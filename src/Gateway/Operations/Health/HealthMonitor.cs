@@ -45,11 +45,12 @@ internal sealed class HealthMonitor(
             var before = _latest.View;
             var now = time.GetUtcNow();
             var wasReplaying = cluster.IsReplaying;
+            var mirrorAt = cluster.BehindSince();
             var facts =
                 new HealthFacts(now, [.. areas.Select(area => Read(area, now)).OfType<AreaFacts>()]) { Rules = rules.Read() };
             _open = open;
             _noteOf = noteOf ?? _noteOf;
-            facts = facts with { NoteOf = _noteOf };
+            facts = facts with { NoteOf = _noteOf, MirrorAt = mirrorAt };
 
             // The mirror can be discarded while it is read.
             _latest = _judge.Judge(facts with { Open = open, IsLoading = wasReplaying || cluster.IsReplaying });

@@ -18,6 +18,9 @@ internal abstract record AreaFacts
     /// <summary>The open alerts of the evaluated rule. <see cref="HealthJudge"/> sets them.</summary>
     public IEnumerable<AlertView> Open { get; init; } = [];
 
+    /// <summary>When the mirror was read, if the facts can come from an earlier round.</summary>
+    public DateTimeOffset? ScannedAt { get; init; }
+
     /// <summary>Whether these facts cannot show that a problem has ended.</summary>
     public virtual bool IsUnknown(HealthProblem problem) => false;
 

@@ -31,6 +31,8 @@ internal static class OverviewComposer
             (system, region) => filter.Includes(system, region)
                 && (system == SystemView.Own ? rights.Reads(AccessAreas.Cluster, null) : rights.ReadsAllOf(system)));
         var leadership = sources.ConvertAll(source => trends.Leadership(source.System, source.Region));
+        var elected = sources.ConvertAll(ElectionsOf);
+        var changes = elected.Zip(leadership, (logged, sampled) => logged ?? sampled.Changes).Sum();
         var selected = snapshot.Problems.ToLookup(each => filter.Includes(each.Problem));
         var problems = GroupProblems(filter.View is { HasPrefixes: true } ? Recount(selected[true], sources) : selected[true]);
         var (nodes, leaders, locks) = (Facet(SystemFacets.Members), Facet(SystemFacets.Leaders), Facet(SystemFacets.Locks));
@@ -46,7 +48,10 @@ internal static class OverviewComposer
             problems,
             [.. sources.Zip(leadership, (source, led) => SourceOf(source, led.Terms))],
             nodes.Fill(new OverviewTopology(nodes.Total, nodes.Known - down, down)),
-            leaders.Fill(new OverviewLeaders(leaders.Total, leaders.Known - leaderless, leaderless, leadership.Sum(each => each.Changes))),
+            leaders.Fill(new OverviewLeaders(leaders.Total, leaders.Known - leaderless, leaderless, changes)
+            {
+                IsAtLeast = trends.HasGap && elected.Contains(null),
+            }),
             locks.Fill(new OverviewLocks(locks.Sum(each => each.Known), locks.Sum(each => each.Amount)), trends.Line(each => each.Waiting, Enumerable.Sum)),
             queues.Fill(
                 new OverviewQueues(
@@ -70,6 +75,16 @@ internal static class OverviewComposer
         };
 
         FacetOfSources Facet(string facet) => new(facet, sources, rights);
+
+        int? ElectionsOf(SourceSummary source)
+        {
+            if (source.System != SystemView.Own || !rights.Reads(AccessAreas.Cluster, null))
+            {
+                return null;
+            }
+
+            return snapshot.Elections.FirstOrDefault(each => each.Region == source.Region)?.At.Count(at => at > trends.From);
+        }
     }
 
     /// <summary>The notice about open conflicts counts all collections. A view with prefixes shows only its own conflicts.</summary>

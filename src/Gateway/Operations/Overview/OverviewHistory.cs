@@ -29,6 +29,10 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
     private HashSet<(string?, string, string?)> _archivedObjects = [];
     private Task _archiving = Task.CompletedTask;
 
+    /// <summary>How long another gateway's samples take to reach the archive; null unless that is shared.</summary>
+    public TimeSpan? PeerDelay =>
+        intake.Options.Connection is null ? null : intake.Options.SnapshotInterval + LongestPause;
+
     /// <returns>The samples of the last hour, ending with this snapshot's.</returns>
     public IReadOnlyList<OverviewSample> Add(OverviewSnapshot snapshot)
     {
@@ -51,14 +55,14 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
         }
     }
 
-    /// <summary>Loads the samples from before this process started.</summary>
+    /// <summary>Loads the samples of the time that this process has not observed.</summary>
     /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
-    public async Task RestoreAsync(DateTimeOffset startedAt, CancellationToken cancel)
+    public async Task RestoreAsync(DateTimeOffset before, CancellationToken cancel)
     {
-        var restored = archive.IsEnabled ? await ReadSamplesAsync(startedAt, cancel) : [];
+        var restored = archive.IsEnabled ? await ReadRecordingsAsync(before, cancel) : [];
         lock (_gate)
         {
-            _samples = _samples.InsertRange(0, restored);
+            _samples = [.. Recordings.Join([_samples, .. restored])];
         }
     }
 
@@ -74,7 +78,8 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
         }
 
         var snapshot = record.Read<OverviewSnapshot>();
-        return (snapshot, await ReadSamplesAsync(snapshot.At.AddMilliseconds(1), cancel));
+        var recordings = await ReadRecordingsAsync(snapshot.At.AddMilliseconds(1), cancel);
+        return (snapshot, [.. Recordings.Join(recordings).TakeLast(MaxSamples)]);
     }
 
     /// <summary>The facts whose change is archived early, so that an outage between two regular snapshots is not missed.</summary>
@@ -89,11 +94,14 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
     private static IEnumerable<(string?, string, string?)> ObjectsOf(OverviewSnapshot snapshot) =>
         snapshot.Problems.Select(each => (each.Problem.Region, each.Problem.Kind, each.Problem.Subject));
 
-    private async Task<List<OverviewSample>> ReadSamplesAsync(DateTimeOffset before, CancellationToken cancel)
+    /// <returns>The samples of each gateway.</returns>
+    private async Task<List<IEnumerable<OverviewSample>>> ReadRecordingsAsync(
+        DateTimeOffset before, CancellationToken cancel)
     {
         var range = new RecordRange(RecordKinds.OverviewSamples, regions.First.Id, before - OverviewTrends.Longest - RecordingLog.MaxSnapshotAge, before);
         var records = await archive.ScanAsync(range, null, cancel).Take(MaxSamples).ToListAsync(cancel);
-        return [.. records.SelectMany(record => record.Read<List<OverviewSample>>()).OrderBy(sample => sample.At).TakeLast(MaxSamples)];
+        var byGateway = records.GroupBy(record => record.Key, record => record.Read<List<OverviewSample>>());
+        return [.. byGateway.Select(batches => batches.SelectMany(samples => samples))];
     }
 
     /// <summary>The archive gets one sample with each snapshot, and every change of leadership in between.</summary>

@@ -84,6 +84,13 @@ internal sealed partial class OverviewMonitor(
         try
         {
             await history.RestoreAsync(_startedAt, stop);
+
+            // By then, another gateway has archived what it observed during this one's restart.
+            if (history.PeerDelay is { } delay)
+            {
+                await Task.Delay(delay, time, stop);
+                await history.RestoreAsync(time.GetUtcNow(), stop);
+            }
         }
         catch (JsonException error)
         {
@@ -153,7 +160,12 @@ internal sealed partial class OverviewMonitor(
                select ConflictLog.Read(region.Cluster, id, Array.Find(_conflictLogs, log => log.Region == id)),
         ];
         var hasData = regions.Served.Any(region => region.Cluster.Peek(state => state.Kv.Count > 0 || state.Documents.Count > 0));
-        var reading = new OverviewReading(time.GetUtcNow(), IdsOf(regions), facets, await problems, _conflictLogs, hasData);
+        var elections = regions.Served.Select(
+            region => LeaderChanges.Read(region.Cluster, regions.Options.AreOff ? null : region.Id, time.GetUtcNow()));
+        var reading = new OverviewReading(time.GetUtcNow(), IdsOf(regions), facets, await problems, _conflictLogs, hasData)
+        {
+            Elections = [.. elections.OfType<LeaderChanges>()],
+        };
         reading.History = history.Add(reading.SnapshotFor(Rights.All));
         _current = new(Math.Max(_current.Version + 1, reading.At.ToUnixTimeMilliseconds()), reading);
         foreach (var (notify, _) in _viewers)

@@ -21,7 +21,10 @@ internal sealed partial class OverviewReading
             [.. facets.Select(facet => facet with { Rows = [.. facet.Rows.Where(view.Matches)], Problems = [.. facet.Problems.Where(view.Includes)] })],
             problems,
             [.. conflictLogs.Select(log => log with { Resolved = [.. log.Resolved.Where(row => view.Matches(SystemFacets.Conflicts, row))] })],
-            hasData: true);
+            hasData: true)
+        {
+            Elections = Elections,
+        };
         var current = OverviewSample.Of(narrowed.SnapshotFor(Rights.All), isContinuous: true);
         narrowed.History = [.. SavedViewHistory.Narrow(History, [.. samples.Where(sample => sample.At < at), current])];
         return narrowed;

@@ -23,6 +23,9 @@ internal sealed partial class OverviewReading(
     /// <summary>The samples up to and including this reading, oldest first. Set before the reading is published.</summary>
     public IReadOnlyList<OverviewSample> History { get; set; } = [];
 
+    /// <inheritdoc cref="OverviewSnapshot.Elections"/>
+    public IReadOnlyList<LeaderChanges> Elections { get; init; } = [];
+
     /// <summary>The reading before the first evaluation, in which every region is unknown.</summary>
     public static OverviewReading Pending(IReadOnlyList<string?> regions, DateTimeOffset at)
     {
@@ -71,6 +74,7 @@ internal sealed partial class OverviewReading(
             ],
             [.. problems.Select(problem => new CountedProblem(problem)).Where(problem => problem.IsVisibleTo(rights))])
         {
+            Elections = Elections,
             IsNew = !hasData && facets.All(facet => facet.Unknown.All(scope => scope.System != SystemView.Own))
                 && !facets.Any(facet => facet.Facet == SystemFacets.Queues && facet.Rows.Any(row => row.System == SystemView.Own)),
         };

@@ -8,6 +8,9 @@ internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOn
     /// <summary>See <see cref="OverviewView.IsNew"/>.</summary>
     public bool IsNew { get; init; }
 
+    /// <summary>From the logs of the regions that the gateway serves. Other sources have only samples.</summary>
+    public IReadOnlyList<LeaderChanges> Elections { get; init; } = [];
+
     /// <summary>Returns a snapshot of bounded size: problems beyond the worst of their kind are only counted.</summary>
     public OverviewSnapshot Compact() => this with
     {

@@ -32,6 +32,9 @@ internal sealed class OverviewTrends
 
     public DateTimeOffset From => _at.AddSeconds(-_window.Seconds);
 
+    /// <summary>Whether the observation was interrupted since <see cref="From"/>, as by a restart.</summary>
+    public bool HasGap => _samples.Skip(1).Any(sample => !sample.IsContinuous && sample.At > From);
+
     /// <summary>Each sample with its successor, if the time between them was observed.</summary>
     private IEnumerable<(OverviewSample First, OverviewSample Second)> Observed => _samples.Zip(_samples.Skip(1)).Where(pair => pair.Second.IsContinuous);
 
@@ -79,9 +82,15 @@ internal sealed class OverviewTrends
         return bars.ToTrend();
     }
 
-    public long? AutomaticConflicts() =>
-        Observed.Where(pair => pair.Second.At > From).Select(pair => NewConflicts(pair.First, pair.Second, counts => counts.Automatic)).OfType<long>().ToList()
-            is [_, ..] recorded ? recorded.Sum() : null;
+    /// <summary>The counters are replicated, so they also cover a gap that lies within the window.</summary>
+    public long? AutomaticConflicts()
+    {
+        var known = _samples.FindAll(sample => sample.Sources.Any(source => source.Conflicts is not null));
+        var recorded = known.Zip(known.Skip(1))
+            .Where(pair => pair.First.At >= From || (pair.Second.At > From && pair.Second.IsContinuous))
+            .Select(pair => NewConflicts(pair.First, pair.Second, counts => counts.Automatic)).OfType<long>().ToList();
+        return recorded.Count == 0 ? null : recorded.Sum();
+    }
 
     /// <summary>Compares only sources that were known at both times, so that an outage does not appear as a draining queue.</summary>
     public double? GrowthPerSecond()

@@ -32,7 +32,12 @@ public sealed record OverviewTopology(int Nodes, int Up, int Down) : OverviewPan
 
 /// <param name="Partitions">The number of logs, shards and partitions, including unknown ones.</param>
 /// <param name="Changes">The number of leader changes observed since <c>from</c>. Simultaneous changes in one system count once.</param>
-public sealed record OverviewLeaders(int Partitions, int Led, int Leaderless, int Changes) : OverviewPanel;
+public sealed record OverviewLeaders(int Partitions, int Led, int Leaderless, int Changes) : OverviewPanel
+{
+    /// <summary>Whether <c>changes</c> is only a lower bound, because a part of that time was not observed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
+}
 
 /// <param name="Held">The number of held locks.</param>
 /// <param name="Waiting">The number of waiters.</param>

@@ -245,6 +245,9 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// </summary>
     internal DateTimeOffset FirstSeenAt { get; init; }
 
+    /// <summary>When a stuck reader stopped; null unless this gateway saw it working.</summary>
+    internal DateTimeOffset? StoppedAt { get; init; }
+
     /// <summary>Null while a group has a consumer, and for a replica.</summary>
     internal ObjectActivity? Activity { get; init; }
 

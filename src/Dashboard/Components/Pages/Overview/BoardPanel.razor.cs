@@ -41,6 +41,11 @@ public partial class BoardPanel
     private (string Figure, string? Tone, string Notes) Summarize(OverviewView view)
     {
         var changes = view.Leaders.IsRestricted ? null : Text.Count("Board.Changes", view.Leaders.Changes, Text.Duration(view.At - view.From));
+        if (changes is not null && view.Leaders.IsAtLeast)
+        {
+            changes = Text["Gateways.Unobserved", changes];
+        }
+
         var vacant = view.Problems.Where(group => group.Items[0].Kind == ProblemKinds.ElectionVacant).Sum(group => group.Count);
         return Panel switch
         {

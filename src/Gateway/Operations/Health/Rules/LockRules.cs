@@ -53,7 +53,7 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
 
     public AreaFacts? Read(DateTimeOffset now) =>
         _scan.Read((item, state) => item.Waits.Count == 0 ? null : Of(item.Name, state)) is { } locks
-            ? new Facts(locks) { Find = name => cluster.Peek(state => Of(name, state)) }
+            ? new Facts(locks) { Find = name => cluster.Peek(state => Of(name, state)), ScannedAt = _scan.At }
             : null;
 
     /// <summary>An alert lasts as long as the hold that caused it. A waiter that gives up does not free the lock.</summary>

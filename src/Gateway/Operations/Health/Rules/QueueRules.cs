@@ -58,7 +58,10 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
             OldestAt = _emptyAt[queue.Name] > queue.OldestAt ? _emptyAt[queue.Name] : queue.OldestAt,
             Earlier = _depths.Earlier?.GetValueOrDefault(queue.Name),
             Grows = _depths.Earlier is { } earlier ? queue.Ready > earlier.GetValueOrDefault(queue.Name) : null,
-        }));
+        }))
+        {
+            ScannedAt = _scan.At,
+        };
     }
 
     [Finds(ProblemKinds.QueueFull)]

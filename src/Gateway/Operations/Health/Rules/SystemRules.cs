@@ -183,6 +183,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
             Cause = reader.Lost > 0 ? SystemCauses.RecordsLost : null,
             IsUnknown = isUnknown,
             Activity = reader.Activity,
+            BeganAt = reader.StoppedAt,
             Grace = GraceOf(reader, facts),
             GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
         };

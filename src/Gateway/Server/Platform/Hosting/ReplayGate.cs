@@ -23,6 +23,14 @@ internal static class ReplayGate
     /// <summary>Whether the mirror follows a leader. Only then does a missing record prove anything, and only then can a change be replicated.</summary>
     public static bool IsCurrent(this ClusterClient cluster) => cluster is { HasLeader: true, IsReplaying: false };
 
+    /// <summary>The time of the mirror's last entry if a node has committed later ones; otherwise null.</summary>
+    public static DateTimeOffset? BehindSince(this ClusterClient cluster)
+    {
+        var committed = cluster.Links.OfType<TcpNodeLink>().Select(link => link.Status)
+            .Where(status => status?.Term == cluster.Leader?.Term).Max(status => status?.CommitIndex.Value);
+        return cluster.Peek(state => state.AppliedIndex.Value < committed ? Times.Of(state.Time) : (DateTimeOffset?)null);
+    }
+
     /// <summary>Waits briefly until the mirror has what other gateways have written. Without a quorum, it stays as it is.</summary>
     public static async Task TryCatchUpAsync(this ClusterClient cluster)
     {

@@ -12,6 +12,10 @@ internal sealed class StateScan<TItem, TFacts>(
 
     private List<TFacts> _found = [];
     private long _dueAt;
+    private long _lastDuration;
+
+    /// <summary>When the last scan began.</summary>
+    public DateTimeOffset At { get; private set; }
 
     /// <param name="read">Returns null for an object that the caller does not need.</param>
     /// <returns>The result of the previous scan if the next is not due; null during a replay.</returns>
@@ -26,6 +30,7 @@ internal sealed class StateScan<TItem, TFacts>(
         var began = time.GetTimestamp();
         if (began >= _dueAt)
         {
+            At = time.GetUtcNow();
             List<TFacts> found = [];
             string? after = null;
             do
@@ -39,7 +44,11 @@ internal sealed class StateScan<TItem, TFacts>(
             }
             while (after is not null);
             _found = found;
-            _dueAt = began + ((time.GetTimestamp() - began) * Share);
+
+            // One slow scan has compiled code or waited for the mirror, which says nothing about the table's size.
+            var duration = time.GetTimestamp() - began;
+            _dueAt = began + (Math.Min(duration, _lastDuration) * Share);
+            _lastDuration = duration;
         }
 
         return _found;
