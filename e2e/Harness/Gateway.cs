@@ -106,6 +106,8 @@ internal sealed class Gateway : IAsyncDisposable
 
     public Task KillAsync() => Process.KillAsync();
 
+    public Task StopAsync() => Process.StopAsync();
+
     public Task HangAsync() => Process.HangAsync();
 
     public Task WakeAsync() => Process.WakeAsync();

@@ -61,6 +61,13 @@ internal sealed class GatewayProcess : GatewayRun
         await _process.WaitForExitAsync();
     }
 
+    /// <summary>SIGTERM: an orderly stop.</summary>
+    public async Task StopAsync()
+    {
+        await SignalAsync("TERM");
+        Assert.Equal(0, await ExitCodeAsync());
+    }
+
     /// <summary>SIGSTOP: connections stay open, nothing answers.</summary>
     public Task HangAsync() => SignalAsync("STOP");
 

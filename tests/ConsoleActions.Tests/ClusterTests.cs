@@ -1,3 +1,5 @@
+using Quorate.Gateway.Cluster;
+
 namespace Quorate.ConsoleActions.Tests;
 
 [Trait("Category", "Slow")]
@@ -15,6 +17,22 @@ public sealed class ClusterTests(ThreeNodes gateway) : SystemTest(gateway), ICla
 
         See("leadership-done");
         await Eventually.HoldsAsync(async () => (await Api.GetClusterAsync()).Term > before.Term);
+    }
+
+    [Fact]
+    public async Task Gateway_ThatIsMissing_IsRemoved()
+    {
+        var cluster = Gateway.Server.Cluster;
+        var now = DateTimeOffset.UtcNow;
+        var missing = new GatewayRegistration("0.7.0", now, Name, cluster.Peek(state => state.Nodes.Cluster.Value), now);
+        await GatewayRegistry.Records.TryPutAsync(cluster, Name, missing, expected: 0, default);
+        await OpenAsync("/topology");
+        See("gateway-member-row", "Missing", Name);
+
+        ActOn(Name, "gateway-remove");
+
+        SeeNo("gateway-member-row", Name);
+        Assert.Equal(GatewayStates.Up, Assert.Single((await Api.ListGatewaysAsync()).Items).State);
     }
 
     [Theory]

@@ -32,6 +32,18 @@ public sealed class OperatorTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    public async Task Gateway_IsListedWithItsVersion_AndCannotBeRemovedWhileItRuns()
+    {
+        var own = Assert.Single((await Client.ListGatewaysAsync()).Items);
+
+        var refusal = await Assert.ThrowsAsync<QuorateException>(() => Client.RemoveGatewayAsync(own.Id));
+
+        Assert.Equal((await Client.GetSettingsAsync()).Version, own.Version);
+        Assert.Equal(ErrorCodes.GatewayRunning, refusal.Problem.Code);
+        Assert.False((await Client.RemoveGatewayAsync("other")).Existed);
+    }
+
+    [Fact]
     public async Task Settings_ShowTheValueAndItsSource()
     {
         var mode = (await Client.GetSettingsAsync()).Items.Single(setting => setting.Key == "Auth:Mode");

@@ -152,6 +152,47 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Assert.Equal(Name, SeriesSelector.Parse(new SeriesSelector("depth", [new("queue", Name)]).Text)!.Labels["queue"]);
     }
 
+    [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
+    public async Task Readings_OfTwoGateways_KeepTheNewest_InEitherOrder(string kind)
+    {
+        using var store = Open(await databases.CreateAsync(kind));
+        string[] names = ["quorate_system_depth", "quorate_system_backlog"];
+
+        // The value rises at second 15. One gateway polls every 5 s, and stops. The other has polled only once.
+        await AppendAsync(store, "a", token: 1, new ArchiveBatch(1, 0, [Polled(0, 5, 25), Polled(1, 60, 40)], []));
+        await AppendAsync(store, "b", token: 2, new ArchiveBatch(1, 0, [Polled(1, 5, 25), Polled(0, 60, 40)], []));
+
+        foreach (var name in names)
+        {
+            var seconds = await ReadAsync(name, Noon.AddMinutes(1));
+            Assert.Equal(Enumerable.Range(0, 40).Select(ValueAt), seconds.Select(point => point.Mean));
+            Assert.All(seconds, point => Assert.Equal(point.Min, point.Max));
+            Assert.Equal(Noon.AddSeconds(15), seconds[19].ReadAt);
+            Assert.Equal(
+                [(5, 5, 5), (5, 11, 11), (11, 11, 11), (11, 11, 11)],
+                (await ReadAsync(name, Noon.AddHours(2))).Select(point => (point.Min, point.Mean, point.Max)));
+        }
+
+        static double ValueAt(int second) => second < 15 ? 5 : 11;
+
+        BatchSeries Polled(int series, int every, int until)
+        {
+            var start = Noon.ToUnixTimeSeconds();
+            var polls = Enumerable.Range(0, until).Select(second => second / every * every).ToList();
+            return new("eu", names[series], [.. polls.Select((_, second) => start + second)], polls.ConvertAll(ValueAt))
+            {
+                ReadTimes = polls.ConvertAll(second => start + second),
+            };
+        }
+
+        async Task<IReadOnlyList<SeriesPoint>> ReadAsync(string name, DateTimeOffset now)
+        {
+            var query = new SeriesQuery(SeriesSelector.Parse(name)!, Noon, Noon.AddMinutes(1), Width: 60);
+            var view = await store.ReadAsync((from, limit) => query.ReadAsync(from, "eu", Rights.All, now, limit), default);
+            return view.Lines.Single().Points;
+        }
+    }
+
     private static async Task<List<PointRow>> AllPointsAsync(ArchiveDatabase database, CancellationToken cancel)
     {
         var points = new List<PointRow>();

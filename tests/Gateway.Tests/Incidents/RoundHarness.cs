@@ -95,11 +95,11 @@ internal sealed class RoundHarness : IAsyncDisposable
         Join();
     }
 
-    /// <summary>Restarts the oldest gateway. It keeps only its data directory.</summary>
-    public void Restart()
+    /// <summary>Restarts a gateway, by default the oldest. It keeps only its data directory.</summary>
+    public void Restart(int gateway = 0)
     {
-        _gateways[0].Services.Dispose();
-        _gateways[0] = Start(_gateways[0].Options);
+        _gateways[gateway].Services.Dispose();
+        _gateways[gateway] = Start(_gateways[gateway].Options);
     }
 
     /// <summary>Starts another gateway with an empty data directory.</summary>
@@ -124,6 +124,18 @@ internal sealed class RoundHarness : IAsyncDisposable
     {
         Cluster.Nodes[0].Stop();
         await Eventually.HoldsAsync(() => !Cluster.Cluster.HasLeader);
+    }
+
+    /// <summary>Gives the open alerts to the gateways in turn, as a race between their rounds does.</summary>
+    /// <param name="first">The gateway that gets the first alert.</param>
+    public async Task SplitAlertsAsync(int first)
+    {
+        var unsent = AlertLedger.Alerts.Read(Cluster.Cluster).Where(each => each.Value.Value.Told.IsEmpty);
+        foreach (var (index, (name, stored)) in unsent.Index())
+        {
+            var alert = stored.Value with { Gateway = Service<GatewayId>((first + index) % _gateways.Count).Value };
+            Assert.True(await AlertLedger.Alerts.TryPutAsync(Cluster.Cluster, name, alert, stored.Revision, default));
+        }
     }
 
     public async Task RunAsync(int seconds)

@@ -16,7 +16,7 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
     private const int Steps = 24;
 
     // The seconds of one step. A fault begins at 0, and has been notified and has its peak stored before the restart.
-    private const int EffectAt = 2, SteadyAt = 12, SilenceAt = 20, RestartAt = 24, StepSeconds = 40;
+    private const int EffectAt = 2, NodeAlertsAt = 5, SteadyAt = 12, SilenceAt = 20, RestartAt = 24, StepSeconds = 40;
 
     /// <summary>The seconds after which a flapping problem counts as gone.</summary>
     private const int Quiet = 320;
@@ -278,6 +278,10 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
 
             script.ChangeValues();
             await _round.RunAsync(1);
+            if (changesGateway && second == NodeAlertsAt)
+            {
+                await _round.SplitAlertsAsync(first: 0);
+            }
         }
 
         await _round.RunAsync(SilenceAt - SteadyAt - 1);
@@ -291,6 +295,7 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
         await _round.RunAsync(RestartAt - SilenceAt);
         if (changesGateway)
         {
+            AssertSame(ProblemsAt(gateway: 0), ProblemsAt(gateway: 1));
             _round.Leave();
         }
         else if (random.Next(3) == 0)
@@ -340,6 +345,9 @@ public sealed class SeededRoundTests(ITestOutputHelper output) : IAsyncLifetime
     /// </summary>
     private bool HasMoved(Fault fault) => _faults.All.Count(other => (other.Rule, other.Subject) == (fault.Rule, fault.Subject)
         && other.Incident != fault.Incident && other.From < fault.From) > 1;
+
+    private IEnumerable<string> ProblemsAt(int gateway) => _round.Service<HealthMonitor>(gateway).Current.Items
+        .Select(problem => $"{Name(problem.Kind, problem.Subject, problem.Since)} {problem.IncidentId}");
 
     private List<Incident> OpenAtThePager() =>
         [.. _round.Paged.GroupBy(each => each.Key).Select(key => key.Last())

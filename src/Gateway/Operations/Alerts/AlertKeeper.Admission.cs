@@ -21,13 +21,7 @@ internal sealed partial class AlertKeeper
         Dictionary<string, Shared<AlertRecord>> alerts, Dictionary<(string, string?), Verdict> verdicts,
         DateTimeOffset now, CancellationToken cancel)
     {
-        // The state that is being loaded may already have the alert, or its silence.
         _loadingRounds = Cluster.IsReplaying ? _loadingRounds + 1 : 0;
-        if (Cluster.IsReplaying && _loadingRounds <= (Cluster.HasLeader ? MaxLoadingRounds : ConnectRounds))
-        {
-            return;
-        }
-
         var covering = silences.Covering();
         var open = alerts.Values.Select(alert => alert.Value).Where(alert => alert.View.State != AlertStates.Resolved)
             .Select(alert => new OpenAlert(alert, verdicts.GetValueOrDefault(KeyOf(alert.View)), IsHandled(alert.View)))
@@ -39,6 +33,7 @@ internal sealed partial class AlertKeeper
             .ToLookup(ProblemKey.Of, alert => alert.ResolvedAt);
         var fresh = verdicts.Values.ExceptBy(open.Select(alert => KeyOf(alert.Record.View)), KeyOf)
             .Where(verdict => !verdict.IsUnknown && IsOfThisRegion(verdict) && !(verdict.ReadAt < ended[verdict.Key].Max()))
+            .Where(verdict => !AwaitsState(verdict))
             .Where(verdict => verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy));
         var room = AlertAdmission.MaxOpen - open.Count;
         foreach (var rule in fresh.GroupBy(verdict => verdict.Rule).ToList())
@@ -65,6 +60,16 @@ internal sealed partial class AlertKeeper
         }
 
         bool IsHandled(AlertView alert) => alert.AcknowledgedBy is not null || covering(alert) is not null;
+    }
+
+    /// <summary>
+    /// The state that is being loaded may already have the alert, or its silence. The only gateway of a cluster still
+    /// reports that cluster's faults, which may be why it cannot load.
+    /// </summary>
+    private bool AwaitsState(Verdict verdict)
+    {
+        var limit = Cluster.HasLeader ? MaxLoadingRounds : ConnectRounds;
+        return _loadingRounds > 0 && _loadingRounds <= limit && (verdict.Problem.Target.IsAttached || gateways.HasPeer);
     }
 
     /// <summary>

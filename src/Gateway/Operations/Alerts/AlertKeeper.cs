@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
@@ -15,7 +16,7 @@ namespace Quorate.Gateway.Alerts;
 internal sealed partial class AlertKeeper(
     Region region, RegionSet regions, AlertLedger ledger, ProblemNotebook notebook, AlertSilences silences,
     IIncidentLookup incidents, ChannelRouting routing, ArchiveIntake archive, GatewayId gateway, MonitoringFaults faults,
-    TimeProvider time)
+    GatewayRegistry gateways, TimeProvider time)
 {
     /// <summary>What ends sooner is not worth calling pending.</summary>
     public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
@@ -196,7 +197,8 @@ internal sealed partial class AlertKeeper(
             var problem = verdict.Problem;
             var earlier = _peaks.GetValueOrDefault(key);
             var isSameOccurrence = peaks.ContainsKey(key) || earlier?.At >= problem.Since;
-            var peak = AlertOutcome.Worst(problem, isSameOccurrence ? earlier : null, AlertOutcome.Measure(problem, now));
+            var measured = AlertOutcome.Measure(problem, verdict.MeasuredAt ?? now);
+            var peak = AlertOutcome.Worst(problem, isSameOccurrence ? earlier : null, measured);
 
             // The record has the description with which the alert fired: a stalled group may since have lost its last consumer.
             var isProvisional = peak?.Value == problem.Value && !firing.Contains(key);

@@ -55,7 +55,8 @@ internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDict
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? AcknowledgedKeys { get; init; }
 
-    public bool HasAcknowledged(string channel, string key) => AcknowledgedKeys?.Contains($"{channel} {key}") == true;
+    public bool HasAcknowledged(string channel, string key) =>
+        Told.GetValueOrDefault(channel) == Acknowledged && AcknowledgedKeys?.Contains($"{channel} {key}") == true;
 
     public AlertRecord WithAcknowledged(string channel, IEnumerable<string> keys) =>
         this with { AcknowledgedKeys = [.. keys.Select(key => $"{channel} {key}").Union(AcknowledgedKeys ?? [])] };

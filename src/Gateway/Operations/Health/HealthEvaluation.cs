@@ -15,6 +15,9 @@ internal sealed record Verdict(string Rule, HealthProblem Problem, bool Fires, b
     /// <summary>When its object was read.</summary>
     public DateTimeOffset? ReadAt { get; init; }
 
+    /// <summary>As <see cref="ReadAt"/>, but not before the round that dated the problem by that reading.</summary>
+    public DateTimeOffset? MeasuredAt => ReadAt < Problem.Since ? Problem.Since : ReadAt;
+
     /// <summary>What to remember about the problem once it has been reported.</summary>
     public ProblemNote Note { get; init; } = new(Problem.Since);
 

@@ -187,7 +187,8 @@ internal sealed class ChannelPlan(
 
     /// <summary>An acknowledgement covers the alerts that join its incident, but a pager needs it only once.</summary>
     private bool IsAcknowledged(DueAlert due, string key) => due.Next == AlertRecord.Acknowledged
-        && deliveries.OpenIn(due.View.IncidentId).Any(each => each.Alert.Record.HasAcknowledged(channel.View.Name, key));
+        && deliveries.OpenIn(due.View.IncidentId).Where(each => OrderOf(each.View) <= OrderOf(due.View))
+            .Any(each => each.Alert.Record.HasAcknowledged(channel.View.Name, key));
 
     /// <summary>The further keys that an acknowledgement or a resolution applies to.</summary>
     /// <param name="order">

@@ -59,7 +59,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     {
         var servers = SystemOf(problem.Target)?.Rows[SystemFacets.Members].Where(_ => problem.Kind == ProblemKinds.SystemDegraded);
         var server = servers?.FirstOrDefault(row => row.Name == problem.Detail || row.State == SystemStates.Full);
-        return AlertFigures.OfRow(server ?? RowOf(problem.Target), Now);
+        return AlertFigures.OfRow(server ?? RowOf(problem.Target), ReadAt(problem));
     }
 
     public override AlertEnding? EndingOf(HealthProblem problem)

@@ -29,6 +29,9 @@ internal sealed class GatewayRegistry(
     private volatile Dictionary<string, Absence> _absent = [];
     private bool _hasRegistered;
 
+    /// <summary>Whether another gateway is connected to the nodes. This needs no mirror.</summary>
+    public bool HasPeer => Present()?.Count > 1;
+
     private ClusterClient Cluster => region.Cluster;
 
     /// <summary>Embedded nodes serve one gateway. In Byzantine mode, the other gateways are the members.</summary>
@@ -38,7 +41,7 @@ internal sealed class GatewayRegistry(
     public List<GatewayView>? List()
     {
         var own = new GatewayView(gateway.Value, SettingsFeature.Version, _startedAt, GatewayStates.Up, null);
-        if (IsAlone)
+        if (region.Options.Consortium is not null)
         {
             return [own];
         }
@@ -83,12 +86,7 @@ internal sealed class GatewayRegistry(
     private GatewayView ViewOf(string id, GatewayRegistration registered, HashSet<string>? present)
     {
         var view = new GatewayView(id, registered.Version, registered.StartedAt, GatewayStates.Unknown, null);
-        if (present is null)
-        {
-            return view;
-        }
-
-        if (present.Contains(registered.ClientName))
+        if (present?.Contains(registered.ClientName) == true)
         {
             return view with { State = GatewayStates.Up };
         }

@@ -1,0 +1,117 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Overview;
+using Quorate.Gateway.Systems;
+using Quorate.Gateway.Tests.Incidents;
+
+namespace Quorate.Gateway.Tests.Health;
+
+/// <summary>A gateway that has just started makes the statements of its peer, or none.</summary>
+public sealed class RestartedGatewayTests
+{
+    private static readonly DateTimeOffset Start = new(2026, 3, 4, 12, 0, 0, TimeSpan.Zero);
+
+    private Observations<ReaderStall>? _stored;
+
+    [Theory]
+    [InlineData(0, SystemStates.Stopped)]
+    [InlineData(1, SystemStates.Stalled)]
+    public void StuckGroup_StaysStuckUntilItMoves_WhateverItsStoredSchedule(int members, string state)
+    {
+        var peer = new LagJudge();
+        for (var second = 0; second < 1200; second += 30)
+        {
+            Poll(peer, second, position: Math.Min(second, 290), members);
+        }
+
+        var restarted = new LagJudge { Stored = _ => new Schedule(TimeSpan.FromSeconds(200), Start.AddSeconds(290)) };
+        var first = Poll(restarted, 1201, position: 290, members);
+        Assert.Equal((state, false), (first.State, first.IsUndecided));
+        Assert.Equal(state, Poll(peer, 1210, position: 290, members).State);
+        Assert.Equal(state, Poll(restarted, 1240, position: 290, members).State);
+
+        Assert.Equal(SystemStates.Ok, Poll(restarted, 1270, position: 1270, members: 1).State);
+        Assert.Empty(_stored!.Items);
+    }
+
+    [Fact]
+    public void Stall_SurvivesAReadingThatHasNotFoundItsGroupYet_AndIsDatedByItsStop()
+    {
+        var peer = new LagJudge();
+        var rows = Enumerable.Range(0, 20).Select(poll => Poll(peer, poll * 30, Math.Min(poll * 30, 290), 1)).ToList();
+        var partial = new Reading(Start.AddHours(1));
+        partial.GapIf(true, "SCAN", "The first scan has not finished.");
+
+        Judge(new LagJudge(), partial);
+
+        Assert.Single(_stored!.Items);
+        Assert.Equal(Start.AddSeconds(291), rows[^1].StoppedAt);
+    }
+
+    [Theory]
+    [InlineData(2, 20, 0)]
+    [InlineData(20, 2, 0)]
+    [InlineData(10, 10, 1)]
+    public void Lock_Fires_OnlyIfOneWaitWasSeenThroughTheDelay(int scanned, int applied, int problems)
+    {
+        var locks = new LockRules.Facts(new LockFacts("turns", 1, Start, "a", UsualWait: TimeSpan.FromSeconds(2)))
+        {
+            ScannedAt = Start.AddSeconds(scanned),
+        };
+        var facts = new HealthFacts(Start.AddSeconds(20), locks) { MirrorAt = Start.AddSeconds(applied) };
+
+        Assert.Equal(problems, new HealthJudge().Judge(facts).View.Items.Count);
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void Archive_IsNotBlamed_WhileItsBufferDrains(bool isRecovering, int problems)
+    {
+        var facts = new GatewayFacts(InjectedFaults.TopologyOf(Start, _ => (NodeHealths.Healthy, false)))
+        {
+            Archive = new("postgresql", Start, Failure: null, 1, 1),
+            IsArchiveRecovering = isRecovering,
+        };
+        var judge = new HealthJudge();
+        judge.Judge(new(Start, facts));
+
+        var found = judge.Judge(new(Start.AddMinutes(2), facts)).View.Items;
+
+        Assert.Equal(problems, found.Count);
+        Assert.All(found, problem => Assert.NotNull(problem.Detail));
+    }
+
+    [Fact]
+    public void LeaderChange_ThatTwoGatewaysRecorded_CountsOnce_AndARestartIsNoGap()
+    {
+        OverviewSample[] early = [Sample(0, "a", false), Sample(20, "b"), Sample(40, "b"), Sample(70, "b", false)];
+        OverviewSample[] late = [Sample(10, "a", false), Sample(30, "a"), Sample(50, "b"), Sample(80, "b")];
+
+        var both = new OverviewTrends(Recordings.Join([early, late]), Start.AddSeconds(90), (_, _) => true);
+        var alone = new OverviewTrends(Recordings.Join([early]), Start.AddSeconds(90), (_, _) => true);
+
+        Assert.Equal(1, both.Leadership("bus", null).Changes);
+        Assert.Equal((false, true), (both.HasGap, alone.HasGap));
+
+        static OverviewSample Sample(int second, string leader, bool isContinuous = true) =>
+            new(Start.AddSeconds(second), isContinuous, [new("bus", null, new(leader, 1, 0, leader[0]), 0, 0, 0, null)]);
+    }
+
+    /// <summary>One record arrives each second.</summary>
+    private SystemLag Poll(LagJudge judge, int second, int position, int members)
+    {
+        var reading = new Reading(Start.AddSeconds(second));
+        SystemPosition part = new(0, position, second, Start.AddSeconds(position + 1), $"{position}");
+        reading.Rows.Add(new SystemLag("billing", "group", SystemStates.Ok, "orders", "records", members, [part]));
+        return Judge(judge, reading)[0];
+    }
+
+    private List<SystemLag> Judge(LagJudge judge, Reading reading)
+    {
+        judge.Stalls.Stored = () => _stored;
+        var rows = judge.Judge(reading);
+        _stored = judge.Stalls.Take()!.After;
+        return rows;
+    }
+}
