@@ -111,6 +111,7 @@ public sealed class TwoGatewaysTests : IDisposable
         var groups = await gateway.Client.ListSystemRowsAsync<SystemLag>("jobs");
         var servers = await gateway.Client.ListSystemRowsAsync<SystemMember>("jobs");
         var topology = await gateway.Client.GetClusterAsync();
+        var timeline = await GetAsync<JsonNode>(gateway, $"{Routes.Timeline}?kind=alert");
         IEnumerable<string> lines =
         [
             .. problems.Items.Select(each => $"{each.Kind} {each.Subject} {each.Since:O} {each.IncidentId}"),
@@ -119,6 +120,7 @@ public sealed class TwoGatewaysTests : IDisposable
             .. servers.Items.Select(row => $"{row.Name} {row.State} {row.Type}"),
             .. (topology.Gateways ?? []).Select(each => $"{each.Id} {each.Version} {each.State}"),
             $"{topology.Nodes.Count} nodes",
+            $"{timeline["items"]!.AsArray().Count} alerts in the timeline",
         ];
         return string.Join('\n', lines.Order());
     }

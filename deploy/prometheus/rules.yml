@@ -494,6 +494,16 @@ groups:
           description: "Upgrade this gateway if a later version wrote it. Otherwise save the object again, or delete the file."
           runbook: "docs/operations/runbook.md#record_unreadable"
           runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_gateway_missing
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="gateway_missing"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="gateway_missing"} > 0)
+        annotations:
+          summary: "gateway_missing{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "gateway.is_missing"
+          description: "Start the gateway or check its network. If it is permanently gone, remove it under Topology."
+          runbook: "docs/operations/runbook.md#gateway_missing"
+          runbook_url: "{{ $labels.runbook_url }}"
       - alert: quorate_gateway_stalled
         expr: >-
           max without (instance, pod) (quorate_problem_objects{kind="gateway_stalled"} or ignoring (system, object, source, overflow, runbook_url)

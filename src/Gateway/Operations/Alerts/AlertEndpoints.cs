@@ -24,7 +24,7 @@ internal static class AlertEndpoints
     public static IServiceCollection AddAlerts(this IServiceCollection services) => services
         .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>().AddSingleton<ProblemNotebook>()
         .AddSingleton<AlertSilences>().AddSingleton<AlertKeeper>().AddSingleton<MonitoredRegion>()
-        .AddSingleton<ISeriesDemand, AlertSeries>()
+        .AddSingleton<ISeriesDemand, AlertSeries>().AddSingleton<AlertTimeline>()
         .AddRoutes(Map).AddRoutes(RuleEndpoints.Map).AddRoutes(ChannelEndpoints.Map)
         .AddResults(ProblemOf);
 

@@ -16,7 +16,7 @@ namespace Quorate.Gateway.Alerts;
 internal sealed partial class AlertKeeper(
     Region region, RegionSet regions, AlertLedger ledger, ProblemNotebook notebook, AlertSilences silences,
     IIncidentLookup incidents, ChannelRouting routing, ArchiveIntake archive, GatewayId gateway, MonitoringFaults faults,
-    GatewayRegistry gateways, TimeProvider time)
+    GatewayRegistry gateways, AlertTimeline timeline, TimeProvider time)
 {
     /// <summary>What ends sooner is not worth calling pending.</summary>
     public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
@@ -117,6 +117,7 @@ internal sealed partial class AlertKeeper(
                 IsOwn = alert.Gateway == gateway.Value && !repeated.Contains(each.Key),
             };
         }).ToList();
+        timeline.Follow(tracked);
         var unalerted = verdicts.Values.Where(verdict => verdict.Fires && IsOfThisRegion(verdict))
             .ExceptBy(tracked.Where(alert => alert.Fires).Select(alert => KeyOf(alert.Current)), KeyOf)
             .Select(verdict => verdict with { Problem = ProblemOf(verdict) });
@@ -382,12 +383,7 @@ internal sealed partial class AlertKeeper(
             var fires = moved.ResolvedAt is null;
             var outcome = AlertOutcome.Of(moved);
             archive.Add(fires ? [] : [RecordRow.Of(RecordKinds.Alert, region.Id, time.GetUtcNow(), moved.Id, outcome)]);
-            var problem = outcome.Problem;
-            var state = fires ? "fired" : "resolved";
-            var change = CodedMessage.Of($"alert.{state}", problem).ToEvent(
-                moved.ResolvedAt ?? problem.Since, $"system.alert.{state}", fires ? problem.Severity : ProblemSeverities.Info,
-                problem.Subject, problem.Kind);
-            archive.Add(region.Id, change, isMark: fires);
+            archive.Add(region.Id, AlertTimeline.EntryOf(moved), isMark: fires);
         }
     }
 
