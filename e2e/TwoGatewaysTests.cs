@@ -19,6 +19,7 @@ public sealed class TwoGatewaysTests : IDisposable
     private readonly IReadOnlyList<int> _ports = FreePort.Next(3);
     private readonly ConcurrentQueue<string> _chat = [];
     private readonly StubPagerDuty _pager = new();
+    private readonly TempDirectory _secrets = new();
     private readonly StubHttpServer _room;
 
     public TwoGatewaysTests() => _room = new((_, body) =>
@@ -31,6 +32,7 @@ public sealed class TwoGatewaysTests : IDisposable
 
     public void Dispose()
     {
+        _secrets.Dispose();
         _room.Dispose();
         _pager.Dispose();
     }
@@ -46,11 +48,12 @@ public sealed class TwoGatewaysTests : IDisposable
         string[] settings =
         [
             Gateway.OwnProcess, "--members", Members, "--Archive:Enabled", "true", "--Archive:IntervalMs", "1000",
-            "--ConnectionStrings:Archive", postgres.Connection(), "--Systems:jobs", $"redis://{redis.Address}",
+            "--Systems:jobs", $"redis://{redis.Address}", "--Alerts:ChannelsFile", FileWith("channels", Channels()),
+            "--ConnectionStrings:ArchiveFile", FileWith("archive", postgres.Connection()),
         ];
         await redis.SayAsync("XGROUP CREATE orders billing $ MKSTREAM");
-        await using var first = await Gateway.StartAsync([.. settings, "--Alerts:Channels", Channels()]);
-        await using var second = await Gateway.StartAsync([.. settings, "--Alerts:Channels", Channels()]);
+        await using var first = await Gateway.StartAsync(settings);
+        await using var second = await Gateway.StartAsync(settings);
         await KeepOnlyTestedRulesAsync(first);
         await AgreeAsync(first, second, $"{replica.Address} ok");
 
@@ -162,6 +165,13 @@ public sealed class TwoGatewaysTests : IDisposable
         Assert.True((await survivor.Client.RemoveGatewayAsync(id)).Existed);
         await EventuallyAsync(() => _chat.Any(text => text.Contains("removed from the topology")), "its alert ends");
         Assert.Single(await GatewaysAsync(survivor));
+    }
+
+    private string FileWith(string name, string content)
+    {
+        var path = Path.Combine(_secrets.Path, name);
+        File.WriteAllText(path, content);
+        return path;
     }
 
     private int Paged(string action) => _pager.Events.Count(each => $"{each["event_action"]}" == action);

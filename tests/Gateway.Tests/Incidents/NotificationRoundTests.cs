@@ -39,7 +39,7 @@ public sealed class NotificationRoundTests : IAsyncLifetime
         Assert.Contains("6 episodes", _round.Chat[^1]);
         Assert.Equal(["trigger", "resolve", "trigger", "resolve"], _round.Paged.Select(each => each.Action));
         Assert.Equal(12, _round.Posted.DistinctBy(alert => (alert.Id, alert.State)).Count());
-        Assert.Equal(8, incident.Deliveries.Count);
+        Assert.Equal(20, incident.Deliveries.Count);
 
         // The archive lists only the version at the last end.
         var stored = _round.Store.All[0].Incident;

@@ -190,14 +190,15 @@ internal sealed class AlertSender(
             _summarizedAt[KeyOf(queued)] = time.GetUtcNow();
         }
 
-        var reported = own.Select(item => item.Alert).Where(_ => channel.IsForPeople);
+        var reported = own.Select(item => item.Alert).Where(alert => channel.IsForPeople || !alert.IsRepeat);
+        Action<string, IncidentDelivery> note = channel.IsForPeople ? incidents.Note : incidents.NoteTransition;
         foreach (var sent in reported.GroupBy(alert => alert.View.IncidentId!))
         {
             var severity = sent.Select(alert => alert.View.Problem.Severity).MinBy(ProblemGrouping.Order)!;
             var delivery = new IncidentDelivery(time.GetUtcNow(), channel.View.Name, sent.First().Next, severity, queued.Key);
             foreach (var id in queued.FormerIds.Prepend(sent.Key))
             {
-                incidents.Note(id, delivery);
+                note(id, delivery);
             }
         }
 

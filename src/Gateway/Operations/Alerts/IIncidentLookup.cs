@@ -16,6 +16,9 @@ internal interface IIncidentLookup
     void Acknowledge(AlertView acknowledged, string? reason);
 
     void Note(string incidentId, IncidentDelivery delivery);
+
+    /// <summary>Records a message to a channel that receives every transition.</summary>
+    void NoteTransition(string incidentId, IncidentDelivery delivery);
 }
 
 /// <summary>What a silence needs to know about its incident.</summary>

@@ -128,7 +128,7 @@ internal static class DormancyReview
             + $"{Many(remaining, "failed job")} {(remaining == 1 ? "remains" : "remain")}.";
         return verdict with
         {
-            Quiet = new(AlertEndings.FailuresStopped, message),
+            Quiet = new(AlertEndings.FailuresStopped, message) { Remaining = remaining },
             Note = note.IsSettled ? note : new(readAt) { IsSettled = true, WavesUntil = note.Wave!.LastAt },
         };
     }
