@@ -1,11 +1,11 @@
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
-using Quorate.Gateway.Records;
+using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.Alerts;
 
 /// <summary>Adds the alerts of the other gateways to this gateway's timeline.</summary>
-internal sealed class AlertTimeline(ChangeFeed feed, ITimeline timeline, GatewayId gateway, TimeProvider time)
+internal sealed class AlertTimeline(ChangeFeed feed, TimelineStore timeline, GatewayId gateway, TimeProvider time)
 {
     private HashSet<(string Id, string State)> _seen = [];
 
