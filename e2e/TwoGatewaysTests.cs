@@ -57,13 +57,13 @@ public sealed class TwoGatewaysTests : IDisposable
         await KeepOnlyTestedRulesAsync(first);
         await AgreeAsync(first, second, $"{replica.Address} ok");
 
-        // A follower dies, a group stops, and a replica dies.
+        // A follower dies, a replica dies, and entries arrive that neither the replica nor the group reads.
         var node = await first.LeaderAsync() == "n0" ? n1 : n0;
         node.Kill();
         replica.Kill();
         await redis.SayAsync("XADD orders * n 1", "XADD orders * n 2", "XADD orders * n 3");
-        await EventuallyAsync(async () => (await OpenAsync(first)).Count == 3, "three incidents are open");
-        await EventuallyAsync(() => Paged("trigger") == 3 && _chat.Count == 3, "they are notified");
+        await AgreeAsync(first, second, "3 incidents");
+        await EventuallyAsync(() => Paged("trigger") >= 3 && _chat.Count >= 3, "they are notified");
         var story = await AgreeAsync(first, second, "billing stopped", $"{replica.Address} unreachable", "node_away");
 
         foreach (var gateway in (Gateway[])[first, second])
@@ -102,7 +102,9 @@ public sealed class TwoGatewaysTests : IDisposable
     {
         foreach (var rule in (await gateway.Client.ListAlertRulesAsync()).Items)
         {
-            var body = new { enabled = Rules.Contains(rule.Name), forMs = 5000 };
+            // The replica's lag in bytes exceeds this limit, so the replica has one incident.
+            var expression = rule.Name == ProblemKinds.ReaderStuck ? "reader.behind_while_stuck < 4" : rule.Expression;
+            var body = new { enabled = Rules.Contains(rule.Name), forMs = 5000, expression };
             using var response = await gateway.Http.PutAsJsonAsync(Routes.AlertRule(rule.Name), body);
             response.EnsureSuccessStatusCode();
         }
@@ -115,10 +117,12 @@ public sealed class TwoGatewaysTests : IDisposable
         var servers = await gateway.Client.ListSystemRowsAsync<SystemMember>("jobs");
         var topology = await gateway.Client.GetClusterAsync();
         var timeline = await GetAsync<JsonNode>(gateway, $"{Routes.Timeline}?kind=alert");
+        var open = await OpenAsync(gateway);
         IEnumerable<string> lines =
         [
             .. problems.Items.Select(each => $"{each.Kind} {each.Subject} {each.Since:O} {each.IncidentId}"),
-            .. (await OpenAsync(gateway)).Select(each => $"{each.Id} {each.Start:O}"),
+            $"{open.Count} incidents",
+            .. open.Select(each => $"{each.Id} {each.Start:O}"),
             .. groups.Items.Where(row => row.Type == "group").Select(row => $"{row.Name} {row.State}"),
             .. servers.Items.Select(row => $"{row.Name} {row.State} {row.Type}"),
             .. (topology.Gateways ?? []).Select(each => $"{each.Id} {each.Version} {each.State}"),

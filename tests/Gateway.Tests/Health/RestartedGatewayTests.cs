@@ -83,6 +83,19 @@ public sealed class RestartedGatewayTests
     }
 
     [Fact]
+    public void LostSpareVoter_FiresWithItsNode_AlthoughTheLeaderConfirmsItLater()
+    {
+        var dead = InjectedFaults.TopologyOf(Start, id => (id == "n2" ? NodeHealths.Unreachable : NodeHealths.Healthy, false));
+        var unconfirmed = dead with { Links = [new("n1", "n2", LinkStates.Up, null)] };
+        var judge = new HealthJudge();
+        judge.Judge(new(Start, new ClusterFacts(unconfirmed) { SpareLostAt = Start }));
+
+        var found = judge.Judge(new(Start.AddSeconds(5), new ClusterFacts(dead) { SpareLostAt = Start })).View.Items;
+
+        Assert.Equal([ProblemKinds.NoSpareVoter, ProblemKinds.NodeAway], found.Select(problem => problem.Kind));
+    }
+
+    [Fact]
     public void LeaderChange_ThatTwoGatewaysRecorded_CountsOnce_AndARestartIsNoGap()
     {
         OverviewSample[] early = [Sample(0, "a", false), Sample(20, "b"), Sample(40, "b"), Sample(70, "b", false)];

@@ -12,7 +12,9 @@ internal sealed record Observations<T>(DateTimeOffset At, Dictionary<string, T> 
 /// <param name="Counts">By the name of each counter that has grown recently.</param>
 /// <param name="NamedAt">When its system last listed a server that is down; otherwise null.</param>
 /// <param name="Primary">The last known primary of such a server.</param>
-internal sealed record ServerPast(Dictionary<string, CounterPast> Counts, DateTimeOffset? NamedAt, string? Primary);
+/// <param name="Offset">Its last known replication offset.</param>
+internal sealed record ServerPast(
+    Dictionary<string, CounterPast> Counts, DateTimeOffset? NamedAt = null, string? Primary = null, long? Offset = null);
 
 /// <param name="Growth">By Unix second.</param>
 internal sealed record CounterPast(long Total, long Capacity, SortedDictionary<long, long> Growth);

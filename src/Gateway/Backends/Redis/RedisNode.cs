@@ -42,6 +42,12 @@ internal sealed class RedisNode(string address)
     /// <summary>The offset that the primary reports for a healthy replica that the gateway cannot reach; otherwise null.</summary>
     public long? ReportedOffset { get; set; }
 
+    /// <summary>The offset that the gateways last knew of a replica that is down.</summary>
+    public long? SharedOffset { get; set; }
+
+    /// <summary>The last known replication offset of a replica.</summary>
+    public long? Offset => ReportedOffset ?? (IsUp ? null : SharedOffset) ?? Number("slave_repl_offset");
+
     /// <summary>The last network failure of a server that has never responded.</summary>
     public (SystemGap Gap, DateTimeOffset At)? Unreached { get; set; }
 

@@ -25,6 +25,7 @@ internal sealed class RedisPast
         {
             var server = serverAt(address, past.NamedAt ?? _stored.At);
             server.SaidPrimary ??= past.Primary;
+            server.SharedOffset = past.Offset;
             foreach (var (name, count) in past.Counts)
             {
                 server.Writes.Counts.GetValueOrDefault(name)?.Adopt(count, age.GetValueOrDefault());
@@ -41,11 +42,11 @@ internal sealed class RedisPast
                 .ToDictionary(each => each.Key, each => each.Value.Past!);
             if (server.NamedAt < reading.At)
             {
-                items[server.Address] = new(counts, server.NamedAt, server.Primary);
+                items[server.Address] = new(counts, server.NamedAt, server.Primary, server.Offset);
             }
             else if (counts.Count > 0)
             {
-                items[server.Address] = new(counts, NamedAt: null, Primary: null);
+                items[server.Address] = new(counts);
             }
         }
 

@@ -166,7 +166,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         };
         foreach (var replica in group.Where(server => server.Role == "replica"))
         {
-            var position = replica.ReportedOffset ?? replica.Number("slave_repl_offset") ?? 0;
+            var position = replica.Offset ?? 0;
             var row = new SystemLag(
                 replica.Address, "replica", SystemStates.Unknown, group.Key!, "bytes", IsInSync(replica) ? 1 : 0, []);
             if (primary?.Number("master_repl_offset") is { } end)

@@ -44,6 +44,9 @@ internal readonly record struct Finding(
     /// <summary>What the message calls one of <see cref="Failures"/>.</summary>
     public string FailureNoun { get; init; } = "failure";
 
+    /// <summary>When the condition began to hold, if the rule first waited for a confirmation.</summary>
+    public DateTimeOffset? SuspectedAt { get; init; }
+
     /// <summary>When the fault began, if it could only be recognized later. The delay does not count from it.</summary>
     public DateTimeOffset? BeganAt { get; init; }
 

@@ -220,7 +220,8 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             // A problem that was reported without an alert has already outlasted its delay.
             var coveredSince = note is { IsCovered: true } ? note.At - rule.After : (DateTimeOffset?)null;
             var reportedSince = ReportedStartOf(alert, note);
-            var since = found.Since ?? reportedSince ?? earlier?.Since ?? coveredSince ?? now;
+            var knownSince = reportedSince ?? earlier?.Since ?? coveredSince;
+            var since = found.Since ?? knownSince ?? found.SuspectedAt ?? now;
             var problem = ProblemOf(rule, found, since) with { IncidentId = alert?.IncidentId };
             var isFiring = alert?.State == AlertStates.Firing;
             if (isFiring && found is { IsLowerBound: true, Measure: null } && found.Value < alert!.Problem.Value)

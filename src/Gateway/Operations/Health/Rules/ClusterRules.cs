@@ -19,6 +19,9 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
     /// <summary>The nodes that may be restarting, and since when.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> Restarting { get; init; } = new Dictionary<string, DateTimeOffset>();
 
+    /// <summary>When the last spare voter stopped responding to this gateway, if that has just happened.</summary>
+    public DateTimeOffset? SpareLostAt { get; init; }
+
     /// <summary>This gateway's name; null while it reaches all nodes.</summary>
     public string? Gateway { get; init; }
 
@@ -70,11 +73,19 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
 /// <summary>The quorum, the nodes and the replicated state.</summary>
 internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source, GatewayId gateway) : IRuleArea
 {
+    /// <summary>
+    /// The leader confirms the loss of a node after its election timeout. Both alerts must fire together, or people
+    /// would receive two messages.
+    /// </summary>
+    private static readonly TimeSpan MaxConfirmation = TimeSpan.FromSeconds(15);
+
     private readonly Restarts _restarts = new();
+    private DateTimeOffset? _spareLostAt;
 
     public AreaFacts Read(DateTimeOffset now)
     {
         var topology = source.Current;
+        _spareLostAt = topology is { HasQuorum: true, FaultTolerance: 0 } ? _spareLostAt ?? now : null;
 
         // A winner that never heard from a leader has just started, as all nodes do in a restart of the cluster.
         var elections = cluster.Peek(state => state.Terms.All()
@@ -90,6 +101,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         {
             Restarting = _restarts.OfNodes(topology, areAnnounced, now),
             Gateway = topology.Nodes.Any(node => node.Health == NodeHealths.Unreachable) ? gateway.Value : null,
+            SpareLostAt = now - _spareLostAt < MaxConfirmation ? _spareLostAt : null,
             LeadersLost = elections.FindAll(at => now - at < HealthRules.Recently),
             BackedUpAt = Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? Times.Of(firstTerm?.From),
         };
@@ -116,7 +128,10 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
             when !facts.FailedVoters.Any(facts.IsOnlyUnreachableHere) =>
         [
             facts.Excuse(
-                new(WholeCluster, $"One more failure will stop writes: {healthy} of {voters} voters are healthy.", healthy),
+                new(WholeCluster, $"One more failure will stop writes: {healthy} of {voters} voters are healthy.", healthy)
+                {
+                    SuspectedAt = facts.SpareLostAt,
+                },
                 [.. facts.FailedVoters]),
         ],
         _ => [],
