@@ -65,11 +65,11 @@ internal static class IncidentStory
             return [entry];
         }
 
-        var isEnd = item.Code == "alert.resolved";
+        var rule = text.Word("RowProblem", alert.Rule).Replace('_', ' ');
         var name = text.ShortTitle(alert.Problem with { Region = null }, isResolved: true)
-            ?? $"{alert.Rule} {alert.Problem.Target.Name ?? alert.Problem.Subject}".Trim();
+            ?? $"{rule} {alert.Problem.Target.Name ?? alert.Problem.Subject}".Trim();
         var measured = text.Of(AlertOutcome.AtPeak(alert));
-        if (isEnd)
+        if (item.Code == "alert.resolved")
         {
             return [Worded("ended", item.At, text["Story.Ended", name])];
         }

@@ -108,6 +108,8 @@ public static class StateLooks
         ["TaskQueue.stalled"] = ("warning", "pause"),
         ["TaskQueue.served"] = ("healthy", "check"),
         ["TaskQueue.idle"] = ("unknown", "pause"),
+        [$"GatewayState.{GatewayStates.Up}"] = ("healthy", "check"),
+        [$"GatewayState.{GatewayStates.Missing}"] = ("warning", "offline"),
         ["Blobs.away"] = ("critical", "offline"),
         ["Blobs.catching_up"] = ("warning", "waiting"),
         ["Blobs.complete"] = ("healthy", "check"),

@@ -16,7 +16,7 @@ namespace Quorate.Gateway.Alerts;
 internal sealed partial class AlertKeeper(
     Region region, RegionSet regions, AlertLedger ledger, ProblemNotebook notebook, AlertSilences silences,
     IIncidentLookup incidents, ChannelRouting routing, ArchiveIntake archive, GatewayId gateway, MonitoringFaults faults,
-    GatewayRegistry gateways, AlertTimeline timeline, TimeProvider time)
+    GatewayRegistry gateways, TimeProvider time)
 {
     /// <summary>What ends sooner is not worth calling pending.</summary>
     public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
@@ -117,7 +117,6 @@ internal sealed partial class AlertKeeper(
                 IsOwn = alert.Gateway == gateway.Value && !repeated.Contains(each.Key),
             };
         }).ToList();
-        timeline.Follow(tracked);
         var unalerted = verdicts.Values.Where(verdict => verdict.Fires && IsOfThisRegion(verdict))
             .ExceptBy(tracked.Where(alert => alert.Fires).Select(alert => KeyOf(alert.Current)), KeyOf)
             .Select(verdict => verdict with { Problem = ProblemOf(verdict) });

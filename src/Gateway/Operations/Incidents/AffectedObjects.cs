@@ -123,7 +123,7 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
         _ when action.Operation is "previewSystemAction" || action.Operation.StartsWith("test", StringComparison.Ordinal) => [],
         { Area: ActionTarget.Systems } target => KeysInSystem(target, part),
         _ when action.Resource.StartsWith("cluster/backup", StringComparison.Ordinal) => [new("backups", null)],
-        { Area: "nodes" or "members" or "cluster" } target => [new(Topology, target.Name)],
+        { Area: "nodes" or "members" or "gateways" or "cluster" } target => [new(Topology, target.Name)],
         { Area: "regions" or "followers" } target =>
             [new(Replication, target.Name), new(Replication, target.Part ?? target.Name)],
         { Area: "channels" } target => [new(Alerts, target.Name)],

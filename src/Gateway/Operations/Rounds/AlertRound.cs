@@ -69,6 +69,12 @@ internal sealed class AlertRound(
             regions.FirstOrDefault(region => region.Id == alert.Problem.Region)?.Keeper.Restore(alert);
         }
 
+        foreach (var alerts in updated.Where(each => each.IsCurrent))
+        {
+            var recorded = store.All.SelectMany(stored => stored.Incident.Occurrences());
+            regions.First(region => region.Id == alerts.Region).Timeline.Follow(alerts, recorded);
+        }
+
         return assigned;
     }
 

@@ -70,7 +70,10 @@ public sealed class ClusterMonitor(
                 : LogLink.Of(cluster) is { } log ? EngineTopology.Of(ofLinks, log)
                 : ofLinks;
             _leaderlessSince = topology.Leader is null ? _leaderlessSince ?? topology.At : null;
-            return _current = topology with { LeaderlessSince = _leaderlessSince, Gateways = _gateways?.List() };
+
+            // A server in memory does not start the registry, whose gateway id needs a file.
+            var gateways = _gateways?.ExecuteTask is null ? null : _gateways.List();
+            return _current = topology with { LeaderlessSince = _leaderlessSince, Gateways = gateways };
         }
     }
 
