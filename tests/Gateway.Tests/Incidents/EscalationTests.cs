@@ -84,6 +84,24 @@ public sealed class EscalationTests : RoundTestBase
     }
 
     [Fact]
+    public async Task Problem_ThatAnEarlierIncidentHad_IsAnnouncedOnce_ByTwoGatewaysWithoutAQuorum()
+    {
+        Round.Join();
+        var earlier = Begin(DeadLetters, "mail");
+        await Round.RunAsync(10);
+        earlier.To = Round.Now;
+        await Round.RunAsync(50);
+        Round.Now += TimeSpan.FromMinutes(10);
+        await Round.StopQuorumAsync();
+
+        Begin(DeadLetters, "mail");
+        await Round.RunAsync(10);
+
+        Assert.Equal(["trigger", "resolve", "trigger"], Round.Paged.Select(each => each.Action));
+        Assert.Equal(3, Round.Chat.Count);
+    }
+
+    [Fact]
     public async Task NewCause_IsSent_WhenTheOwnerIsLostWithTheQuorum()
     {
         await PutRuleAsync(SystemDegraded, """{"forMs":0}""");

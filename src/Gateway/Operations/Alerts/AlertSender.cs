@@ -124,7 +124,12 @@ internal sealed class AlertSender(
             item.Delivery.IsSent |= queued.IsQuiet;
         }
 
-        var own = await ClaimAsync(batch.FindAll(item => item.Alert.IsRepeat || !item.Delivery.IsSent), cancel);
+        var unsent = batch.FindAll(item => item.Alert.IsRepeat || !item.Delivery.IsSent);
+        var own = await ClaimAsync(unsent, cancel);
+
+        // Without a quorum, only the claims show what another gateway has sent. An incident without a message would
+        // be announced again.
+        NoteInIncidents(queued, [.. unsent.Except(own).Where(item => item.Delivery.IsSent)]);
         if (own.Count > 0)
         {
             await SendAsync(queued, own, cancel);
@@ -190,7 +195,16 @@ internal sealed class AlertSender(
             _summarizedAt[KeyOf(queued)] = time.GetUtcNow();
         }
 
-        var reported = own.Select(item => item.Alert).Where(alert => channel.IsForPeople || !alert.IsRepeat);
+        NoteInIncidents(queued, own);
+
+        static Notification Under(string id, Notification message) =>
+            message with { Alerts = [.. message.Alerts.Select(each => each with { Group = each.Group! with { IncidentId = id } })] };
+    }
+
+    private void NoteInIncidents(QueuedNotification queued, List<Item> items)
+    {
+        var channel = queued.Channel;
+        var reported = items.Select(item => item.Alert).Where(alert => channel.IsForPeople || !alert.IsRepeat);
         Action<string, IncidentDelivery> note = channel.IsForPeople ? incidents.Note : incidents.NoteTransition;
         foreach (var sent in reported.GroupBy(alert => alert.View.IncidentId!))
         {
@@ -201,9 +215,6 @@ internal sealed class AlertSender(
                 note(id, delivery);
             }
         }
-
-        static Notification Under(string id, Notification message) =>
-            message with { Alerts = [.. message.Alerts.Select(each => each with { Group = each.Group! with { IncidentId = id } })] };
     }
 
     /// <summary>Returns the alerts that this gateway sends. If neither the cluster nor the archive can decide, a duplicate is better than a loss.</summary>
