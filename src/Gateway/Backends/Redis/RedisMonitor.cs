@@ -13,7 +13,7 @@ internal sealed class RedisMonitor(
     {
         await topology.ReadAsync(reading);
         _statistics.AddTo(reading);
-        redis.ReplyBytes = topology.Stores.Min(server => (int?)RedisMemory.Of(server).ReplyBytes) ?? redis.ReplyBytes;
+        redis.ReplyBytes = topology.Primaries.Min(server => (int?)RedisMemory.Of(server).ReplyBytes) ?? redis.ReplyBytes;
         leases.Report(reading);
         await reading.OrGapAsync(keys.ReadAsync(reading));
         await jobs.ReadAsync(reading);
