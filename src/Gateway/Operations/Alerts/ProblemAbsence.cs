@@ -10,10 +10,17 @@ internal readonly record struct ProblemAbsence(int Rounds, DateTimeOffset Since,
     /// <summary>An older action does not explain why a backlog is gone.</summary>
     private static readonly TimeSpan SkipWindow = TimeSpan.FromMinutes(1);
 
-    public static ProblemAbsence Begin(AlertView alert, HealthEvaluation evaluation, DateTimeOffset now)
+    /// <param name="wasSeen">Whether this gateway has found the problem before.</param>
+    public static ProblemAbsence Begin(AlertView alert, HealthEvaluation evaluation, DateTimeOffset now, bool wasSeen)
     {
         var isDrained = evaluation.EvidenceOf(alert)?.Figures.Any(figure => figure is { Name: "behind", Value: 0 });
-        return new(1, now, evaluation.EndingOf(alert), isDrained == true);
+        var ending = evaluation.EndingOf(alert);
+        if (!wasSeen && ending.Code == AlertEndings.Cleared)
+        {
+            ending = ending with { Message = $"{ending.Message} It may have ended earlier, while its gateway was down." };
+        }
+
+        return new(1, now, ending, isDrained == true);
     }
 
     /// <summary>

@@ -228,8 +228,8 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
         Lost = missing.Where(alert => _missing[alert.Id].Rounds >= MissingRounds).Select(alert => alert with
         {
             State = AlertStates.Resolved,
-            ResolvedAt = _seen.GetValueOrDefault(alert.Id)?.ResolvedAt ?? _missing[alert.Id].Since,
-            Ending = _seen.GetValueOrDefault(alert.Id)?.Ending ?? Unobserved,
+            ResolvedAt = SeenAs(alert)?.ResolvedAt ?? _missing[alert.Id].Since,
+            Ending = SeenAs(alert)?.Ending ?? Unobserved,
         }).ToList();
         Record(Lost);
 
@@ -251,6 +251,10 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             return region.IsCurrent && (hasSuccessor || !mayHold);
         }
     }
+
+    /// <summary>Without a quorum, two gateways can have one occurrence of a problem under different ids.</summary>
+    private AlertView? SeenAs(AlertView lost) => _seen.GetValueOrDefault(lost.Id) ?? _seen.Values.FirstOrDefault(
+        other => Incident.KeyOf(other.Problem) == Incident.KeyOf(lost.Problem) && other.ResolvedAt > lost.Problem.Since);
 
     /// <summary>An action on many jobs can end just after the alert that it has resolved.</summary>
     private void RecordRepairs(ILookup<string?, AppliedAction> applied)

@@ -151,7 +151,8 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
             _ => null,
         }
         where words is not null
-        select facts.Excuse(new(Named(node.Id), $"{node.Id} {words}.", Detail: node.Health), node);
+        let grace = facts.IsOnlyUnreachableHere(node) ? MaxConfirmation : default
+        select facts.Excuse(new(Named(node.Id), $"{node.Id} {words}.", Detail: node.Health) { Grace = grace }, node);
 
     [Finds(ProblemKinds.LeadersLost)]
     public static IEnumerable<Finding> LeadersLost(ClusterFacts facts) => facts.LeadersLost is { Count: > 0 } lost

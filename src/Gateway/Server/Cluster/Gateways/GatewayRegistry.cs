@@ -26,7 +26,7 @@ internal sealed class GatewayRegistry(
     private static readonly TimeSpan MaxDeregistration = TimeSpan.FromSeconds(3);
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
-    private volatile Dictionary<string, Absence> _absent = [];
+    private Dictionary<string, Absence> _absent = [];
     private bool _hasRegistered;
 
     /// <summary>Whether another gateway is connected to the nodes. This needs no mirror.</summary>
@@ -83,7 +83,7 @@ internal sealed class GatewayRegistry(
 
     private string? ClusterId() => Cluster.Peek(state => state.Nodes.Cluster.Value);
 
-    private GatewayView ViewOf(string id, GatewayRegistration registered, HashSet<string>? present)
+    private static GatewayView ViewOf(string id, GatewayRegistration registered, HashSet<string>? present)
     {
         var view = new GatewayView(id, registered.Version, registered.StartedAt, GatewayStates.Unknown, null);
         if (present?.Contains(registered.ClientName) == true)
@@ -91,8 +91,8 @@ internal sealed class GatewayRegistry(
             return view with { State = GatewayStates.Up };
         }
 
-        var rounds = _absent.GetValueOrDefault(registered.ClientName)?.Rounds;
-        if (registered.MissingSince is not null || rounds >= AbsentRounds)
+        // An absence needs a record. Without a quorum, a restarted gateway cannot register its new name.
+        if (registered.MissingSince is not null)
         {
             return view with { State = GatewayStates.Missing, MissingSince = registered.MissingSince };
         }
