@@ -48,6 +48,25 @@ public sealed class RestartedGatewayTests
         Assert.Equal(Start.AddSeconds(291), rows[^1].StoppedAt);
     }
 
+    [Fact]
+    public void Stream_ThatStoppedJustBeforeTheStart_IsDatedByItsLastRead_AlsoAfterARestartOfRedis()
+    {
+        var judge = new LagJudge();
+        SystemLag? row = null;
+        foreach (var (second, server) in new[] { (30, "first run"), (400, "first run"), (430, "second run") })
+        {
+            var reading = new Reading(Start.AddSeconds(second)) { ServerIds = { server } };
+            SystemPosition part = new(0, 0, second, Start, "1-0");
+            reading.Rows.Add(new SystemLag("ship", "group", SystemStates.Ok, "orders", "records", 0, [part])
+            {
+                LastReadAt = Start,
+            });
+            row = Judge(judge, reading)[0];
+        }
+
+        Assert.Equal((SystemStates.Stopped, false, Start), (row!.State, row.IsUndecided, row.StoppedAt));
+    }
+
     [Theory]
     [InlineData(2, 20, 0)]
     [InlineData(20, 2, 0)]

@@ -2,11 +2,7 @@ namespace Quorate.Gateway.Adapters;
 
 /// <summary>What polls have shown over time, and what one poll of a restarted gateway cannot show.</summary>
 /// <param name="At">The time of the reading that last changed the items.</param>
-internal sealed record Observations<T>(DateTimeOffset At, Dictionary<string, T> Items)
-{
-    /// <summary>The identity of the observed system, if the items depend on it.</summary>
-    public string? Server { get; init; }
-}
+internal sealed record Observations<T>(DateTimeOffset At, Dictionary<string, T> Items);
 
 /// <summary>The recent events of a server, and its place in its system if it is down.</summary>
 /// <param name="Counts">By the name of each counter that has grown recently.</param>

@@ -51,9 +51,9 @@ internal sealed class LagJudge
             var recent = _tracks.Where(each => reading.Gaps.Count > 0 && reading.At - each.Value.SeenAt < MaxAbsence)
                 .ToList();
             var stored = Stalls.Stored();
-            _stalls = ServerIdentity.AreDifferent(stored?.Server, server) ? [] : stored?.Items ?? [];
+            _stalls = stored?.Items ?? [];
             var judged = Judge(reading.Rows.OfType<SystemLag>(), reading.At, resets);
-            Stalls.Offer(stored, new(reading.At, StallsAfter(reading)) { Server = server });
+            Stalls.Offer(stored, new(reading.At, StallsAfter(reading)));
             foreach (var (id, track) in recent)
             {
                 _tracks.TryAdd(id, track);
@@ -137,6 +137,12 @@ internal sealed class LagJudge
         /// <summary>A poll sees the last move late. A stream has its time, and the wait begins with the next record.</summary>
         private static DateTimeOffset? StopOf(SystemLag reader, Wait? overdue)
         {
+            if (overdue is { Part.IsUnchanged: true } && overdue.Part.FirstAt - reader.LastReadAt < MaxAbsence)
+            {
+                // It stopped shortly before this gateway started.
+                return new[] { reader.LastReadAt, overdue.Since }.Max();
+            }
+
             if (overdue is not { Part: { WasWorking: true } part })
             {
                 return null;
