@@ -31,6 +31,12 @@ public sealed class JsonSchemaTests
     [InlineData("{'$id':'http://shop.invalid/v1/a.json','items':{'$ref':'common.json'}}", "[1]", "['a']", "type")]
     [InlineData("{'$id':'urn:shop:order','$ref':'#/$defs/a','$defs':{'a':{'type':'null'}}}", "null", "1", "type")]
     [InlineData("{'$id':'order.json','type':'number','multipleOf':0.01}", "19.99", "1.001", "multipleOf")]
+    [InlineData("{'type':'object','properties':{'v':{'type':'array','items':{'$ref':'#'}}},'$id':'o.json'}",
+        "{'v':[{'v':[]}]}", "{'v':[[]]}", "type")]
+    [InlineData("{'items':{'$ref':'#/definitions/a'},'definitions':{'a':{'type':'null'}},'$id':'urn:shop:o'}",
+        "[null]", "[1]", "type")]
+    [InlineData("{'$id':'o.json','properties':{'v':{'$ref':'#/definitions/a'}},'definitions':{'a':{'type':'null'}}}",
+        "{'v':null}", "{'v':1}", "type")]
     public void Value_IsValid_OrNamesItsRule(string schema, string valid, string invalid, string rule)
     {
         Assert.Null(Validate(schema, valid));

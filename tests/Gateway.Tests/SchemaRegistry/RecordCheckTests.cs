@@ -108,6 +108,19 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task OneStrayProtobufMessage_DoesNotApproveTheNext()
+    {
+        Register("syntax='proto3'; message Address {} message Customer {}", "PROTOBUF");
+        var customer = Encoded("{}") with { Schema = new(Message: "Customer") };
+        var address = Bytes("000000000500");
+
+        await ProduceAsync(strict: false, customer, customer, address);
+
+        Assert.Contains("newest records are Customer", await RejectedAsync(address));
+        Assert.Equal("Customer", (await SubjectAsync()).NewestMessage);
+    }
+
+    [Fact]
     public async Task JsonSchema_FollowsItsReferences_AndHasNoInvalidExample()
     {
         _registry.Register("common", 1, 6, Pattern.Replace('\'', '"'), "JSON");

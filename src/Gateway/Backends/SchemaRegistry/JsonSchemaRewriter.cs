@@ -32,6 +32,13 @@ internal static class JsonSchemaRewriter
             }
         }
 
+        // The library applies '$id' only to the keywords after it.
+        if (schema["$id"] is { } id)
+        {
+            schema.Remove("$id");
+            schema.Insert(0, "$id", id);
+        }
+
         schema.Insert(0, JsonSchemaBounds.Keyword, true);
     }
 

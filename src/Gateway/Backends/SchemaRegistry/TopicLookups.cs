@@ -7,7 +7,13 @@ namespace Quorate.Gateway.SchemaRegistry;
 /// <param name="Failure">Why the records could not be read.</param>
 internal sealed record TopicMessages(List<(string? Key, string? Value)> Names, string? Failure = null)
 {
-    public IEnumerable<string> Of(bool keys) => Names.Select(each => keys ? each.Key : each.Value).OfType<string>();
+    /// <summary>One stray record must not approve more of its type, so it counts only while no type repeats.</summary>
+    public IEnumerable<string> Of(bool keys)
+    {
+        var types = Names.Select(each => keys ? each.Key : each.Value).OfType<string>().GroupBy(name => name).ToList();
+        var repeated = types.FindAll(type => type.Count() > 1);
+        return (repeated is [] ? types : repeated).Select(type => type.Key);
+    }
 }
 
 /// <summary>
@@ -63,7 +69,7 @@ internal sealed class TopicLookups(
     {
         var records = await readNewest(topic);
         var decoded = records.Select(await decoder.PrepareAsync(topic, records));
-        return new([.. decoded.Select(each => (each.Key?.MessageName, each.Value?.MessageName)).Distinct()]);
+        return new([.. decoded.Select(each => (each.Key?.MessageName, each.Value?.MessageName))]);
     }
 
     private async Task<bool> FindVersionAsync(List<TopicSubject> subjects, SchemaId id)
