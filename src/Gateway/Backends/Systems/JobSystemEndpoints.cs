@@ -56,7 +56,7 @@ internal static class JobSystemEndpoints
         var scope = ScopeOf(name, null, context);
         return ReadAsync(
             systems.Require(name.Value),
-            async jobs => await jobs.GroupFailuresAsync(scope, state, byPattern) with { Gaps = jobs.GapsOf(scope) },
+            jobs => jobs.GroupFailuresAsync(scope, state, byPattern),
             context);
     }
 
@@ -72,7 +72,7 @@ internal static class JobSystemEndpoints
         return ReadAsync(
             systems.Require(name.Value),
             async jobs =>
-                scope.Readable(await jobs.ListAsync(scope, filter, page.Limit, page.Cursor)) with { Gaps = jobs.GapsOf(scope) },
+                scope.Readable(await jobs.ListAsync(scope, filter, page.Limit, page.Cursor)),
             context);
     }
 

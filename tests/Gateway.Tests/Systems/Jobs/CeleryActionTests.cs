@@ -33,9 +33,10 @@ public sealed class CeleryActionTests(GuardedFixture gateways)
         var preview = await mail.PreviewAsync(RetryJobs, AllFailed);
         await app.SendAsync("bad2", options: new { task_id = again, countdown = 3600 });
         await app.SendAsync("bad3", options: new { task_id = moved, queue = "video" });
-        await celery.RowAsync("celery:video", jobs => jobs.Ready == 1);
+        Assert.Contains("is ready", await mail.RefusalAsync(RetryJobs, new() { Jobs = [moved] }));
         await celery.RowAsync(Mail, jobs => jobs.Delayed == 1);
         Assert.Contains("is delayed", await mail.RefusalAsync(RetryJobs, new() { Jobs = [again] }));
+        Assert.Equal(JobStates.Delayed, (await mail.GetAsync(again)).State);
         app.Driver.IsBroken = false;
         var retry = Assert.Single((await mail.ActAsync(RetryJobs, AllFailed, preview))!.RetryIds!);
 
@@ -46,6 +47,7 @@ public sealed class CeleryActionTests(GuardedFixture gateways)
         Assert.Equal((JobStates.Retried, retry.Value), (old.State, Assert.Single(old.Children!).Id));
         await gateways.Time.UntilAsync(async () => (await mail.GetAsync(retry.Value)).State == JobStates.Completed);
         Assert.Equal("bad1", $"{(await mail.GetAsync(retry.Value)).Result!.Value}");
+        Assert.Contains("already been retried", await mail.RefusalAsync(RetryJobs, new() { Jobs = [id] }));
 
         // Redis can evict the record.
         await redis.SayAsync($"DEL quorate:celery:failure:{id}");
@@ -117,6 +119,22 @@ public sealed class CeleryActionTests(GuardedFixture gateways)
         await celery.RowAsync(Mail, jobs => jobs is { Failed: 1, Workers: 1, Active: 0 });
 
         Assert.Equal("NotRegistered: missing", (await celery[Mail].GetAsync(id)).Error);
+    }
+
+    [RedisFact]
+    public async Task ARetry_FindsItsTask_InAQueueThatIsNewerThanThePreview()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("SADD _kombu.binding.mail mail::mail");
+        await StoreFailureAsync(redis, "a", Extended());
+        await using var celery = await AddAsync(gateways, redis);
+        await celery.RowAsync(Mail, jobs => jobs.Failed == 1);
+
+        var retry = celery.System.ActAsync(RetryJobs, Mail, new() { Jobs = ["a"] }, between: () =>
+            redis.SayAsync("SADD _kombu.binding.new new::new", """LPUSH new {"headers":{"id":"a"}}"""));
+
+        await GuardedFixture.RefusedAsync(ErrorCodes.ActionRefused, retry);
+        Assert.Equal("0", await redis.SayAsync("LLEN mail"));
     }
 
     [RedisFact]

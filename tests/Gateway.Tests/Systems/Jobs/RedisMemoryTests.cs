@@ -81,6 +81,16 @@ public sealed class RedisMemoryTests(GuardedFixture gateways)
         await FillAsync(redis, 0.88);
         await celery.UntilAsync(Mail, row => row.Jobs!.Failed == 300 && IsOmitting(row));
         await celery.System.UntilAsync(view => view.Gaps.Any(gap => gap.Why.Contains("released")));
+        Assert.Contains("no room", await celery[Mail].RefusalAsync(RetryJobs, new() { Jobs = ["stored"] }));
+        var none = new SystemActionRequest { All = true, State = JobStates.Failed, Text = "stored" };
+        Assert.Contains("can be missing", await celery[Mail].RefusalAsync(RetryJobs, none));
+        IReadOnlyList<SystemGap>?[] lists =
+        [
+            (await celery[Mail].ListAsync(JobStates.Failed)).Gaps,
+            (await gateways.Admin.GetJobFailuresAsync(celery.System.Name, Mail)).Gaps,
+            (await gateways.Admin.ListFailedJobsAsync(celery.System.Name)).Gaps,
+        ];
+        Assert.All(lists, gaps => Assert.Contains(gaps!, gap => gap.Why.Contains("memory budget")));
         await redis.SayAsync("DEL filler");
 
         await celery.RowAsync(Mail, jobs => jobs.Failed == 301);

@@ -46,7 +46,7 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
             await known.Library.RefreshAsync([]);
         }
 
-        return await JobSearch.ListAsync(known, filter, limit, cursor);
+        return await JobSearch.ListAsync(known, filter, limit, cursor) with { Gaps = known.GapsOf(filter.State) };
     }
 
     public async Task<JobView> GetAsync(string queue, string id, string? state, bool readsAll = false)
@@ -54,6 +54,11 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
         var known = Require(queue);
         var states = known.States.OrderBy(each => each != state).ThenBy(each => each == JobStates.Ready);
         var job = (await JobSearch.FindAsync(known, [id], states, JobDepth.Full)).FirstOrDefault();
+        if (job?.State == JobStates.Failed && state != JobStates.Failed && known.Library is CeleryLibrary)
+        {
+            job = await FindSentAgainAsync(known, id, state) ?? job;
+        }
+
         if (job?.State is null or JobStates.Reserved && known.Library is CeleryLibrary { Watch: { } watch })
         {
             // The task can have started since the workers were asked.
@@ -66,8 +71,8 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
         return await JobRecords.ViewOfAsync(known, job ?? throw NotFound($"The queue '{queue}' has no job '{id}'."));
     }
 
-    public Task<JobPage> ListAsync(JobScope scope, JobFilter filter, int limit, string? cursor) =>
-        Within(scope).ListAsync(filter, limit, cursor);
+    public async Task<JobPage> ListAsync(JobScope scope, JobFilter filter, int limit, string? cursor) =>
+        await Within(scope).ListAsync(filter, limit, cursor) with { Gaps = GapsOf(scope, filter.State) };
 
     public Task<Page<JobSchedule>> ListSchedulesAsync(JobScope scope, int limit, string? cursor) =>
         Within(scope).ListSchedulesAsync(limit, cursor);
@@ -96,7 +101,8 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
             FailedSince = failedSince,
         };
         var key = new CountKey(queue, "", state, byPattern, failedSince);
-        return await AdvanceAsync(key, new(NextAsync, byPattern, total, signature, time), signature);
+        var failures = await AdvanceAsync(key, new(NextAsync, byPattern, total, signature, time), signature);
+        return failures with { Gaps = known.GapsOf(state) };
 
         async Task<FailureBatch> NextAsync()
         {
@@ -112,6 +118,7 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
         var jobs = Within(scope);
         var (count, signature) = await jobs.CountAsync(state, byPattern);
         var failures = await AdvanceAsync(new(null, jobs.Identity, state, byPattern), count, signature);
+        failures = failures with { Gaps = GapsOf(scope, state) };
 
         // A shared set also holds the jobs of queues that the caller may not read.
         return scope.IsWholeSystem ? failures : failures with { Total = failures.Scanned };
@@ -148,10 +155,36 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
 
     private static RefusedRequestException NotFound(string why) => new(new ProblemResult(ApiProblems.NotFound, why));
 
+    /// <summary>A failure stays in Celery's index while a new task with its id waits.</summary>
+    private static async Task<Job?> FindSentAgainAsync(JobQueue queue, string id, string? state)
+    {
+        string[] wanted = state is null ? [JobStates.Delayed, JobStates.Ready] : [state];
+        var states = wanted.Intersect(queue.States).ToList();
+        if (state is null)
+        {
+            // A request for a failure must not have to search a long queue.
+            var sizes = await queue.Store.ReadEachAsync(states.SelectMany(queue.SetsOf), set => [set.CountCommand]);
+            if (sizes.Sum(each => (long?)each.Replies[0]) > Inspection.MaxScanned)
+            {
+                return null;
+            }
+        }
+
+        return (await JobSearch.FindAsync(queue, [id], states, JobDepth.Full)).FirstOrDefault();
+    }
+
     private JobQueue Require(string queue) => Find(queue) ?? throw NotFound($"No job library has a queue '{queue}' in this system.");
 
-    private ScopedJobs Within(JobScope scope) =>
-        new(scope.Queue is { } only ? [Require(only)] : [.. queues.All.Where(queue => scope.Has(queue.Name))], scope, time);
+    private List<JobQueue> QueuesOf(JobScope scope) =>
+        scope.Queue is { } only ? [Require(only)] : [.. queues.All.Where(queue => scope.Has(queue.Name))];
+
+    private ScopedJobs Within(JobScope scope) => new([.. QueuesOf(scope)], scope, time);
+
+    private List<SystemGap>? GapsOf(JobScope scope, string state)
+    {
+        var gaps = (GapsOf(scope) ?? []).Union(QueuesOf(scope).SelectMany(queue => queue.GapsOf(state) ?? [])).ToList();
+        return gaps is [] ? null : gaps;
+    }
 
     /// <summary>Continues the count that an earlier request began, or else a new one.</summary>
     private async Task<JobFailures> AdvanceAsync(CountKey key, FailureCount fresh, long signature)

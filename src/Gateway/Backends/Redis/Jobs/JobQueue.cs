@@ -23,6 +23,15 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
 
     public JobQueue With(JobQueueView jobs) => this with { Row = Row with { Jobs = jobs } };
 
+    /// <summary>Why the list of a state can lack jobs; null if no limit has left any out.</summary>
+    public SystemGap[]? GapsOf(string state)
+    {
+        const string Why = "Failed tasks can be missing, because the gateway has reached its memory budget in Redis, "
+            + "or Redis has exceeded 80% of maxmemory.";
+        var hasOmitted = state == JobStates.Failed && Row.Caveats?.Contains(SystemCaveats.FailuresOmitted) == true;
+        return hasOmitted ? [new("Listing failed tasks", Why)] : null;
+    }
+
     public string[] ActionsOf(string state) =>
         ReadOnlyReason is null ? [.. Library.ActionsOf(state).Except(Layout.LackingActions)] : [];
 

@@ -93,6 +93,23 @@ internal sealed class JobActions(
     private static string? WhyNot(JobQueue queue, string action, string state) =>
         queue.ActionsOf(state).Contains(action) ? null : $"{action} does not apply to {state} jobs of {queue.Library.Title}.";
 
+    /// <summary>A request by id also finds the Celery tasks that have ended, so a refusal must not deny them.</summary>
+    private static async Task<string> WhyMissingAsync(JobQueue queue, string id, string? state)
+    {
+        Job? ended = null;
+        if (state is null or JobStates.Failed && queue.Library is CeleryLibrary { Watch: { } watch })
+        {
+            ended = await watch.Failed.FindEndedAsync(queue.Layout.Queue, id, watch.Routes, readsAll: false);
+        }
+
+        return ended?.State switch
+        {
+            null => state is null ? "The queue has no such job." : $"The queue has no such {state} job.",
+            JobStates.Failed => ended.WhyNoRetry!,
+            var end => $"The task has already been {end}.",
+        };
+    }
+
     private static List<string> ConsequencesOf(JobQueue queue, string action, params string[] states) =>
     [
         .. states.Select(state => queue.Library.ConsequenceOf(action, state)).OfType<string>(),
@@ -159,6 +176,7 @@ internal sealed class JobActions(
             [
                 "Jobs that arrive or fail after this preview are left unchanged.",
                 .. older,
+                .. queue.GapsOf(filter.State)?.Select(gap => gap.Why) ?? [],
                 .. counted?.Findings.Warnings ?? [],
                 .. counted?.Findings.Effects ?? [], .. ConsequencesOf(queue, action, filter.State),
             ],
@@ -208,7 +226,7 @@ internal sealed class JobActions(
         {
             findings.Add(id, found.Find(job => job.Id == id) switch
             {
-                null => new(state is null ? "The queue has no such job." : $"The queue has no such {state} job."),
+                null => new(await WhyMissingAsync(queue, id, state)),
                 _ when outcomes.TryGetValue(id, out var outcome) => outcome,
                 var job => new(WhyNot(queue, action, job.State) ?? job.ObstacleTo(action)!),
             });
@@ -256,6 +274,8 @@ internal sealed class JobActions(
         return counted switch
         {
             null => new([], () => Task.CompletedTask) { Count = progress },
+            { Selection: { Count: 0, Skipped: 0 } } when queue.GapsOf(filter.State) is [var gap] =>
+                throw Plan.Refuse($"'{queue.Name}' lists no {filter.State} job that matches. {gap.Why}"),
             { Selection: { Count: 0, Skipped: 0 } } => throw Plan.Refuse($"'{queue.Name}' has no {filter.State} job that matches."),
             _ => BulkPlan(queue, action, filter, counted.Selection, counted),
         };

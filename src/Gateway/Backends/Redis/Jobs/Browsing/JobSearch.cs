@@ -79,6 +79,14 @@ internal static class JobSearch
             Add(stored);
         }
 
+        if (queue.Library is CeleryLibrary && found.Count < ids.Count)
+        {
+            // The lists of most priorities are empty, and a walk takes one request for each.
+            var lists = sets.FindAll(set => set.Kind == JobSetKind.List);
+            var sizes = await queue.Store.ReadEachAsync(lists, set => [set.CountCommand], omitsDenied: true);
+            sets.RemoveAll(set => sizes.Exists(each => each.Item == set && (long?)each.Replies[0] == 0));
+        }
+
         // JSON can escape other characters, so that an entry does not contain its id.
         var isLiteral = ids is [var only] && !only.StartsWith(Job.UnknownPrefix, StringComparison.Ordinal)
             && only.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or ':');

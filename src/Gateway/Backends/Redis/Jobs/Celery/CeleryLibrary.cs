@@ -64,39 +64,25 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
 
     public string PayloadMember => "body";
 
-    /// <summary>The lists of all queues that have a binding.</summary>
-    public IEnumerable<JobSet> ReadySets => _known.Lists.Select(ReadySet);
-
     private string[] UnackedKeys => [prefix + "unacked", prefix + "unacked_index"];
 
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
         _hasUnacked |= UnackedKeys.All(found.Contains);
-
-        // Remote control and events use temporary queues, which hold no tasks.
-        var exchanges = found.Select(key => JobData.After(key, _bindings)).OfType<string>()
-            .Where(exchange => exchange != "celeryev" && !exchange.EndsWith(".pidbox", StringComparison.Ordinal));
-        var bindings = new List<CeleryBinding>();
-        var replies = await store.ReadEachAsync(
-            _known.Bindings.Select(binding => binding.Exchange).Union(exchanges),
-            exchange => [["SRANDMEMBER", _bindings + exchange, FewBindings]]);
-        foreach (var (exchange, reply) in replies)
-        {
-            var some = JobData.Strings(reply[0]);
-            var all = some.Length < FewBindings ? [.. some] : await store.MembersAsync(_bindings + exchange);
-            bindings.AddRange(all.Select(text => CeleryBinding.Parse(exchange, text)));
-        }
-
-        var queues = bindings.DistinctBy(binding => binding.Queue).ToDictionary(binding => binding.Queue, binding => binding.Separator);
-        _known = new(bindings, queues, [.. queues.SelectMany(queue => ListsOf(queue.Key, queue.Value))]);
+        var known = await ReadBindingsAsync(found);
+        _known = known;
         if (Watch is null)
         {
-            return queues.Keys;
+            return known.Separators.Keys;
         }
 
-        Watch.Routes.Bindings = bindings;
-        return [.. queues.Keys.Union(Watch.Queues)];
+        Watch.Routes.Bindings = known.Bindings;
+        return [.. known.Separators.Keys.Union(Watch.Queues)];
     }
+
+    /// <summary>The lists of all queues that have a binding, in a known exchange or in one of these keys.</summary>
+    public async Task<IEnumerable<JobSet>> ReadySetsAsync(IEnumerable<string> found) =>
+        (await ReadBindingsAsync(found)).Lists.Select(ReadySet);
 
     public Task RefreshAsync(IReadOnlyCollection<string> queues) =>
         Watch is { IsStarted: true } ? Watch.Workers.ReadAsync() : Task.CompletedTask;
@@ -247,6 +233,26 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
                 options[option] = signatures;
             }
         }
+    }
+
+    private async Task<Installation> ReadBindingsAsync(IEnumerable<string> found)
+    {
+        // Remote control and events use temporary queues, which hold no tasks.
+        var exchanges = found.Select(key => JobData.After(key, _bindings)).OfType<string>()
+            .Where(exchange => exchange != "celeryev" && !exchange.EndsWith(".pidbox", StringComparison.Ordinal));
+        var bindings = new List<CeleryBinding>();
+        var replies = await store.ReadEachAsync(
+            _known.Bindings.Select(binding => binding.Exchange).Union(exchanges),
+            exchange => [["SRANDMEMBER", _bindings + exchange, FewBindings]]);
+        foreach (var (exchange, reply) in replies)
+        {
+            var some = JobData.Strings(reply[0]);
+            var all = some.Length < FewBindings ? [.. some] : await store.MembersAsync(_bindings + exchange);
+            bindings.AddRange(all.Select(text => CeleryBinding.Parse(exchange, text)));
+        }
+
+        var queues = bindings.DistinctBy(binding => binding.Queue).ToDictionary(binding => binding.Queue, binding => binding.Separator);
+        return new(bindings, queues, [.. queues.SelectMany(queue => ListsOf(queue.Key, queue.Value))]);
     }
 
     private IEnumerable<string> ListsOf(string queue, string separator) =>

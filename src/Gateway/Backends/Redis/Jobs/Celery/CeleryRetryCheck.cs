@@ -12,6 +12,7 @@ internal sealed class CeleryRetryCheck(JobQueue queue, CeleryLibrary library, Ce
     private const int ReuseFactor = 4;
 
     private const int MaxRead = 100_000;
+    private const int KeysPerStep = 2500;
 
     private readonly Dictionary<string, string> _states = [];
     private long _readAt;
@@ -66,7 +67,8 @@ internal sealed class CeleryRetryCheck(JobQueue queue, CeleryLibrary library, Ce
         var began = RealTime.Clock.GetTimestamp();
         _states.Clear();
         _doubt = null;
-        await ReadAsync(queue.SetsOf(JobStates.Ready).Union(library.ReadySets));
+        var ready = await library.ReadySetsAsync(await ScanBindingsAsync());
+        await ReadAsync(queue.SetsOf(JobStates.Ready).Union(ready));
         await ReadAsync(queue.SetsOf(JobStates.Reserved));
         await watch.Workers.ReadAsync(isForced: true);
         var roster = watch.Workers.Current;
@@ -82,6 +84,28 @@ internal sealed class CeleryRetryCheck(JobQueue queue, CeleryLibrary library, Ce
 
         _readAt = RealTime.Clock.GetTimestamp();
         _reuse = RealTime.Clock.GetElapsedTime(began) * ReuseFactor;
+    }
+
+    /// <summary>The task can be the first of a queue that no poll has found yet.</summary>
+    private async Task<IEnumerable<string>> ScanBindingsAsync()
+    {
+        var keys = new HashSet<string>();
+        string? cursor = null;
+        for (var scanned = 0; cursor != "0" && scanned < MaxRead; scanned += KeysPerStep)
+        {
+            object[] scan = ["SCAN", cursor ?? "0", "MATCH", library.Patterns.Single(), "COUNT", KeysPerStep];
+            var page = (await queue.Store.ReadAsync([scan]))[0];
+            keys.UnionWith(JobData.Strings(page[1]));
+            cursor = $"{page[0]}";
+        }
+
+        if (cursor != "0")
+        {
+            _doubt = "The broker has too many keys to search. If this task was sent to a new queue, it runs twice.";
+        }
+
+        var types = await queue.Store.ReadEachAsync(keys, key => [["TYPE", key]], omitsDenied: true);
+        return types.Where(each => (string?)each.Replies[0] == "set").Select(each => each.Item);
     }
 
     private async Task ReadAsync(IEnumerable<JobSet> sets)
