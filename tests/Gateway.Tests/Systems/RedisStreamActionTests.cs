@@ -183,6 +183,38 @@ public sealed class RedisStreamActionTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task Deletion_IsRefusedAfterAGroupWasReset_ButNotAfterItAdvanced()
+    {
+        const string Read = "XREADGROUP GROUP g a STREAMS s >";
+        await using var redis = await RedisServer.StartAsync();
+        await using var system = await Fronted.AddAsync(
+            gateways, $"redis://{redis.Address}?allow=delete-key,edit-key,expire-key,rename-key,replay");
+        (string, SystemActionRequest)[] actions =
+        [
+            (DeleteKey, new()), (ExpireKey, new() { TtlMs = 60_000 }), (RenameKey, new(To: "renamed")),
+            (EditKey, new() { Element = "1-0", Remove = true }), (Replay, new(To: "t")),
+            (Replay, new(To: "t") { Filter = new Dictionary<string, string> { ["text"] = "odd" } }),
+        ];
+        foreach (var (action, request) in actions)
+        {
+            foreach (var (start, afterReset) in new[] { ("$", "PING"), ("1-0", "PING"), ("1-0", Read) })
+            {
+                await CreateAsync(start);
+                var act = system.ActAsync(action, "s", request, () => redis.SayAsync("XGROUP SETID s g 0", afterReset));
+                await RefusedAsync(ErrorCodes.ActionRefused, act);
+                Assert.Equal("3", await redis.SayAsync("XLEN s"));
+            }
+
+            await CreateAsync("1-0");
+            await system.ActAsync(action, "s", request, () => redis.SayAsync(Read));
+        }
+
+        Task CreateAsync(string start) => redis.SayAsync(
+            "FLUSHDB", "XADD t 1-0 f v", "XADD s 1-0 value odd", "XADD s 2-0 value even", "XADD s 3-0 value odd",
+            $"XGROUP CREATE s g {start}");
+    }
+
+    [RedisFact]
     public async Task Action_JustAfterAFailover_IsNotLostOnTheFormerPrimary()
     {
         await using var primary = await StartAsync(entries: 3);

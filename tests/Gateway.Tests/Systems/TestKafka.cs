@@ -32,7 +32,7 @@ internal abstract class TestKafka : IAsyncDisposable
     public abstract Task OpenTransactionAsync(string topic);
 
     /// <summary>Commits an offset of partition 0 for <see cref="Group"/>.</summary>
-    public abstract Task CommitAsync(string topic, long offset);
+    public abstract Task CommitAsync(string topic, long offset, int partition = 0);
 
     /// <summary>Adds a member to <see cref="Group"/> that never commits.</summary>
     public abstract void Join(string topic);
@@ -85,9 +85,9 @@ internal abstract class TestKafka : IAsyncDisposable
             return ProduceAsync(topic, 1);
         }
 
-        public override Task CommitAsync(string topic, long offset)
+        public override Task CommitAsync(string topic, long offset, int partition = 0)
         {
-            _stub.Commits[(Group, topic, 0)] = offset;
+            _stub.Commits[(Group, topic, partition)] = offset;
             _stub.Groups[Group] = new(0) { IsSimple = true };
             return Task.CompletedTask;
         }
@@ -142,10 +142,10 @@ internal abstract class TestKafka : IAsyncDisposable
         public override Task OpenTransactionAsync(string topic) => SendAsync(Begin(), new(topic, 0), 1);
 
         /// <summary>A new cluster rejects commits until it has created and loaded its offsets topic.</summary>
-        public override Task CommitAsync(string topic, long offset) => Eventually.HoldsAsync(() =>
+        public override Task CommitAsync(string topic, long offset, int partition = 0) => Eventually.HoldsAsync(() =>
         {
             using var consumer = Consumer();
-            return Record.Exception(() => consumer.Commit([new(topic, 0, offset)])) is null;
+            return Record.Exception(() => consumer.Commit([new(topic, partition, offset)])) is null;
         });
 
         public override void Join(string topic)

@@ -110,6 +110,28 @@ public sealed class TopicActionTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Loss_ThatMovesToAnotherPartition_IsRefused()
+    {
+        var topic = await _kafka.CreateAsync(partitions: 2);
+        await _kafka.ProduceAsync(topic, 2);
+        await _kafka.ProduceAsync(topic, 2, partition: 1);
+        await CommitAsync(1, 2);
+        var preview = await gateways.Admin.PreviewSystemActionAsync(
+            _system.Name, DeleteRecords, topic, new(To: "latest"));
+
+        await CommitAsync(2, 1);
+
+        await RefusedAsync(ErrorCodes.ActionRefused, gateways.Admin.ActOnSystemAsync(
+            _system.Name, DeleteRecords, topic, new(To: "latest", Preview: preview.Id), "a test"));
+
+        async Task CommitAsync(long first, long second)
+        {
+            await _kafka.CommitAsync(topic, first);
+            await _kafka.CommitAsync(topic, second, partition: 1);
+        }
+    }
+
+    [Fact]
     public async Task SizeLimit_AppliesBesideAProducer_AndATimestampLimitIsNamed()
     {
         Says(

@@ -20,7 +20,8 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
         ActionRequests.Require(request.Filter is null || type == "stream", "filter", "does not apply to a list");
         var replay = new RedisReplay(redis, scripts, server, key, to, isStream: type == "stream");
         var plan = await replay.PlanAsync(
-            request.Count ?? Plan.DefaultCount, keepsSource, admit, RecordFilter.Of(request.Filter));
+            request.Count ?? Plan.DefaultCount, keepsSource, admit, RecordFilter.Of(request.Filter),
+            new LossGuard(request.Preview));
         string[][] writes = type == "stream" ? [["XADD", to, "*", "f", "v"], ["XDEL", key, "0-0"]] : [["RPUSH", to, "v"], ["LTRIM", key, "0", "-1"]];
         await scripts.RequireScriptAsync(server, [key, to], keepsSource ? writes[..1] : writes);
 

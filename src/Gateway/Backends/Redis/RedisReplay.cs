@@ -52,7 +52,8 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         """;
 
     /// <param name="admit">Returns what the target receives for an element of a list, or throws.</param>
-    public async Task<Plan> PlanAsync(int count, bool keepsSource, Func<byte[], byte[]> admit, RecordFilter? filter)
+    public async Task<Plan> PlanAsync(
+        int count, bool keepsSource, Func<byte[], byte[]> admit, RecordFilter? filter, LossGuard guard)
     {
         var (messages, scanned) = await SelectAsync(count, admit, filter);
         var remaining = (long)await redis.AskAsync(server.Address, isStream ? "XLEN" : "LLEN", key) - scanned;
@@ -77,9 +78,9 @@ internal sealed class RedisReplay(RedisServers redis, RedisScripts scripts, Redi
         var plan = new Plan([new(which, key, to)], () => ApplyAsync(messages, keepsSource))
         {
             Seen = ids.Concat(losses?.Groups ?? []).ToList(),
-            Consequences = losses is null ? consequences : [.. consequences, .. await losses.OfEntriesAsync(ids)],
+            Consequences = [.. consequences, .. losses is null ? [] : await losses.OfEntriesAsync(ids, guard)],
         };
-        return plan.Leaving(remaining, $"messages in '{key}'", isAtMost: filter is not null);
+        return guard.AddTo(plan).Leaving(remaining, $"messages in '{key}'", isAtMost: filter is not null);
     }
 
     private static IEnumerable<List<Message>> Batches(List<Message> messages)

@@ -1,3 +1,6 @@
+using System.Numerics;
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Says which consumer groups lose entries when entries are deleted from a stream.</summary>
@@ -15,28 +18,57 @@ internal sealed class StreamLosses(RedisServers redis, string server, object key
         new(redis, server, key, [.. RedisServers.Items(await redis.AskAsync(server, "XINFO GROUPS", key)).Select(RedisServers.Fields)]);
 
     /// <summary>The losses if the whole stream is deleted or renamed.</summary>
-    public List<string> OfStream(string fate) => [.. groups.Take(MaxNamedGroups).Select(group => Loss(group, fate)), .. Unnamed];
+    public async Task<List<string>> OfStreamAsync(string fate, LossGuard guard)
+    {
+        var named = groups.Take(MaxNamedGroups).ToList();
+        var losing = named.FindAll(group => group.GetValueOrDefault("lag") != "0" || group["pending"] != "0");
+        var ranges = losing.Select(group => (object[])[key, group["name"], "-", "+", 1]);
+        foreach (var (group, entries) in losing.Zip(await redis.AskEachAsync(server, "XPENDING", ranges)))
+        {
+            // Redis cannot always count unread entries, and new ones arrive. An earlier position is a larger loss.
+            var firstUnread = PositionOf(group["last-delivered-id"]) + 1;
+            var pending = RedisServers.Items(entries).Select(entry => PositionOf($"{entry[0]}"));
+            Require(guard, group["name"], -firstUnread, -pending.Append(firstUnread).Min());
+        }
+
+        return [.. named.Select(group => Loss(group, fate)), .. Unnamed];
+    }
 
     /// <summary>A group loses the entries that it has not read, and those that it has read but not acknowledged.</summary>
-    /// <param name="ids">Consecutive entries.</param>
-    public async Task<List<string>> OfEntriesAsync(List<string> ids)
+    /// <param name="ids">In ascending order.</param>
+    public async Task<List<string>> OfEntriesAsync(List<string> ids, LossGuard guard)
     {
         var ranges = Groups.Take(MaxNamedGroups).Select(group => (object[])[key, group, ids[0], ids[^1], ids.Count]);
         var pending = await redis.AskEachAsync(server, "XPENDING", ranges);
+        var deleted = ids.ConvertAll(PositionOf);
         List<string> losses = [];
         foreach (var (group, entries) in groups.Zip(pending))
         {
-            var delivered = RedisStreamGroup.Parse(group["last-delivered-id"]);
-            var unread = ids.Count(id => RedisStreamGroup.Parse(id).CompareTo(delivered) > 0);
-            var open = RedisServers.Items(entries).Length;
+            var delivered = PositionOf(group["last-delivered-id"]);
+            var unread = deleted.Count(id => id > delivered);
+            var listed = RedisServers.Items(entries).Select(entry => PositionOf($"{entry[0]}")).ToHashSet();
+
+            // Entries that a filter has left out can fill the reply. Those after it count as pending.
+            var lastKnown = listed.Count < ids.Count ? delivered : listed.Max();
+            var open = deleted.Count(id => id <= delivered && (listed.Contains(id) || id > lastKnown));
             if (unread + open > 0)
             {
+                Require(guard, group["name"], unread + open);
                 losses.Add($"The group '{group["name"]}' loses {unread + open} of the deleted entries: {unread} unread and {open} pending.");
             }
         }
 
         return [.. losses, .. Unnamed];
     }
+
+    private static BigInteger PositionOf(string id)
+    {
+        var (time, sequence) = RedisStreamGroup.Parse(id);
+        return new UInt128(time, sequence);
+    }
+
+    private static void Require(LossGuard guard, string group, params BigInteger[] losses) =>
+        guard.Require(LossGuard.NameOf(group), losses, $"The group '{group}' would now lose entries");
 
     private static string Loss(Dictionary<string, string> group, string fate)
     {

@@ -94,13 +94,15 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
             _ => new(name, state[1].IsNull ? type : $"{type} of length {state[1]}", null),
         };
         var stream = type == SystemKeyTypes.Stream ? await GroupsAtRiskAsync(server, key, action, request) : null;
-        var losses = stream is null ? [] : await LossesAsync(stream, action, request);
-        return new Plan([change], ApplyAsync)
+        var lossGuard = new LossGuard(request.Preview);
+        var losses = stream is null ? [] : await LossesAsync(stream, action, request, lossGuard);
+        var plan = new Plan([change], ApplyAsync)
         {
             // With the content in an append's preview, a repeated request cannot append twice.
             Seen = (string[])[.. appends ? [type, content] : expected, .. stream?.Groups ?? []],
             Consequences = isChecked && state[4].IsNull ? [.. losses, PartlyCompared] : losses,
         };
+        return lossGuard.AddTo(plan);
 
         async Task ApplyAsync()
         {
@@ -125,12 +127,14 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
         return await StreamLosses.ReadAsync(redis, server.Address, stream);
     }
 
-    private static async Task<List<string>> LossesAsync(StreamLosses losses, string action, SystemActionRequest request) => action switch
+    private static Task<List<string>> LossesAsync(
+        StreamLosses losses, string action, SystemActionRequest request, LossGuard guard) => action switch
     {
-        SystemActions.EditKey when request.Remove == true => await losses.OfEntriesAsync([request.Element!]),
-        SystemActions.DeleteKey => losses.OfStream("is deleted"),
-        SystemActions.RenameKey => losses.OfStream("moves to the new name, where its consumers do not read"),
-        _ => losses.OfStream("is deleted when the stream expires"),
+        SystemActions.EditKey when request.Remove == true => losses.OfEntriesAsync([request.Element!], guard),
+        SystemActions.DeleteKey => losses.OfStreamAsync("is deleted", guard),
+        SystemActions.RenameKey =>
+            losses.OfStreamAsync("moves to the new name, where its consumers do not read", guard),
+        _ => losses.OfStreamAsync("is deleted when the stream expires", guard),
     };
 
     /// <summary>A rename never overwrites a key, and never moves one into the keys of a job library.</summary>
