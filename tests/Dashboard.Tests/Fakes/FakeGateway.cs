@@ -18,6 +18,9 @@ internal sealed class FakeGateway : HttpMessageHandler
     /// <summary>What it was asked up to now, in order.</summary>
     public IReadOnlyList<Request> Requests => [.. _requests];
 
+    /// <summary>Delays the response to a request, given its method and path.</summary>
+    public Func<string, Task> Delay { get; set; } = _ => Task.CompletedTask;
+
     public QuorateClient Client(string? token = null) => new(new HttpClient(this) { BaseAddress = new Uri("http://gateway.test") }, token);
 
     /// <param name="path">With the query, as it is sent.</param>
@@ -67,6 +70,7 @@ internal sealed class FakeGateway : HttpMessageHandler
         var body = request.Content is null ? null : await request.Content.ReadAsStringAsync(cancellationToken);
         var asked = $"{request.Method} {request.RequestUri!.PathAndQuery}";
         _requests.Enqueue(new Request(asked, body, request.Headers.ToDictionary(header => header.Key, header => string.Join(",", header.Value))));
+        await Delay(asked);
 
         // The answer for a complete lock or election also serves a request for its bounded form.
         return _answers.TryGetValue(asked, out var answer) || _answers.TryGetValue(asked.Split("?maxWaiters=")[0], out answer) ? answer()

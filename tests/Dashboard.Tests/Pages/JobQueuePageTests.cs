@@ -157,6 +157,27 @@ public partial class JobQueuePageTests : ConsoleContext
     }
 
     [Fact]
+    public void Panel_OfAQueueThatChangesDuringEachRead_ShowsEachResponse()
+    {
+        var path = $"{Routes.OfSystem("shop", "jobs", Queue, "1")}?state=failed";
+        using var responses = new SemaphoreSlim(0);
+        Gateway.Delay = asked => asked == $"GET {path}" ? responses.WaitAsync() : Task.CompletedTask;
+        var page = Show($"{Failed}&job=1");
+        Find(page, "job-panel");
+
+        foreach (var count in new[] { 4, 5 })
+        {
+            _jobs = BullMq with { Failed = count };
+            Attach(Supported);
+            Eventually(page, () => Assert.Contains($"{count}", Find(page, "jobs-failed").TextContent));
+            Gateway.Answer("GET", path, Job("1") with { Attempts = count });
+            responses.Release();
+
+            Eventually(page, () => Assert.Equal($"{count}", Find(page, "job-attempts").TextContent.Trim()));
+        }
+    }
+
+    [Fact]
     public void Panel_ShowsLogsAttemptsResultAndRelatives_AsText()
     {
         var job = Job("1") with
