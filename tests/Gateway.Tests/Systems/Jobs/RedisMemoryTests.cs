@@ -112,7 +112,13 @@ public sealed class RedisMemoryTests(GuardedFixture gateways)
         Assert.InRange(full.Jobs!.Failed!.Value, 100, 999);
         Assert.InRange(await IndexBytesAsync(redis), 0, (10 << 20) / 40);
 
-        await redis.ExecuteAsync("EVAL", Each + "redis.call('DEL', key .. id) end", 0);
+        await celery[Mail].ActAsync(DeleteJobs, new() { All = true, State = JobStates.Failed });
+        await gateways.Time.UntilAsync(
+            async () => (long)await redis.ExecuteAsync("ZCARD", "quorate:celery:failed:mail") > 100);
+        Assert.InRange(await IndexBytesAsync(redis), 0, (10 << 20) / 40);
+
+        await redis.ExecuteAsync("EVAL", Each + "redis.call('DEL', key .. id, key .. 0) end", 0);
+        await StoreFailureAsync(redis, "new", Extended());
         await celery.UntilAsync(Mail, row => row.Jobs!.Failed == 1 && !IsOmitting(row));
     }
 

@@ -34,12 +34,13 @@ internal sealed class CeleryIndexBudget(RedisServers redis, JobStore store, Cele
             call('EXPIRE', usage, 31 * 86400)
         end
 
-        -- Includes the expiry and the entry in the queue's set. Some hosted services disable MEMORY.
+        -- Includes the expiry and a listed failure's entry in its set. Some hosted services disable MEMORY.
         local function sizeOf(record)
             if call('EXISTS', record) == 0 then return 0 end
             local bytes = redis.pcall('MEMORY', 'USAGE', record, 'SAMPLES', 0)
             if type(bytes) ~= 'number' then bytes = 1000 + #table.concat(call('HVALS', record)) * 1.25 end
-            return math.ceil(bytes) + #record + 170
+            local entry = call('HEXISTS', record, 'handled') == 0 and #record + 110 or 0
+            return math.ceil(bytes) + 60 + entry
         end
 
         """;
