@@ -72,6 +72,20 @@ public sealed class TwoGatewayRoundTests : RoundTestBase
         Assert.Equal(["trigger", "acknowledge", "trigger"], Round.Paged.Select(each => each.Action));
     }
 
+    [Fact]
+    public async Task Outage_DoesNotBeginWithAWaitThatItProlongs()
+    {
+        Begin(QueueUnattended, "mail");
+        await Round.RunAsync(3);
+        Begin(NodeAway, "n2");
+        var outage = Begin(NodeAway, "n3");
+        await Round.RunAsync(70);
+
+        var incident = Assert.Single(Round.Incidents);
+        Assert.Contains(incident.Alerts, alert => alert.Rule == QueueUnattended);
+        Assert.Equal(outage.From, incident.Incident.Start);
+    }
+
     private async Task RestartBothAsync(Random random)
     {
         for (var gateway = 0; gateway < 2; gateway++)

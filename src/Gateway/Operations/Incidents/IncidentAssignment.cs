@@ -37,6 +37,13 @@ internal static class IncidentAssignment
         return homes.Aggregate(joining, (merged, home) => home.Merge(merged));
     }
 
+    /// <summary>An ordinary wait that a lost quorum prolongs is a problem only from the start of that outage.</summary>
+    public static DateTimeOffset StartWithin(ProblemGroup group, HealthProblem problem, DateTimeOffset since)
+    {
+        var isVictim = group.Cause.Kind == ProblemKinds.NoQuorum && problem.Info.NeedsWrites;
+        return isVictim && since < group.Cause.Since ? group.Cause.Since : since;
+    }
+
     /// <summary>Finds the incident that a returning problem reopens.</summary>
     /// <returns>Also the problem's start. Some rules date a problem that returns before its earlier end.</returns>
     public static (Incident? Incident, DateTimeOffset Since) RecentOf(

@@ -208,6 +208,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
                 {
                     var (recent, since) =
                         IncidentAssignment.RecentOf(alert.Problem, store.All.Select(stored => stored.Incident), time.GetUtcNow());
+                    since = IncidentAssignment.StartWithin(cluster.Group, alert.Problem, since);
                     var dated = alert with { Problem = alert.Problem with { Since = since } };
                     store.Merge(IncidentAssignment.Assign(dated, cluster.Group, Open(), isReturning: known is not null, recent));
                 }
