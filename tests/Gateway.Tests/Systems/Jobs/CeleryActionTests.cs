@@ -138,6 +138,20 @@ public sealed class CeleryActionTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task AFailedTask_ThatHasSinceSucceeded_IsCompletedBeforeTheIndexIsPruned()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("SADD _kombu.binding.mail mail::mail");
+        await StoreFailureAsync(redis, "a", Extended());
+        await using var celery = await AddAsync(gateways, redis);
+        await celery.RowAsync(Mail, jobs => jobs.Failed == 1);
+
+        await redis.SayAsync("""SET celery-task-meta-a {"status":"SUCCESS","queue":"mail"}""");
+
+        Assert.Equal(JobStates.Completed, (await celery[Mail].GetAsync("a")).State);
+    }
+
+    [RedisFact]
     public async Task AStoredResult_IsShownOnlyInItsQueue_AndUnderThePayloadPermission()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -155,9 +155,18 @@ internal sealed class JobCatalog(JobQueues queues, TimeProvider time, Cancellati
 
     private static RefusedRequestException NotFound(string why) => new(new ProblemResult(ApiProblems.NotFound, why));
 
-    /// <summary>A failure stays in Celery's index while a new task with its id waits.</summary>
+    /// <summary>A failure stays in Celery's index for a while after a new task with its id is sent.</summary>
     private static async Task<Job?> FindSentAgainAsync(JobQueue queue, string id, string? state)
     {
+        if (queue.Library is CeleryLibrary { Watch: { } watch })
+        {
+            var ended = await watch.Failed.FindEndedAsync(queue.Layout.Queue, id, watch.Routes, readsAll: false);
+            if (ended?.State == JobStates.Completed)
+            {
+                return ended;
+            }
+        }
+
         string[] wanted = state is null ? [JobStates.Delayed, JobStates.Ready] : [state];
         var states = wanted.Intersect(queue.States).ToList();
         if (state is null)
