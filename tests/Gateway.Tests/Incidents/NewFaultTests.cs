@@ -68,6 +68,8 @@ public sealed class NewFaultTests : PastTestBase
 
         Assert.Equal(20, (await RunAsync(40)).Count);
         Assert.Contains("59 more objects have the same problem", Assert.Single(Round.Chat));
+        Assert.All(OpenIncidents, each => Assert.Single(
+            Round.PagerSummaries, text => text.EndsWith(each.Alerts[0].Problem.Message, StringComparison.Ordinal)));
         Assert.Equal(20, (await RunAsync(70)).Count);
 
         Round.Restart();

@@ -53,6 +53,9 @@ internal sealed class RoundHarness : IAsyncDisposable
             .Where(text => Store.All.SelectMany(stored => stored.Incident.Ids()).Any(text.Contains)),
     ];
 
+    public IEnumerable<string> PagerSummaries =>
+        _pager.Events.Select(each => (string?)each["payload"]?["summary"]).OfType<string>();
+
     /// <summary>The pager's events, with the incident of their key.</summary>
     public List<(string Action, string Key, Incident Incident)> Paged =>
     [

@@ -63,7 +63,16 @@ internal sealed class ChannelPlan(
             .Select(cluster => cluster.Group.Only(problem => problems.Contains(problem) || IsVisible(problem)))
             .OfType<ProblemGroup>();
 
-        bool IsOfBurst(Verdict? cause) => cause is not null && (cause.IsOld ? hasOld : !(cause.Note.At < burstAt));
+        bool IsOfBurst(Verdict? cause)
+        {
+            // A page describes one incident, so another object must not lead its summary.
+            if (cause is null || channel.FollowsIncidents)
+            {
+                return false;
+            }
+
+            return cause.IsOld ? hasOld : !(cause.Note.At < burstAt);
+        }
     }
 
     private bool IsVisible(HealthProblem problem) => channel.Includes(problem) && !silenced.Contains(problem);

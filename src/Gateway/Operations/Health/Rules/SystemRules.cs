@@ -72,7 +72,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
             _ when problem.Kind == ProblemKinds.GatewayPartitioned && target.Name != Gateway() =>
                 new(AlertEndings.Unobserved, $"Gateway {target.Name} stopped reporting."),
             _ when ReadByOthers.Contains(target.System) =>
-                new(AlertEndings.Cleared, $"Another gateway could read {target.System}."),
+                new(AlertEndings.Cleared, $"{target.System} responded to at least one gateway."),
             ({ View.Freshness: SystemFreshness.Live }, _) when problem.Kind == ProblemKinds.SystemAway =>
                 new(AlertEndings.Cleared, $"{target.System} is back."),
             (_, null) when target is { Row: not null, Facet: SystemFacets.Lag or SystemFacets.Queues } =>
