@@ -204,7 +204,9 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
         var roster = workers.Current;
         if (!record.ContainsKey("seen") && roster.Find(job.Detail("worker")) is null)
         {
-            return $"{Doubt}: its worker {JobData.Cut(job.Detail("worker"), 200)} was never seen on this broker.";
+            // A rebuilt index does not know the workers that ended before it.
+            var worker = JobData.Cut(job.Detail("worker"), 200);
+            return $"{Doubt}: Quorate has no record of its worker {worker} on this broker.";
         }
 
         var areKnown = roster.Workers is not [] && roster.Workers.All(worker => worker.Registered is not null);
