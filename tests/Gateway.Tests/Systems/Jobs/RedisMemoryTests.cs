@@ -99,6 +99,21 @@ public sealed class RedisMemoryTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task PolledFailures_AreListedWithAGap()
+    {
+        await using var redis = await RedisServer.StartAsync($"maxmemory {MaxMemory}");
+        await redis.SayAsync(Binding);
+        await StoreFailureAsync(redis, "a", Extended());
+        await using var celery = await AddAsync(gateways, redis);
+        await celery.UntilAsync(Mail, row => row.Caveats?.Contains(SystemCaveats.ResultsPolled) == true);
+
+        var failures = await gateways.Admin.GetJobFailuresAsync(celery.System.Name, Mail);
+
+        Assert.Contains("scanning the stored results", Assert.Single(failures.Gaps!).Why);
+        Assert.Null((await celery[Mail].ListAsync(JobStates.Ready)).Gaps);
+    }
+
+    [RedisFact]
     public async Task AFullIndex_SaysSo_AndHasRoomAgainWhenItsResultsAreGone()
     {
         await using var redis = await RedisServer.StartAsync("maxmemory 10mb");

@@ -26,10 +26,25 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
     /// <summary>Why the list of a state can lack jobs; null if no limit has left any out.</summary>
     public SystemGap[]? GapsOf(string state)
     {
-        const string Why = "Failed tasks can be missing, because the gateway has reached its memory budget in Redis, "
-            + "or Redis has exceeded 80% of maxmemory.";
-        var hasOmitted = state == JobStates.Failed && Row.Caveats?.Contains(SystemCaveats.FailuresOmitted) == true;
-        return hasOmitted ? [new("Listing failed tasks", Why)] : null;
+        if (state != JobStates.Failed || Row.Caveats is not { } caveats)
+        {
+            return null;
+        }
+
+        if (caveats.Contains(SystemCaveats.FailuresOmitted))
+        {
+            return Because("has reached its memory budget in Redis, or Redis has exceeded 80% of maxmemory");
+        }
+
+        if (caveats.Contains(SystemCaveats.ResultsPolled) || caveats.Contains(SystemCaveats.ScanningResults))
+        {
+            return Because("finds them by scanning the stored results, and may not have reached them yet");
+        }
+
+        return null;
+
+        static SystemGap[] Because(string why) =>
+            [new("Listing failed tasks", $"Failed tasks can be missing, because the gateway {why}.")];
     }
 
     public string[] ActionsOf(string state) =>
