@@ -57,7 +57,10 @@ internal sealed class AlertTimeline(ChangeFeed feed, TimelineStore timeline, Gat
     private IEnumerable<Change> Missed(string region, IEnumerable<AlertView> recorded)
     {
         var from = time.GetUtcNow() - MaxMissedAge;
-        foreach (var alert in recorded.Where(each => each.Problem.Region == region && each.ResolvedAt > from))
+
+        // The period that the previous run recorded stays as it is.
+        var later = recorded.Where(each => each.ResolvedAt?.ToUnixTimeMilliseconds() > timeline.LastIdAtStart);
+        foreach (var alert in later.Where(each => each.Problem.Region == region && each.ResolvedAt > from))
         {
             yield return new(alert with { State = AlertStates.Firing, ResolvedAt = null }, alert.Problem.Since);
             yield return new(alert, alert.ResolvedAt);

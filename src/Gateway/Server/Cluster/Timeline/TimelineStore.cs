@@ -46,7 +46,11 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         }
 
         _written = _last;
+        LastIdAtStart = _last;
     }
+
+    /// <summary>When the previous run added its last entry, in Unix milliseconds; 0 if there was none.</summary>
+    internal long LastIdAtStart { get; }
 
     /// <returns>The entry with its id, higher than any before; null when it is known already.</returns>
     public EventView? Add(EventView entry)
