@@ -9,6 +9,7 @@ namespace Quorate.Gateway.Redis;
 /// A term of the lease is three commands: subscribe, block on a key that does not exist, and unsubscribe. The gateway
 /// keeps several terms pipelined, and sends one more whenever it reads the end of one. Redis begins a waiting term in
 /// the step that ends the last, so no message falls between them. Only RESP3 lets a subscriber block.
+/// Redis's count of commands, read on both sides of that step, reveals a term that arrived too late.
 /// </summary>
 /// <param name="subscribe">The command SUBSCRIBE or PSUBSCRIBE.</param>
 /// <param name="absentKey">A key that the user may read, in a hash slot of the server.</param>
@@ -21,10 +22,14 @@ internal sealed class LeasedSubscription(ConnectionString address, string[] subs
     /// <summary>An idle Redis checks timeouts ten times a second.</summary>
     private const int TimerSlackMs = 120;
 
+    /// <summary>The INFO and the UNSUBSCRIBE of one term, and the SUBSCRIBE of the next.</summary>
+    private const int CommandsBetweenTerms = 3;
+
     private const int MaxLine = 4096;
     private const int MaxValue = 512 << 20;
 
     private readonly byte[] _byte = new byte[1];
+    private long? _commandsAtEnd;
 
     public int TermMs { get; init; } = ShortTermMs;
 
@@ -55,7 +60,8 @@ internal sealed class LeasedSubscription(ConnectionString address, string[] subs
         }
 
         string[] block = ["XREAD", "BLOCK", $"{TermMs}", "STREAMS", absentKey, "$"];
-        var term = RedisProbe.Encode([subscribe, block, [subscribe[0].Replace("SUB", "UNSUB")]]);
+        string[] count = ["INFO", "stats"];
+        var term = RedisProbe.Encode([subscribe, count, block, count, [subscribe[0].Replace("SUB", "UNSUB")]]);
         var sentAt = new Queue<long>();
         var isContinuous = false;
         while (IsWanted())
@@ -71,14 +77,23 @@ internal sealed class LeasedSubscription(ConnectionString address, string[] subs
             await ReadTermAsync(input, isContinuous, limit.Token);
 
             // The lease can run out during one long stall, or because the gateway falls behind gradually.
+            // The count of commands misses such a gap if its messages came from another server of a cluster.
             var stallMs = RealTime.Clock.GetElapsedTime(renewedAt).TotalMilliseconds;
             var ageMs = RealTime.Clock.GetElapsedTime(sentAt.Dequeue()).TotalMilliseconds;
             isContinuous = stallMs < (Terms - 0.5) * TermMs && ageMs < Terms * (TermMs + TimerSlackMs);
         }
     }
 
+    private static long? CommandsOf(string info)
+    {
+        var text = RedisServers.Pairs(info, "\r\n", ':').GetValueOrDefault("total_commands_processed");
+        return long.TryParse(text, out var commands) ? commands : null;
+    }
+
     private async Task ReadTermAsync(Stream input, bool isContinuous, CancellationToken cancel)
     {
+        var hasSubscribed = false;
+
         // The null reply to XREAD ends the term.
         var reply = await ReadAsync(input, cancel);
         while (reply is [var first, ..])
@@ -88,9 +103,16 @@ internal sealed class LeasedSubscription(ConnectionString address, string[] subs
             {
                 Received(Encoding.UTF8.GetString(channel), message);
             }
-            else if (kind is "subscribe" or "psubscribe" && !isContinuous)
+            else if (reply is not [_])
             {
-                isContinuous = true;
+                hasSubscribed = kind is "subscribe" or "psubscribe";
+            }
+            else if (!hasSubscribed)
+            {
+                _commandsAtEnd = CommandsOf(kind);
+            }
+            else if (!isContinuous || CommandsOf(kind) - _commandsAtEnd > CommandsBetweenTerms)
+            {
                 Subscribed();
             }
 
@@ -114,7 +136,7 @@ internal sealed class LeasedSubscription(ConnectionString address, string[] subs
                 case '*' or '>' or '~' or '%':
                     left += line[0] == '%' ? 2L * length : length;
                     break;
-                case '$' when length is >= 0 and <= MaxValue:
+                case '$' or '=' when length is >= 0 and <= MaxValue:
                     strings.Add(new byte[length]);
                     await input.ReadExactlyAsync(strings[^1], cancel);
                     await ReadLineAsync(input, cancel);
