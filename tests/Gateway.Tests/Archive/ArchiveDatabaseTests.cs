@@ -193,6 +193,55 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         }
     }
 
+    [Fact]
+    public async Task DeferredSamples_AreReadAsIfTheyWereWritten_AndCountOnceWhenTheyAre()
+    {
+        using var store = Open("");
+        ArchiveBatch[] batches = [Batch(1, (0, 4), (1, 10)), Batch(2, (2, 1), (30, 50))];
+        store.Deferred = DeferredSamples.None.With("a", batches);
+        List<string> answers = [await ReadAsync()];
+        foreach (var batch in batches)
+        {
+            await AppendAsync(store, "a", token: 1, batch);
+            answers.Add(await ReadAsync());
+        }
+
+        store.Deferred = DeferredSamples.None;
+        Assert.Equal(Enumerable.Repeat(await ReadAsync(), 3), answers);
+        Assert.Contains("Peak = 50", answers[0]);
+
+        Task<string> ReadAsync() => store.ReadAsync(
+            async (database, cancel) =>
+            {
+                var peaks = await database.SeriesAsync("depth", "eu", 0, Noon.ToUnixTimeSeconds(), cancel);
+                Assert.Empty(await database.SeriesAsync("dep", "eu", 0, Noon.ToUnixTimeSeconds(), cancel));
+                return string.Join('\n', await AllPointsAsync(database, cancel)) + peaks.Single();
+            },
+            default);
+    }
+
+    [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
+    public async Task Readings_KeepTheirValuesAndTimes_ForAsLongAsTheFinestTier(string kind)
+    {
+        using var store = Open(await databases.CreateAsync(kind));
+        var batch = Batch(1, (5, 0), (3, -0.1), (6, -0.1), (7, 0));
+        batch.Series[0] = batch.Series[0] with { ReadTimes = batch.Series[0].Times.ConvertAll(at => at - 200) };
+        await AppendAsync(store, "a", token: 1, batch);
+
+        var points = await FinestAsync(Noon.AddMinutes(59));
+        Assert.Equal([(3, -0.1), (5, 0), (6, -0.1), (7, 0)], points.Select(each => (each.At % 60, each.Last)).Order());
+        Assert.All(points, point => Assert.Equal(200, point.At - point.LastAt));
+        Assert.Empty(await FinestAsync(Noon.AddHours(3)));
+
+        Task<List<PointRow>> FinestAsync(DateTimeOffset now) => store.ReadAsync(
+            async (database, cancel) =>
+            {
+                await database.PruneAsync(now, days: 30, cancel);
+                return (await AllPointsAsync(database, cancel)).FindAll(point => point.Step == 1);
+            },
+            default);
+    }
+
     private static async Task<List<PointRow>> AllPointsAsync(ArchiveDatabase database, CancellationToken cancel)
     {
         var points = new List<PointRow>();

@@ -20,6 +20,8 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
             queue.Measure(queue.Jobs.IsPaused is { } isPaused ? Convert.ToInt32(isPaused) : null)),
     ];
 
+    private TrackedRows<PolledQueue> Chosen => field ??= new(pinned, Tracked);
+
     public void Register(GatedMeter meter)
     {
         foreach (var metric in Metrics)
@@ -37,7 +39,7 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
         name,
         description,
         labels,
-        () => systems.Others.Where(system => SystemMeter.Responds(system.View)).SelectMany(Tracked).SelectMany(measure),
+        () => systems.Others.Where(system => SystemMeter.Responds(system.View)).SelectMany(Chosen.Of).SelectMany(measure),
         _ => systems.Others.SelectMany(QueuesOf).SelectMany(measure));
 
     /// <summary>Job queues have their own limit, so that large streams and lists do not displace their history.</summary>

@@ -9,6 +9,8 @@ namespace Quorate.Gateway.Systems;
 /// </summary>
 internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IObjectInstruments
 {
+    private static readonly string[] Facets = [SystemFacets.Queues, SystemFacets.Lag, SystemFacets.Locks];
+
     public IEnumerable<ObjectMetric> Metrics =>
     [
         Metric<SystemQueue>("quorate_system_depth", row => row.Depth, "Messages in a topic, stream or list."),
@@ -33,6 +35,9 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
             "quorate_system_offset", row => PositionOf(row), "Position of a group or replica, summed over partitions."),
         Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End position of the source, summed over partitions."),
     ];
+
+    private TrackedRows<SystemRow> Chosen =>
+        field ??= new(pinned, system => Facets.SelectMany(facet => Tracked(system, facet)));
 
     public void Register(GatedMeter meter)
     {
@@ -78,7 +83,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
             name,
             description,
             typeof(TRow) == typeof(SystemLag) ? ["system", "reader", "source"] : ["system", "source"],
-            () => Measure(systems.Others.Where(system => Responds(system.View)).SelectMany(system => Tracked(system, facet))),
+            () => Measure(systems.Others.Where(system => Responds(system.View)).SelectMany(Chosen.Of).OfType<TRow>()),
             selector => Measure(systems.Others.SelectMany(system => RowsOf(system, facet)).Where(row => selector.Matches(LabelsOf(row)))));
 
         IEnumerable<Measurement<double>> Measure(IEnumerable<SystemRow> rows) =>

@@ -11,13 +11,26 @@ internal sealed class AlertSeries(ActiveRules rules, HealthMonitor health) : ISe
     /// </summary>
     private const int MaxProblems = 300;
 
+    /// <summary>Most problems last, and parsing their selectors every second costs more than choosing them.</summary>
+    private Dictionary<ProblemKey, SeriesSelector?> _selectors = [];
+
     public IReadOnlyList<SeriesSelector> OfRules() =>
     [
         .. rules.Read().Where(rule => rule is { Kind: ProblemKinds.Custom, Enabled: true }).Select(rule => Threshold.Parse(rule.Expression)!.Series!),
     ];
 
-    public IEnumerable<SeriesSelector> OfProblems() =>
-        Choose(health.Verdicts).Select(verdict => SelectorOf(verdict.Problem)).OfType<SeriesSelector>();
+    public IEnumerable<SeriesSelector> OfProblems()
+    {
+        var earlier = _selectors;
+        var selectors = new Dictionary<ProblemKey, SeriesSelector?>();
+        foreach (var verdict in Choose(health.Verdicts))
+        {
+            selectors[verdict.Key] = earlier.GetValueOrDefault(verdict.Key) ?? SelectorOf(verdict.Problem);
+        }
+
+        _selectors = selectors;
+        return selectors.Values.OfType<SeriesSelector>();
+    }
 
     /// <summary>
     /// The problems with an alert have turns of their own, so that a burst without alerts cannot displace them.

@@ -23,6 +23,9 @@ internal sealed class ArchiveBuffer
     private readonly string _directory;
     private readonly long _maxBytes;
 
+    /// <summary>The newest batch, until it is read once. That spares the writer from parsing its file.</summary>
+    private ArchiveBatch? _unread;
+
     public ArchiveBuffer(string directory, long maxBytes)
     {
         (_directory, _maxBytes) = (directory, maxBytes);
@@ -53,11 +56,18 @@ internal sealed class ArchiveBuffer
 
         DurableFile.Replace(PathOf(batch.Number), bytes.ToArray());
         Keep(batch.Number, bytes.Length);
+        Volatile.Write(ref _unread, batch);
     }
 
     /// <summary>The next batches behind a number. What is lost or damaged shows in the <see cref="ArchiveBatch.Previous"/> of the next.</summary>
     public List<ArchiveBatch> After(long position)
     {
+        var newest = Interlocked.Exchange(ref _unread, null);
+        if (newest?.Previous == position)
+        {
+            return [newest];
+        }
+
         var (batches, bytes) = (new List<ArchiveBatch>(), 0L);
         foreach (var file in Behind(position).TakeWhile(_ => bytes < MaxReadBytes))
         {

@@ -7,6 +7,7 @@ namespace Quorate.Gateway.Archive;
 internal abstract class ArchiveDatabase : IAsyncDisposable
 {
     private const string Keep = "ON CONFLICT DO NOTHING";
+    private const int PointsPerStatement = 5000;
 
     /// <summary>Steps that are under way grow with each batch, whichever gateway brings it. That is why no batch may be written twice.</summary>
     private static readonly string Merge = $"""
@@ -51,17 +52,22 @@ internal abstract class ArchiveDatabase : IAsyncDisposable
         var position = await PositionAsync(gateway, cancel);
         if (after(position) is [.., var last] batches)
         {
-            var series = batches.SelectMany(batch => batch.Series).ToLookup(each => new SeriesRow(RecordRow.HashOf($"{each.Region} {each.Text}"), each.Region, each.Text.Split('{')[0], each.Text));
-            var points = series.SelectMany(each => PointsOf(each.Key.Id, each)).ToList();
-            await PartitionAsync(points.Select(point => ((int?)point.Step, point.At)), cancel);
-            await InsertAsync("series", [.. series.Select(each => (object[])[each.Key.Id, each.Key.Region, each.Key.Name, each.Key.Text])], Keep, cancel);
-            await InsertAsync("points", points.ConvertAll(row => (object[])[row.Step, row.Series, row.At, row.Min, row.Max, row.Sum, row.Count, row.Last, row.LastAt]), Merge, cancel);
+            await InsertSamplesAsync(batches, cancel);
             await InsertAsync([.. batches.SelectMany(batch => batch.Records)], cancel);
             await AdvanceAsync(new PositionRow(gateway, position = last.Number), cancel);
         }
 
         await CommitAsync(cancel);
         return position;
+    }
+
+    /// <summary>Writes only the records of batches. Their keys let <see cref="AppendAsync"/> repeat them.</summary>
+    public async Task AddRecordsAsync(List<ArchiveBatch> batches, CancellationToken cancel)
+    {
+        await using var transaction = await BeginTransactionAsync(cancel);
+        await BoundTransactionAsync(cancel);
+        await InsertAsync([.. batches.SelectMany(batch => batch.Records)], cancel);
+        await CommitAsync(cancel);
     }
 
     /// <summary>Writes a record immediately, unless its key exists.</summary>
@@ -98,6 +104,11 @@ internal abstract class ArchiveDatabase : IAsyncDisposable
     /// <summary>Makes room for points of a step, or records where it is null, at these seconds.</summary>
     protected virtual Task PartitionAsync(IEnumerable<(int? Step, long At)> rows, CancellationToken cancel) => Task.CompletedTask;
 
+    /// <summary>Stores the finest tier of some series in a form of the database's own.</summary>
+    /// <returns>The other series.</returns>
+    protected virtual Task<List<SeriesParts>> PackFinestAsync(List<SeriesParts> series, CancellationToken cancel) =>
+        Task.FromResult(series);
+
     /// <summary>Within a transaction.</summary>
     private async Task<int> InsertAsync(List<RecordRow> records, CancellationToken cancel)
     {
@@ -111,27 +122,28 @@ internal abstract class ArchiveDatabase : IAsyncDisposable
             WHEN excluded.last_at >= points.last_at THEN excluded.{column} ELSE points.{column} END
         """;
 
-    private static List<PointRow> PointsOf(long series, IEnumerable<BatchSeries> parts)
+    private static IEnumerable<PointRow> PointsOf(int step, List<SeriesParts> series) =>
+        series.SelectMany(each => PointRow.Of(step, each.Row.Id, each.Parts));
+
+    private static object[] ValuesOf(PointRow row) =>
+        [row.Step, row.Series, row.At, row.Min, row.Max, row.Sum, row.Count, row.Last, row.LastAt];
+
+    private static object[] ValuesOf(SeriesRow row) => [row.Id, row.Region, row.Name, row.Text];
+
+    /// <summary>Writes in the order of the primary key, so that the database visits each page once.</summary>
+    private async Task InsertSamplesAsync(List<ArchiveBatch> batches, CancellationToken cancel)
     {
-        var (points, byTime) = (new List<PointRow>(), new Dictionary<long, PointRow>());
-        foreach (var (step, _) in PointRow.Tiers)
+        var byText = batches.SelectMany(batch => batch.Series).GroupBy(each => (each.Region, each.Text));
+        var series = byText.Select(parts => new SeriesParts(parts.First().ToRow(), parts)).ToList();
+        series.Sort((one, other) => one.Row.Id.CompareTo(other.Row.Id));
+        await InsertAsync("series", series.ConvertAll(each => ValuesOf(each.Row)), Keep, cancel);
+        var finest = PointsOf(PointRow.Tiers[0].Step, await PackFinestAsync(series, cancel));
+        var coarser = PointRow.Tiers[1..].SelectMany(tier => PointsOf(tier.Step, series));
+        foreach (var some in finest.Concat(coarser).Chunk(PointsPerStatement))
         {
-            foreach (var part in parts)
-            {
-                for (var i = 0; i < Math.Min(part.Times.Count, part.Values.Count); i++)
-                {
-                    var (at, value) = (part.Times[i], part.Values[i]);
-                    var readAt = part.ReadTimes?[i] ?? at;
-                    var point = new PointRow(step, series, at / step * step, value, value, value, 1, value, readAt);
-                    byTime[point.At] = byTime.TryGetValue(point.At, out var earlier) ? earlier.Merge(point) : point;
-                }
-            }
-
-            points.AddRange(byTime.Values);
-            byTime.Clear();
+            await PartitionAsync(some.Select(point => ((int?)point.Step, point.At)), cancel);
+            await InsertAsync("points", [.. some.Select(ValuesOf)], Merge, cancel);
         }
-
-        return points;
     }
 
     /// <summary>Holds the row until the transaction ends.</summary>

@@ -12,7 +12,7 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
     private const int SampleBytes = 16;
 
     private readonly Lock _gate = new();
-    private Dictionary<(string Region, string Text), BatchSeries> _series = [];
+    private readonly Dictionary<(string Region, string Text), BatchSeries> _series = [];
     private List<RecordRow> _records = [];
     private long _bytes;
     private long _dropped;
@@ -55,23 +55,27 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
         }
     }
 
-    public void Add(string region, DateTimeOffset at, IEnumerable<SeriesSample> samples)
+    /// <param name="readAt">When the value was read from an attached system.</param>
+    public void Add(string region, DateTimeOffset at, SeriesSample sample, DateTimeOffset? readAt = null)
     {
         lock (_gate)
         {
-            foreach (var sample in samples.Where(_ => Fits(SampleBytes, MaxBytes)))
+            var fits = Fits(SampleBytes, MaxBytes);
+            if (!fits)
             {
-                var text = sample.Series.Text;
-                if (!_series.TryGetValue((region, text), out var series))
-                {
-                    series = new(region, text, [], []) { ReadTimes = sample.ReadAt is null ? null : [] };
-                    _series[(region, text)] = series;
-                }
-
-                series.ReadTimes?.Add((sample.ReadAt ?? at).ToUnixTimeSeconds());
-                series.Times.Add(at.ToUnixTimeSeconds());
-                series.Values.Add(sample.Value);
+                return;
             }
+
+            var text = sample.Series.Text;
+            if (!_series.TryGetValue((region, text), out var series))
+            {
+                series = new(region, text, [], []) { ReadTimes = readAt is null ? null : [] };
+                _series[(region, text)] = series;
+            }
+
+            series.ReadTimes?.Add((readAt ?? at).ToUnixTimeSeconds());
+            series.Times.Add(at.ToUnixTimeSeconds());
+            series.Values.Add(sample.Value);
         }
     }
 
@@ -82,7 +86,10 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
         {
             _records.AddRange(_dropped == 0 ? [] : Gap(region, now, CodedMessage.Of("archive.buffer_overflow", ("count", _dropped))));
             var taken = (_series.Values.ToList(), _records);
-            (_series, _records, _bytes, _dropped) = ([], [], 0, 0);
+            _series.Clear();
+            _records = [];
+            _bytes = 0;
+            _dropped = 0;
             return taken;
         }
     }

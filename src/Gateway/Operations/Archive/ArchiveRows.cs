@@ -6,6 +6,9 @@ namespace Quorate.Gateway.Archive;
 /// <param name="Text">The name with its labels.</param>
 internal sealed record SeriesRow(long Id, string Region, string Name, string Text);
 
+/// <summary>The samples of one series in several batches.</summary>
+internal sealed record SeriesParts(SeriesRow Row, IEnumerable<BatchSeries> Parts);
+
 /// <param name="Peak">The highest value in the requested period.</param>
 internal sealed record SeriesPeak(long Id, string Text, double Peak);
 
@@ -19,6 +22,25 @@ internal sealed record PointRow(int Step, long Series, long At, double Min, doub
     public static readonly (int Step, long Kept)[] Tiers = [(1, 3600), (10, Day), (60, 30 * Day), (3600, 365 * Day)];
 
     public const long Day = 86_400;
+
+    /// <summary>Merges the samples of one series into points.</summary>
+    public static IEnumerable<PointRow> Of(int step, long series, IEnumerable<BatchSeries> parts)
+    {
+        var byTime = new Dictionary<long, PointRow>();
+        foreach (var part in parts)
+        {
+            for (var i = 0; i < Math.Min(part.Times.Count, part.Values.Count); i++)
+            {
+                var at = part.Times[i];
+                var value = part.Values[i];
+                var readAt = part.ReadTimes?[i] ?? at;
+                var point = new PointRow(step, series, at / step * step, value, value, value, 1, value, readAt);
+                byTime[point.At] = byTime.TryGetValue(point.At, out var earlier) ? earlier.Merge(point) : point;
+            }
+        }
+
+        return byTime.Values;
+    }
 
     /// <summary>
     /// A gateway repeats its last reading of an attached system until the next poll. A reading from before the step
@@ -56,4 +78,9 @@ internal sealed record BatchSeries(string Region, string Text, List<long> Times,
 {
     /// <summary>When each value was read from an attached system; null if that is its time.</summary>
     public List<long>? ReadTimes { get; init; }
+
+    public SeriesRow ToRow() => new(RecordRow.HashOf($"{Region} {Text}"), Region, Text.Split('{')[0], Text);
+
+    public bool IsOf(string metric) =>
+        Text.StartsWith(metric, StringComparison.Ordinal) && Text.AsSpan(metric.Length) is [] or ['{', ..];
 }

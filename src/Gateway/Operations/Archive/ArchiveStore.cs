@@ -19,6 +19,9 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
 
     public override bool IsEnabled => options.Enabled;
 
+    /// <summary>The writer replaces it after each transaction.</summary>
+    public DeferredSamples Deferred { get; set; } = DeferredSamples.None;
+
     /// <exception cref="ArchiveException">It failed, or took longer than the limit.</exception>
     public async Task<T> UseAsync<T>(Func<ArchiveDatabase, CancellationToken, Task<T>> use, TimeSpan limit, CancellationToken cancel)
     {
@@ -31,7 +34,9 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
         deadline.CancelAfter(limit);
         try
         {
-            await using ArchiveDatabase database = options.Connection is null ? new SqliteArchive(options.Directory, options.MaxBytes) : new PostgresArchive(options.Connection());
+            await using ArchiveDatabase database = options.Connection is null
+                ? new SqliteArchive(options.Directory, options.MaxBytes) { Deferred = Deferred }
+                : new PostgresArchive(options.Connection());
             await MigrateAsync(database, deadline.Token);
             return await use(database, deadline.Token);
         }

@@ -18,6 +18,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     private const string AwaitsQuorum = "The cluster has no quorum, so it cannot elect an archive writer.";
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LastTurn = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(10);
 
@@ -29,6 +30,9 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     private string? _diskFailure;
     private string? _failure;
     private long _recoveredAt;
+
+    /// <summary>The database's position. The samples from there to <see cref="_written"/> are deferred.</summary>
+    private long _stored;
 
     /// <summary>Whether the quorum has just returned, or the backlog has just shrunk, and nothing has failed.</summary>
     public bool IsRecovering => (_diskFailure ?? _failure) is null or AwaitsQuorum
@@ -51,7 +55,24 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         await StopAsync(limit.Token);
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => options.Enabled ? Task.WhenAll(BufferAsync(stoppingToken), WriteAsync(stoppingToken)) : Task.CompletedTask;
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (!options.Enabled)
+        {
+            return;
+        }
+
+        try
+        {
+            await Task.WhenAll(BufferAsync(stoppingToken), WriteAsync(stoppingToken));
+        }
+        catch (OperationCanceledException) when (store.Deferred.Batches.Any())
+        {
+            // If this fails, the next start writes the samples from the buffer.
+            Task storing = store.UseAsync((database, cancel) => StoreAsync(database, null, cancel), LastTurn, default);
+            await storing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     /// <summary>Is there while the database is behind, dated since when: a restart does not forget it.</summary>
     private static string BehindFile(ArchiveOptions options) => Path.Combine(options.Directory, "behind");
@@ -107,7 +128,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 File.Delete(BehindFile(options));
 
                 // Nobody restores the file beside the buffer without the buffer.
-                buffer.Trim(options.Connection is null ? _written : 0);
+                buffer.Trim(options.Connection is null ? _stored : 0);
             }
             catch (NoQuorumException)
             {
@@ -144,7 +165,15 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                         await database.PruneAsync(_prunedAt = time.GetUtcNow(), options.Days, cancel);
                     }
 
-                    return await database.AppendAsync(gateway.Value, fence, position => WithGaps(buffer.After(position), position), cancel);
+                    // The count matters after the clock was set back, when the numbers of batches rise by one.
+                    var isRecent = buffer.Last - _stored < options.SnapshotInterval.TotalMilliseconds
+                        && store.Deferred.Batches.Count() < options.SnapshotInterval / options.Interval;
+                    if (options.Connection is null && _failure is null && isRecent)
+                    {
+                        return await DeferSamplesAsync(database, cancel);
+                    }
+
+                    return await StoreAsync(database, fence, cancel);
                 },
                 Turn,
                 stop);
@@ -156,6 +185,31 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 await region.Cluster.ExecuteAsync(
                     new ElectionResign(OwnElection(), gateway.Value, fence.Value), WriteOptions.None, CancellationToken.None);
             }
+        }
+    }
+
+    /// <returns>The newest batch that queries include.</returns>
+    private async Task<long> DeferSamplesAsync(ArchiveDatabase database, CancellationToken cancel)
+    {
+        var batches = WithGaps(_buffer!.After(_written), _written);
+        await database.AddRecordsAsync(batches, cancel);
+        store.Deferred = store.Deferred.With(gateway.Value, batches);
+        return batches.LastOrDefault()?.Number ?? _written;
+    }
+
+    /// <summary>Writes the deferred samples, and the next batches of the buffer.</summary>
+    private async Task<long> StoreAsync(ArchiveDatabase database, PositionRow? fence, CancellationToken cancel)
+    {
+        _stored = await database.AppendAsync(gateway.Value, fence, After, cancel);
+        store.Deferred = DeferredSamples.None;
+        return _stored;
+
+        List<ArchiveBatch> After(long position)
+        {
+            // A database at another position was replaced, and also lacks the records of the deferred batches.
+            List<ArchiveBatch> deferred = position == _stored ? [.. store.Deferred.Batches] : [];
+            var last = deferred.LastOrDefault()?.Number ?? position;
+            return [.. deferred, .. WithGaps(_buffer!.After(last), last)];
         }
     }
 

@@ -16,12 +16,8 @@ internal sealed class HistoryRecorder(
     Region region, ArchiveIntake archive, SeriesSampler sampler, TimelineStore timeline, ITopologySource topology, SystemSet systems,
     ChangeFeed feed, IConfiguration configuration, GatewayId gateway, MonitoringFaults faults, TimeProvider time) : BackgroundService
 {
-    /// <summary>Series of queues, locks and problems are many, and most are zero. They are left out once they have been so for this long.</summary>
-    private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(2);
-
-    private readonly Dictionary<string, DateTimeOffset> _movedAt = [];
     private readonly ChangeCollector _changes = new();
-    private readonly PolledSeries _polled = new(region.Id, systems, archive);
+    private readonly SeriesRecorder _series = new(region.Id, systems, archive, time);
     private readonly Pictures _pictures = new(region.Id, gateway.Value);
     private Dictionary<string, string?>? _settings;
     private DateTimeOffset _pictureAt;
@@ -45,8 +41,8 @@ internal sealed class HistoryRecorder(
             return;
         }
 
-        sampler.Sampling += _polled.Begin;
-        sampler.Sampled += OnSampled;
+        sampler.Sampling += _series.Begin;
+        sampler.Sampled += _series.Add;
         region.Cluster.Changed += _changes.Note;
         await foreach (var _ in time.EachSecondAsync(stoppingToken))
         {
@@ -81,25 +77,6 @@ internal sealed class HistoryRecorder(
             archive.Add(_pictures.Take(region.Cluster, systems.Others, topology.Current, _pictureAt = now));
             RecordSettings(now);
         }
-    }
-
-    private void OnSampled(IReadOnlyList<SeriesSample> samples)
-    {
-        var now = time.GetUtcNow();
-        foreach (var (series, _) in _movedAt.Where(pair => now - pair.Value > Quiet))
-        {
-            _movedAt.Remove(series);
-        }
-
-        foreach (var sample in samples.Where(sample => sample.Value != 0))
-        {
-            _movedAt[sample.Series.Text] = now;
-        }
-
-        var isPolled = samples.Where(sample => _movedAt.ContainsKey(sample.Series.Text) || !OmitsZeros(sample.Series))
-            .ToLookup(sample => PolledSeries.Includes(sample.Series.Name));
-        archive.Add(region.Id, now, isPolled[false]);
-        _polled.Add(isPolled[true], now);
     }
 
     private void RecordNotices()

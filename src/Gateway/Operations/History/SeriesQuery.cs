@@ -132,7 +132,7 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
     private SeriesPoint PointOf(DateTimeOffset at, PointRow row, long step)
     {
         var point = new SeriesPoint(at, row.Min, row.Max, row.Sum / row.Count, row.Last);
-        if (!PolledSeries.Includes(Selector.Name))
+        if (!SeriesRecorder.IsPolled(Selector.Name))
         {
             return point;
         }

@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
+using SQLitePCL;
 
 namespace Quorate.Gateway.Archive;
 
@@ -24,6 +25,39 @@ internal sealed partial class SqliteArchive
     {
         await using var command = await CreateCommandAsync(sql, cancel);
         return await command.ExecuteNonQueryAsync(cancel);
+    }
+
+    private static int Bind(sqlite3_stmt statement, int position, object value) => value switch
+    {
+        double number => raw.sqlite3_bind_double(statement, position, number),
+        long number => raw.sqlite3_bind_int64(statement, position, number),
+        int number => raw.sqlite3_bind_int(statement, position, number),
+        byte[] bytes => raw.sqlite3_bind_blob(statement, position, bytes),
+        _ => raw.sqlite3_bind_text(statement, position, (string)value),
+    };
+
+    /// <summary>ADO.NET would look up each parameter by name and create a reader, for every row.</summary>
+    /// <returns>The number of changed rows.</returns>
+    private int ExecuteForEach(string sql, List<object[]> rows)
+    {
+        var database = _connection.Handle;
+        var before = raw.sqlite3_total_changes(database);
+        SqliteException.ThrowExceptionForRC(raw.sqlite3_prepare_v2(database, sql, out var statement), database);
+        using (statement)
+        {
+            foreach (var row in rows)
+            {
+                for (var i = 0; i < row.Length; i++)
+                {
+                    SqliteException.ThrowExceptionForRC(Bind(statement, i + 1, row[i]), database);
+                }
+
+                SqliteException.ThrowExceptionForRC(raw.sqlite3_step(statement), database);
+                SqliteException.ThrowExceptionForRC(raw.sqlite3_reset(statement), database);
+            }
+        }
+
+        return raw.sqlite3_total_changes(database) - before;
     }
 
     private async Task<List<T>> QueryAsync<T>(FormattableString sql, Func<DbDataReader, T> read, CancellationToken cancel)

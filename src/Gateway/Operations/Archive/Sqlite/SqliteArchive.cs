@@ -34,6 +34,9 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
         _connection = new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(directory, "archive.db") }.ToString());
     }
 
+    /// <summary>Read before the first query, so that a batch is in this value, in the database, or in both.</summary>
+    public DeferredSamples Deferred { get; init; } = DeferredSamples.None;
+
     public override async Task MigrateAsync(CancellationToken cancel)
     {
         DurableFile.CreateDirectory(_directory);
@@ -45,6 +48,7 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
             await ExecuteAsync(Sql(Tables), cancel);
         }
 
+        await ExecuteAsync(Sql(ReadingsTable), cancel);
         await CommitAsync(cancel);
     }
 
@@ -56,6 +60,8 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
             await ExecuteAsync($"DELETE FROM points WHERE step = {step} AND series IN (SELECT id FROM series) AND at < {oldest}", cancel);
         }
 
+        var finest = now.ToUnixTimeSeconds() - PointRow.Tiers[0].Kept;
+        await ExecuteAsync($"DELETE FROM readings WHERE until < {finest}", cancel);
         await ExecuteAsync($"DELETE FROM records WHERE at < {((now.ToUnixTimeSeconds() / PointRow.Day) - days) * PointRow.Day * 1000}", cancel);
     }
 
@@ -83,19 +89,9 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
             return 0;
         }
 
-        var values = string.Join(", ", rows[0].Select((_, i) => $"{{{i}}}"));
-        await using var command = await CreateCommandAsync(Sql($"INSERT INTO {table} VALUES ({values}) {onConflict}", rows[0]), cancel);
-        var written = 0;
-        foreach (var row in rows)
-        {
-            for (var i = 0; i < row.Length; i++)
-            {
-                command.Parameters[i].Value = row[i];
-            }
-
-            written += await command.ExecuteNonQueryAsync(cancel);
-        }
-
-        return written;
+        await OpenAsync(cancel);
+        cancel.ThrowIfCancellationRequested();
+        var values = string.Join(", ", rows[0].Select(_ => "?"));
+        return ExecuteForEach($"INSERT INTO {table} VALUES ({values}) {onConflict}", rows);
     }
 }

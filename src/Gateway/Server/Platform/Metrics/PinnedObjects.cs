@@ -20,6 +20,16 @@ internal sealed class PinnedObjects
     /// <summary>The pinned values of a label, such as the names for <c>queue</c>.</summary>
     public IReadOnlySet<string> this[string label] => _byLabel.GetValueOrDefault(label, None);
 
-    public void Set(IEnumerable<SeriesSelector> selectors) => _byLabel = selectors.SelectMany(selector => selector.Labels)
-        .GroupBy(label => label.Key, label => label.Value).ToDictionary(values => values.Key, values => values.ToHashSet());
+    /// <summary>The same object for as long as the same objects are pinned.</summary>
+    public object Version => _byLabel;
+
+    public void Set(IEnumerable<SeriesSelector> selectors)
+    {
+        var byLabel = selectors.SelectMany(selector => selector.Labels).GroupBy(label => label.Key, label => label.Value)
+            .ToDictionary(values => values.Key, values => values.ToHashSet());
+        if (byLabel.Count != _byLabel.Count || !byLabel.All(label => this[label.Key].SetEquals(label.Value)))
+        {
+            _byLabel = byLabel;
+        }
+    }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.Metrics;
 using Quorate.Gateway.Hosting;
 
@@ -7,9 +8,6 @@ internal readonly record struct SeriesSample(SeriesSelector Series, double Value
 {
     /// <summary>Whether the value is only a lower bound, or unknown. See <see cref="Estimate"/>.</summary>
     public bool IsAtLeast { get; init; }
-
-    /// <summary>When the value was read from an attached system. Only the archive's samples have it.</summary>
-    public DateTimeOffset? ReadAt { get; init; }
 }
 
 /// <summary>Reads a region's instruments once a second, counters as rates, for the archive and the alert rules.</summary>
@@ -19,6 +17,7 @@ internal sealed class SeriesSampler : BackgroundService
 
     private readonly Meter _meter = new(MeterName);
     private readonly MeterListener _listener = new();
+    private readonly ArrayBufferWriter<char> _key = new();
     private readonly IServiceProvider _services;
     private readonly GatewayId _gateway;
     private readonly TimeProvider _time;
@@ -102,7 +101,14 @@ internal sealed class SeriesSampler : BackgroundService
         var perObject = _instruments.Value.PerObject;
         var rules = demand.OfRules();
         pinned.Set(rules.Concat(demand.OfProblems()));
-        (_seconds, _before, _read, _taken) = (seconds, _read, new(_read.Count), new(_taken.Count));
+        _seconds = seconds;
+        _taken = new(_taken.Count);
+
+        // A new dictionary would be a large object, and those cause full collections.
+        var spare = _before;
+        spare.Clear();
+        _before = _read;
+        _read = spare;
         try
         {
             _listener.RecordObservableInstruments();
@@ -151,13 +157,18 @@ internal sealed class SeriesSampler : BackgroundService
 
     private void Take(string name, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        var key = name;
+        // A known series reuses its key, which spares several strings for each sample.
+        _key.ResetWrittenCount();
+        _key.Write(name.AsSpan());
         foreach (var tag in EstimateMeasurements.LabelsOf(tags))
         {
-            key = $"{key}\n{tag.Value}";
+            _key.Write("\n".AsSpan());
+            _key.Write((tag.Value as string ?? $"{tag.Value}").AsSpan());
         }
 
-        var isKnown = _before.TryGetValue(key, out var before);
+        var known = _before.GetAlternateLookup<ReadOnlySpan<char>>();
+        var isKnown = known.TryGetValue(_key.WrittenSpan, out var key, out var before);
+        key ??= new string(_key.WrittenSpan);
         var series = isKnown ? before.Series : SeriesOf(name, tags);
         var sample = !ObjectMetric.IsCounter(name) ? value : isKnown ? Math.Max(0, value - before.Value) / _seconds : double.NaN;
         if (_read.TryAdd(key, new SeriesSample(series, value)) && double.IsFinite(sample))

@@ -1,0 +1,124 @@
+using System.Runtime.CompilerServices;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.History;
+
+/// <summary>
+/// Archives a region's samples. Those of attached systems have the times of their readings, because gateways poll at
+/// different times, and the archive keeps the newest reading.
+/// </summary>
+internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIntake archive, TimeProvider time)
+{
+    /// <summary>An older reading is a row that an earlier poll has read, and that the archive has.</summary>
+    private static readonly TimeSpan MaxPollTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>Most series of queues, locks and problems are zero. They are left out after this time at zero.</summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(2);
+
+    /// <summary>The sampler keeps one selector for each series while it exists.</summary>
+    private readonly ConditionalWeakTable<SeriesSelector, Known> _known = [];
+
+    private readonly Dictionary<string, DateTimeOffset> _movedAt = [];
+    private List<SystemPicture> _polls = [];
+
+    public static bool IsPolled(string metric) =>
+        metric.StartsWith("quorate_system_", StringComparison.Ordinal) && !MetricCatalog.IsPerGateway(metric);
+
+    /// <summary>Notes the polls from which the next samples come.</summary>
+    public void Begin() => _polls = [.. systems.Others];
+
+    public void Add(IReadOnlyList<SeriesSample> samples)
+    {
+        var now = time.GetUtcNow();
+        foreach (var (series, _) in _movedAt.Where(pair => now - pair.Value > Quiet))
+        {
+            _movedAt.Remove(series);
+        }
+
+        var polls = _polls.Where(IsCurrent).ToDictionary(poll => poll.View.Name);
+        foreach (var sample in samples)
+        {
+            var known = _known.GetValue(sample.Series, series => new(series));
+            if (known.OmitsZeros && sample.Value != 0)
+            {
+                _movedAt[sample.Series.Text] = now;
+            }
+            else if (known.OmitsZeros && !_movedAt.ContainsKey(sample.Series.Text))
+            {
+                continue;
+            }
+
+            if (known.System is null)
+            {
+                archive.Add(region, now, sample);
+            }
+            else if (polls.TryGetValue(known.System, out var poll))
+            {
+                AddPolled(sample, known, poll, now);
+            }
+        }
+    }
+
+    /// <summary>Large systems are read in turns, so a row can be older than its poll.</summary>
+    private static DateTimeOffset ReadAtOf(Known series, SystemPicture picture, DateTimeOffset now)
+    {
+        if (!SystemMeter.Responds(picture.View))
+        {
+            return now;
+        }
+
+        var row = series.Row is null ? null : picture.Find(series.Facet!, series.Row);
+        var readAt = (row as SystemQueue)?.ReadAt ?? (row as SystemLag)?.ReadAt ?? picture.View.ReadAt;
+        return readAt < now ? readAt.Value : now;
+    }
+
+    /// <summary>If another poll has ended meanwhile, a value can be of either. Before the first, it is of none.</summary>
+    private bool IsCurrent(SystemPicture poll) => poll.View.Freshness != SystemFreshness.Connecting
+        && ReferenceEquals(poll, systems.Find(poll.View.Name)?.Picture);
+
+    private void AddPolled(SeriesSample sample, Known known, SystemPicture poll, DateTimeOffset now)
+    {
+        if (!ReferenceEquals(known.Poll, poll.View))
+        {
+            known.Poll = poll.View;
+            known.ReadAt = ReadAtOf(known, poll, now);
+            if (now - known.ReadAt < MaxPollTime)
+            {
+                archive.Add(region, known.ReadAt, sample, known.ReadAt);
+            }
+        }
+
+        archive.Add(region, now, sample, known.ReadAt);
+    }
+
+    /// <summary>What follows from the labels of a series, and its last reading.</summary>
+    private sealed class Known
+    {
+        public Known(SeriesSelector series)
+        {
+            OmitsZeros = HistoryRecorder.OmitsZeros(series);
+            if (IsPolled(series.Name))
+            {
+                var target = ProblemTarget.Of(rule: "", series).For(ProblemKinds.Custom);
+                System = series.Labels.GetValueOrDefault("system", "");
+                Facet = target.Facet;
+                Row = target.Row;
+            }
+        }
+
+        public bool OmitsZeros { get; }
+
+        /// <summary>Null unless the values come from polls.</summary>
+        public string? System { get; }
+
+        public string? Facet { get; }
+
+        public string? Row { get; }
+
+        public SystemView? Poll { get; set; }
+
+        public DateTimeOffset ReadAt { get; set; }
+    }
+}
