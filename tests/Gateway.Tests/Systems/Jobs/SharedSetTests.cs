@@ -96,6 +96,31 @@ public sealed class SharedSetTests
         await poll;
     }
 
+    [RedisFact]
+    public async Task EmptySets_CostOneCommand_AndAreCountedAsSoonAsTheyExist()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var connection = await ConnectionMultiplexer.ConnectAsync(redis.Address);
+        using var polled = new PolledSet(redis, connection.GetDatabase());
+        await redis.SayAsync("HSET bull:mail:meta version bullmq:5.40.0");
+        var queues = new JobInstallation(polled.Store, new BullMqLibrary(polled.Store, ["bull"]));
+        await queues.RecognizeAsync(new HashSet<string> { "bull:mail:meta" }, null);
+        await CountAfterAsync("PING");
+
+        Assert.Equal(0, (await CountAfterAsync("CONFIG RESETSTAT")).Delayed);
+        Assert.DoesNotMatch("zcard|llen|type", await redis.SayAsync("INFO commandstats"));
+        Assert.Equal(2, (await CountAfterAsync("ZADD bull:mail:delayed 1 a 2 b")).Delayed);
+        Assert.True((await CountAfterAsync("HSET bull:mail:meta paused 1")).IsPaused);
+        Assert.Null((await CountAfterAsync("SET bull:mail:active text")).Active);
+
+        async Task<JobQueueView> CountAfterAsync(string command)
+        {
+            await redis.SayAsync(command);
+            await queues.ReadNowAsync("bull:mail");
+            return queues.Queues.Single().Row.Jobs!;
+        }
+    }
+
     private static async Task<long> SentBytesAsync(RedisServer redis) => long.Parse(
         (await redis.SayAsync("INFO stats")).Split("total_net_output_bytes:")[1].Split('\n')[0], CultureInfo.InvariantCulture);
 

@@ -121,6 +121,9 @@ internal interface IJobLibrary
 /// <param name="Base">The beginning of the keys that the library's script uses.</param>
 internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[] Sets)
 {
+    /// <summary>The keys of the sets that were empty at the last count. See <see cref="SetSizes"/>.</summary>
+    public string[] EmptyKeys { get; init; } = [];
+
     public int? Workers { get; init; }
 
     public bool? IsPaused { get; init; }

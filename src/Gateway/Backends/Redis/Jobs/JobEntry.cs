@@ -65,6 +65,9 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
     /// <summary>In Bull and BullMQ: the name of the queue's row.</summary>
     public string Queue => Key[..Key.LastIndexOf(':')];
 
+    /// <summary>Each poll looks up every set several times, and its key nearly always identifies it.</summary>
+    public override int GetHashCode() => Key.GetHashCode(StringComparison.Ordinal);
+
     public JobSet Backwards => this with { IsReversed = !IsReversed };
 
     /// <returns>The lowest score of a job that failed in this second; null if scores are not failure times.</returns>

@@ -114,7 +114,11 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
 
     private async Task CountAsync(List<string> names, DateTimeOffset now)
     {
-        var counted = await Counter.CountAsync(names.ConvertAll(library.LayoutOf), now);
+        var layouts = names.ConvertAll(name => library.LayoutOf(name) with
+        {
+            EmptyKeys = Find(name)?.Layout.EmptyKeys ?? [],
+        });
+        var counted = await Counter.CountAsync(layouts, now);
         var continued = names.Zip(counted, (name, queue) => queue with { Past = Find(name)?.Past ?? queue.Past });
         foreach (var (name, queue) in names.Zip(await QueuePast.AddTimesAsync(store, library, [.. continued], now)))
         {

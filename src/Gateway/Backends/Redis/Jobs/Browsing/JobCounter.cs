@@ -18,6 +18,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
     // A tally learns its size only in its turn. Until then, its null would mean a key of another type.
     private volatile Dictionary<JobSet, long?> _sharedSizes = [];
 
+    // Nearly all queues of a library have the same states and actions.
+    private volatile Offer? _lastOffer;
+
     /// <summary>The queues that have jobs in shared sets.</summary>
     public IEnumerable<string> SharedQueues => _tallies.Values.SelectMany(tally => tally.Counts?.Keys.AsEnumerable() ?? []);
 
@@ -37,11 +40,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
 
     public async Task<List<JobQueue>> CountAsync(List<JobLayout> layouts, DateTimeOffset now)
     {
-        var sets = layouts.SelectMany(layout => layout.Sets).Where(set => !set.IsShared && !set.IsAsked).Distinct();
-        var own = await store.ReadEachAsync(
-            sets, set => set.Expires ? [set.CountCommand, ["ZCOUNT", set.Key, 0, now.ToUnixTimeSeconds()]] : [set.CountCommand], omitsDenied: true);
-        var sizes = own.ToDictionary(each => each.Item, each => (long?)each.Replies[0] - (each.Item.Expires ? (long?)each.Replies[1] : 0));
-        var denied = own.Where(each => each.Replies[0] == RedisServers.Denied).Select(each => each.Item).ToHashSet();
+        var own = new SetSizes(store, now);
+        await own.ReadAsync(layouts);
+        var sizes = own.Sizes;
         var ready = sizes.Where(each => each is { Key.State: JobStates.Ready, Value: > 0 }).Select(each => each.Key);
         var unattended = layouts.Where(layout => layout.IsUnattended && library.HasReadyTimes)
             .SelectMany(layout => layout.Sets).ToHashSet();
@@ -56,14 +57,16 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             sizes[set] = size;
         }
 
+        // A library's actions can change between two counts.
+        _lastOffer = null;
         return lengths.ConvertAll(each =>
         {
             List<Job> ends = [.. each.Item.Sets.SelectMany(set => next[set])];
-            var row = RowOf(each.Item, sizes, denied, ends, now);
+            var row = RowOf(each.Item, sizes, own.Denied, ends, now);
 
             // An empty list has no key. Only the main list of a queue keeps its series then.
             var raw = RawRowsOf(each.Item, sizes, each.Replies).Where((list, index) => list.Depth > 0 || index == 0);
-            return new JobQueue(library, store, each.Item, row)
+            return new JobQueue(library, store, each.Item with { EmptyKeys = own.EmptyKeysOf(each.Item) }, row)
             {
                 RawRows = [.. raw],
                 LastReadyAt = each.Item.IsUnattended && row.Depth > 0 ? LastReadyAt(ends, now) : null,
@@ -99,13 +102,12 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
     /// <param name="next">The ready jobs at the ends of their sets.</param>
     private SystemQueue RowOf(JobLayout layout, Dictionary<JobSet, long?> sizes, HashSet<JobSet> denied, List<Job> next, DateTimeOffset now)
     {
-        string[] states = [.. JobRequests.States.Where(state => layout.Sets.Any(set => set.State == state))];
+        var offer = OfferOf(layout);
+        var states = offer.States;
         var readOnly = layout.ReadOnlyReason
             ?? layout.Sets.Where(denied.Contains).Select(set => $"The Redis user may not read the key '{set.Key}'.").FirstOrDefault()
             ?? layout.Sets.Where(set => sizes.GetValueOrDefault(set, 0) is null)
                 .Select(set => $"The key '{set.Key}' does not have the type that {library.Title} uses.").FirstOrDefault();
-        string[] pausing = layout.CanPause ? [SystemActions.PauseQueue, SystemActions.ResumeQueue] : [];
-        var actions = states.SelectMany(library.ActionsOf).Concat(pausing).Concat(JobEdits.ActionsOf(library));
         var failed = Count(JobStates.Failed);
         var shared = failed > 0 ? Array.Find(layout.Sets, set => set.State == JobStates.Failed && set.IsShared) : null;
         var times = shared is null ? null : _tallies.GetValueOrDefault(shared)?.Failures.Of(layout.Queue);
@@ -118,7 +120,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             Reserved = Count(JobStates.Reserved),
             Completed = Count(JobStates.Completed),
             States = states,
-            Actions = readOnly is null ? [.. JobRequests.Actions.Intersect(actions).Except(layout.LackingActions)] : [],
+            Actions = readOnly is null ? offer.Actions : [],
             Version = JobData.Cut(layout.Version, 40),
             ReadOnlyReason = readOnly,
             FailureTimes = times,
@@ -136,12 +138,44 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             Caveats = caveats is [] ? null : caveats,
         };
 
-        long? Count(string state) => !states.Contains(state) ? null
-            : layout.Sets.Where(set => set.State == state).Aggregate((long?)0, (sum, set) =>
-                sum + (set.IsAsked ? layout.AskedJobs : Size(set)));
+        long? Count(string state)
+        {
+            long? sum = states.Contains(state) ? 0 : null;
+            foreach (var set in layout.Sets)
+            {
+                if (set.State == state)
+                {
+                    sum += set.IsAsked ? layout.AskedJobs : Size(set);
+                }
+            }
+
+            return sum;
+        }
 
         long? Size(JobSet set) => sizes.GetValueOrDefault(set) is not { } size ? null
             : set.IsShared ? _tallies.GetValueOrDefault(set)?.Counts?.GetValueOrDefault(layout.Queue)
             : size;
+    }
+
+    private Offer OfferOf(JobLayout layout)
+    {
+        if (_lastOffer is { } last && last.Fits(layout))
+        {
+            return last;
+        }
+
+        string[] states = [.. JobRequests.States.Where(state => layout.Sets.Any(set => set.State == state))];
+        string[] pausing = layout.CanPause ? [SystemActions.PauseQueue, SystemActions.ResumeQueue] : [];
+        var actions = states.SelectMany(library.ActionsOf).Concat(pausing).Concat(JobEdits.ActionsOf(library));
+        var offer = new Offer(layout, states, [.. JobRequests.Actions.Intersect(actions).Except(layout.LackingActions)]);
+        _lastOffer = offer;
+        return offer;
+    }
+
+    private sealed record Offer(JobLayout Layout, string[] States, string[] Actions)
+    {
+        public bool Fits(JobLayout other) => other.CanPause == Layout.CanPause
+            && other.LackingActions.SequenceEqual(Layout.LackingActions)
+            && other.Sets.Select(set => set.State).SequenceEqual(Layout.Sets.Select(set => set.State));
     }
 }

@@ -29,7 +29,7 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
 
     protected override async Task<List<JobLayout>> DescribeAsync(List<string> candidates)
     {
-        var queues = (await Store.ReadEachAsync(candidates, KindCommands)).Where(each => IsBullMq(each.Replies))
+        var queues = (await Store.ReadEachAsync(candidates, CommandsOf)).Where(each => IsBullMq(each.Replies))
             .Select(each => (Name: each.Item, Meta: RedisServers.Items(each.Replies[0]))).ToList();
         var unversioned = queues.Where(queue => queue.Meta[0].IsNull).Select(queue => queue.Name).ToList();
         _sinceVersion5.ExceptWith(candidates.Except(unversioned));
@@ -38,8 +38,18 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
         return queues.ConvertAll(queue => Describe(queue.Name, (string?)queue.Meta[0], isPaused: !queue.Meta[1].IsNull));
     }
 
+    /// <summary>A recorded version identifies the library without the type of the event stream.</summary>
+    private object[][] CommandsOf(string queue) =>
+        EarlierOf(queue)?.Version is null ? KindCommands(queue) : KindCommands(queue)[..1];
+
     private JobLayout Describe(string queue, string? recorded, bool isPaused)
     {
+        var earlier = EarlierOf(queue);
+        if (earlier?.Version is not null && earlier.Option == recorded && earlier.IsPaused == isPaused)
+        {
+            return earlier;
+        }
+
         var version = recorded is null ? null : JobData.After(recorded, "bullmq:") ?? recorded;
         JobSet[] sets =
         [
