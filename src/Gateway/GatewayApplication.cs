@@ -36,6 +36,11 @@ internal static class GatewayApplication
         });
         builder.Services.AddOptions<DashboardOptions>().Configure<RegionsOptions>((options, regions) => options.Regions = regions.AreOff ? [] : [regions.Served[0], .. regions.All.Where(region => region != regions.Served[0])]);
         builder.Services.AddOptions<DashboardOptions>().Configure<ClusterOptions>((options, cluster) => options.HasPasswords = cluster.Consortium is null);
+        if (GatewaySettings.WarmUpConsole.Read(builder.Configuration))
+        {
+            builder.Services.AddHostedService<ConsoleWarmUp>();
+        }
+
         return builder;
     }
 

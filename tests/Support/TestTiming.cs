@@ -22,7 +22,7 @@ internal static class TestTiming
     /// <param name="forNodes">A long election timeout. In production, a stall of 250 ms causes an election.</param>
     public static string[] WithDefaults(string[] arguments, params string[] forNodes)
     {
-        List<string> defaults = [$"{MinDeadline}={MinDeadlineMs}"];
+        List<string> defaults = [$"{MinDeadline}={MinDeadlineMs}", "--Gateway:WarmUpConsole=false"];
         var hasNodes = !arguments.Any(argument => OtherClusters.Any(argument.StartsWith));
         if (hasNodes)
         {

@@ -288,6 +288,9 @@ internal static class GatewaySettings
         DeprecatedSettings.FaultInjection, null, "Enables `/api/v1/lab`, which stops, starts, isolates and reconnects nodes.")
     { Alias = "Laboratory:Enabled", DefaultNote = "On with embedded nodes, unless behind a proxy" };
 
+    public static readonly FlagSetting WarmUpConsole = new(
+        "Gateway:WarmUpConsole", true, "Renders the overview in the background after a start, for a faster first visit.");
+
     public static readonly FlagSetting DemoEnabled = new(
         "Demo:Enabled", false, "Runs a sample workload under `demo/`. A new cluster gets the regions `eu` and `us`, unless nodes or regions are set.")
     { Option = "--demo" };
