@@ -55,6 +55,8 @@ internal sealed class BenchRun(BenchOptions options, string repository, Action<B
         await PartAsync("kafka-groups", KafkaGroupsPart.Title, () => KafkaGroupsPart.MeasureAsync(workspace, cancel), cancel);
         await PartAsync("discovery", DiscoveryPart.Title, () => DiscoveryPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("jobs", JobsPart.Title, () => JobsPart.MeasureAsync(workspace, options, cancel), cancel);
+        await PartAsync(
+            "watching", WatchingPart.Title, () => WatchingPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("opening", OpeningPart.Title, () => OpeningPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("celery", CeleryPart.Title, () => CeleryPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("past", PastPart.Title, () => PastPart.MeasureAsync(workspace, options, cancel), cancel);

@@ -1,4 +1,4 @@
-// Opens Bull Board and Quorate in turn in Chromium, each through a proxy that adds a round trip.
+// Opens Bull Board or Quorate in Chromium, through a proxy that adds a round trip.
 // Prints the times in milliseconds as JSON. Quorate's token is in the environment variable QUORATE_TOKEN.
 import { once } from "node:events";
 import { createRequire } from "node:module";
@@ -6,8 +6,8 @@ import net from "node:net";
 import process from "node:process";
 import { setTimeout } from "node:timers";
 
-const [chromiumPath, ...numbers] = process.argv.slice(2);
-const [boardPort, quoratePort, roundTripMs, rounds] = numbers.map(Number);
+const [chromiumPath, name, ...numbers] = process.argv.slice(2);
+const [port, roundTripMs, rounds] = numbers.map(Number);
 const { chromium } = createRequire(`${process.cwd()}/`)("playwright-core");
 
 function delay(from, to) {
@@ -27,25 +27,25 @@ async function startProxy(port) {
   return `http://127.0.0.1:${proxy.address().port}`;
 }
 
-// A page is complete when it is interactive and the element contains the text.
-const ready = "[data-testid=frame][data-ready=true]";
+const baseURL = await startProxy(port);
+
+// A condition is an element and a text in it.
 const board = {
-  url: await startProxy(boardPort),
   start: ["main", "q0"],
   failedPath: "/queue/q0?status=failed",
   failed: ["main", "refused"],
   link: "main a[href*='/queue/q0?status=failed']",
 };
 const quorate = {
-  url: await startProxy(quoratePort),
+  ready: ["[data-testid=frame][data-ready=true]", ""],
   token: process.env.QUORATE_TOKEN,
-  start: [`${ready} [data-testid=overview]`, "q0"],
+  start: ["[data-testid=overview]", "q0"],
   failedPath: "/queues/jobs?system=jobs&queue=bull:q0&view=failed",
-  failed: [`${ready} [data-testid=job-errors]`, "refused"],
+  failed: ["[data-testid=job-errors]", "refused"],
   link: "[data-testid=overview-row][data-key='bull:q0']",
 };
 
-// Returns the time of the first frame that is complete, counted from the start of the navigation.
+// Returns the time of the first frame that meets the condition, counted from the start of the navigation.
 async function shownAt(page, condition) {
   const found = await page.waitForFunction(
     ([selector, text]) =>
@@ -55,20 +55,25 @@ async function shownAt(page, condition) {
   return found.jsonValue();
 }
 
+// Bull Board renders in the browser, so it is interactive as soon as it shows its data.
+async function open(page, path, data, interactive) {
+  await page.goto(path, { waitUntil: "commit" });
+  const visible = await shownAt(page, data);
+  return { visible, ready: interactive ? await shownAt(page, interactive) : visible };
+}
+
 async function visit(browser, product) {
-  const context = await browser.newContext({ baseURL: product.url, viewport: { width: 1280, height: 900 } });
+  const context = await browser.newContext({ baseURL, viewport: { width: 1280, height: 900 } });
   if (product.token) await context.request.post("/sign-in", { form: { token: product.token }, maxRedirects: 0 });
   const page = await context.newPage();
-  await page.goto("/", { waitUntil: "commit" });
-  const first = await shownAt(page, product.start);
+  const first = await open(page, "/", product.start, product.ready);
 
   const clickedAt = await page.evaluate(() => globalThis.performance.now());
   await page.locator(product.link).first().click();
   const click = (await shownAt(page, product.failed)) - clickedAt;
 
   await page.goto("about:blank");
-  await page.goto(product.failedPath, { waitUntil: "commit" });
-  const link = await shownAt(page, product.failed);
+  const link = await open(page, product.failedPath, product.failed, product.ready);
   await page.goto("about:blank");
   await context.close();
   return { first, link, click };
@@ -79,10 +84,9 @@ const browser = await chromium.launch({
   executablePath: chromiumPath,
   args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
 });
-const times = { board: [], quorate: [] };
+const times = [];
 for (let round = 0; round < rounds; round++) {
-  times.board.push(await visit(browser, board));
-  times.quorate.push(await visit(browser, quorate));
+  times.push(await visit(browser, { board, quorate }[name]));
 }
 await browser.close();
 process.stdout.write(JSON.stringify(times));

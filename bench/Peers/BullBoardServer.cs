@@ -28,6 +28,8 @@ internal sealed class BullBoardServer : IDisposable
 
     public int Port { get; } = FreePort.Next();
 
+    public IReadOnlyList<PeerProcess> Processes => [new(_process.Name, _process.Id, false)];
+
     /// <summary>Installs Bull Board and BullMQ, and returns their directory.</summary>
     public static async Task<string> InstallAsync(Workspace workspace, string name, CancellationToken cancel)
     {
