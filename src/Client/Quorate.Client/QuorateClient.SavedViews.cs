@@ -40,6 +40,16 @@ public sealed partial class QuorateClient
                 ("dormant", dormant?.ToString().ToLowerInvariant())),
             cancellation);
 
+    /// <summary>Lists the leaders with one row for each topic, and the partitions of the expanded one.</summary>
+    internal Task<Page<T>> ListTopicLeadersAsync<T>(
+        string? view, string? system, int limit, string? sort, string? search = null, int? offset = null,
+        string? expanded = null, CancellationToken cancellation = default) => GetAsync<Page<T>>(
+            WithQuery(
+                Routes.SystemRows(SystemFacets.Leaders), ("system", system), ("search", search), ("sort", sort),
+                ("offset", Text(offset)), ("limit", Text(limit)), ("view", view), ("collapseTopics", "true"),
+                ("expandedTopic", expanded)),
+            cancellation);
+
     /// <summary>Reads one page of a list within a saved view. A null view selects all.</summary>
     internal Task<Page<T>> ListInViewAsync<T>(string? view, string path, (string, string?)[] query) =>
         GetAsync<Page<T>>(WithQuery(path, [.. query, ("view", view)]), CancellationToken.None);

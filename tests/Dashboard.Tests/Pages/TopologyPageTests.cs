@@ -36,6 +36,20 @@ public class TopologyPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal(RowSeverities.Unknown, Find(page, "node-card-n2").GetAttribute("data-severity")));
     }
 
+    [Theory]
+    [InlineData(6, 0)]
+    [InlineData(7, 6)]
+    public void Map_OfMoreThanSixNodes_FoldsTheHealthyOnes(int count, int folded)
+    {
+        Gateway.Rows(() => Enumerable.Range(0, count).Select(i =>
+            new SystemMember($"b{i}", "broker", i == 3 ? SystemStates.Unreachable : SystemStates.Ok, "") { System = "bus" }));
+        var page = Open<TopologyPage>("/topology");
+
+        Eventually(page, () => Assert.Equal(count, All(page, "map-node").Count));
+        Assert.Equal(folded, Query(page, "[data-testid=map-folded] [data-testid=map-node]").Count);
+        Assert.Equal("tolerance unknown", Find(page, "map-tolerance").TextContent);
+    }
+
     [Fact]
     public void Page_WallClockBeyondTheBudget_IsNamed()
     {

@@ -20,12 +20,16 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
         var held = (await system.RowsAsync<SystemLock>(rows => rows is [{ Waiters: 1 }]))[0];
         Assert.Equal(("/jobs/nightly", $"lease {holder}", true), (held.Name, held.Holders.Single(), held.ExpiresAt > DateTimeOffset.UtcNow.AddMinutes(8)));
         await system.RowsAsync<SystemLag>(rows => rows is [{ Behind: 0 }, { Behind: 0 }]);
+        await system.RowsAsync<SystemMember>(rows => rows.All(row => row.FaultTolerance == 1
+            && row.IfStopped?.Effect == (row.Type == "leader" ? StopEffects.Election : StopEffects.WritesContinue)));
 
         using var timeouts = gateways.UseProductionTimeouts();
         etcd.Members[0].Pause();
         await system.RowsAsync<SystemMember>(rows => rows is [{ Name: "e1", State: SystemStates.Unreachable }, { State: SystemStates.Ok }, { State: SystemStates.Ok }]);
         etcd.Members[0].Kill();
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.UnderReplicated, InSync: ["e2", "e3"] }]);
+        await system.RowsAsync<SystemMember>(rows =>
+            rows is [{ IfStopped: null }, { IfStopped.Effect: StopEffects.WritesStop, FaultTolerance: 0 }, _]);
         await system.RowAsync<SystemLag>(
             "e1", row => row is { State: SystemStates.Unknown, IsAtLeast: true, Parts: [] });
 

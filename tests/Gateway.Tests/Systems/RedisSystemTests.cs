@@ -144,6 +144,8 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
 
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok }]);
         await sentinel.AwaitReplicaAsync("shop");
+        await system.RowAsync<SystemMember>(primary.Address, row => row.IfStopped?.Effect == StopEffects.Failover);
+        await system.RowAsync<SystemMember>(sentinel.Address, row => row.IfStopped?.Effect == StopEffects.NoFailover);
 
         Assert.Equal([new("shop", primary.Address, replica.Address)], await system.ActAsync(SystemActions.Failover, "shop"));
         await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "shop", Type: "two_primaries" }]);

@@ -52,6 +52,8 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
     {
         Assert.Equal([Own], (await _team.ListSystemRowsAsync<SystemQueue>()).Items.Select(row => row.Name));
         Assert.Equal([$"{Own}:0"], (await _team.ListSystemRowsAsync<SystemLeader>()).Items.Select(row => row.Name));
+        var topics = await _team.ListTopicLeadersAsync<SystemLeader>(null, null, 10, "-lastChange");
+        Assert.Equal([Own], topics.Items.Select(row => row.Name));
         Assert.Equal([("mail", Own), ("shared", Own)], (await _team.ListSystemRowsAsync<SystemLag>()).Items.Select(row => (row.Name, row.Reads)));
         Assert.Empty((await _team.ListSystemRowsAsync<SystemMember>()).Items);
         Assert.Equal(2, (await _team.GetSystemTopicAsync(Name, Own)).Groups.Count);

@@ -20,6 +20,10 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     [Parameter]
     public Func<TRow, object?>? Export { get; set; }
 
+    /// <summary>For a column that was added to a released table: the others keep their positions in an export.</summary>
+    [Parameter]
+    public bool ExportsLast { get; set; }
+
     /// <summary>What is shown; without it, the value.</summary>
     [Parameter]
     public RenderFragment<TRow>? Cell { get; set; }

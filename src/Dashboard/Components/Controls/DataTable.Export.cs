@@ -22,7 +22,8 @@ public partial class DataTable<TRow>
     {
         using var stop = _export = new CancellationTokenSource();
         (_exported, _toExport) = (0, null);
-        _failure = await Failures.OfAsync(() => SaveAsync(format, [.. _columns], stop.Token), Text);
+        var columns = _columns.OrderBy(column => column.ExportsLast).ToList();
+        _failure = await Failures.OfAsync(() => SaveAsync(format, columns, stop.Token), Text);
         _export = null;
     }
 
@@ -70,7 +71,8 @@ public partial class DataTable<TRow>
         for (var isFirst = Read is not null; isFirst || next is not null; isFirst = false)
         {
             cancellation.ThrowIfCancellationRequested();
-            var page = Read is not null ? await Read(new TableRead(0, MaxPage, Filter, Sort, next), cancellation) : await Pages!(next);
+            var part = new TableRead(0, MaxPage, Filter, Sort, next) { IsExport = true };
+            var page = Read is not null ? await Read(part, cancellation) : await Pages!(next);
             if (Failures.Missing(page, Text) is { } missing)
             {
                 throw new InvalidOperationException(missing);

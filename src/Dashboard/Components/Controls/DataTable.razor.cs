@@ -351,7 +351,10 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
 /// <summary>Which rows a <see cref="DataTable{TRow}"/> asks for.</summary>
 /// <param name="Sort">A column's id, with a hyphen before it from the highest down; null: as the gateway has them.</param>
 /// <param name="Cursor">The page before's <see cref="Page{T}.NextCursor"/>, when all rows are read one after the other.</param>
-public sealed record TableRead(int Offset, int Limit, string? Search, string? Sort, string? Cursor = null);
+public sealed record TableRead(int Offset, int Limit, string? Search, string? Sort, string? Cursor = null)
+{
+    internal bool IsExport { get; init; }
+}
 
 /// <summary>Rows that were picked to do something to all of them.</summary>
 /// <param name="Done">Says that a row has been dealt with, so that it is no longer picked.</param>

@@ -3,12 +3,10 @@ using Microsoft.AspNetCore.Components.Web;
 namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>The nodes and the links between them.</summary>
-public partial class NodeGraph(Browser browser, Clock clock)
+public partial class NodeGraph(Browser browser)
 {
     private const double CardWidth = 196;
     private const double CardHeight = 76;
-    private const double CompactWidth = 456;
-    private const double CompactHeight = 230;
     private const double FactWidth = CardWidth - 16;
     private const double FactLetterWidth = 6;
     private const double IdLetterWidth = 7.8;
@@ -21,14 +19,6 @@ public partial class NodeGraph(Browser browser, Clock clock)
     [Parameter, EditorRequired]
     public required Topology Topology { get; set; }
 
-    /// <summary>Returns a node's evaluated row, or null while it is unknown. Without it, the graph shows only whether the nodes respond.</summary>
-    [Parameter]
-    public Func<NodeView, SystemMember?>? RowOf { get; set; }
-
-    /// <summary>Whether the graph shares its row with other graphs.</summary>
-    [Parameter]
-    public bool Narrow { get; set; }
-
     [Parameter]
     public string? Selected { get; set; }
 
@@ -36,10 +26,7 @@ public partial class NodeGraph(Browser browser, Clock clock)
     public EventCallback<string> OnSelect { get; set; }
 
     private (double Width, double Height) Room =>
-        _narrow ? GraphLayout.NarrowRoom(Topology.Nodes.Count) : IsCompact ? (CompactWidth, CompactHeight) : GraphLayout.Room(Topology.Nodes.Count);
-
-    /// <summary>Three such graphs fit side by side on a laptop.</summary>
-    private bool IsCompact => Narrow && Topology.Nodes.Count <= 3;
+        _narrow ? GraphLayout.NarrowRoom(Topology.Nodes.Count) : GraphLayout.Room(Topology.Nodes.Count);
 
     private double Width => Room.Width;
 
@@ -89,11 +76,11 @@ public partial class NodeGraph(Browser browser, Clock clock)
         Topology.Engine is null ? Text["Graph.TermApplied", Format.Number(node.Term), Format.Number(node.AppliedIndex)] : node.Address;
 
     private string Health(NodeView node) => StandingOf(node) is { } standing ? Text.Word("Standing", standing) :
-        (RowOf?.Invoke(node) is { } row ? RowWords.Of(row, Text, clock.Now) : Text.Word("Health", node.Health)) + LagSuffix(node);
+        Text.Word("Health", node.Health) + LagSuffix(node);
 
     /// <summary>Only the evaluation can show that a node is healthy.</summary>
     private string SeverityOf(NodeView node) => StandingOf(node) is { } standing and not MemberStandings.Voting ? MemberStandings.SeverityOf(standing) :
-        RowOf?.Invoke(node)?.Severity ?? (node.Health == NodeHealths.Healthy ? RowSeverities.Unknown : SeverityNames.Of(node).Name());
+        (node.Health == NodeHealths.Healthy ? RowSeverities.Unknown : SeverityNames.Of(node).Name());
 
     private string EdgeLabel(GraphEdge edge) =>
         edge.State != LinkStates.Up ? Text.Word("Link", edge.State)
@@ -101,7 +88,7 @@ public partial class NodeGraph(Browser browser, Clock clock)
         : "";
 
     private string LagSuffix(NodeView node) =>
-        node.LagEntries is > 0 and var lag ? Text.Count("Graph.Lag", lag) : "";
+        node.Role != NodeRoles.Leader && node.LagEntries is > 0 and var lag ? Text.Count("Graph.Lag", lag) : "";
 
     private Task KeyAsync(KeyboardEventArgs args, string node) =>
         args.Key is "Enter" or " " ? OnSelect.InvokeAsync(node) : Task.CompletedTask;

@@ -7,6 +7,8 @@ namespace Quorate.Dashboard.Components.Systems;
 public partial class FacetTable<TRow>
     where TRow : SystemRow
 {
+    private const string TopicField = "topic";
+
     private long _version;
 
     /// <summary>Read only on the page of a system with the option <c>dormant</c>, which has no summary.</summary>
@@ -101,6 +103,8 @@ public partial class FacetTable<TRow>
         _ => AccessAreas.Cluster,
     };
 
+    private string? ExpandedTopic => ObjectAddresses.Parameter(Navigation.Uri, TopicField);
+
     private bool IsPast => Client.PointInTime is not null;
 
     private FacetSummary? Listed => Summary ?? _ownSummary;
@@ -148,7 +152,15 @@ public partial class FacetTable<TRow>
             ? null
             : row.Region;
 
-    private string AddressOf(TRow row) => PageOf?.Invoke(row) ?? UsualAddressOf(row);
+    private string AddressOf(TRow row)
+    {
+        if (row is SystemLeader { Topic: not null })
+        {
+            return Navigation.With((TopicField, row.Id == ExpandedTopic ? null : row.Id));
+        }
+
+        return PageOf?.Invoke(row) ?? UsualAddressOf(row);
+    }
 
     private string UsualAddressOf(TRow row) =>
         IsNative(row) && OwnField is not null ? Navigation.With((OwnField, row.Name), (SystemPlaces.OpenField, null))
@@ -158,7 +170,9 @@ public partial class FacetTable<TRow>
     private async Task<Page<TRow>> ReadAsync(TableRead read, CancellationToken cancellation)
     {
         bool? dormant = SetsDormantApart && string.IsNullOrEmpty(read.Search) ? false : null;
-        var page = await ListAsync(read, dormant, cancellation);
+        var page = await (CollapsesTopics(read)
+            ? ListTopicsAsync(read, cancellation)
+            : ListAsync(read, dormant, cancellation));
         await ReadOwnSummaryAsync();
         var missing = page.Missing?.Where(each => each is { System: SystemView.Own, Reason: UnknownReasons.Unreachable }).ToList();
         await OnFirstRows.InvokeAsync(read is { Offset: 0, Cursor: null, Search: null or "" } && read.Sort == FirstSort ? page : null);
@@ -172,6 +186,15 @@ public partial class FacetTable<TRow>
         Client.In(Shown.Listed).ListViewRowsAsync<TRow>(
             Navigation.SavedView(), Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset,
             HasJobs, dormant, cancellation);
+
+    /// <summary>An export has every partition, and a search such as <c>orders:3</c> names one.</summary>
+    private static bool CollapsesTopics(TableRead read) =>
+        Facet == SystemFacets.Leaders && !read.IsExport && read.Search?.Contains(':') != true;
+
+    private Task<Page<TRow>> ListTopicsAsync(TableRead read, CancellationToken cancellation) =>
+        Client.In(Shown.Listed).ListTopicLeadersAsync<TRow>(
+            Navigation.SavedView(), Filter, read.Limit, FieldOf(read.Sort), read.Search, read.Offset, ExpandedTopic,
+            cancellation);
 
     private async Task ReadOwnSummaryAsync()
     {

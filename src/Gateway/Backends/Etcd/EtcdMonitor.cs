@@ -28,6 +28,10 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
 
         // One member without space makes the whole cluster reject writes.
         var isFull = alarms.Exists(alarm => alarm.Contains("NOSPACE"));
+        var isWritable = leader is not null && alarms is [] && !Array.Exists(members, each => each.IsStatusDenied);
+        var voting = Array.FindAll(members, each => !each.Member.IsLearner && each.Status?.Leader == leader?.Member.ID);
+        var spare = voting.Length - ((members.Count(each => !each.Member.IsLearner) / 2) + 1);
+        var isProven = isWritable && spare >= 0;
         foreach (var each in members)
         {
             var (name, status) = (NameOf(each.Member), each.Status);
@@ -38,6 +42,8 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             {
                 RejectsWrites = state == SystemStates.Full ? $"{name} is out of space (NOSPACE)." : null,
                 Cause = state == SystemStates.Full ? SystemCauses.NoSpace : null,
+                IfStopped = isProven && each.IsReachable ? IfStopped(voting.Contains(each), each == leader, spare) : null,
+                FaultTolerance = isProven ? spare : null,
             });
             reading.Rows.AddRange(own.Where(alarm => alarm.Contains("CORRUPT"))
                 .Select(alarm => new SystemConflict(name, "corrupt_member", SystemStates.Conflict, [alarm])));
@@ -61,6 +67,17 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         reading.Rows.Add(isDenied ? log with { State = SystemStates.Unknown } : isFull && leader is not null ? full : log);
         reading.Gaps.UnionWith(isDenied ? [new("Status", EtcdMember.StatusDenied, IsDenied: true)] : []);
         await ReadLocksAsync(reading);
+    }
+
+    /// <param name="spare">The voters that follow the leader, beyond a majority.</param>
+    private static StopImpact IfStopped(bool isVoting, bool isLeader, int spare)
+    {
+        if (isVoting && spare == 0)
+        {
+            return new(StopEffects.WritesStop);
+        }
+
+        return new(isLeader ? StopEffects.Election : StopEffects.WritesContinue);
     }
 
     private static string NameOf(Member member) => member.Name.Length > 0 ? member.Name : $"{member.ID:x}";

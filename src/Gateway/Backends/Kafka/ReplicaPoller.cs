@@ -11,6 +11,8 @@ internal sealed class ReplicaPoller(KafkaClient kafka)
     private const int TopicsPerReading = 500;
     private const int SettingsMaxAgeMs = 60_000;
 
+    private readonly DurabilityPoller _durability = new(kafka);
+
     // Only for under-replicated topics. The rules are null if they could not be read.
     private Dictionary<string, (KafkaDestination? Rules, long ExpiresAt)> _settings = [];
 
@@ -23,8 +25,13 @@ internal sealed class ReplicaPoller(KafkaClient kafka)
             .ToDictionary(id => id, id => $"broker-{id}");
         await ReadSettingsAsync(reading, [.. partitions.Where(each => IsUnderReplicated(each.It)).Select(each => each.Topic)]);
         var leaders = partitions.ToLookup(each => each.Topic, each => LeaderOf(each.Topic, each.It, names));
-        reading.Rows.AddRange(names.Select(each => new SystemMember(
-            each.Value, "broker", brokers.ContainsKey(each.Key) ? SystemStates.Ok : SystemStates.Unreachable, brokers.GetValueOrDefault(each.Key, ""))));
+        var stops = new BrokerStops(cluster, _durability.Read(cluster));
+        foreach (var (id, name) in names)
+        {
+            var state = brokers.ContainsKey(id) ? SystemStates.Ok : SystemStates.Unreachable;
+            reading.Rows.Add(stops.AddTo(new(name, "broker", state, brokers.GetValueOrDefault(id, "")), id));
+        }
+
         reading.Rows.AddRange(leaders.SelectMany(topic => topic));
         return leaders;
     }

@@ -11,7 +11,7 @@ namespace Quorate.Gateway.Own;
 /// <summary>Lists a region's own cluster as rows. It reads this gateway's mirror of the state, so it also works without a quorum.</summary>
 internal sealed class OwnCluster(
     ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions, QueueSampler queues,
-    TimeProvider time)
+    RaftTimeline timeline, TimeProvider time)
     : ISystemMonitor
 {
     /// <summary>The name of the leader row.</summary>
@@ -55,7 +55,7 @@ internal sealed class OwnCluster(
         SystemFacets.Lag when topology.Current is { Consortium: { } view } now =>
             [.. _consortium.Lag(view, now.At), .. sync.Status().Followers.Select(RowOf)],
         SystemFacets.Members => Members(topology.Current),
-        SystemFacets.Leaders => [Leader(topology.Current)],
+        SystemFacets.Leaders => [WithTimeline(topology.Current)],
         not SystemFacets.Lag when cluster.IsReplaying => [],
         SystemFacets.Locks => Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
         SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),
@@ -75,6 +75,8 @@ internal sealed class OwnCluster(
         NodeHealths.Lagging => SystemStates.CatchingUp,
         _ => SystemStates.Unreachable,
     };
+
+    private SystemLeader WithTimeline(Topology now) => timeline.AddTo(Leader(now), now);
 
     private static SystemLeader Leader(Topology now) => SystemLeader.Of(
         Log, "raft", now.Leader, now.HasQuorum ? [.. VoterGroups.Counting(now).Order(StringComparer.Ordinal)] : [], now.Voters, now.Term);

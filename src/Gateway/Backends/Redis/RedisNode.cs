@@ -18,6 +18,12 @@ internal sealed class RedisNode(string address)
     /// <summary>The name under which Sentinel watches it.</summary>
     public string? Watched { get; set; }
 
+    /// <summary>For each name that a sentinel monitors: its quorum, and the sentinels known, itself included.</summary>
+    public Dictionary<string, (int Quorum, int Known)> Quorums { get; } = [];
+
+    /// <summary>Whether a node of a cluster is known to take part in automatic failovers.</summary>
+    public bool MayFailOver { get; set; }
+
     public long? Epoch { get; set; }
 
     public (int First, int Last)[] Slots { get; set; } = [];

@@ -94,7 +94,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         servers.ForEach(server => server.Rejection = server.Writes.Evaluate(hasPrimary: led.Contains(GroupOf(server))));
         Identify(reading);
         _past.Share(reading, _servers.Values);
-        reading.Rows.AddRange(servers.Select(MemberOf));
+        var isComplete = _servers.Count < MaxServers;
+        reading.Rows.AddRange(isComplete ? new RedisStops(servers).AddTo(MemberOf) : servers.Select(MemberOf));
         reading.Rows.AddRange(servers.Where(server => server.Role is "primary" or "replica").GroupBy(GroupOf).SelectMany(RowsOf));
         reading.Rows.AddRange(
             from one in Primaries
@@ -307,8 +308,10 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     private async Task AskClusterAsync(RedisNode server, Reading reading)
     {
         server.ClusterFault = null;
+        server.MayFailOver = false;
         var view = RedisClusterNode.Parse($"{await redis.AskAsync(server.Address, "CLUSTER NODES")}");
         server.ClusterFault = RedisClusterNode.FaultOf(view);
+        server.MayFailOver = view.Exists(node => node.Flags.Contains("myself") && !node.Flags.Contains("nofailover"));
         server.IsImporting = view.Exists(node => node.IsImporting);
         foreach (var node in view)
         {
@@ -322,9 +325,13 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
 
     private async Task AskSentinelAsync(RedisNode sentinel, Reading reading)
     {
+        sentinel.Quorums.Clear();
         foreach (var primary in RedisServers.Items(await redis.AskAsync(sentinel.Address, "SENTINEL MASTERS")).Select(RedisServers.Fields)
             .Where(each => each["name"] == (address["master"] ?? each["name"])))
         {
+            var quorum = int.Parse(primary["quorum"], CultureInfo.InvariantCulture);
+            var others = int.Parse(primary["num-other-sentinels"], CultureInfo.InvariantCulture);
+            sentinel.Quorums[primary["name"]] = (quorum, others + 1);
             foreach (var copy in RedisServers.Items(await redis.AskAsync(sentinel.Address, "SENTINEL REPLICAS", primary["name"])).Select(RedisServers.Fields)
                 .Prepend(primary))
             {

@@ -9,6 +9,7 @@ namespace Quorate.Gateway.Systems;
 internal static class SystemFeature
 {
     public static IServiceCollection AddSystems(this IServiceCollection services) => services
+        .AddSingleton<RaftTimeline>()
         .AddSingleton<OwnCluster>()
         .AddSingleton<SystemSet>()
         .AddSingleton<IPayloadPolicies>(provider => provider.GetRequiredService<SystemSet>())

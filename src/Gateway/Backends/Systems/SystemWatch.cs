@@ -38,6 +38,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     private readonly Budget _budget;
     private readonly Func<Budget, AttachedSystem> _open;
     private AttachedSystem? _system;
+    private LeaderLog _leaders = new();
     private Action? _changed;
     private OffsetHistory? _resets;
     private ReplayCheckpoints? _checkpoints;
@@ -158,6 +159,11 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <summary>Takes over what was learned about the readers before an edit. Call it before the first poll.</summary>
     public void Succeed(SystemWatch former)
     {
+        if (former.View.Address == View.Address)
+        {
+            _leaders = former._leaders;
+        }
+
         if (former.View.Kind == View.Kind)
         {
             Lag = former.Lag;
@@ -277,6 +283,12 @@ internal sealed class SystemWatch : IAsyncDisposable
         try
         {
             await SuperviseAsync(Task.Run(() => Attached.Get<ISystemMonitor>().ReadAsync(reading)));
+            if (View.Kind != SystemView.Own)
+            {
+                var wasRead = View.Freshness is SystemFreshness.Live or SystemFreshness.Partial;
+                _leaders.AddTo(reading, wasInterrupted: !wasRead);
+            }
+
             Picture = PictureOf(reading);
             return null;
         }

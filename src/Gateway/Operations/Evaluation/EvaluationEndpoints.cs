@@ -33,6 +33,12 @@ internal static class EvaluationEndpoints
         Type = JsonSchemaType.Boolean,
     };
 
+    private static readonly ParameterDoc CollapseDoc = new("collapseTopics", ParameterLocation.Query,
+        "`true` returns one row for each Kafka topic instead of its partitions.") { Type = JsonSchemaType.Boolean };
+
+    private static readonly ParameterDoc ExpandDoc = new("expandedTopic", ParameterLocation.Query,
+        "With `collapseTopics`, the id of a topic's row. Its partitions are listed after it.");
+
     private static readonly ParameterDoc FacetDoc = new("facet", ParameterLocation.Query,
         $"{ClosedSet.Describe(SystemFacets.All)}: the list to summarize. Default `{SystemFacets.Members}`.");
 
@@ -44,7 +50,8 @@ internal static class EvaluationEndpoints
             .NeedsSomeObjects();
         Map(Routes.FacetSummary, GetFacetSummary, FacetDoc, AccessAreas.Cluster, AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents);
         Map(Routes.SystemRows(SystemFacets.Members), ListSystemMembers, IdDoc, AccessAreas.Cluster);
-        Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc, AccessAreas.Cluster);
+        Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc, AccessAreas.Cluster)
+            .WithMetadata(CollapseDoc, ExpandDoc).Ignores("topic topics");
         Map(Routes.SystemRows(SystemFacets.Locks), ListSystemLocks, IdDoc, AccessAreas.Locks);
         Map(Routes.SystemRows(SystemFacets.Queues), ListSystemQueues, IdDoc, AccessAreas.Queues)
             .WithMetadata(HasJobsDoc, DormantDoc).Ignores("format");
@@ -130,6 +137,12 @@ internal static class EvaluationEndpoints
     {
         var id = (string?)context.Request.Query[IdDoc.Name];
         var state = await ReadAsync(context, SystemFacets.Of(typeof(TRow)));
+        if (state.Facet == SystemFacets.Leaders
+            && QueryFilters.Word(context, CollapseDoc.Name, ["true", "false"]) == "true")
+        {
+            state = state with { Rows = TopicLeaders.Group(state.Rows, context.Request.Query[ExpandDoc.Name]) };
+        }
+
         var rows = state.Rows.Cast<TRow>().Where(row => id is null || row.Id == id);
         if (rows is IEnumerable<SystemQueue> && QueryFilters.Word(context, HasJobsDoc.Name, ["true", "false"]) is { } hasJobs)
         {

@@ -20,7 +20,14 @@ internal sealed record FacetState(
     public IReadOnlyList<Topology>? Topologies { get; init; }
 
     /// <summary>Identifies a row among those of all regions.</summary>
-    public static string KeyOf(SystemRow row) => row.Region is null ? row.Id : $"{row.Id}\0{row.Region}";
+    /// <remarks>A region's nodes stay together, and partitions follow their topic in the order of their numbers.</remarks>
+    public static string KeyOf(SystemRow row) => row switch
+    {
+        SystemLeader { Parent: { } topic } => $"{KeyOf(topic)}\0{row.Name[(topic.Name.Length + 1)..].PadLeft(10, '0')}",
+        { Region: null } => row.Id,
+        SystemMember { System: SystemView.Own } => $"{row.System}/{row.Region}\0{row.Name}",
+        _ => $"{row.Id}\0{row.Region}",
+    };
 
     /// <summary>Orders rows by severity. Among equals, a wave of failures comes first, and then the largest.</summary>
     public static long Weight(SystemRow row)
@@ -34,8 +41,15 @@ internal sealed record FacetState(
         (2 * RowSeverities.Rank(severity)) + (failures is { IsWave: true } ? 1 : 0);
 
     /// <summary>Keeps a row's values, and withdraws the claim that they are current.</summary>
-    public static SystemRow AsLastKnown(SystemRow row) =>
-        row with { State = SystemStates.Unknown, Severity = RowSeverities.Unknown, LastState = row.LastState ?? row.State };
+    public static SystemRow AsLastKnown(SystemRow row)
+    {
+        if (row is SystemMember member)
+        {
+            row = member with { IfStopped = null, FaultTolerance = null };
+        }
+
+        return row with { State = SystemStates.Unknown, Severity = RowSeverities.Unknown, LastState = row.LastState ?? row.State };
+    }
 
     /// <summary>Combines regions. An external system, a link or a document conflict that several regions report is listed once, in its worst state.</summary>
     public static FacetState Merge(IReadOnlyList<FacetState> regions)

@@ -126,6 +126,18 @@ public sealed record SystemMember(string Name, string Type, string State, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServerStatistics? Statistics { get; init; }
 
+    /// <summary>The effect of stopping a member of an attached system; absent unless it is proven.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StopImpact? IfStopped { get; init; }
+
+    /// <summary>How many more members of its attached system can fail; absent unless it is proven.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? FaultTolerance { get; init; }
+
+    /// <summary>The number of partitions that a Kafka broker leads; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? LedPartitions { get; init; }
+
     /// <summary>The details of a Quorate node; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeView? Node { get; init; }
@@ -138,6 +150,26 @@ public sealed record SystemMember(string Name, string Type, string State, string
 /// <param name="Epoch">Increases with each new leader.</param>
 public sealed record SystemLeader(string Name, string Type, string State, string? Leader, IReadOnlyList<string> InSync, int Copies, long? Epoch) : SystemRow(Name, Type, State)
 {
+    /// <summary>The last 12 periods that this gateway knows, oldest first; absent without any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LeaderPeriod>? Timeline { get; init; }
+
+    /// <summary>Absent if this gateway knows of no change.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LeaderChange? LastChange { get; init; }
+
+    /// <summary>Present in a row that stands for all partitions of a topic.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TopicLeadership? Topic { get; init; }
+
+    /// <summary>The partitions behind the row of a topic.</summary>
+    internal IReadOnlyList<SystemLeader>? Parts { get; init; }
+
+    /// <summary>The topic's row, for a partition that is listed below it.</summary>
+    internal SystemLeader? Parent { get; init; }
+
+    internal int InSyncCount => Topic?.InSync ?? InSync.Count;
+
     public static SystemLeader Of(string name, string type, string? leader, IReadOnlyList<string> inSync, int copies, long? epoch = null) =>
         new(name, type, leader is null ? SystemStates.Leaderless : inSync.Count < copies ? SystemStates.UnderReplicated : SystemStates.Ok, leader, inSync, copies, epoch);
 }

@@ -36,9 +36,8 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
         : ShowsAll ? others.All.Select(each => each.Live.Store.Topology).OfType<Topology>()
         : Store.Topology is { } own ? [own] : [];
 
-    /// <summary>The clusters that have a graph. In a saved view, the rows show which regions it selects.</summary>
-    private IEnumerable<Topology> Graphs => Clusters.Where(cluster => cluster.Nodes.Count > 1
-        && (Navigation.SavedView() is null || _rows.Any(row => row.Node?.Region == cluster.Nodes[0].Region)));
+    private List<GatewayView> Gateways =>
+        [.. Clusters.SelectMany(cluster => cluster.Gateways ?? []).DistinctBy(gateway => gateway.Id)];
 
     private string Shown => TopologyViews.Parse(ViewName);
 
@@ -65,7 +64,9 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
     {
         IReadOnlyList<SystemMember> rows = [];
         await Failures.OfAsync(
-            async () => rows = (await Client.In(shown.Listed).ListViewRowsAsync<SystemMember>(Navigation.SavedView(), SystemView.Own, MaxNodes)).Items, Text);
+            async () => rows = (await Client.In(shown.Listed).ListViewRowsAsync<SystemMember>(
+                Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), MaxNodes, sort: "-state")).Items,
+            Text);
         _rows = rows;
     }
 
@@ -82,23 +83,48 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
             ? ConsensusWords.Without(Consortium, voting, Text).Sentence
             : null;
 
-    private string? Headline(FacetSummary summary) =>
-        !IsPast && SystemPlaces.MatchesFeed(Navigation.Uri, summary) ? others.Current(Topics.Topology) is { } stores ? Headlines.Nodes(stores, Text) : null
-        : summary.Total == 0 ? null
-        : summary.Severity == RowSeverities.Healthy ? Text.Count("Scope.Healthy", summary.Total)
-        : Text["Facet.members.Well"];
-
-    private void Select(string? node, string? region = null)
+    /// <summary>A last known state proves nothing.</summary>
+    private string? Verdict(SystemMember row) => row switch
     {
-        if (ShowsAll && node is not null)
+        { State: SystemStates.Unknown } => null,
+        { Node: { } node } => Consortium is null ? IfStopped(node)?.Verdict(Text) : null,
+        _ => MapWords.IfStopped(row, Text),
+    };
+
+    private string? Affected()
+    {
+        List<string?> parts = [Summary?.Troubled > 0 ? MapWords.Affected(_rows, Text) : null];
+        var isReported = Summary is { Troubled: 0, Problems: [{ Kind: ProblemKinds.GatewayMissing }, ..] };
+        if (!isReported && Gateways.Find(gateway => gateway.State == GatewayStates.Missing) is { } missing)
         {
-            Navigation.NavigateTo(ShownRegion.Keep(Addresses.Node(node), region));
+            parts.Add(Text["Map.GatewayMissing", missing.Id]);
         }
-        else
-        {
-            Navigation.Change(("node", node == NodeId ? null : node));
-        }
+
+        return parts.Exists(part => part is not null) ? string.Join(" · ", parts.OfType<string>()) : null;
     }
+
+    private string? Headline(FacetSummary summary)
+    {
+        if (!IsPast && SystemPlaces.MatchesFeed(Navigation.Uri, summary))
+        {
+            return others.Current(Topics.Topology) is { } stores ? Headlines.Nodes(stores, Text) : null;
+        }
+
+        var gateways = Gateways;
+        var areGatewaysUp = gateways.Count > 0 && gateways.TrueForAll(gateway => gateway.State == GatewayStates.Up);
+        return summary switch
+        {
+            { Total: 0 } => null,
+            { Severity: not RowSeverities.Healthy } => Text["Facet.members.Well"],
+            { Total: > 1 } when areGatewaysUp => Text.Count("Map.AllUp", gateways.Count, Format.Number(summary.Total)),
+            _ => Text.Count("Scope.Healthy", summary.Total),
+        };
+    }
+
+    private void Close() => Navigation.Change(("node", null));
+
+    private bool HasPosition(SystemMember row) =>
+        row.Node is not null && Summary is not null && SystemPlaces.ShowsOnlyOwn(Navigation.Uri, Summary);
 
     /// <summary>A node's panel has Raft's details. The table has room for them only when it is limited to Quorate.</summary>
     private bool HasDetails(SystemMember row) => row.Node is not null && SystemPlaces.Chosen(Navigation.Uri) == SystemView.Own;

@@ -95,6 +95,25 @@ internal sealed record ListInheritedDurations(int Broker) : KafkaCall<Dictionary
     }
 }
 
+/// <summary>
+/// Returns the ids of the static KRaft voters. Without those, it returns none if the broker is no controller, and
+/// otherwise null.
+/// </summary>
+internal sealed record ListVoters(int Broker) : KafkaCall<int[]?>
+{
+    public override async Task<int[]?> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        var entries = await ListTopicSettings.DescribeAsync(session, ResourceType.Broker, $"{Broker}");
+        if (entries.GetValueOrDefault("controller.quorum.voters")?.Value is [_, ..] voters)
+        {
+            return [.. voters.Split(',').Select(voter => int.Parse(voter.Split('@')[0], CultureInfo.InvariantCulture))];
+        }
+
+        var usesZooKeeper = entries.GetValueOrDefault("zookeeper.connect")?.Value is [_, ..];
+        return usesZooKeeper || entries.GetValueOrDefault("process.roles")?.Value == "broker" ? [] : null;
+    }
+}
+
 /// <summary>Returns the ACLs on a topic's name, on its prefixes and on all topics.</summary>
 internal sealed record ListAcls(string Topic) : KafkaCall<List<SystemAcl>>
 {

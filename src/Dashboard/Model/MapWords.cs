@@ -1,0 +1,43 @@
+namespace Quorate.Dashboard.Model;
+
+internal static class MapWords
+{
+    private const int MaxNamed = 3;
+
+    public static string? IfStopped(SystemMember row, Text text) => row.IfStopped switch
+    {
+        null => null,
+        { Partitions: { } count } impact => text.Count($"Stop.{impact.Effect}", count),
+        var impact => text.Word("Stop", impact.Effect),
+    };
+
+    /// <param name="cluster">Null for an attached system.</param>
+    public static string Tolerance(IReadOnlyList<SystemMember> rows, Topology? cluster, Text text)
+    {
+        var known = rows.Where(row => row.State is not (SystemStates.Unknown or SystemStates.Unreachable)).ToList();
+        var replicas = known.Count(row => row.Type == "replica");
+        return (cluster?.FaultTolerance ?? known.Min(row => row.FaultTolerance)) switch
+        {
+            _ when cluster is { HasQuorum: false } => text.Word("UnknownReason", UnknownReasons.NoQuorum),
+            _ when known is [] => text["Map.ToleranceUnknown"],
+            0 => text["Map.NoneCanFail"],
+            { } count => text["Map.CanFail", count],
+            _ when known.Exists(row => row.RejectsWrites is not null) => text["Systems.RejectsWrites"],
+            _ when replicas > 0 => text.Count("Map.Replicas", replicas),
+            _ => text["Map.ToleranceUnknown"],
+        };
+    }
+
+    /// <summary>Names the first rows that need attention; null if there are none.</summary>
+    public static string? Affected(IEnumerable<SystemRow> rows, Text text)
+    {
+        var names = rows.Where(row => RowSeverities.IsTroubled(row.Severity)).Take(MaxNamed + 1)
+            .Select(row => text["Scope.Because", Format.Name(row.Name), text.Source(row.System, row.Region)]).ToList();
+        if (names.Count > MaxNamed)
+        {
+            names[^1] = "…";
+        }
+
+        return names is [] ? null : text["Map.Affected", string.Join(text["Quorum.Comma"], names)];
+    }
+}

@@ -1,0 +1,111 @@
+using Confluent.Kafka;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>Derives the effect of stopping each broker from the in-sync replicas and the KRaft voters.</summary>
+internal sealed class BrokerStops
+{
+    private readonly Dictionary<int, Tally> _brokers;
+    private readonly int[]? _voters;
+
+    /// <summary>The voters that are known to run, beyond a majority.</summary>
+    private readonly int _spareVoters;
+
+    /// <summary>The voters that hold no replica and are no running broker. They can be dedicated controllers.</summary>
+    private readonly HashSet<int> _unseenVoters;
+    private readonly bool _isComplete;
+    private int _spare;
+
+    public BrokerStops(Metadata cluster, Durability durability)
+    {
+        _brokers = cluster.Brokers.ToDictionary(broker => broker.BrokerId, _ => new Tally());
+        _voters = durability.Voters;
+        _spare = _brokers.Count - 1;
+        _isComplete = _voters is not null && cluster.Topics.TrueForAll(topic => topic.Partitions.Count > 0);
+        _unseenVoters = [.. (_voters ?? []).Except(_brokers.Keys)];
+        foreach (var topic in cluster.Topics)
+        {
+            int? minimum = durability.MinInSync.TryGetValue(topic.Topic, out var known) ? known : null;
+            foreach (var partition in topic.Partitions)
+            {
+                Count(partition, minimum);
+            }
+        }
+
+        if (_voters?.Count(_brokers.ContainsKey) is > 0 and var running)
+        {
+            _spareVoters = running - ((_voters.Length / 2) + 1);
+            _spare = Math.Min(_spare, _spareVoters + _unseenVoters.Count);
+        }
+    }
+
+    private int? Tolerance
+    {
+        get
+        {
+            if (_spare <= 0)
+            {
+                return 0;
+            }
+
+            var dependsOnUnseen = _brokers.Keys.Any(IsVoter) && _spareVoters < _spare;
+            return _isComplete && !dependsOnUnseen && !_brokers.Values.Any(each => each.IsUnproven) ? _spare : null;
+        }
+    }
+
+    public SystemMember AddTo(SystemMember row, int id) => _brokers.TryGetValue(id, out var tally)
+        ? row with { IfStopped = ImpactOf(id, tally), FaultTolerance = Tolerance, LedPartitions = tally.Led }
+        : row;
+
+    private bool IsVoter(int id) => _voters?.Contains(id) == true;
+
+    private void Count(PartitionMetadata partition, int? minimum)
+    {
+        _unseenVoters.ExceptWith(partition.Replicas);
+        if (!_brokers.TryGetValue(partition.Leader, out var leader))
+        {
+            _spare = 0;
+            return;
+        }
+
+        leader.Led++;
+        var inSync = partition.InSyncReplicas.Count(_brokers.ContainsKey);
+        var spare = inSync - Math.Min(minimum ?? 1, partition.Replicas.Length);
+        _spare = Math.Min(_spare, spare);
+        foreach (var id in partition.InSyncReplicas)
+        {
+            if (_brokers.TryGetValue(id, out var tally))
+            {
+                tally.Offline += inSync == 1 ? 1 : 0;
+                tally.BelowMinimum += spare <= 0 ? 1 : 0;
+                tally.IsUnproven |= minimum is null;
+            }
+        }
+    }
+
+    private StopImpact? ImpactOf(int id, Tally tally)
+    {
+        var mayLoseQuorum = IsVoter(id) && _spareVoters <= 0;
+        var isProven = _isComplete && !tally.IsUnproven && !mayLoseQuorum;
+        return tally switch
+        {
+            _ when _brokers.Count == 1 => new(StopEffects.WritesStop),
+            _ when mayLoseQuorum && _spareVoters + _unseenVoters.Count <= 0 => new(StopEffects.NoController),
+            { Offline: > 0 } => new(StopEffects.Offline, tally.Offline),
+            { BelowMinimum: > 0 } => new(StopEffects.BelowMinInSync, tally.BelowMinimum),
+            { Led: > 0 } => new(isProven ? StopEffects.Election : StopEffects.NeedsLeader, tally.Led),
+            _ => isProven ? new(StopEffects.WritesContinue) : null,
+        };
+    }
+
+    private sealed class Tally
+    {
+        public int Led { get; set; }
+
+        public int Offline { get; set; }
+
+        public int BelowMinimum { get; set; }
+
+        public bool IsUnproven { get; set; }
+    }
+}

@@ -1,0 +1,101 @@
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <param name="MinInSync">The <c>min.insync.replicas</c> of the topics for which it is known.</param>
+/// <param name="Voters">The ids of the KRaft voters. It can be empty if no broker is one. Null if unknown.</param>
+internal sealed record Durability(Dictionary<string, int> MinInSync, int[]? Voters)
+{
+    public static readonly Durability Unknown = new([], null);
+}
+
+/// <summary>
+/// Reads the settings that decide which broker may stop. They are optional, and some brokers never report them, so no
+/// poll waits for them and a failure is no gap.
+/// </summary>
+internal sealed class DurabilityPoller(KafkaClient kafka)
+{
+    private const int TopicsPerMinute = 500;
+    private const int FewTopics = 100;
+    private const int MaxTopics = 5000;
+    private const int MaxBrokers = 32;
+    private const int MinuteMs = 60_000;
+
+    /// <summary>Brokers log each denied request.</summary>
+    private const int RetryDeniedMs = 10 * MinuteMs;
+
+    private volatile Durability _known = Durability.Unknown;
+    private Task _reading = Task.CompletedTask;
+    private long _dueAt = long.MinValue;
+    private int _topics;
+
+    public Durability Read(Metadata cluster)
+    {
+        if (kafka.SimulatedGroups is not null)
+        {
+            // The demo's mock brokers have neither a minimum nor controllers.
+            return new(cluster.Topics.ToDictionary(topic => topic.Topic, _ => 1), []);
+        }
+
+        var now = kafka.Time.GetTickCount();
+        var isCheap = _known.Voters is not null && cluster.Topics.Count <= FewTopics;
+        var isDue = now >= _dueAt || (cluster.Topics.Count != _topics && isCheap);
+        if (isDue && _reading.IsCompleted && cluster.Brokers.Count > 1 && !kafka.IsOld)
+        {
+            if (now > _dueAt + MinuteMs)
+            {
+                // The settings may have changed during an outage.
+                _known = Durability.Unknown;
+            }
+
+            _topics = cluster.Topics.Count;
+            _reading = RefreshAsync(cluster, now);
+        }
+
+        return _known;
+    }
+
+    private async Task RefreshAsync(Metadata cluster, long now)
+    {
+        var attempt = new Reading(kafka.Time.GetUtcNow());
+        var batches = cluster.Topics.Take(MaxTopics).Select(topic => topic.Topic).Chunk(TopicsPerMinute).ToList();
+        _dueAt = now + (Math.Max(batches.Count, 1) * MinuteMs);
+        Dictionary<string, int> minimums = [];
+        foreach (var batch in batches.TakeWhile(_ => attempt.Gaps.Count == 0))
+        {
+            var found = await attempt.OrGapAsync(kafka.AskAsync("DescribeConfigs", new DescribeTopicSettings(batch)));
+            foreach (var (topic, settings) in found ?? [])
+            {
+                if (int.TryParse(settings.GetValueOrDefault("min.insync.replicas"), out var minimum))
+                {
+                    minimums[topic] = minimum;
+                }
+            }
+        }
+
+        var voters = attempt.Gaps.Count == 0 ? await attempt.OrGapAsync(VotersAsync(cluster)) : null;
+        _known = new(minimums, voters);
+        if (attempt.Gaps.Any(gap => gap.IsDenied))
+        {
+            _dueAt = now + RetryDeniedMs;
+        }
+    }
+
+    private async Task<int[]?> VotersAsync(Metadata cluster)
+    {
+        // The settings do not list the voters of a dynamic quorum, but each broker reports whether it can be one.
+        foreach (var broker in cluster.Brokers.Take(MaxBrokers))
+        {
+            var voters = await kafka.AskAsync("DescribeConfigs", new ListVoters(broker.BrokerId));
+            if (voters is not [])
+            {
+                return voters;
+            }
+        }
+
+        return cluster.Brokers.Count <= MaxBrokers ? [] : null;
+    }
+}

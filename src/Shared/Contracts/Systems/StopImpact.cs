@@ -1,0 +1,37 @@
+namespace Quorate.Contracts;
+
+/// <summary>What the last poll proves about stopping one member of an attached system.</summary>
+/// <param name="Effect">The worst effect. The current effects are <see cref="StopEffects"/>.</param>
+/// <param name="Partitions">The number of Kafka partitions with this effect; otherwise null.</param>
+public sealed record StopImpact(string Effect, int? Partitions = null);
+
+public static class StopEffects
+{
+    public const string WritesContinue = "writes_continue";
+    public const string Election = "election";
+
+    /// <summary>Sentinel or Redis Cluster promotes a replica.</summary>
+    public const string Failover = "failover";
+
+    /// <summary>Writes continue, but too few sentinels remain for a failover.</summary>
+    public const string NoFailover = "no_failover";
+
+    /// <summary>Writes stop until a replica is promoted. An automatic failover is not proven.</summary>
+    public const string NeedsPromotion = "needs_promotion";
+
+    /// <summary>Partitions need a new leader. Whether they then accept writes is not proven.</summary>
+    public const string NeedsLeader = "needs_leader";
+
+    public const string WritesStop = "writes_stop";
+
+    /// <summary>One of several Redis primaries has no automatic replacement.</summary>
+    public const string ShardDown = "shard_down";
+
+    /// <summary>Partitions lose their only in-sync replica.</summary>
+    public const string Offline = "offline";
+
+    public const string BelowMinInSync = "below_min_in_sync";
+
+    /// <summary>The KRaft controllers lose their quorum.</summary>
+    public const string NoController = "no_controller";
+}
