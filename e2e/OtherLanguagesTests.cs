@@ -46,14 +46,17 @@ public sealed partial class OtherLanguagesTests(OtherLanguagesTests.ClientsGatew
     [Trait("Category", "Slow")]
     public async Task Python_keepsToItsTypes()
     {
-        // The package, and every other Python file that is linted and is not part of a test.
+        // The package, its examples, and every other Python file that is linted and is not part of a test.
         var linted = await LocalServer.RunAsync(Path.Combine(Paths.Repository, "lint.sh"), "--list", "python");
         var sources = linted.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(path => !Regex.IsMatch(path, "^(tests|e2e|clients/python/quorate)/|(^|/)test_[^/]*$"))
             .Append("clients/python/quorate")
             .Select(path => Path.Combine(Paths.Repository, path));
         var cache = Path.Combine(Paths.Repository, "artifacts", "mypy");
-        await LocalServer.RunAsync("mypy", ["--strict", "--scripts-are-modules", "--cache-dir", cache, .. sources]);
+        var examples = Path.Combine(Directory.CreateDirectory(cache).FullName, "readme.py");
+        await File.WriteAllTextAsync(examples, Examples("python"));
+        await LocalServer.RunAsync(
+            "mypy", ["--strict", "--scripts-are-modules", "--cache-dir", cache, examples, .. sources]);
     }
 
     [ServerFact("npm")]

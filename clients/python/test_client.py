@@ -1,8 +1,8 @@
 """Against the gateway at QUORATE_URL."""
 
 import os
+import signal
 import socket
-import sys
 import unittest
 from contextlib import contextmanager, suppress
 from itertools import count
@@ -137,11 +137,11 @@ class ClientTests(unittest.TestCase):
             direct.consume(self.name, handle, stop=stop, visibility=LONG_TTL, retry_delay=0)
         self.assertEqual(1, direct.request("GET", f"queues/{self.segment}")["counters"]["acked"])
 
-    def test_neither_a_lost_answer_nor_an_exit_uses_up_a_delivery(self):
+    def test_neither_a_lost_answer_nor_an_interrupt_uses_up_a_delivery(self):
         direct.put_queue(self.name, {"maxDeliveries": 1})
         direct.enqueue(self.name, [{"body": 1}])
         self.line.state = "deaf"
-        self.assertRaises(SystemExit, self.client.consume, self.name, lambda *_: sys.exit(), visibility=LONG_TTL)
+        self.assertRaises(KeyboardInterrupt, self.client.consume, self.name, lambda *_: signal.default_int_handler(signal.SIGINT, None), visibility=LONG_TTL)
         self.assertEqual(1, len(wait_until(self.dequeue)))
 
     def test_watch_goes_on_where_it_was_cut(self):

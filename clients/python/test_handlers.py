@@ -1,5 +1,7 @@
 """A function whose body does not run when it is called must not count as finished."""
 
+import sys
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from threading import Event
 
@@ -41,6 +43,18 @@ class HandlerTests(GatewayTest):
                     self.client.consume(self.name, lambda *_, hidden=function: hidden(), stop=StopAfterOneMessage(self), visibility=LONG_TTL)
                 wait_until(lambda: self.queue()["inFlight"] == 0)
                 self.assertEqual(1, self.queue()["ready"])
+
+    def test_exit_in_a_thread_and_unawaited_work_use_a_delivery_and_the_consumer_continues(self):
+        stop = Event()
+        unawaited = coroutine()
+        self.addCleanup(unawaited.close)
+        endings = iter([sys.exit, lambda: {"items": [unawaited]}, stop.set])
+        for _ in range(3):
+            self.fill_queue()
+        with self.assertLogs("quorate") as logs, ThreadPoolExecutor() as pool:
+            pool.submit(self.client.consume, self.name, lambda *_: next(endings)(), stop=stop).result()
+        self.assertIn("result.items[0]", "".join(logs.output))
+        wait_until(lambda: self.queue()["dead"] == 2)
 
     def test_handler_may_return_an_iterator(self):
         stop = Event()

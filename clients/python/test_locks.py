@@ -75,6 +75,41 @@ class LockTests(GatewayTest):
         with self.client.lock_all([a, b, c], wait=0), self.assertRaises(TypeError), self.client.lock_all(a):
             pass
 
+    def test_loss_ends_the_locks_and_waits_beneath_it(self):
+        def wait_beneath():
+            with inner.lock(busy):
+                pass
+
+        self.enterContext(patch.object(lease, "RENEWED_AFTER", 0.05 / LONG_TTL))
+        busy = f"{self.name}-busy"
+        pool = self.enterContext(ThreadPoolExecutor())
+        self.enterContext(self.client.lock(busy, ttl=LONG_TTL))
+        with (
+            self.assertRaises(LeaseLostError), self.client.lock(self.name, ttl=LONG_TTL) as outer,
+            outer.lock_all([f"{self.name}-set"], ttl=LONG_TTL) as middle,
+            middle.lock(f"{self.name}-inner", ttl=LONG_TTL) as inner,
+        ):
+            inner.sleep(0)
+            waiting = pool.submit(wait_beneath)
+            wait_until(lambda: self.client.request("GET", f"locks/{busy}")["waiters"])
+            self.client.request("DELETE", f"locks/{self.name}")
+            self.assertRaises(LeaseLostError, inner.sleep, DEADLINE)
+            self.assertFalse(inner.held)
+            self.assertRaises(LeaseLostError, waiting.result, DEADLINE)
+            self.assertRaises(LeaseLostError, outer.lock(f"{self.name}-later").__enter__)
+
+    def test_nested_lock_outlives_the_release_of_the_outer_one(self):
+        with self.client.lock(self.name) as outer:
+            inner = self.enterContext(outer.lock(f"{self.name}-inner"))
+        self.assertTrue(inner.held)
+
+    def test_second_block_acquires_again(self):
+        lock = self.client.lock(self.name)
+        with lock as first:
+            self.assertRaisesRegex(RuntimeError, "already entered", lock.__enter__)
+        with lock as second:
+            self.assertGreater(second.fencing_token, first.fencing_token)
+
     def test_set_is_lost_with_one_of_its_locks(self):
         self.enterContext(patch.object(lease, "RENEWED_AFTER", 0.05 / LONG_TTL))
         names = [self.name, f"{self.name}/other"]

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import quorate
 from quorate import connection
-from quorate.deferred import Scope
+from quorate.scopes import Scope
 
 expected, executed = set(), set()
 

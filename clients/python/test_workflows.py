@@ -1,13 +1,15 @@
 """Runs, and each way in which a worker's attempt can end."""
 
 import logging
+import signal
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from functools import partial
 from threading import Event
 from unittest.mock import patch
 
-from quorate import PermanentFailureError, Quorate, connection, lease, loops
+from quorate import Quorate, connection, lease, loops
 from test_support import DEADLINE, LONG_TTL, GatewayTest
 
 
@@ -42,6 +44,7 @@ class WorkflowTests(GatewayTest):
     def test_failed_attempt_is_retried_with_the_same_key_and_a_signal_ends_the_run(self):
         def handle(task, cancellation):
             cancellation.check()
+            cancellation.sleep(0)
             tasks.append(task)
             if task["attempt"] == 1:
                 raise OSError("no \udc80 file")
@@ -56,21 +59,6 @@ class WorkflowTests(GatewayTest):
         self.assertEqual(("completed", {"ключ": 2**63}), (run["status"], run["steps"][0]["output"]))
         self.assertEqual([(1, tasks[0]["idempotencyKey"])] * 2, [(task["version"], task["idempotencyKey"]) for task in tasks])
         self.assertIn("OSError: no ? file", [change["detail"] for change in run["steps"][0]["history"]])
-
-    def test_permanent_failure_and_unusable_output_are_not_retried(self):
-        def handle(task, _):
-            if task["compensates"]:
-                return None
-            if outcome is None:
-                raise PermanentFailureError("declined")
-            return outcome
-
-        with self.working(handle):
-            for outcome, status in (None, "failed"), (object(), "compensated"), ("x" * 70_000, "compensated"):  # noqa: B007
-                self.start(compensation=self.name)
-                step = self.wait()["steps"][0]
-                attempts = [each for each in step["history"] if each["status"] == "running" and not each["compensates"]]
-                self.assertEqual((status, 1), (step["status"], len(attempts)))
 
     def test_stop_cancels_the_handler_and_uses_no_attempt(self):
         def handle(_, cancellation):
@@ -91,14 +79,25 @@ class WorkflowTests(GatewayTest):
         self.client.work(self.name, handle, stop=self.stop, finish_on_stop=True)
         self.assertIs(False, self.wait()["steps"][0]["output"])
 
-    def test_exit_releases_the_task_and_an_async_handler_is_rejected(self):
+    def test_exit_on_a_signal_releases_the_task_and_an_async_handler_is_rejected(self):
         async def later():
             pass
 
         self.start(maxAttempts=1)
-        self.assertRaises(SystemExit, self.client.work, self.name, lambda *_: sys.exit())
+        self.addCleanup(signal.signal, signal.SIGTERM, signal.getsignal(signal.SIGTERM))
+        for on_signal in lambda *_: sys.exit(), partial(lambda status, *_: sys.exit(status), 143):
+            signal.signal(signal.SIGTERM, on_signal)
+            self.assertRaises(SystemExit, self.client.work, self.name, lambda *_: signal.raise_signal(signal.SIGTERM))
         self.assertRaises(TypeError, self.client.work, self.name, lambda *_: later())
         self.assertEqual(("ready", 0), (self.first_step()["status"], self.first_step()["attempts"]))
+
+    def test_exit_of_a_handler_uses_an_attempt_and_ends_only_the_main_thread(self):
+        self.start(maxAttempts=3)
+        with patch.object(logging.getLogger("quorate"), "disabled", False), self.assertLogs("quorate", "ERROR") as logs:
+            self.assertRaises(SystemExit, self.client.work, self.name, lambda *_: sys.exit(0))
+            with self.working(lambda *_: sys.exit(0)):
+                run = self.client.wait_for_run(self.name, self.run_id, timeout=DEADLINE)
+        self.assertEqual(("first: SystemExit: 0", 3), (run["error"], len(logs.output)))
 
     def test_renewal_reports_a_cancelled_run_and_the_compensation_follows_the_report(self):
         def handle(task, cancellation):

@@ -52,6 +52,34 @@ public sealed class GuideTests(BackendServers servers)
     }
 
     [Fact]
+    public async Task Saga()
+    {
+        using var http = new HttpClient { BaseAddress = servers.Gateway };
+        using var stop = new CancellationTokenSource(Eventually.Deadline);
+        var client = new QuorateClient(http, servers.Token).WithErrorHandler(_ => { });
+
+        await client.PutWorkflowAsync("trip", new([new("reserve", Compensation: "trip"), new("charge", ["reserve"])]));
+        var worker = client.WorkAsync("trip", async (task, cancel) =>
+        {
+            if (task.Step == "charge")
+            {
+                await Task.Delay(10, cancel); // Throws on cancellation.
+                throw new PermanentFailureException("declined");
+            }
+
+            var seat = JsonSerializer.SerializeToElement(task.Compensates ? "free" : "reserved");
+            await client.PutKeyAsync($"seats/{task.Run}", seat, cancellation: cancel);
+            return seat;
+        }, stop: stop.Token);
+        await client.StartRunAsync("trip", new("7"));
+
+        await client.WatchRunAsync("trip", "7", stop.Token).LastAsync();
+        await stop.CancelAsync();
+        await worker;
+        Assert.Equal("free", (await client.GetKeyAsync("seats/7")).Value?.GetString());
+    }
+
+    [Fact]
     public async Task Elections()
     {
         var connection = $"{servers.Gateway};token={servers.Token}";

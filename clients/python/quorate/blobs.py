@@ -7,7 +7,7 @@ from hashlib import sha256
 from http.client import HTTPResponse, IncompleteRead
 from itertools import chain
 from os import PathLike, getpid
-from typing import Any, BinaryIO, NamedTuple, cast
+from typing import Any, BinaryIO, NamedTuple, cast, overload
 
 from . import api
 from .connection import Connection, QuorateError, result_of, segment, with_query
@@ -59,6 +59,12 @@ class Blobs(Connection):
                 with suppress(QuorateError):  # An upload that cannot be aborted expires.
                     self.request("DELETE", f"{blob_path(blob_id)}/upload", headers=upload, retry=0)
             raise
+
+    @overload
+    def download_blob(self, blob_id: str, *, if_match: str | None = None, if_none_match: None = None) -> Blob: ...
+
+    @overload
+    def download_blob(self, blob_id: str, *, if_match: str | None = None, if_none_match: str | None) -> Blob | None: ...
 
     def download_blob(self, blob_id: str, *, if_match: str | None = None, if_none_match: str | None = None) -> Blob | None:
         """Returns the verified content, or None if the blob matches `if_none_match`. Raises `blob_not_found` if there is no such blob."""

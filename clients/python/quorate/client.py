@@ -1,6 +1,5 @@
 import math
 import os
-from asyncio import CancelledError
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from threading import Event
@@ -11,11 +10,16 @@ from urllib.parse import quote
 from . import api
 from .blobs import Blobs
 from .connection import OutageLog, QuorateError, log, segment
-from .deferred import is_deferred_function, is_deferred_result, scope
+from .contenders import BlockedLoopError, Contender, contend
+from .deferred import is_deferred_function, is_deferred_result, reject_unawaited
 from .documents import Documents
+from .failures import ends_process, is_shutdown
 from .lease import Grant, Lease, Lock
 from .locks import Locks
 from .loops import GIVE_BACK, LONGEST_WAIT, OUTAGE_PAUSE, POLL, TTL, identity, ms
+from .scopes import scope
+from .values import check_value
+from .waiting import interruptible
 from .workflows import Workflows
 
 NOT_ASYNC = "The handler must not be async or a generator: its messages would be acked before it has run."
@@ -44,7 +48,7 @@ class Quorate(Documents, Blobs, Locks, Workflows):
         return cast(api.KeyView | None, self._find(f"kv/{segment(key)}", "key_not_found"))
 
     def put(self, key: str, value: object, *, ttl: float | None = None, headers: Mapping[str, str] | None = None) -> api.PutKeyResponse:
-        body = api.PutKeyRequest(value=value, ttlMs=None if ttl is None else ms(ttl))
+        body = api.PutKeyRequest(value=value, ttlMs=None if ttl is None else ms(ttl, "ttl"))
         return cast(api.PutKeyResponse, self.request("PUT", f"kv/{segment(key)}", body, headers=headers))
 
     def delete(self, key: str, *, headers: Mapping[str, str] | None = None) -> api.DeleteKeyResponse:
@@ -91,16 +95,26 @@ class Quorate(Documents, Blobs, Locks, Workflows):
         if primitive == "lock":
             if value is not None:
                 raise ValueError("value requires primitive='election', because a lock has no value.")
-            with self.lock(election, ttl=ttl) as lock:
-                yield lock
+            yield from self._owner(None).hold_one(election, ttl, math.inf, False, None, None)
             return
+        with contend("election", identity(), [{"name": election}]) as contender:
+            yield from self._lead(contender, election, ttl, value)
+
+    def _lead(self, contender: Contender, election: str, ttl: float, value: object) -> Iterator[Grant]:
+        request = api.CampaignRequest(candidate=contender.owner, value=value, ttlMs=ms(ttl, "ttl"))
+        check_value(request, "")
         report = OutageLog(f"Campaigning for {election!r}")
-        path, candidate, pid = f"elections/{segment(election)}", identity(), os.getpid()
+        path, candidate, pid = f"elections/{segment(election)}", contender.owner, os.getpid()
         try:
             while True:  # Standing again in time keeps the place.
                 asked_at = monotonic()
-                standing: api.CampaignResponse = self._wait(report, f"{path}/campaign", api.CampaignRequest(candidate=candidate, value=value, ttlMs=ms(ttl)), ttl / 3, retry=math.inf)
+                would_hang = contender.would_hang()
+                with interruptible(contender.caller.check, disconnects=contender.caller.is_async):
+                    standing: api.CampaignResponse = self._wait(
+                        report, f"{path}/campaign", request, 0 if would_hang else ttl / 3, retry=math.inf)
                 token = standing["fencingToken"]
+                if token is None and would_hang:
+                    raise BlockedLoopError(f"the election {election!r}")
                 if token is None:
                     continue
                 renewal = api.RenewTermRequest(candidate=candidate, fencingToken=token)
@@ -109,6 +123,7 @@ class Quorate(Documents, Blobs, Locks, Workflows):
                 if term._confirm():
                     break
                 log.warning("The term of %r ended before its grant arrived. The campaign continues.", election)
+            contender.lease = term
             with term:
                 yield term
         finally:
@@ -122,7 +137,8 @@ class Quorate(Documents, Blobs, Locks, Workflows):
         if is_deferred_function(handle):
             raise TypeError(NOT_ASYNC)
         path, stop, pid = f"queues/{segment(queue)}", stop or Event(), os.getpid()
-        body = api.DequeueRequest(max=1, visibilityMs=ms(visibility), consumer=identity())
+        body = api.DequeueRequest(max=1, visibilityMs=ms(visibility, "visibility"), consumer=identity())
+        delay_ms = ms(retry_delay, "retry_delay")
         report = OutageLog(f"Consuming {queue!r}")
         for answer, asked_at in self._poll(report, f"{path}/dequeue", body, stop, lambda error: error.transient):
             for message in answer["messages"]:
@@ -130,24 +146,26 @@ class Quorate(Documents, Blobs, Locks, Workflows):
                 uncounted = api.NackRequest(receipts=receipts, uncounted=True)
                 if stop.is_set():
                     return self._give_back(f"{path}/nack", uncounted)
-                renew = partial(self._post, report, f"{path}/extend", api.ExtendRequest(receipts=receipts, visibilityMs=ms(visibility)))
+                renew = partial(self._post, report, f"{path}/extend", api.ExtendRequest(receipts=receipts, visibilityMs=ms(visibility, "visibility")))
                 deferred = False
                 try:
                     with Lease(f"{queue}#{message['id']}", visibility, asked_at, renew) as lease:
-                        if deferred := is_deferred_result(handle(message, lease)):
+                        result = handle(message, lease)
+                        deferred = is_deferred_result(result)
+                        if deferred:
                             raise TypeError(NOT_ASYNC)
+                        reject_unawaited(result, "result", set())
                     if os.getpid() != pid:  # The handler has forked. Only the parent settles the message and continues.
                         return
-                    self._post(report, f"{path}/ack", api.AckRequest(receipts=receipts))
+                    self._settle(report, f"{path}/ack", api.AckRequest(receipts=receipts), visibility)
                 except BaseException as error:
                     if os.getpid() != pid:
                         raise
-                    exits = deferred or not isinstance(error, Exception | CancelledError)  # asyncio.run in a handler can raise the latter.
-                    stops = stop.is_set() or (exits and not (isinstance(error, SystemExit) and error.code))
-                    self._give_back(f"{path}/nack", uncounted if stops else api.NackRequest(receipts=receipts, delayMs=ms(retry_delay)))
-                    if exits:
-                        raise
                     log.exception("Message %d of %r was not acked", message["id"], queue)
+                    stops = stop.is_set() or deferred or is_shutdown(error)
+                    self._give_back(f"{path}/nack", uncounted if stops else api.NackRequest(receipts=receipts, delayMs=delay_ms))
+                    if deferred or ends_process(error):
+                        raise
 
     def watch(self, prefix: str, *, after: int | str | None = None) -> Iterator[WatchEvent]:
         """The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`."""

@@ -16,6 +16,8 @@ from uuid import uuid4
 from . import api
 from .encoding import encode_header, encode_headers, encode_path
 from .proxy import send
+from .values import check_durations, check_value
+from .waiting import check_wait
 
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 2.0
@@ -66,6 +68,7 @@ class Connection:
 
     def __init__(self, url: str | Sequence[str] | None = None, token: str | None = None, *, timeout: float | None = 5, retry: float = 30) -> None:
         """`url` names gateways of one cluster. `timeout` is for one attempt; `retry` is how long a request is repeated after its first failure."""
+        check_durations(timeout=timeout, retry=retry)
         url = url or os.environ.get("QUORATE_URL") or "http://localhost:5080"
         self._urls = [each.strip().rstrip("/") for each in (url.split(",") if isinstance(url, str) else url)]
         if not all(each.startswith(("http://", "https://")) for each in self._urls):
@@ -81,6 +84,7 @@ class Connection:
         """Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key; with `once=False`, none."""
         if isinstance(body, bytes | bytearray | memoryview) or hasattr(body, "read"):
             raise TypeError("request sends only JSON. Use upload_blob for binary content.")
+        check_durations(timeout=timeout, retry=retry)
         timeout = timeout or self._timeout + wait_of(path, body)
         return self._send(method, path, encode_body(body), result_of, headers=headers, timeout=timeout, retry=retry, once=once)
 
@@ -170,6 +174,7 @@ class Connection:
     @contextmanager
     def _open(self, method: str, path: str, data: bytes | None, headers: dict[str, str], timeout: float) -> Iterator[HTTPResponse]:
         """One attempt. Whatever goes wrong with it, also while the answer is read, is a QuorateError."""
+        check_wait()
         current = self._current
         url = self._urls[current]
         request = Request(f"{url}/api/v1/{encode_path(path)}", data, encode_headers(headers), method=method)
@@ -189,6 +194,7 @@ class Connection:
             except QuorateError as reported:
                 error = reported
         except (OSError, HTTPException, json.JSONDecodeError, UnicodeDecodeError) as cause:
+            check_wait()  # A disconnect by this client is no failure of the gateway.
             error = QuorateError(f"{url} does not respond: {cause}")
         if error.transient and self._current == current:
             self._current = (current + 1) % len(self._urls)
@@ -196,6 +202,7 @@ class Connection:
 
 
 def encode_body(body: object) -> bytes | None:
+    check_value(body, "")
     return None if body is None else json.dumps(body, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode()
 
 
@@ -262,10 +269,15 @@ def back_off() -> Iterator[float]:
 def segment(name: str) -> str:
     if name in ("", ".", ".."):
         raise ValueError(f"{name!r} is not a valid name, because a URL path cannot contain it.")
+    if isinstance(name, str):
+        check_value(name, "name")
     return quote(name, safe="")
 
 
 def with_query(path: str, **parameters: str | int | None) -> str:
     """Omits the parameters that are None."""
+    for name, value in parameters.items():
+        if isinstance(value, str | float):
+            check_value(value, name)
     query = urlencode({name: value for name, value in parameters.items() if value is not None}, quote_via=quote)
     return f"{path}?{query}" if query else path

@@ -5,6 +5,8 @@ from collections.abc import Mapping
 from string import punctuation
 from urllib.parse import quote
 
+from .values import check_value
+
 CONTROL = re.compile(rb"[\x00-\x08\x0a-\x1f\x7f]")
 
 
@@ -14,6 +16,8 @@ def encode_headers(headers: Mapping[str, object]) -> dict[str, str]:
 
 def encode_header(name: str, value: object) -> str:
     """The gateway reads headers as UTF-8 and http.client writes them as Latin-1, so the result has one character per UTF-8 byte."""
+    if isinstance(value, str):
+        check_value(value, f"headers.{name}")
     data = b"%d" % value if isinstance(value, int) else value.encode() if isinstance(value, str) else value
     if not isinstance(data, bytes):
         raise TypeError(f"The header {name} must be a string, but is {type(value).__name__}.")

@@ -8,8 +8,9 @@ from time import monotonic, sleep
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from .connection import log, segment
-from .deferred import scope
 from .loops import TTL
+from .scopes import scope
+from .values import check_durations
 
 if TYPE_CHECKING:
     from .locks import LockNames, Owner
@@ -17,7 +18,7 @@ if TYPE_CHECKING:
 TRUSTED = 0.9  # The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ.
 RENEWED_AFTER = 1 / 3
 ATTEMPT = 1 / 4  # One attempt to renew: short enough to leave time for another gateway.
-CHILD_POLL = 0.05  # How often a forked child looks at its parent's lease while it waits.
+CHILD_POLL = 0.05  # How often a wait looks at an outer lease, or in a forked child at its parent's.
 
 AnyLease = TypeVar("AnyLease", bound="Lease")
 
@@ -42,27 +43,33 @@ class Lease:
 
     def __post_init__(self) -> None:
         self._pid, self._lost = os.getpid(), False
-        self._released = False
-        self._shared: Any = memoryview(mmap(-1, 8)).cast("d")  # The start of the current time to live; -inf once the lease has ended.
+        self._enclosing: tuple[Lease, ...] = ()
+        # The start of the current time to live, or -inf once the lease has ended; then 1 if it was released in time.
+        self._shared: Any = memoryview(mmap(-1, 16)).cast("d")
         self._shared[0] = self._asked_at
 
     @property
     def held(self) -> bool:
-        """Once false, it stays so."""
-        if self._until(TRUSTED) <= 0:
-            self._end()
-        return not self._lost
+        """Once false, it stays so. A nested lock is lost with each lock around it."""
+        return self._is_valid() and not any(outer._is_lost() for outer in self._enclosing)
 
     def check(self) -> None:
         """Raises LeaseLostError unless it is held."""
-        if not self.held:
+        check_enclosing(self._enclosing)
+        if not self._is_valid():
             raise LeaseLostError(f"The lease on {self.name!r} was lost.") from self._cause
+
+    def sleep(self, seconds: float) -> None:
+        """Sleeps, and raises LeaseLostError as soon as the lease is lost."""
+        check_durations(seconds=seconds)
+        self.wait_lost(seconds)
+        self.check()
 
     def wait_lost(self, timeout: float = math.inf) -> bool:
         """Sleeps until it is lost or the time is up, and says whether it is lost."""
         end = monotonic() + timeout
         while self.held and monotonic() < end:
-            if self._inherited:
+            if self._inherited or self._enclosing:
                 sleep(max(0, min(end - monotonic(), CHILD_POLL)))
             else:
                 self._ended.wait(min(end - monotonic(), self._until(TRUSTED)))
@@ -75,10 +82,26 @@ class Lease:
         return self
 
     def __exit__(self, failure: object, *_: object) -> None:
-        if failure is None and not self._inherited:
-            self.check()
-        self._released = not self._lost
-        self._end()
+        try:
+            if failure is None and not self._inherited:
+                self.check()
+        finally:
+            if not self._inherited and self._is_valid():
+                self._shared[1] = 1
+            self._end()
+
+    def _is_valid(self) -> bool:
+        """Disregards the outer leases."""
+        if self._until(TRUSTED) <= 0:
+            self._end()
+        return not self._lost
+
+    def _is_lost(self) -> bool:
+        return not self._is_valid() and not self._released
+
+    @property
+    def _released(self) -> bool:
+        return bool(self._shared[1])
 
     @property
     def _inherited(self) -> bool:
@@ -88,7 +111,7 @@ class Lease:
         """Whether the work can begin."""
         if self._until(RENEWED_AFTER) <= 0 and not self._lost:  # After a long wait nobody knows how old the grant is.
             self._extend(self._ttl)
-        return self.held
+        return self._is_valid()
 
     def _end(self) -> None:
         self._lost = True
@@ -100,7 +123,8 @@ class Lease:
         return float(self._shared[0]) + part * self._ttl - monotonic()
 
     def _keep(self) -> None:
-        while not self.wait_lost(self._until(RENEWED_AFTER)):
+        # The loss of an outer lock does not end the renewals, because the block may still be running.
+        while not self._ended.wait(self._until(RENEWED_AFTER)) and self._is_valid():
             self._extend(self._until(TRUSTED))
         if not self._released:
             log.warning("The lease on %r was lost: %s", self.name, self._cause or "it was not renewed in time.")
@@ -165,6 +189,13 @@ class LockSet(Lease, Nesting):
     def fence_of(self, name: str) -> dict[str, str]:
         """Headers for writes that may happen only while this lock of the set is held."""
         return fence_headers(name, self.fencing_tokens[name])
+
+
+def check_enclosing(leases: tuple[Lease, ...]) -> None:
+    """A release is no loss, so hand-over-hand locking works."""
+    for outer in leases:
+        if outer._is_lost():
+            outer.check()
 
 
 def fence_headers(name: str, token: int) -> dict[str, str]:

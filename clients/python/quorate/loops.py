@@ -11,12 +11,14 @@ from typing import Any
 from uuid import uuid4
 
 from .connection import Connection, OutageLog, QuorateError
+from .values import check_value
 
 TTL = 30.0
 LONGEST_WAIT = 50.0  # Proxies often cut a request after a minute.
-POLL = 5.0  # How soon an idle consumer or worker notices that it must stop.
+POLL = 2.0  # Work that a frozen gateway has received must be claimed at the next one before its lease ends.
 OUTAGE_PAUSE = 1.0
 GIVE_BACK = 2.0
+FIRST_REPORT = 1 / 4  # Of a lease.
 
 
 class Loops(Connection):
@@ -27,7 +29,7 @@ class Loops(Connection):
         wait = min(max(0, wait), LONGEST_WAIT)
         headers = {"Idempotency-Key": key} if key else None
         timeout = self._timeout + wait
-        body = dict(body, waitMs=ms(wait))
+        body = dict(body, waitMs=ms(wait, "wait"))
         return self._post(report, path, body, headers=headers, timeout=timeout, once=False, retry=retry)
 
     def _poll(
@@ -55,6 +57,20 @@ class Loops(Connection):
             key = None
             yield response, asked_at
 
+    def _settle(
+        self, report: OutageLog, path: str, body: object, lease: float, *,
+        key: str | None = None, retry: float | None = None,
+    ) -> None:
+        """Reports finished work. The first attempt is short, so that another gateway is reached within the lease."""
+        headers = {"Idempotency-Key": key or str(uuid4())}
+        try:
+            self._post(report, path, body, headers=headers, timeout=min(self._timeout, FIRST_REPORT * lease), retry=0)
+        except QuorateError as error:
+            if not error.transient:
+                raise
+            report(error)
+            self._post(report, path, body, headers=headers, retry=retry)
+
     def _give_back(self, path: str, body: object, *, once: bool = False) -> None:
         with suppress(QuorateError):  # A lease that cannot be returned expires.
             self.request("POST", path, body, once=once, timeout=GIVE_BACK, retry=GIVE_BACK)
@@ -65,5 +81,6 @@ def identity() -> str:
     return f"{socket.gethostname()}:{os.getpid()}:{os.urandom(6).hex()}"
 
 
-def ms(seconds: float) -> int:
+def ms(seconds: float, name: str) -> int:
+    check_value(float(seconds), name)
     return math.ceil(seconds * 1000)

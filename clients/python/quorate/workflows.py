@@ -1,8 +1,8 @@
 """Workflow runs, and the worker that executes their tasks."""
 
+import json
 import math
 import os
-from asyncio import CancelledError
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
@@ -12,14 +12,15 @@ from typing import Any, cast
 from uuid import uuid4
 
 from . import api
-from .connection import OutageLog, QuorateError, encode_body, log, segment, with_query
+from .connection import OutageLog, QuorateError, log, segment, with_query
 from .deferred import is_deferred_function, is_deferred_result
+from .failures import describe, ends_process, is_shutdown
 from .lease import Lease, LeaseLostError
 from .loops import LONGEST_WAIT, OUTAGE_PAUSE, TTL, Loops, identity, ms
+from .values import check_durations, check_value
 
 STOP_POLL = 0.05  # How often a handler that waits for its cancellation looks at `stop`.
 REPORT_AFTER_STOP = 5.0  # How long a stopping worker tries to deliver its last report.
-LONGEST_ERROR = 1000
 NOT_ASYNC = "The handler must not be async or a generator: its tasks would complete before it has run."
 
 
@@ -41,22 +42,25 @@ class Cancellation:
 
     @property
     def requested(self) -> bool:
-        return self._is_interrupted() or monotonic() >= self._deadline
+        return self._stop.is_set() or not self._lease.held or monotonic() >= self._deadline
 
     def check(self) -> None:
         """Raises TaskCancelledError if the handler should end."""
         if self.requested:
             raise TaskCancelledError(f"The task {self._lease.name!r} was cancelled.")
 
+    def sleep(self, seconds: float) -> None:
+        """Sleeps, and raises TaskCancelledError as soon as the handler should end."""
+        check_durations(seconds=seconds)
+        self.wait(seconds)
+        self.check()
+
     def wait(self, timeout: float = math.inf) -> bool:
-        """Sleeps until the handler should end or the time is up, and returns `requested`."""
+        """As `sleep`, but returns `requested` and does not raise. A handler that then returns completes its step."""
         end = monotonic() + timeout
         while not self.requested and monotonic() < end:
             self._lease.wait_lost(min(end - monotonic(), STOP_POLL))
         return self.requested
-
-    def _is_interrupted(self) -> bool:
-        return self._stop.is_set() or not self._lease.held
 
 
 Handler = Callable[[api.WorkflowTask, Cancellation], object]
@@ -81,11 +85,12 @@ class Workflows(Loops):
 
     def wait_for_run(self, workflow: str, run_id: str, *, timeout: float = math.inf) -> api.RunView:
         """Returns the run once it is completed, failed, cancelled or stuck. Raises TimeoutError after `timeout`."""
+        check_durations(timeout=timeout)
         end = monotonic() + timeout
         report = OutageLog(f"Waiting for the run {run_id!r} of {workflow!r}")
         wait = 0.0  # The first request passes over a gateway that is frozen.
         while True:
-            path = with_query(run_path(workflow, run_id), waitMs=ms(wait))
+            path = with_query(run_path(workflow, run_id), waitMs=ms(wait, "timeout"))
             try:
                 run: api.RunView = self._get(report, path, timeout=self._timeout + wait, retry=OUTAGE_PAUSE)
                 if run["endedAt"] is not None:
@@ -109,7 +114,7 @@ class Workflows(Loops):
         interruption = Event() if finish_on_stop else stop
         report = OutageLog(f"Working on {queue!r}")
         worker = _Worker(self, f"task-queues/{segment(queue)}", lease, stop, interruption, report, os.getpid())
-        request = api.TakeTaskRequest(worker=identity() if name is None else name, leaseMs=ms(lease))
+        request = api.TakeTaskRequest(worker=identity() if name is None else name, leaseMs=ms(lease, "lease"))
         for response, asked_at in self._poll(report, f"{worker.path}/take", request, stop, is_outage):
             if response["task"] is not None:
                 worker.execute(response["task"], asked_at, handle)
@@ -141,7 +146,7 @@ class _Worker:
         if self.stop.is_set():
             self._send(task, "release", {})
             return
-        renewal = api.RenewTaskRequest(fencingToken=task["fencingToken"], leaseMs=ms(self.lease))
+        renewal = api.RenewTaskRequest(fencingToken=task["fencingToken"], leaseMs=ms(self.lease, "lease"))
         renew = partial(self.client._post, self.report, f"{self.path}/renew", renewal)
         lease = _TaskLease(f"{task['workflow']}/{task['run']}/{task['step']}", self.lease, asked_at, renew)
         try:
@@ -151,7 +156,7 @@ class _Worker:
             self._send(task, "release", {})
             return
         except BaseException as error:
-            self._abandon(task, error)
+            self._abandon(task, lease, error)
             raise
         try:
             self._send(task, outcome, body)
@@ -166,30 +171,35 @@ class _Worker:
         cancellation = Cancellation(lease, self.interruption, math.inf if limit is None else limit / 1000)
         try:
             output = handle(task, cancellation)
-        except (Exception, CancelledError) as error:  # asyncio.run in a handler can raise the latter.
-            if self.is_forked:
+        except BaseException as error:
+            if self.is_forked or ends_process(error):
                 raise
-            is_interrupted = cancellation._is_interrupted()
-            if not (is_interrupted and isinstance(error, TaskCancelledError)):
+            is_stopping = self.interruption.is_set()
+            if is_stopping and isinstance(error, TaskCancelledError):
+                log.info("The task %r was interrupted by a stop", lease.name)
+            else:
                 log.exception("The task %r failed", lease.name)
-            if is_interrupted:
+            if isinstance(error, PermanentFailureError):
+                return "fail", failure(error, retry=False, had_effect=False)
+            if is_stopping:
                 return "release", {}
-            is_unforeseen = not isinstance(error, PermanentFailureError)
-            return "fail", failure(error, retry=is_unforeseen, had_effect=is_unforeseen)
+            return "fail", failure(error, retry=True, had_effect=True)
         if is_deferred_result(output):
             raise TypeError(NOT_ASYNC)
         try:
-            encode_body(output)
-        except (TypeError, ValueError, RecursionError) as error:
+            check_value(output, "output")
+            output = json.loads(json.dumps(output))  # Another thread could change it between attempts to report.
+        except Exception as error:
             return unusable_output(lease, error)
         return "complete", {"output": output}
 
-    def _abandon(self, task: api.WorkflowTask, error: BaseException) -> None:
-        """The process is exiting. Only an exit with an error status uses an attempt."""
+    def _abandon(self, task: api.WorkflowTask, lease: Lease, error: BaseException) -> None:
+        """The worker raises the error. Only an exit by the handler itself uses an attempt."""
         if self.is_forked:
             return
+        log.error("The worker ends during the task %r", lease.name, exc_info=error)
         held = {"fencingToken": task["fencingToken"]}
-        if isinstance(error, SystemExit) and error.code and not self.stop.is_set():
+        if ends_process(error) and not is_shutdown(error) and not self.stop.is_set():
             self.client._give_back(f"{self.path}/fail", {**held, **failure(error, retry=True, had_effect=True)})
         else:
             self.client._give_back(f"{self.path}/release", held)
@@ -197,11 +207,11 @@ class _Worker:
     def _send(self, task: api.WorkflowTask, outcome: str, members: dict[str, Any]) -> None:
         """Delivers a report once, through any outage. If it gives up, the task goes to another worker."""
         body = {"fencingToken": task["fencingToken"], **members}
-        headers = {"Idempotency-Key": str(uuid4())}
+        key = str(uuid4())
         end = math.inf
         while not self.is_forked and monotonic() < end:
             try:
-                self.client._post(self.report, f"{self.path}/{outcome}", body, headers=headers, retry=OUTAGE_PAUSE)
+                self.client._settle(self.report, f"{self.path}/{outcome}", body, self.lease, key=key, retry=OUTAGE_PAUSE)
                 return
             except QuorateError as error:
                 if error.status != 409 and not is_outage(error):
@@ -224,9 +234,7 @@ def is_outage(error: QuorateError) -> bool:
 
 
 def failure(error: BaseException, *, retry: bool, had_effect: bool) -> dict[str, Any]:
-    text = f"{type(error).__name__}: {error}"[:LONGEST_ERROR]
-    # A message can contain lone surrogates, such as those of an undecodable file name.
-    return {"error": text.encode(errors="replace").decode(), "retry": retry, "hadEffect": had_effect}
+    return {"error": describe(error), "retry": retry, "hadEffect": had_effect}
 
 
 def unusable_output(lease: Lease, error: Exception) -> tuple[str, dict[str, Any]]:

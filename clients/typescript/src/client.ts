@@ -1,11 +1,13 @@
 import type * as api from "./api.js";
 import { isTransient, positionOf, type LoopOptions, type RequestOptions } from "./connection.js";
 import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
+import { stringify } from "./json.js";
 import { hold, holdIfGranted } from "./lease.js";
 import type { Grant, LeaseOptions } from "./locks.js";
 import { fenceOf, identity, isCausedBy, TTL_MS } from "./loops.js";
 import { segment } from "./paths.js";
 import { reporter } from "./reporting.js";
+import { promisesIn, textOf } from "./values.js";
 import { Workflows } from "./workflows.js";
 
 export interface Term extends Grant {
@@ -96,6 +98,7 @@ export class Quorate extends Workflows {
       return this.lock(election, work, { ttlMs, signal, onError });
     }
     if (primitive !== "election") throw new TypeError(`primitive must be "election" or "lock", but is '${primitive}'.`);
+    stringify({ value, ttlMs }); // Throws before there is a candidacy to resign.
     const report = reporter(`The election '${election}'`, onError);
     const [path, candidate] = [`elections/${segment(election)}`, identity()];
     try {
@@ -120,6 +123,7 @@ export class Quorate extends Workflows {
   async consume(queue: string, handle: (message: api.DeliveredMessage, signal: AbortSignal) => unknown, options: ConsumeOptions = {}): Promise<void> {
     rejectGeneratorFunction(handle);
     const { visibilityMs = TTL_MS, retryDelayMs = 1_000, onError = this.onError, signal, finishOnStop = false } = options;
+    stringify({ retryDelayMs }); // Throws now, and not at the first nack.
     const report = reporter(`Consuming '${queue}'`, onError);
     const interruption = finishOnStop ? undefined : signal;
     const [path, consumer] = [`queues/${segment(queue)}`, identity()];
@@ -132,15 +136,20 @@ export class Quorate extends Workflows {
         let hasNotRun = false;
         try {
           await hold({ what: `Message ${message.id} of '${queue}'`, ttlMs: visibilityMs, askedAt, renew }, interruption, async signal => {
-            hasNotRun = isGenerator(await handle(message, signal));
+            const result = await handle(message, signal);
+            hasNotRun = isGenerator(result);
             if (hasNotRun) throw generatorError();
+            // The handler has omitted Promise.all. All its work must end before the message is acked or nacked.
+            const unawaited = promisesIn(result);
+            await Promise.allSettled(unawaited);
+            await Promise.all(unawaited);
           });
           await this.settle(report, `${path}/ack`, { receipts } satisfies api.AckRequest, visibilityMs, {});
         } catch (error) {
           const nack: api.NackRequest = interruption?.aborted || hasNotRun ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs };
           await this.returnLease(`${path}/nack`, nack, null);
           if (hasNotRun) throw error;
-          if (!isCausedBy(interruption, error)) report(error);
+          if (!isCausedBy(interruption, error)) reporter(`Consuming '${queue}'`, onError)(error);
         }
       }
     }
@@ -148,7 +157,7 @@ export class Quorate extends Workflows {
 
   /** The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`. */
   async *watch(prefix: string, { after, ...options }: LoopOptions & { after?: number | string } = {}): AsyncGenerator<WatchEvent & { position: string }> {
-    for await (const message of this.stream(`kv:watch?prefix=${encodeURIComponent(prefix)}`, after, options)) {
+    for await (const message of this.stream(`kv:watch?prefix=${encodeURIComponent(textOf(prefix, "prefix"))}`, after, options)) {
       const event = { ...(message.payload as api.KvWatchPayload), version: message.version, position: positionOf(message), snapshot: message.kind === "snapshot" };
       if (event.snapshot || event.changes.length > 0) yield event;
     }

@@ -6,6 +6,7 @@ import { encodeHeader } from "./headers.js";
 import { checkOperands, parse, stringify } from "./json.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
+import { checkDurations, textOf } from "./values.js";
 
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 2_000;
@@ -83,8 +84,8 @@ export const positionOf = ({ version, cluster }: api.LiveMessage): string => (cl
 
 /** The cluster has a header of its own, which earlier gateways ignore. */
 function resumeHeaders(position: number | string | undefined): Record<string, string> {
-  if (position === undefined) return {};
-  const [version, cluster] = `${position}`.split("@");
+  if (position === undefined || position === null) return {};
+  const [version, cluster] = textOf(position, "after").split("@");
   return { "Last-Event-ID": version, ...(cluster && { "Last-Event-Cluster": cluster }) };
 }
 
@@ -102,6 +103,7 @@ export class Connection {
   }: Options = {}) {
     this.#urls = String(url).split(",").map(each => each.trim().replace(/\/+$/, ""));
     if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`url must begin with http:// or https://, but is '${url}'.`);
+    checkDurations({ timeoutMs, retryMs });
     this.#token = token?.trim();
     this.timeoutMs = timeoutMs;
     this.retryMs = retryMs;
@@ -136,6 +138,7 @@ export class Connection {
 
   async #send<T>(method: string, path: string, { body, read, report, staysOpen, probe, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
+    checkDurations({ timeoutMs, retryMs });
     const request = { method, body, headers: this.#headers(options.headers) };
     if (typeof body === "string") request.headers.set("Content-Type", "application/json");
     if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", encodeHeader("Idempotency-Key", idempotencyKey));
@@ -219,7 +222,9 @@ export class Connection {
   }
 
   #headers(more?: Record<string, string>) {
-    const headers = { ...(this.#token && { Authorization: `Bearer ${this.#token}` }), ...more };
+    if (more && Symbol.iterator in more) throw new TypeError("'headers' must be a plain object.");
+    const given = Object.fromEntries(Object.entries(more ?? {}).filter(([, value]) => value !== undefined));
+    const headers = { ...(this.#token && { Authorization: `Bearer ${this.#token}` }), ...given };
     return new Headers(Object.entries(headers).map(([name, value]) => [name, encodeHeader(name, value)]));
   }
 

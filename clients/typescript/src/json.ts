@@ -1,6 +1,7 @@
 // JSON with exact integers. Node.js 18 and 20 give a reviver no access to the source text and have no JSON.rawJSON,
 // so a large integer passes through JSON.parse and JSON.stringify as a string with a random prefix.
 import { randomUUID } from "#platform";
+import { valueChecker } from "./values.js";
 
 /** Strings are matched as well, so that digits inside them are skipped. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -24,10 +25,19 @@ export function parse(text: string, alwaysBigInt: boolean): unknown {
   );
 }
 
-/** Writes a `bigint` as a JSON number with all its digits. */
-export function stringify(body: unknown): string | undefined {
+/**
+ * Writes a `bigint` as a JSON number with all its digits.
+ * @throws TypeError for a value that JSON cannot represent. Its path begins with `root`.
+ */
+export function stringify(body: unknown, root = ""): string | undefined {
   let prefix: string | undefined;
-  const text = JSON.stringify(body, (_, value: unknown) => (typeof value === "bigint" ? `${(prefix ??= randomUUID())}${value}` : value));
+  const check = valueChecker(root);
+  const text = JSON.stringify(body, function (this: object, key, value: unknown) {
+    check(this, key, value);
+    if (typeof value !== "bigint") return value;
+    prefix ??= randomUUID();
+    return `${prefix}${value}`;
+  });
   return prefix ? text.replace(new RegExp(`"${prefix}(-?\\d+)"`, "g"), "$1") : text;
 }
 

@@ -1,6 +1,6 @@
 import { hasCode, isTransient, type RequestOptions } from "./connection.js";
 import type { ErrorHandler } from "./reporting.js";
-import { Deadline, pause } from "./signals.js";
+import { Deadline, onAbort, pause } from "./signals.js";
 
 /** The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ. */
 const TRUSTED = 0.9;
@@ -23,8 +23,11 @@ interface Lease {
   onLost?: ErrorHandler;
 }
 
+/** @param loss Aborted only if this lease is lost. `signal` is also aborted on a stop, and when the work has ended. */
+type Work<T> = (signal: AbortSignal, loss: AbortSignal) => T | Promise<T>;
+
 /** Renews a lease until the work has ended, also while that winds down after `stop`. */
-export async function hold<T>({ what, ttlMs, askedAt, renew, onLost }: Lease, stop: AbortSignal | undefined, work: (signal: AbortSignal) => T | Promise<T>): Promise<T> {
+export async function hold<T>({ what, ttlMs, askedAt, renew, onLost }: Lease, stop: AbortSignal | undefined, work: Work<T>): Promise<T> {
   const lost = new LeaseLostError(`${what} was lost.`);
   const until = (part: number) => askedAt + part * ttlMs - performance.now();
   const extend = async (options: RequestOptions) => {
@@ -37,46 +40,46 @@ export async function hold<T>({ what, ttlMs, askedAt, renew, onLost }: Lease, st
   if (until(RENEWED_AFTER) <= 0) await extend({ signal: stop }).catch(error => Promise.reject(hasCode(error, "stale_token", "stale_receipt", "lease_lost") ? lost : error));
   if (until(TRUSTED) <= 0) throw lost;
 
-  const held = new Deadline();
-  const working = new Deadline(stop);
-  held.signal.addEventListener("abort", () => {
-    working.abort(held.signal.reason);
-    if (held.signal.reason === lost) onLost?.(lost);
-  });
+  const loss = new Deadline().readingClock();
+  const held = new Deadline(loss.signal).readingClock();
+  const working = new Deadline(stop, held.signal).readingClock();
+  onAbort(loss.signal, () => onLost?.(lost));
+  // Node.js wraps a signal's reason in an AbortError. The reason can be the loss of an outer lock.
+  const isLoss = ({ name, cause }: Error) => cause === lost || (name === "AbortError" && cause instanceof LeaseLostError);
   const keep = async () => {
     while (!held.signal.aborted) {
-      held.in(until(TRUSTED), lost);
+      loss.in(until(TRUSTED), lost);
       await pause(until(RENEWED_AFTER), held.signal);
       await extend({ signal: held.signal, retryMs: ttlMs });
     }
   };
-  keep().catch(cause => held.signal.aborted || held.abort(Object.assign(lost, { cause })));
+  keep().catch(cause => held.signal.aborted || loss.abort(Object.assign(lost, { cause })));
 
   try {
-    const result = await work(working.signal);
-    // Work that blocks the event loop keeps the timer from firing.
-    if (held.signal.aborted || until(TRUSTED) <= 0) throw lost;
+    const result = await work(working.signal, loss.signal);
+    loss.signal.throwIfAborted();
     return result;
   } catch (error) {
-    throw error instanceof Error && error.cause === lost ? lost : error;
+    throw error instanceof Error && isLoss(error) ? error.cause : error;
   } finally {
+    loss.in(Infinity);
     held.abort();
   }
 }
 
 /** Like `hold`, but returns undefined if the lease is lost before the work begins, so that the caller can continue to wait. */
 export async function holdIfGranted<T>(
-  lease: Lease, stop: AbortSignal | undefined, work: (signal: AbortSignal) => T | Promise<T>, waitsUntil = Infinity,
+  lease: Lease, stop: AbortSignal | undefined, work: Work<T>, waitsUntil = Infinity,
 ): Promise<{ result: T } | undefined> {
   let hasBegun = false;
-  const begin = (signal: AbortSignal) => {
+  const begin: Work<T> = (signal, loss) => {
     hasBegun = true;
-    return work(signal);
+    return work(signal, loss);
   };
   try {
     return { result: await hold(lease, stop, begin) };
   } catch (error) {
-    const canWait = !hasBegun && performance.now() < waitsUntil;
+    const canWait = !hasBegun && !stop?.aborted && performance.now() < waitsUntil;
     if (!canWait || !(error instanceof LeaseLostError || isTransient(error))) throw error;
     lease.onLost?.(error);
     return undefined;

@@ -7,7 +7,9 @@ import { holdIfGranted } from "./lease.js";
 import { fenceOf, identity, Loops, TTL_MS } from "./loops.js";
 import { segment } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
+import { Deadline } from "./signals.js";
 import { turnToWait } from "./turns.js";
+import { checkDurations } from "./values.js";
 
 export interface Grant {
   fencingToken: number;
@@ -64,6 +66,8 @@ type LockNames = readonly (string | api.LockRequestPart)[];
 interface Owner {
   name: string;
   isShared: boolean;
+  /** One for each lock around this call, aborted when that lock is lost. */
+  losses: AbortSignal[];
   claims: Set<{ parts: api.LockRequestPart[]; ttlMs: number }>;
 }
 
@@ -127,9 +131,11 @@ export class Locks extends Loops {
     const ttls = parts.map(part => ttlOf(owner, part, wanted));
     const claim = { parts, ttlMs: ttls.length > 0 ? Math.min(...ttls) : wanted };
     owner.claims.add(claim);
+    const stop = new Deadline(...owner.losses, options.signal).readingClock();
     try {
-      return await this.#holdClaimed(owner, claim.ttlMs, options, acquisition);
+      return await this.#holdClaimed(owner, claim.ttlMs, { ...options, signal: stop.signal }, acquisition);
     } finally {
+      stop.abort();
       owner.claims.delete(claim);
     }
   }
@@ -139,7 +145,7 @@ export class Locks extends Loops {
   ): Promise<T> {
     const { waitMs = Infinity, signal, onError = this.onError } = options;
     const { what, prefix } = acquisition;
-    const inner = { ...owner, isShared: true };
+    checkDurations({ waitMs });
     const report = reporter(what, onError);
     const request = { ...acquisition.request, owner: owner.name, ttlMs };
     const end = performance.now() + waitMs;
@@ -162,7 +168,13 @@ export class Locks extends Loops {
 
       const held = { ...acquisition.identify(grant), owner: owner.name };
       const renew = (options: RequestOptions) => this.#renew(report, `${prefix}renew`, held, options);
-      const work = (signal: AbortSignal) => acquisition.work(grant, this.#nesting(inner, signal, onError));
+      const work = async (signal: AbortSignal, loss: AbortSignal) => {
+        const inner = { ...owner, isShared: true, losses: [...owner.losses, loss] };
+        for (const outer of owner.losses) outer.throwIfAborted();
+        const result = await acquisition.work(grant, this.#nesting(inner, signal, onError));
+        for (const outer of owner.losses) outer.throwIfAborted();
+        return result;
+      };
       try {
         const done = await holdIfGranted({ what, ttlMs, askedAt, renew, onLost: report }, signal, work, end);
         if (done) return done.result;
@@ -190,7 +202,7 @@ export class Locks extends Loops {
 }
 
 function ownerNamed(name: string | undefined): Owner {
-  return { name: name ?? identity(), isShared: name !== undefined, claims: new Set() };
+  return { name: name ?? identity(), isShared: name !== undefined, losses: [], claims: new Set() };
 }
 
 /** The cluster renews a reentered lock for its first TTL. */

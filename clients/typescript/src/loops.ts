@@ -5,7 +5,7 @@ import { hasCode, isTransient, type RequestOptions } from "./connection.js";
 import { ATTEMPT } from "./lease.js";
 import { segment } from "./paths.js";
 import type { ErrorHandler } from "./reporting.js";
-import { Deadline, pause } from "./signals.js";
+import { Deadline, onAbort, pause } from "./signals.js";
 
 export const TTL_MS = 30_000;
 /** Proxies often cut a request after a minute. */
@@ -89,8 +89,8 @@ export function afterGrace(signal: AbortSignal | undefined, ms: number): Deadlin
   if (ms === 0) return new Deadline(signal);
   const deadline = new Deadline();
   const start = () => deadline.in(ms);
-  signal?.addEventListener("abort", start);
-  deadline.signal.addEventListener("abort", () => signal?.removeEventListener("abort", start));
+  const unsubscribe = onAbort(signal, start);
+  onAbort(deadline.signal, unsubscribe);
   if (signal?.aborted) start();
   return deadline;
 }

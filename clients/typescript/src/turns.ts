@@ -9,8 +9,7 @@ export async function turnToWait(key: string, end: number, signal: AbortSignal |
   for (let other = turns.get(key); other; other = turns.get(key)) {
     const left = end - performance.now();
     if (left <= 0) return () => {};
-    const ended = new Deadline(signal);
-    other.addEventListener("abort", () => ended.abort(), { signal: ended.signal });
+    const ended = new Deadline(signal, other);
     await pause(left, ended.signal);
     ended.abort();
     signal?.throwIfAborted();

@@ -3,19 +3,23 @@ import { randomUUID } from "#platform";
 import type * as api from "./api.js";
 import { isTransient, QuorateError, type LoopOptions, type RequestOptions } from "./connection.js";
 import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
-import { stringify } from "./json.js";
+import { parse, stringify } from "./json.js";
 import { hold } from "./lease.js";
 import { Locks } from "./locks.js";
 import { afterGrace, identity, isCausedBy, LONGEST_WAIT_MS, OUTAGE_PAUSE_MS, POLL_MS, TTL_MS } from "./loops.js";
 import { segment, withQuery } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
+import { promisesIn } from "./values.js";
 
 /** A stopping worker lets its poll end. A task that was granted to an aborted poll would lose an attempt. */
 const TAKE_AFTER_STOP_MS = 2 * POLL_MS;
 /** How long a stopping worker tries to deliver its last report. */
 const REPORT_AFTER_STOP_MS = 5_000;
+/** How long work that was not awaited can delay its step's failure, so that the compensation does not overtake it. */
+const UNAWAITED_MS = 5_000;
 const LONGEST_ERROR = 1_000;
+const MOST_CAUSES = 10;
 
 /** Thrown by a handler that has had no effect, when further attempts are useless. */
 export class PermanentFailureError extends Error {
@@ -43,6 +47,8 @@ interface Worker {
   /** The stop as a running handler observes it. */
   interruption: AbortSignal | undefined;
   report: ErrorHandler;
+  /** Unlike `report`, logs a repeated error again. */
+  reportFailure: ErrorHandler;
 }
 
 interface Outcome {
@@ -87,7 +93,9 @@ export class Workflows extends Locks {
     const { leaseMs = TTL_MS, name = identity(), onError = this.onError, signal, finishOnStop = false } = options;
     const report = reporter(`Working on '${queue}'`, onError);
     const path = `task-queues/${segment(queue)}`;
-    const worker = { path, handle, leaseMs, stop: signal, interruption: finishOnStop ? undefined : signal, report };
+    const reportFailure = (error: unknown) => reporter(`Working on '${queue}'`, onError)(error);
+    const interruption = finishOnStop ? undefined : signal;
+    const worker = { path, handle, leaseMs, stop: signal, interruption, report, reportFailure };
     const request: api.TakeTaskRequest = { worker: name, leaseMs };
     const polling = { report, signal, isOutage, graceMs: TAKE_AFTER_STOP_MS };
     for await (const { answer, askedAt } of this.pollForWork<api.TakeTaskResponse>(`${path}/take`, request, polling)) {
@@ -150,27 +158,32 @@ export class Workflows extends Locks {
 
 /** @param interrupted Aborted on a stop, and when the lease is lost. */
 async function runHandler(worker: Worker, task: api.WorkflowTask, interrupted: AbortSignal): Promise<Outcome> {
-  const limited = new Deadline(interrupted);
+  const limited = new Deadline(interrupted).readingClock();
   if (task.timeoutMs !== null) limited.in(task.timeoutMs, new Error("The attempt's time limit has passed."));
   let output: unknown;
   try {
     output = await worker.handle(task, limited.signal);
   } catch (error) {
-    if (!isCausedBy(interrupted, error)) worker.report(error);
-    if (interrupted.aborted) return RELEASE;
-    const isUnforeseen = !(error instanceof PermanentFailureError);
-    return failure(error, isUnforeseen, isUnforeseen);
+    if (!isCausedBy(worker.interruption, error)) worker.reportFailure(error);
+    if (error instanceof PermanentFailureError) return failure(error, false, false);
+    if (worker.interruption?.aborted) return RELEASE;
+    return failure(error, true, true);
   } finally {
     limited.abort();
   }
 
   if (isGenerator(output)) return { ...RELEASE, fatal: generatorError() };
   try {
-    stringify(output);
+    // The report sends a copy, because other code could change the output between its attempts.
+    const text = stringify(output, "output");
+    return { operation: "complete", members: { output: text && parse(text, true) } };
   } catch (error) {
-    return unusableOutput(worker, error);
+    const outcome = unusableOutput(worker, error);
+    const settled = new Deadline(interrupted);
+    void Promise.all(promisesIn(output).map(each => each.catch(worker.reportFailure))).then(() => settled.abort());
+    await pause(UNAWAITED_MS, settled.signal);
+    return outcome;
   }
-  return { operation: "complete", members: { output } };
 }
 
 function failure(error: unknown, retry: boolean, hadEffect: boolean): Outcome {
@@ -181,16 +194,28 @@ function failure(error: unknown, retry: boolean, hadEffect: boolean): Outcome {
 
 /** The work is done, so another attempt would repeat it and return the same output. */
 function unusableOutput(worker: Worker, error: unknown): Outcome {
-  worker.report(error);
+  worker.reportFailure(error);
   return failure(error, false, true);
 }
 
+/** The error, followed by its causes. */
 function describe(error: unknown): string {
+  const chain = new Set([error]);
+  const texts: string[] = [];
   try {
-    return error instanceof Error || typeof error !== "object" ? String(error) : JSON.stringify(error);
+    for (const each of chain) {
+      const isData = typeof each === "object" && !(each instanceof Error);
+      texts.push(isData ? JSON.stringify(each) : String(each));
+      if (!(each instanceof Error)) continue;
+      const members = each instanceof AggregateError ? each.errors : [];
+      for (const cause of [...members, each.cause]) {
+        if (cause !== undefined && chain.size <= MOST_CAUSES) chain.add(cause);
+      }
+    }
   } catch {
-    return "The handler threw a value that has no text.";
+    // The description ends before a value that has no text.
   }
+  return texts.join("; caused by ").trim() || "The handler threw a value that has no text.";
 }
 
 const runPath = (workflow: string, id: string) => `workflows/${segment(workflow)}/runs/${segment(id)}`;

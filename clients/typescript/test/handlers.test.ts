@@ -29,6 +29,16 @@ for (const [kind, generator] of Object.entries({ *generator() { yield; }, async 
   });
 }
 
+it("a consumer awaits the promises in its handler's result", async () => {
+  const name = randomUUID();
+  const stop = new AbortController();
+  await client.putQueue(name, { maxDeliveries: 1 });
+  await client.enqueue(name, [{ body: 1 }]);
+  const handle = () => [stop.abort(), client.request("GET", `queues/${name}-missing`)];
+  await client.consume(name, handle, { signal: stop.signal, finishOnStop: true, onError: () => {} });
+  equal((await client.request("GET", `queues/${name}`)).counters.acked, 0);
+});
+
 it("work under a lock may return a generator as its result", async () => {
   function* rows() {
     yield 1;

@@ -4,7 +4,7 @@ import timers from "node:timers/promises";
 /** Never expires during a test. */
 export const LONG_TTL_MS = 3_600_000;
 /** Ends a test that would hang. */
-const DEADLINE_MS = 120_000;
+export const DEADLINE_MS = 120_000;
 
 export async function waitUntil(condition) {
   for (const end = performance.now() + DEADLINE_MS; !(await condition()); await timers.setTimeout(20)) {

@@ -1,9 +1,10 @@
 // Runs, and each way in which a worker's attempt can end.
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
+import { getEventListeners, once } from "node:events";
 import { it } from "node:test";
-import { PermanentFailureError, Quorate } from "quorate";
+import timers from "node:timers/promises";
+import { Quorate } from "quorate";
 import { LONG_TTL_MS, renewEarly } from "./support.js";
 
 renewEarly();
@@ -48,19 +49,24 @@ it("a failed attempt is retried with the same key, and a signal ends the run", a
   ok(run.steps[0].history.some(change => change.detail?.startsWith("Error: 😀")));
 });
 
-it("a permanent failure and an unusable output are not retried", async () => {
-  const circular = [];
-  circular.push(circular);
-  for (const [output, status] of [[null, "failed"], [circular, "compensated"], ["x".repeat(70_000), "compensated"]]) {
-    let attempts = 0;
-    const run = await workToEnd(await start({ compensation: true }), task => {
-      if (task.compensates) return;
-      attempts++;
-      if (output === null) throw new PermanentFailureError("declined");
-      return output;
-    });
-    deepEqual([run.steps[0].status, attempts], [status, 1]);
-  }
+it("work that was not awaited ends before the compensation, and its rejection is handled", async () => {
+  const events = [];
+  const ship = async () => {
+    await timers.setTimeout(200);
+    events.push("shipped");
+    throw new Error("late");
+  };
+  await workToEnd(await start({ compensation: true }), task => (task.compensates ? events.push("undone") : [1, 2].map(ship)));
+  deepEqual(events, ["shipped", "shipped", "undone"]);
+});
+
+it("workers share one listener on their stop signal", async () => {
+  const stop = new AbortController();
+  const workers = Array.from({ length: 16 }, () => client.work(randomUUID(), () => {}, { signal: stop.signal }));
+  const listeners = getEventListeners(stop.signal, "abort").length;
+  stop.abort();
+  await Promise.all(workers);
+  deepEqual([listeners, getEventListeners(stop.signal, "abort").length], [1, 0]);
 });
 
 it("a stop aborts the handler and uses no attempt, unless the handler may finish", async () => {

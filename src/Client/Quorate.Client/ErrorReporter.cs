@@ -15,23 +15,11 @@ internal sealed class ErrorReporter(string activity, Action<Exception>? callback
 
     private Logged? _lastOutage;
 
-    public void Report(Exception error)
-    {
-        if (callback is null)
-        {
-            Log(error);
-            return;
-        }
+    public void Report(Exception error) =>
+        Report(error, error is QuorateException or SyncBackendException or HttpRequestException or TimeoutException);
 
-        try
-        {
-            callback(error);
-        }
-        catch (Exception failure)
-        {
-            Log(new AggregateException("The error callback threw an exception.", failure, error));
-        }
-    }
+    /// <summary>A handler's exception is never an outage: it is logged each time, with its causes.</summary>
+    public void ReportFromHandler(Exception error) => Report(error, isOutage: false);
 
     /// <summary>Calls every handler of an event, also after one has thrown.</summary>
     public void Raise<T>(Action<T>? handlers, T value)
@@ -49,9 +37,26 @@ internal sealed class ErrorReporter(string activity, Action<Exception>? callback
         }
     }
 
-    private void Log(Exception error)
+    private void Report(Exception error, bool isOutage)
     {
-        var isOutage = error is QuorateException or SyncBackendException or HttpRequestException or TimeoutException;
+        if (callback is null)
+        {
+            Log(error, isOutage);
+            return;
+        }
+
+        try
+        {
+            callback(error);
+        }
+        catch (Exception failure)
+        {
+            Log(new AggregateException("The error callback threw an exception.", failure, error), isOutage: false);
+        }
+    }
+
+    private void Log(Exception error, bool isOutage)
+    {
         if (isOutage)
         {
             if (_lastOutage is { } last && last.Message == error.Message && Stopwatch.GetElapsedTime(last.At) < RepeatAfter)

@@ -110,6 +110,8 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     private static HttpRequestMessage Request(HttpMethod method, string path, object? body = null, string? reason = null)
     {
         Names.Require(path, body);
+        SentValues.Require(body, "");
+        SentValues.Require(reason, nameof(reason));
         var request = new HttpRequestMessage(method, path);
         if (body is not null)
         {
@@ -254,6 +256,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
                 continue;
             }
 
+            SentValues.Require(value, name);
             result.Append(separator).Append(name).Append('=').Append(Uri.EscapeDataString(value));
             separator = '&';
         }

@@ -67,6 +67,27 @@ public sealed class NestedLockTests(MethodGateway shared) : MethodTestBase(share
     }
 
     [Fact]
+    public async Task LostLock_EndsTheLocksAndWaitsBeneathIt_ButAReleasedOneDoesNot()
+    {
+        await using var blocker = await Client.Locks.AcquireAsync($"{Name}/busy", Patient);
+        await using var outer = await Client.WithErrorHandler(_ => { }).Locks.AcquireAsync(Name, Patient);
+        var middle = await outer.Locks.AcquireAsync($"{Name}/middle", Patient);
+        await using var inner = await middle.Locks.AcquireAllAsync([$"{Name}/inner"], Patient);
+        await middle.DisposeAsync();
+        Assert.True(inner.IsHeld);
+        var waiting = inner.Locks.AcquireAsync(blocker.Name, Patient);
+        await Eventually.HoldsAsync(async () => (await Client.GetLockAsync(blocker.Name)).Waiters.Count == 1);
+
+        await Client.ReleaseLockAsync(Name, new(outer.Owner, outer.Fence.Token));
+        await Assert.ThrowsAsync<LockLostException>(() => outer.ExtendAsync(Patient.Ttl));
+
+        await Eventually.HoldsAsync(() => inner.LostToken.IsCancellationRequested);
+        Assert.Equal(outer.Fence, Assert.Throws<LockLostException>(inner.ThrowIfLost).Fence);
+        await Assert.ThrowsAsync<LockLostException>(() => waiting);
+        await Assert.ThrowsAsync<LockLostException>(() => outer.Locks.AcquireAsync($"{Name}/later"));
+    }
+
+    [Fact]
     public async Task NestedLock_RejectsAnUpgrade_AndAnotherOwner()
     {
         await using var outer = await Client.Locks.AcquireAsync(Name, Patient with { Mode = LockModes.Shared });

@@ -38,6 +38,7 @@ public abstract partial class Lease
             _timer = _clock.CreateTimer(_ => Watch(), null, Remaining, Timeout.InfiniteTimeSpan);
         }
 
+        _outerLosses = [.. Enclosing.Select(each => each.LostToken.Register(Watch))];
         _renewing = Task.Run(KeepAsync, CancellationToken.None);
     }
 

@@ -33,6 +33,7 @@ public abstract partial class Lease : IAsyncDisposable
     private State _state = State.Held;
     private long _deadline;
     private ITimer? _timer;
+    private CancellationTokenRegistration[] _outerLosses = [];
     private Task _renewing = Task.CompletedTask;
 
     /// <param name="sentAt">When the request that was granted was sent, by <paramref name="clock"/>.</param>
@@ -55,6 +56,12 @@ public abstract partial class Lease : IAsyncDisposable
     /// <summary>False if the owner reports a loss itself, or if a loss is an ordinary outcome.</summary>
     internal bool ReportsLoss { get; init; } = true;
 
+    /// <summary>The leases that it is nested in. It is lost with any of them, but outlives their release.</summary>
+    internal Lease[] Enclosing { get; init; } = [];
+
+    /// <summary>Reads the clock. False after a release in time.</summary>
+    internal bool IsLost => !IsHeld && _lost.IsCancellationRequested;
+
     /// <summary>Cancelled when it is lost; not when it is given back.</summary>
     public CancellationToken LostToken => _lost.Token;
 
@@ -65,7 +72,7 @@ public abstract partial class Lease : IAsyncDisposable
         {
             lock (_gate)
             {
-                if (_state == State.Held && _clock.GetTimestamp() >= _deadline)
+                if (_state == State.Held && (_clock.GetTimestamp() >= _deadline || Enclosing.Any(each => each.IsLost)))
                 {
                     Lose();
                 }
@@ -85,7 +92,7 @@ public abstract partial class Lease : IAsyncDisposable
     {
         if (!IsHeld)
         {
-            throw Loss();
+            throw (Array.Find(Enclosing, each => each.IsLost) ?? this).Loss();
         }
     }
 
@@ -100,6 +107,11 @@ public abstract partial class Lease : IAsyncDisposable
             }
 
             _state = State.Released;
+        }
+
+        foreach (var registration in _outerLosses)
+        {
+            registration.Unregister();
         }
 
         await _ended.CancelAsync();

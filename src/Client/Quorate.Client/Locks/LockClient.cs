@@ -15,6 +15,9 @@ public sealed class LockClient
         _clock = clock ?? BootClock.Instance;
     }
 
+    /// <summary>The handles that its locks are nested in, outermost first.</summary>
+    private Lease[] Enclosing { get; init; } = [];
+
     /// <summary>Takes a lock, or permits of a semaphore, and keeps it until the handle is disposed or the lock is lost.</summary>
     /// <exception cref="QuorateException">
     /// Not granted: <c>lock_held</c>, <c>deadlock</c>, <c>permits_mismatch</c> or <c>already_waiting</c>.
@@ -29,7 +32,7 @@ public sealed class LockClient
         options = claim.Options;
         options.Validate();
         using var turn = new WaitTurn((owner.Name, name));
-        var wait = await turn.TakeAsync(options.Wait, _clock, cancellation);
+        var wait = await UntilOuterLossAsync(cancel => turn.TakeAsync(options.Wait, _clock, cancel), cancellation);
         var request = new AcquireLockRequest(
             owner.Name,
             options.Mode,
@@ -38,8 +41,9 @@ public sealed class LockClient
             Permits: options.Permits,
             Take: options.Take);
         var sentAt = _clock.GetTimestamp();
-        var granted = await GrantedAsync(_client.AcquireLockAsync(name, request, cancellation), name);
-        var handle = new LockHandle(_client, _clock, granted, options, sentAt) { Locks = new(_client, _clock, owner) };
+        var granted = await GrantedAsync(cancel => _client.AcquireLockAsync(name, request, cancel), name, cancellation);
+        var handle = new LockHandle(_client, _clock, granted, options, sentAt) { Enclosing = Enclosing };
+        handle.Locks = NestedIn(handle, owner);
         claim.Handle = handle;
         await StartedAsync(handle, cancellation);
         handle.WasHandedOut = true;
@@ -75,15 +79,13 @@ public sealed class LockClient
         options.Validate();
         var names = string.Join(", ", locks.Select(each => each.Name));
         using var turn = new WaitTurn((owner.Name, names));
-        var wait = await turn.TakeAsync(options.Wait, _clock, cancellation);
+        var wait = await UntilOuterLossAsync(cancel => turn.TakeAsync(options.Wait, _clock, cancel), cancellation);
         var request = new AcquireLocksRequest(
             parts, owner.Name, (long)options.Ttl.TotalMilliseconds, (long)wait.TotalMilliseconds);
         var sentAt = _clock.GetTimestamp();
-        var granted = await GrantedAsync(_client.AcquireLocksAsync(request, cancellation), names);
-        var handle = new LockSetHandle(_client, _clock, granted, options, sentAt)
-        {
-            Locks = new(_client, _clock, owner),
-        };
+        var granted = await GrantedAsync(cancel => _client.AcquireLocksAsync(request, cancel), names, cancellation);
+        var handle = new LockSetHandle(_client, _clock, granted, options, sentAt) { Enclosing = Enclosing };
+        handle.Locks = NestedIn(handle, owner);
         claim.Handle = handle;
         return await StartedAsync(handle, cancellation);
     }
@@ -101,18 +103,39 @@ public sealed class LockClient
             return null;
         }
 
-        var handle = new LockHandle(_client, candidate, term, options, sentAt)
-        {
-            Locks = new(_client, _clock, _outer ?? new LockOwner(term.Owner)),
-        };
+        var handle = new LockHandle(_client, candidate, term, options, sentAt) { Enclosing = Enclosing };
+        handle.Locks = NestedIn(handle, _outer ?? new LockOwner(term.Owner));
         return await StartedAsync(handle, cancellation);
     }
 
-    private async Task<T> GrantedAsync<T>(Task<T> answer, string name)
+    /// <summary>Omits released handles, so that hand-over-hand locking does not build an endless chain.</summary>
+    private LockClient NestedIn(Lease handle, LockOwner owner) =>
+        new(_client, _clock, owner) { Enclosing = [.. Enclosing.Where(each => each.IsHeld || each.IsLost), handle] };
+
+    private async Task<T> UntilOuterLossAsync<T>(Func<CancellationToken, Task<T>> wait, CancellationToken cancellation)
+    {
+        ThrowIfOuterIsLost();
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(
+            [cancellation, .. Enclosing.Select(each => each.LostToken)]);
+        try
+        {
+            return await wait(Enclosing.Length == 0 ? cancellation : either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            ThrowIfOuterIsLost();
+            throw;
+        }
+    }
+
+    private void ThrowIfOuterIsLost() => Array.Find(Enclosing, each => each.IsLost)?.ThrowIfLost();
+
+    private async Task<T> GrantedAsync<T>(
+        Func<CancellationToken, Task<T>> acquire, string name, CancellationToken cancellation)
     {
         try
         {
-            return await answer;
+            return await UntilOuterLossAsync(acquire, cancellation);
         }
         catch (QuorateException over) when (over.Code == ErrorCodes.StaleToken && !_client.IsFenced)
         {

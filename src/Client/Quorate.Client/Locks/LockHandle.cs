@@ -40,9 +40,9 @@ public sealed class LockHandle : Lease
 
     /// <summary>
     /// Acquires nested locks with this handle's owner, so that the cluster can detect a deadlock. A lock that the owner
-    /// already holds is reentered. Dispose of each nested handle too.
+    /// already holds is reentered. A nested handle is lost with this one. Dispose of each nested handle too.
     /// </summary>
-    public LockClient Locks { get; internal init; } = null!;
+    public LockClient Locks { get; internal set; } = null!;
 
     /// <summary>For <see cref="QuorateClient.With"/> and for resources that check tokens themselves.</summary>
     public LockFence Fence { get; }

@@ -23,7 +23,7 @@ public sealed class LockSetHandle : Lease
     public string Owner { get; }
 
     /// <inheritdoc cref="LockHandle.Locks"/>
-    public LockClient Locks { get; internal init; } = null!;
+    public LockClient Locks { get; internal set; } = null!;
 
     /// <summary>In the order of the locks' names. A write carries the fence of the lock that guards what it writes.</summary>
     public IReadOnlyList<LockFence> Fences { get; }

@@ -26,7 +26,7 @@ public static class QueueConsumer
         async Task TakeAsync(CancellationToken cancel)
         {
             var sentAt = BootClock.Instance.GetTimestamp();
-            var request = new DequeueRequest(Max: 1, options.LeaseMs, Outages.LongPollMs, options.Name);
+            var request = new DequeueRequest(Max: 1, options.LeaseMs, WorkerOptions.PollMs, options.Name);
             if (await Outages.OutlastAsync(each => client.DequeueAsync(queue, request, each), cancel, errors.Report) is { Messages: [var message] })
             {
                 await HandleAsync(message, sentAt, cancel);
@@ -56,16 +56,18 @@ public static class QueueConsumer
                 var isOrdinaryStop = error is OperationCanceledException && interruption.IsCancellationRequested;
                 if (!isOrdinaryStop || options.OnError is not null)
                 {
-                    errors.Report(error);
+                    errors.ReportFromHandler(error);
                 }
 
                 var delayMs = (int)RetryDelay.After(message.Deliveries - 1, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(64)).TotalMilliseconds;
-                await options.ReportAsync(
-                    each => client.NackAsync(queue, interruption.IsCancellationRequested ? new(receipts, Uncounted: true) : new(receipts, delayMs), each), errors, cancel);
+                await WorkerOptions.ReportAsync(
+                    each => client.NackAsync(queue, interruption.IsCancellationRequested ? new(receipts, Uncounted: true) : new(receipts, delayMs), each),
+                    options.Lease, errors, cancel);
                 return;
             }
 
-            await options.ReportAsync(each => client.AckAsync(queue, receipts, each), errors, cancel);
+            await WorkerOptions.ReportAsync(
+                each => client.AckAsync(queue, receipts, each), options.Lease, errors, cancel);
         }
     }
 

@@ -23,7 +23,7 @@ public static class TaskWorker
             async cancel =>
             {
                 var sentAt = BootClock.Instance.GetTimestamp();
-                if (await Outages.OutlastAsync(each => client.TakeTaskAsync(queue, new(options.Name, options.LeaseMs, Outages.LongPollMs), each), cancel, errors.Report) is { } task)
+                if (await Outages.OutlastAsync(each => client.TakeTaskAsync(queue, new(options.Name, options.LeaseMs, WorkerOptions.PollMs), each), cancel, errors.Report) is { } task)
                 {
                     await WorkOnAsync(client, task, sentAt, handler, options, errors, cancel);
                 }
@@ -46,40 +46,56 @@ public static class TaskWorker
         var interruption = options.InterruptionBy(stop);
         using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(interruption, lease.LostToken);
         interrupted.CancelAfter(task.TimeoutMs is <= int.MaxValue and { } limit ? (int)limit : Timeout.Infinite);
-        JsonElement? output;
+        JsonElement? returned;
+        var hasBegun = false;
         try
         {
+            stop.ThrowIfCancellationRequested();
             await lease.StartAsync(interruption);
-            output = (await handler(task, interrupted.Token))?.Clone();
+            hasBegun = true;
+            returned = await handler(task, interrupted.Token);
         }
-        catch (Exception error) when (interruption.IsCancellationRequested || !lease.IsHeld)
+        catch (PermanentFailureException error)
+        {
+            await FailAsync(error, retry: false, hadEffect: false);
+            return;
+        }
+        catch (Exception error) when (interruption.IsCancellationRequested || !hasBegun)
         {
             if (error is not OperationCanceledException)
             {
-                errors.Report(error);
+                errors.ReportFromHandler(error);
             }
 
-            await options.ReportAsync(cancel => client.ReleaseTaskAsync(queue, new(token), cancel), errors, stop);
+            await ReportAsync(cancel => client.ReleaseTaskAsync(queue, new(token), cancel));
             return;
         }
         catch (Exception error)
         {
-            errors.Report(error);
-            var isUnforeseen = error is not PermanentFailureException;
-            var failure = new FailTaskRequest(token, error.Message[..Math.Min(error.Message.Length, 1000)], Retry: isUnforeseen, HadEffect: isUnforeseen);
-            await options.ReportAsync(cancel => client.FailTaskAsync(queue, failure, cancel), errors, stop);
+            await FailAsync(error, retry: true, hadEffect: true);
             return;
         }
 
         try
         {
-            await options.ReportAsync(cancel => client.CompleteTaskAsync(queue, new(token, output), cancel), errors, stop);
+            var output = TaskOutcomes.OutputOf(returned);
+            await ReportAsync(cancel => client.CompleteTaskAsync(queue, new(token, output), cancel));
         }
         catch (QuorateException refused) when (refused.Problem.Status is 400 or 413)
         {
             // The work is done, and only its output is of no use.
-            errors.Report(refused);
-            await options.ReportAsync(cancel => client.FailTaskAsync(queue, new(token, refused.Message, Retry: false, HadEffect: true), cancel), errors, stop);
+            await FailAsync(refused, retry: false, hadEffect: true);
         }
+
+        Task FailAsync(Exception error, bool retry, bool hadEffect)
+        {
+            errors.ReportFromHandler(error);
+            var failure = new FailTaskRequest(token, TaskOutcomes.Describe(error), retry, hadEffect);
+            return ReportAsync(cancel => client.FailTaskAsync(queue, failure, cancel));
+        }
+
+        // Leases do not expire while the cluster has no leader, so a report can succeed after an outage of any length.
+        Task ReportAsync(Func<CancellationToken, Task<RunResponse>> report) =>
+            WorkerOptions.ReportAsync(report, Timeout.InfiniteTimeSpan, errors, stop);
     }
 }

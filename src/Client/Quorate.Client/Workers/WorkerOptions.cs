@@ -3,6 +3,9 @@ namespace Quorate.Client;
 /// <summary>How a worker takes its work.</summary>
 public sealed record WorkerOptions
 {
+    /// <summary>How long a request for work waits. That of a crashed gateway can receive work for as long.</summary>
+    internal const int PollMs = 2_000;
+
     /// <summary>As operators see it. Default: the machine's name and the process's id.</summary>
     public string Name { get; init; } = $"{Environment.MachineName}/{Environment.ProcessId}";
 
@@ -58,10 +61,12 @@ public sealed record WorkerOptions
         }
     }
 
-    /// <summary>Delivers a report, if that can be done within a lease's time, or within five seconds of a stop. Otherwise the work goes to another worker.</summary>
-    internal async Task ReportAsync<T>(Func<CancellationToken, Task<T>> report, ErrorReporter errors, CancellationToken stop)
+    /// <summary>Delivers a report, if that can be done within <paramref name="limit"/>, or within five seconds of a stop. Otherwise the work goes to another worker.</summary>
+    /// <remarks>The first attempt need not be short: renewals continue, and probes detect a frozen gateway.</remarks>
+    internal static async Task ReportAsync<T>(
+        Func<CancellationToken, Task<T>> report, TimeSpan limit, ErrorReporter errors, CancellationToken stop)
     {
-        using var patience = new CancellationTokenSource(Lease);
+        using var patience = new CancellationTokenSource(limit);
         using var hurry = stop.Register(() => patience.CancelAfter(TimeSpan.FromSeconds(5)));
         try
         {
