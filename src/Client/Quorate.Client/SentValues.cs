@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 
@@ -12,14 +13,17 @@ namespace Quorate.Client;
 internal static class SentValues
 {
     /// <param name="path">Empty for the body of a request.</param>
+    /// <param name="options">Null for the types of the contract.</param>
     /// <exception cref="QuorateException"><c>invalid_argument</c>, as the gateway would respond.</exception>
-    public static void Require(object? value, string path)
+    public static void Require(object? value, string path, JsonSerializerOptions? options = null)
     {
+        RuntimeHelpers.EnsureSufficientExecutionStack();
         switch (value)
         {
             case string text when HasLoneSurrogate(text):
                 throw Invalid(path, "a string with a lone surrogate");
             case double number when !double.IsFinite(number):
+            case float single when !float.IsFinite(single):
                 throw Invalid(path, "NaN or infinite");
             case JsonElement element when !HasValue(element):
                 throw Invalid(path, "a JsonElement that is undefined or disposed");
@@ -29,7 +33,7 @@ internal static class SentValues
                 foreach (DictionaryEntry entry in entries)
                 {
                     Require(entry.Key, path);
-                    Require(entry.Value, $"{path}.{entry.Key}");
+                    Require(entry.Value, $"{path}.{entry.Key}", options);
                 }
 
                 break;
@@ -37,13 +41,13 @@ internal static class SentValues
                 var index = 0;
                 foreach (var item in items)
                 {
-                    Require(item, $"{path}[{index}]");
+                    Require(item, $"{path}[{index}]", options);
                     index++;
                 }
 
                 break;
             default:
-                RequireMembers(value, path);
+                RequireMembers(value, path, options ?? ClientJson.Contract);
                 break;
         }
     }
@@ -56,9 +60,9 @@ internal static class SentValues
         return new QuorateException(problem with { Field = field });
     }
 
-    private static void RequireMembers(object value, string path)
+    private static void RequireMembers(object value, string path, JsonSerializerOptions options)
     {
-        if (!ClientJson.Contract.TryGetTypeInfo(value.GetType(), out var type))
+        if (!options.TryGetTypeInfo(value.GetType(), out var type))
         {
             return;
         }
@@ -66,9 +70,9 @@ internal static class SentValues
         foreach (var member in type.Properties)
         {
             var part = member.Get?.Invoke(value);
-            if (part is not null && member.ShouldSerialize?.Invoke(value, part) != false)
+            if (part is not null && member.CustomConverter is null && member.ShouldSerialize?.Invoke(value, part) != false)
             {
-                Require(part, $"{path}.{member.Name}");
+                Require(part, $"{path}.{member.Name}", options);
             }
         }
     }

@@ -51,7 +51,7 @@ public sealed class SyncService(ISyncBackend backend, SyncOptions? options = nul
     /// <summary>Writes a value whatever the topic holds.</summary>
     public async Task<SyncState<T>> SetAsync<T>(string topic, T value, CancellationToken cancellation = default)
     {
-        var json = JsonSerializer.SerializeToElement(value, Unescaped);
+        var json = ToJson(value);
         var version = await backend.SetAsync(KeyOf(topic), json, cancellation);
         await TellAsync(KeyOf(topic), json, version, cancellation);
         return new SyncState<T>(value, version);
@@ -70,7 +70,7 @@ public sealed class SyncService(ISyncBackend backend, SyncOptions? options = nul
         {
             var before = Read<T>(await backend.GetAsync(key, cancellation));
             var value = change(before is null ? default : before.Value);
-            var json = JsonSerializer.SerializeToElement(value, Unescaped);
+            var json = ToJson(value);
             if (await backend.CompareAndSetAsync(key, before?.Version ?? 0, json, cancellation) is { } version)
             {
                 await TellAsync(key, json, version, cancellation);
@@ -90,6 +90,42 @@ public sealed class SyncService(ISyncBackend backend, SyncOptions? options = nul
 
     internal static SyncState<T>? Read<T>(SyncValue? found) =>
         found is null ? null : new SyncState<T>(found.Value.Deserialize<T>(ContractJson.Options)!, found.Version);
+
+    /// <summary>Searches the value only after a sign of a fault, because a search runs its getters again.</summary>
+    private static JsonElement ToJson<T>(T value)
+    {
+        JsonElement json;
+        try
+        {
+            json = JsonSerializer.SerializeToElement(value, Unescaped);
+        }
+        catch (ArgumentException)
+        {
+            ThrowWithPath(value);
+            throw;
+        }
+
+        // The serializer writes this character in place of a lone surrogate.
+        var text = json.GetRawText();
+        if (text.Contains('\uFFFD', StringComparison.Ordinal) || text.Contains(@"\uFFFD", StringComparison.Ordinal))
+        {
+            ThrowWithPath(value);
+        }
+
+        return json;
+    }
+
+    private static void ThrowWithPath(object? value)
+    {
+        try
+        {
+            SentValues.Require(value, nameof(value), Unescaped);
+        }
+        catch (QuorateException invalid)
+        {
+            throw new ArgumentException(invalid.Problem.Detail, nameof(value));
+        }
+    }
 
     private string KeyOf(string topic) => $"{_options.Namespace}/{topic}";
 
