@@ -20,6 +20,20 @@ public sealed class SentValueTests(MethodGateway shared) : MethodTestBase(shared
         Assert.Empty((await Client.ListRunsAsync("😀")).Items);
     }
 
+    [Fact]
+    public async Task SharedState_ThatJsonCannotRepresent_IsRejectedWithItsPath()
+    {
+        var state = SyncService.Local();
+        foreach (var item in new object[] { double.NaN, float.PositiveInfinity, "a\ud800" })
+        {
+            var value = new { Items = new[] { item } };
+            var error = await Assert.ThrowsAsync<ArgumentException>(() => state.SetAsync(Name, value));
+            Assert.StartsWith("'value.items[0]'", error.Message, StringComparison.Ordinal);
+        }
+
+        await state.SetAsync(Name, "\uFFFD");
+    }
+
     private static async Task AssertRejectedAsync(string path, Func<Task> send) =>
         Assert.Equal(path, (await Assert.ThrowsAsync<QuorateException>(send)).Problem.Field);
 }
