@@ -25,8 +25,8 @@ internal static class Headlines
         : regions is [{ Topology: { } only }] ? text["Leaders.Leads", only.Leader, Format.Number(only.Term)]
         : text["Leaders.Everywhere"];
 
-    public static string? Followers(IReadOnlyList<LiveStore> regions, Text text) =>
-        regions.SelectMany(region => region.Sync?.Followers ?? []).ToList() is { Count: > 0 } followers
+    public static string? Followers(IReadOnlyList<LiveStore> regions, Text text, IReadOnlyList<SystemLag>? rows = null) =>
+        regions.SelectMany(region => LagWords.Replicas(region.Sync, rows ?? [])).ToList() is { Count: > 0 } followers
             ? text["Replication.Headline", followers.Count(follower => follower.State == FollowerStates.InSync), followers.Count]
             : null;
 

@@ -3,6 +3,16 @@ namespace Quorate.Dashboard.Model;
 /// <summary>Describes the lag of Kafka consumer groups. A lag that is unknown is never described as none.</summary>
 internal static class LagWords
 {
+    /// <summary>
+    /// A region's read replicas, each as the table shows it. The live topic samples them at other instants, and a busy
+    /// replica is in sync at one instant but not at the next.
+    /// </summary>
+    public static IEnumerable<FollowerView> Replicas(SyncStatus? sync, IReadOnlyList<SystemLag> rows)
+    {
+        var shown = rows.Where(row => row.Region is null || row.Region == sync?.Region).Select(row => row.Follower);
+        return sync?.Followers.Select(replica => shown.FirstOrDefault(each => each?.Id == replica.Id) ?? replica) ?? [];
+    }
+
     /// <summary>The row that needs attention most; null if there is no row.</summary>
     public static SystemLag? Worst(IEnumerable<SystemLag> rows) =>
         rows.MaxBy(row => (!row.IsDormant, SystemStates.Rank(row.State), row.Lost > 0, row.Behind));

@@ -51,6 +51,7 @@ internal static class RowWords
     public static string Of(SystemRow row, Text text, DateTimeOffset now) => row switch
     {
         { IsDormant: true, State: not SystemStates.Unknown } => text["Dormant.Word"],
+        _ when TrendWords.State(row, text) is { } word => word,
         SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
             when Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted =>
             FailureWords.Brief(counted, queue.Failures, text, now),
@@ -71,8 +72,8 @@ internal static class RowWords
         SystemLag { System: SystemView.Own, State: SystemStates.Stopped } => text["Follower.disconnected"],
         SystemLock { State: SystemStates.Ok } held => held.Holders.Count > 0 ? text["Lock.State.held"] : text["Lock.State.free"],
         SystemQueue { State: SystemStates.Ok, Jobs.IsPaused: true } => text["Jobs.State.Paused"],
-        SystemQueue { Queue: { } queue } =>
-            text[$"Queue.Mood.{QueueStory.MoodOf(queue, queue.Rates, queue.Rates.Enqueued - queue.Rates.Delivered, now)}"],
+        SystemQueue { Queue: { } queue, Trend: var trend } =>
+            text[$"Queue.Mood.{QueueStory.MoodOf(queue, queue.Rates, trend?.GrowthPerSecond ?? 0, now)}"],
         _ => text.Word("SystemState", row.State),
     };
 

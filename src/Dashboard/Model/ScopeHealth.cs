@@ -10,9 +10,12 @@ public sealed record ScopeHealth(string Severity, string Sentence)
     public static ScopeHealth? Of(FacetSummary summary, Text text) => Of(summary, text, isConsortium: false);
 
     /// <param name="isConsortium">Whether all rows belong to a cluster in Byzantine mode, which has no partitions or replicas.</param>
-    internal static ScopeHealth? Of(FacetSummary summary, Text text, bool isConsortium)
+    /// <param name="named">A sentence that names the unhealthy rows, and replaces their count.</param>
+    internal static ScopeHealth? Of(FacetSummary summary, Text text, bool isConsortium, string? named = null)
     {
-        var rows = summary.Troubled > 0 ? Troubled(summary, text, isConsortium) : Worst(summary.Problems, summary.Unknown, text) ?? Undecided(summary, text);
+        var rows = summary.Troubled > 0
+            ? named ?? Troubled(summary, text, isConsortium)
+            : Worst(summary.Problems, summary.Unknown, text) ?? Undecided(summary, text);
 
         // Without a quorum, the states of nodes and leaders are still known.
         var scopes = summary.Unknown.ToLookup(scope => IsObserved(summary.Facet, scope));

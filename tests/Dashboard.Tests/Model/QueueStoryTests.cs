@@ -28,52 +28,6 @@ public class QueueStoryTests
         Assert.Equal(QueueMood.Full, Mood(view, Still, 0));
     }
 
-    [Fact]
-    public void Trail_FedSecondBySecond_KnowsRatesGrowthAndOneMinute()
-    {
-        var trail = new QueueTrail(Examples.Queue("q"), Examples.Now);
-        for (var second = 1; second <= 90; second++)
-        {
-            trail.Add(Examples.Queue("q", ready: 3 * second, enqueued: 10 * second), Examples.Now.AddSeconds(second));
-        }
-
-        Assert.Equal((10, 3, QueueTrail.Kept), (trail.Rates.Enqueued, trail.Growth, trail.Depths.Count));
-    }
-
-    [Fact]
-    public void Trail_CountersStandStill_RatesFallToNothing()
-    {
-        var trail = new QueueTrail(Examples.Queue("q", enqueued: 100), Examples.Now);
-        for (var second = 1; second <= 10; second++)
-        {
-            trail.Add(Examples.Queue("q", enqueued: 150), Examples.Now.AddSeconds(second));
-        }
-
-        Assert.Equal(5, trail.Rates.Enqueued);
-        trail.Add(Examples.Queue("q", enqueued: 150), Examples.Now.AddSeconds(11));
-        Assert.Equal(Still, trail.Rates);
-    }
-
-    [Fact]
-    public void Trail_OfAQueueThatWasDeletedAndCreatedAgain_HasNoNegativeRate()
-    {
-        var trail = new QueueTrail(Examples.Queue("q", enqueued: 1000), Examples.Now);
-
-        trail.Add(Examples.Queue("q"), Examples.Now.AddSeconds(5));
-        Assert.Equal(Still, trail.Rates);
-
-        trail.Add(Examples.Queue("q", enqueued: 20), Examples.Now.AddSeconds(7));
-        Assert.Equal(10, trail.Rates.Enqueued);
-    }
-
-    [Fact]
-    public void Trail_InItsFirstSeconds_TakesTheGatewaysRatesForGrowthToo()
-    {
-        var trail = new QueueTrail(Examples.Queue("q", ready: 33) with { Rates = new QueueRates(20, 9, 9) }, Examples.Now);
-
-        Assert.Equal((20, 11), (trail.Rates.Enqueued, trail.Growth));
-    }
-
     [Theory]
     [InlineData(20, 9, 11, "Queue.Story.Growing")]
     [InlineData(7, 13, 5, "Queue.Story.Returning")]

@@ -21,6 +21,24 @@ public class QueuesPageTests : ConsoleContext
         Eventually(page, () => Assert.Contains("1,234", Line(Find(page, "queue-row")).TextContent));
     }
 
+    [Theory]
+    [InlineData(28.0, null, "+28/s", "growing")]
+    [InlineData(0.05, null, "+3/min", "growing")]
+    [InlineData(-3.0, 413.0, "empty in 7min", "draining")]
+    [InlineData(0.0, null, "steady", "healthy")]
+    [InlineData(null, null, "–", "healthy")]
+    public void Row_OfAnAttachedSystem_ShowsTheGatewaysTrend(double? growth, double? left, string words, string state)
+    {
+        var trend = new RowTrend(growth, left, null, null) { History = new(Examples.Now, 30, [1, null, 3, 4], []) };
+        Gateway.Rows<SystemQueue>(() => [new("mail", "list", SystemStates.Ok, 9, null) { System = "r", Trend = trend }]);
+
+        var page = Open<QueuesPage>("/queues");
+
+        Assert.Equal(words, Find(page, "row-trend").TextContent.Replace("\u202f", ""));
+        Assert.Equal(state, Find(page, "row-state").TextContent.Trim());
+        Assert.Equal(2, First(page, ".sparkline .line").GetAttribute("d")!.Count(letter => letter == 'M'));
+    }
+
     [Fact]
     public void Page_InADemoWithoutRedis_SaysHowToGetJobQueues()
     {

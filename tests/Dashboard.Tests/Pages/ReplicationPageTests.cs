@@ -22,6 +22,35 @@ public class ReplicationPageTests : ConsoleContext
     }
 
     [Fact]
+    public void InSync_WhenTheFeedSampledAnotherInstant_AgreesWithTheRows()
+    {
+        Gateway.Rows<SystemLag>(() => [RowExamples.Of(Examples.Follower("f1"))]);
+        var page = Open<ReplicationPage>("/replication");
+
+        Feed.Snapshot(Topics.Lag, Examples.Lag(Examples.Follower("f1", FollowerStates.CatchingUp, lag: 1)));
+
+        Eventually(page, () => Assert.Contains("1 of 1", Find(page, "sync-followers").TextContent));
+    }
+
+    [Fact]
+    public void FirstChart_AndHeadline_AreThoseOfTheWorstRow()
+    {
+        var group = new SystemLag("billing", "group", SystemStates.Stopped, "orders", "records", 0, [new(0, 0, 90)])
+        {
+            System = "bus",
+            Trend = new(2, null, 2, 0) { History = new(Examples.Now, 30, [30, 90], []) },
+        };
+        Gateway.Rows<SystemLag>(() => [group, RowExamples.Of(Examples.Follower("f1"))]);
+        var summary = new FacetSummary("lag", RowSeverities.Warning, 2, 1, new Dictionary<string, int>(), [], [], []);
+        Gateway.Answer("GET", $"{Routes.FacetSummary}?facet=lag", summary);
+
+        var page = Open<ReplicationPage>("/replication");
+
+        Assert.Equal(group.Id, Find(page, "lag-worst").GetAttribute("data-key"));
+        Eventually(page, () => Assert.Contains("billing (stopped) needs attention", Find(page, "headline").TextContent));
+    }
+
+    [Fact]
     public void Page_GroupsWithLostRecordsOrAnUnknownLag_DoNotShowAPlainZero()
     {
         var group = new SystemLag("a", "group", SystemStates.Stopped, "orders", "records", 0, [new(0, 100, 100) { Lost = 90 }]) { System = "bus" };

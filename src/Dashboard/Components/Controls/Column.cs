@@ -44,6 +44,10 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     [Parameter]
     public Func<TRow, bool>? Has { get; set; }
 
+    /// <summary>False for a column that has only a drawing.</summary>
+    [Parameter]
+    public bool IsExported { get; set; } = true;
+
     public override string PropertyName => Id;
 
     [CascadingParameter]

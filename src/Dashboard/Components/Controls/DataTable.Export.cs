@@ -22,7 +22,7 @@ public partial class DataTable<TRow>
     {
         using var stop = _export = new CancellationTokenSource();
         (_exported, _toExport) = (0, null);
-        var columns = _columns.OrderBy(column => column.ExportsLast).ToList();
+        var columns = _columns.Where(column => column.IsExported).OrderBy(column => column.ExportsLast).ToList();
         _failure = await Failures.OfAsync(() => SaveAsync(format, columns, stop.Token), Text);
         _export = null;
     }

@@ -67,6 +67,10 @@ public partial class FacetTable<TRow>
     [Parameter]
     public EventCallback<Page<TRow>?> OnFirstRows { get; set; }
 
+    /// <summary>Raised after each read, in any order and with any search.</summary>
+    [Parameter]
+    public EventCallback<IReadOnlyList<TRow>> OnRows { get; set; }
+
     /// <summary>The columns.</summary>
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
@@ -176,6 +180,7 @@ public partial class FacetTable<TRow>
         await ReadOwnSummaryAsync();
         var missing = page.Missing?.Where(each => each is { System: SystemView.Own, Reason: UnknownReasons.Unreachable }).ToList();
         await OnFirstRows.InvokeAsync(read is { Offset: 0, Cursor: null, Search: null or "" } && read.Sort == FirstSort ? page : null);
+        await OnRows.InvokeAsync(page.Items);
         return page with { Missing = missing is { Count: > 0 } ? missing : null };
     }
 

@@ -76,6 +76,7 @@ internal sealed class RedisStreams(RedisServers redis)
         return new(key, "stream", SystemStates.Ok, length, TimeOf(RedisStreamGroup.FirstIdOf(stream)))
         {
             Backlog = backlog,
+            Appended = (long?)stream.GetValueOrDefault("entries-added"),
             Caveats = groups is [] && length > 0 ? [SystemCaveats.NoGroup] : null,
         };
     }

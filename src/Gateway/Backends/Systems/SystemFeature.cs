@@ -1,3 +1,4 @@
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Own;
@@ -11,6 +12,7 @@ internal static class SystemFeature
     public static IServiceCollection AddSystems(this IServiceCollection services) => services
         .AddSingleton<RaftTimeline>()
         .AddSingleton<OwnCluster>()
+        .AddMonitoringService<OwnTrendSampler>()
         .AddSingleton<SystemSet>()
         .AddSingleton<IPayloadPolicies>(provider => provider.GetRequiredService<SystemSet>())
         .AddHostedService(provider => provider.GetRequiredService<SystemSet>())

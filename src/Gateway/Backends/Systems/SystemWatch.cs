@@ -66,6 +66,8 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     public LagJudge Lag { get; private set; } = new();
 
+    public SystemTrends Trends { get; private set; } = new();
+
     /// <inheritdoc cref="Reading.Servers"/>
     public SharedObservations<ServerPast> Servers { get; } = new();
 
@@ -167,6 +169,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         if (former.View.Kind == View.Kind)
         {
             Lag = former.Lag;
+            Trends = former.Trends;
         }
     }
 
@@ -269,6 +272,7 @@ internal sealed class SystemWatch : IAsyncDisposable
                 var freshness = gap.IsDenied ? SystemFreshness.Denied : SystemFreshness.Down;
                 var view = View with { Freshness = freshness, Gaps = [gap], Commands = _budget.Commands };
                 Picture = Picture with { View = view };
+                Trends.Set.Interrupt();
                 return false;
             }
 
@@ -340,6 +344,11 @@ internal sealed class SystemWatch : IAsyncDisposable
                 : View.Freshness;
             var gaps = View.Gaps.Prepend(new("Polling", "The poll is overdue.")).Distinct();
             Picture = Picture with { View = View with { Freshness = freshness, Gaps = [.. gaps] } };
+            if (freshness == SystemFreshness.Down)
+            {
+                Trends.Set.Interrupt();
+            }
+
             _changed?.Invoke();
         }
     }
@@ -391,6 +400,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         };
         if (View.Kind != SystemView.Own)
         {
+            Trends.Observe(reading, readers);
             var objects = all[SystemFacets.Members].Concat(all[SystemFacets.Queues]);
             view = view with
             {

@@ -52,7 +52,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         var capped = rows.Skip(MaxRows).Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at)).Distinct();
         var stored = new Stored<object>(
             State.Facet,
-            [.. rows.Take(MaxRows).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
+            [.. rows.Take(MaxRows).Select(RowTrends.Remove).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
             [.. State.Unknown.Concat(capped).DistinctBy(scope => (scope.System, scope.Region))],
             [.. State.Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(MaxProblems)],
             State.Systems,

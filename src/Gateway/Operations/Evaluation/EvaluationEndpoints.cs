@@ -155,8 +155,20 @@ internal static class EvaluationEndpoints
             rows = rows.Where(row => row.IsDormant == (dormant == "true"));
         }
 
+        var trends = context.RequestServices.GetRequiredService<RowTrends>();
+        var hasTrends = state.RecordedAt is null && IsWatched(context);
+        if (hasTrends && query.Sort.TrimStart('-') is "growth" or "enqueued" or "acked")
+        {
+            rows = rows.Select(row => (TRow)trends.Add(row, hasHistory: false));
+        }
+
         var (items, total) = query.Order(query.Read((_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));
         var page = query.Page.Cut(items, complete is not null && state.RecordedAt is null ? complete : row => row, query.CursorOf);
+        if (hasTrends)
+        {
+            page = page with { Items = [.. page.Items.Select(row => (TRow)trends.Add(row, hasHistory: true))] };
+        }
+
         return new PageAnswer<TRow>(page with { Total = total, Missing = MissingOf(context, state.Facet, state.Unknown) }, part: null);
     }
 
@@ -171,7 +183,7 @@ internal static class EvaluationEndpoints
         }
 
         var view = ViewParameter.Of(context);
-        var state = await ReadRegionAsync(RegionOf(context), isWatched: context.Request.Headers[RemoteRegionReader.IdleHeader] != bool.TrueString);
+        var state = await ReadRegionAsync(RegionOf(context), IsWatched(context));
 
         // An external system is not located in a region, so it can be named together with any region.
         state = Has(state, system) ? state : await ReadRegionAsync(null, isWatched: true);
@@ -186,6 +198,9 @@ internal static class EvaluationEndpoints
             ? context.RequestServices.GetRequiredService<RowHistory>().ReadAsync(facet, region, moment, context.RequestAborted)
             : evaluator.ReadAsync(facet, region, isWatched);
     }
+
+    private static bool IsWatched(HttpContext context) =>
+        context.Request.Headers[RemoteRegionReader.IdleHeader] != bool.TrueString;
 
     private static bool Has(FacetState state, string? system) => system is null or SystemView.Own || state.Systems.Any(each => each.Name == system);
 

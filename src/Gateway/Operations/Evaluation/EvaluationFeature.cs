@@ -8,29 +8,35 @@ internal static class EvaluationFeature
     /// <summary>Registers what the process has once.</summary>
     public static IServiceCollection AddEvaluation(this IServiceCollection services) =>
         services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddSingleton<RowHistory>().AddRoutes(EvaluationEndpoints.Map)
+            .AddSingleton<RowTrends>()
             .AddRoutes(DormantGroups.ApplyTo);
 
     /// <summary>Registers what each region has.</summary>
     public static IServiceCollection AddRegionEvaluation(this IServiceCollection services) =>
         services.AddSingleton<RegionEvaluator>().AddTopic<SystemsTopic>().AddTopicFamily<RowTopics>();
 
-    private sealed class RowTopics(SystemSet systems, RegionEvaluator evaluator, ChangeFeed feed) : ITopicFamily
+    private sealed class RowTopics(SystemSet systems, RegionEvaluator evaluator, ChangeFeed feed, RowTrends trends)
+        : ITopicFamily
     {
         public string Prefix => Topics.SystemRows;
 
         public bool Accepts(string parameter) => SystemFacets.All.Contains(parameter);
 
-        public ITopic Open(string name, string parameter) => new RowTopic(name, parameter, systems, evaluator, feed.Find(Topics.Systems)!);
+        public ITopic Open(string name, string parameter) =>
+            new RowTopic(name, parameter, systems, evaluator, feed.Find(Topics.Systems)!, trends);
     }
 
-    private sealed record RowTopic(string Name, string Facet, SystemSet Systems, RegionEvaluator Evaluator, ITopic Readings) : ITopic
+    private sealed record RowTopic(
+        string Name, string Facet, SystemSet Systems, RegionEvaluator Evaluator, ITopic Readings, RowTrends Trends)
+        : ITopic
     {
         public long Version => Readings.Version;
 
         public TopicRead Snapshot()
         {
             Systems.All.Skip(1).ToList().ForEach(watch => _ = watch.LookAsync());
-            return new(Version, new Page<object>([.. Evaluator.WorstExternalRows(Facet)], null), IsDelta: false);
+            var rows = Evaluator.WorstExternalRows(Facet).Select(row => Trends.Add(row, hasHistory: true));
+            return new(Version, new Page<object>([.. rows], null), IsDelta: false);
         }
 
         public TopicRead? Since(long version) => version == Version ? null : Snapshot() with { IsDelta = true };

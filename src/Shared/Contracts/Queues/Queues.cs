@@ -110,6 +110,10 @@ public sealed record QueueView(
     /// <summary>The value for <c>If-Match</c> in a change or a deletion. It covers the configuration.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
+
+    /// <summary>The trend of the ready messages, without its history. Only the live topic has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowTrend? Trend { get; init; }
 }
 
 /// <summary>Cumulative counters since the queue was created.</summary>

@@ -238,6 +238,22 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Unreplayed { get; init; }
+
+    /// <summary>The trend of the ready messages or the backlog. Only live lists and topics have it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowTrend? Trend { get; init; }
+
+    /// <summary>The messages that wait for a consumer, for any type of queue.</summary>
+    internal long? Waiting => Queue?.Ready ?? Backlog ?? Depth;
+
+    /// <summary>The messages ever appended to a topic or stream; null if the system does not count them.</summary>
+    internal long? Appended { get; init; }
+
+    /// <summary>The rate that lists show and sort by. A Quorate queue has the same on its own page.</summary>
+    internal double? InPerSecond =>
+        State == SystemStates.Unknown ? null : Queue?.Rates.Enqueued ?? Trend?.InPerSecond ?? WritesPerSecond;
+
+    internal double? OutPerSecond => State == SystemStates.Unknown ? null : Queue?.Rates.Acked ?? Trend?.OutPerSecond;
 }
 
 /// <summary>The lag of a consumer group or replica.</summary>
@@ -331,6 +347,10 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// <summary>The details of a Quorate read replica; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FollowerView? Follower { get; init; }
+
+    /// <summary>The trend of <c>behind</c>. Only live lists and topics have it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowTrend? Trend { get; init; }
 }
 
 /// <summary>A consumer in a group.</summary>

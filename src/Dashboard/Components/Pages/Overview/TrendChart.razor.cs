@@ -26,6 +26,10 @@ public partial class TrendChart
     [Parameter, EditorRequired]
     public required string Address { get; set; }
 
+    /// <summary>The reader whose lag is drawn, in its own unit; null for a panel of the overview.</summary>
+    [Parameter]
+    public SystemLag? Row { get; set; }
+
     protected override void OnParametersSet()
     {
         if (Trend is not { } trend)
@@ -34,7 +38,7 @@ public partial class TrendChart
         }
 
         var highest = trend.Values.Max() ?? 0;
-        var top = Facet == SystemFacets.Lag
+        var top = Facet == SystemFacets.Lag && Row is null
             ? RoundSeconds.FirstOrDefault(round => round >= highest, Math.Ceiling(highest / 3600) * 3600)
             : ChartScale.RoundUp(Math.Max(2, highest));
         _scale = new(trend.From, TimeOf(trend.Values.Count), top, trend.Values.Count, Height);
@@ -50,7 +54,15 @@ public partial class TrendChart
 
     private string Caption(OverviewTrend trend) => Text[$"Board.Chart.{Facet}", Text.Duration(TimeSpan.FromSeconds(trend.StepSeconds))];
 
-    private string Label(double value) => Facet == SystemFacets.Lag ? Text.Seconds(value) : Format.Number(Math.Round(value));
+    private string Label(double value)
+    {
+        if (Row is not null)
+        {
+            return TrendWords.Amount(Row, value);
+        }
+
+        return Facet == SystemFacets.Lag ? Text.Seconds(value) : Format.Number(Math.Round(value));
+    }
 
     private string Tip(int index)
     {

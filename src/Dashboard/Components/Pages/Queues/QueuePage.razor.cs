@@ -9,7 +9,6 @@ public partial class QueuePage(Ticker ticker)
     public const string ConfigurationView = "configuration";
 
     private readonly QueueCharts _charts = new();
-    private QueueTrail? _trail;
     private QueueView? _view;
     private SystemQueue? _row;
     private bool _known;
@@ -46,7 +45,7 @@ public partial class QueuePage(Ticker ticker)
     {
         if (_shown != Name && Name is not null)
         {
-            (_shown, _trail) = (Name, null);
+            _shown = Name;
             await SeedAsync(Name);
         }
     }
@@ -82,9 +81,7 @@ public partial class QueuePage(Ticker ticker)
         // After a failed read the view is old. As a new sample, it would report that the queue stands still.
         if (_view is { } view && !IsUnknown && _failure is null)
         {
-            _trail ??= new QueueTrail(view, ticker.Now);
-            _trail.Add(view, ticker.Now);
-            _charts.Add(view, _trail.Rates, ticker.Now);
+            _charts.Add(view, view.Rates, ticker.Now);
             Draw();
         }
 
@@ -139,15 +136,18 @@ public partial class QueuePage(Ticker ticker)
         _marks = ChartMarks.Of(Store, Text, Addresses.Queues, Name);
     }
 
-    private QueueRates Rates(QueueView view) => _trail?.Rates ?? view.Rates;
+    /// <summary>The rates show a burst before it is a trend, but they also count delayed messages.</summary>
+    private double Growth(QueueView view)
+    {
+        var growth = _row?.Trend?.GrowthPerSecond ?? 0;
+        return growth == 0 && view.Delayed == 0 ? view.Rates.Enqueued - view.Rates.Delivered : growth;
+    }
 
-    private double Growth(QueueView view) => _trail?.Growth ?? view.Rates.Enqueued - view.Rates.Delivered;
-
-    private QueueMood Mood(QueueView view) => QueueStory.MoodOf(view, Rates(view), Growth(view), ticker.Now);
+    private QueueMood Mood(QueueView view) => QueueStory.MoodOf(view, view.Rates, Growth(view), ticker.Now);
 
     private string Story(QueueView view)
     {
-        var (rates, growth, mood) = (Rates(view), Growth(view), Mood(view));
+        var (rates, growth, mood) = (view.Rates, Growth(view), Mood(view));
         var sentence = QueueStory.SentenceOf(view, rates, growth, mood);
         return mood switch
         {

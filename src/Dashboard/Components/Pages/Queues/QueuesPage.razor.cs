@@ -18,10 +18,8 @@ public partial class QueuesPage(Ticker ticker)
 
     private string Example => Curl.Write("PUT", Routes.Queue("orders/new"), """{"maxDeliveries":5}""");
 
-    /// <summary>Rates and recent depths have no last known value: they describe the present.</summary>
+    /// <summary>Active consumers have no last known value: they describe the present.</summary>
     private static QueueView? Current(SystemQueue row) => row.State == SystemStates.Unknown ? null : row.Queue;
-
-    private static long? Ready(SystemQueue row) => row.Queue?.Ready ?? row.Backlog ?? row.Depth;
 
     private static long? InFlight(SystemQueue row) => row.Queue?.InFlight ?? row.Jobs?.Active;
 
@@ -32,20 +30,41 @@ public partial class QueuesPage(Ticker ticker)
     private static string? DeadClass(SystemQueue row) =>
         Dead(row) > 0 && !row.IsQuiet(ProblemKinds.JobsFailed) ? "dead" : null;
 
-    /// <summary>Only Quorate's queues have rates. There is no room for them beside the queues of an attached system.</summary>
-    private bool HasRates(SystemQueue row) => row.Queue is not null && (SystemName == SystemView.Own
-        || !Store.Systems.Any(system => system.Name != SystemView.Own && system.Rows?.GetValueOrDefault(SystemFacets.Queues) > 0));
-
     private int? Consumers(SystemQueue row) =>
         Current(row) is { } queue ? QueueStory.ActiveConsumers(queue, Client.PointInTime ?? ticker.Now) : row.Jobs?.Workers;
 
-    private Series Line(QueueView queue) => new(Text["Queue.Ready"], "ready", "", value => Format.Number(value), new QueueTrail(queue, ticker.Now).Depths);
+    private async Task<IReadOnlyList<SystemQueue>> FirstAsync(string sort)
+    {
+        var page = await Client.In(Shown.Listed).ListViewRowsAsync<SystemQueue>(
+            Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), TrendWords.MaxNamed, sort: sort, dormant: false);
+        return page.Items;
+    }
+
+    private async Task<string?> GrowingAsync() =>
+        TrendWords.Growing((await FirstAsync("-growth")).ElementAtOrDefault(0), Text);
+
+    private async Task<string?> NameTroubledAsync(FacetSummary summary)
+    {
+        var worst = summary.Troubled == 0 ? [] : await FirstAsync("-state");
+        if (TrendWords.Attention(worst, summary.Troubled, Text, Client.PointInTime ?? ticker.Now) is not { } attention)
+        {
+            return null;
+        }
+
+        var growing = await GrowingAsync();
+        return growing is null ? attention : $"{attention} · {growing}";
+    }
 
     private async Task<string?> HeadlineAsync(FacetSummary summary)
     {
-        var page = await Client.In(Shown.Listed).ListViewRowsAsync<SystemQueue>(
-            Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-ready", dormant: false);
-        return page.Items is not [var deepest] ? null : Ready(deepest) switch
+        var deepestFirst = await FirstAsync("-ready");
+        if (deepestFirst is not [var deepest, ..])
+        {
+            return null;
+        }
+
+        var growing = deepest is { Waiting: > 0, Trend: not null } ? await GrowingAsync() : null;
+        return growing ?? deepest.Waiting switch
         {
             null => null,
             0 => Text.Count("Queues.Headline", summary.Total - (summary.Dormant?.Rows ?? 0)),

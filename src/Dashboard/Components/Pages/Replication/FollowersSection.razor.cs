@@ -9,9 +9,13 @@ public partial class FollowersSection
     private double _topOperations;
     private double _topSeconds;
 
+    /// <summary>The rows that the table above shows.</summary>
+    [Parameter]
+    public IReadOnlyList<SystemLag> Rows { get; set; } = [];
+
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
-    private IReadOnlyList<FollowerView> Followers => Store.Sync?.Followers ?? [];
+    private IReadOnlyList<FollowerView> Followers => [.. LagWords.Replicas(Store.Sync, Rows)];
 
     protected override void Prepare()
     {

@@ -7,6 +7,8 @@ public partial class ReplicationPage
 {
     private const string FollowersView = "followers";
     private const string RegionsView = "regions";
+    private const int Candidates = 10;
+    private const int CloseSeconds = 5;
 
     /// <summary>How long the button waits for followers to catch up.</summary>
     private const long TriggerWaitMs = 5000;
@@ -14,6 +16,8 @@ public partial class ReplicationPage
     private TriggerSyncResponse? _answer;
     private string? _failure;
     private bool _working;
+    private SystemLag? _worst;
+    private IReadOnlyList<SystemLag> _rows = [];
 
     [SupplyParameterFromQuery(Name = "view")]
     private string? View { get; set; }
@@ -44,15 +48,47 @@ public partial class ReplicationPage
         new(RegionsView, Text["Regions.Title"], Addresses.Regions()),
     ];
 
+    /// <summary>Selects the row of the first chart, whatever the table's order, and names the unhealthy rows.</summary>
+    private async Task<string?> ReadWorstAsync(FacetSummary summary)
+    {
+        if (ShowsRegions || summary.Total == 0)
+        {
+            _worst = null;
+            return null;
+        }
+
+        // Only the time lag compares records with bytes.
+        var sort = summary.Troubled > 0 ? "-state" : "-behindSeconds";
+        var page = await Client.In(Shown.Listed).ListViewRowsAsync<SystemLag>(
+            Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), Candidates, sort: sort, dormant: false);
+        var worst = page.Items.ElementAtOrDefault(0);
+        var charted = page.Items.FirstOrDefault(row => row.Id == _worst?.Id && row.Region == _worst.Region);
+
+        // Healthy rows overtake each other all the time, and the chart must not alternate between them.
+        var isClose = summary.Troubled == 0 && worst?.BehindSeconds - charted?.BehindSeconds < CloseSeconds;
+        _worst = isClose ? charted : worst;
+        return IsConsortium ? null : TrendWords.Attention(page.Items, summary.Troubled, Text, Clock.Now);
+    }
+
     private string? Headline(FacetSummary summary)
     {
+        if (TrendWords.Growing(_worst, Text) is { } growing)
+        {
+            return growing;
+        }
+
+        if (_worst is { Trend.EmptyInSeconds: not null } worst)
+        {
+            return Text["Trend.Recovers", TrendWords.NameOf(worst), TrendWords.Of(worst, Text)];
+        }
+
         var isLive = Client.PointInTime is null && (SystemPlaces.MatchesFeed(Navigation.Uri, summary) || ShowsRegions);
         var stores = isLive ? Others.Current(Topics.Lag) : null;
         var well = summary.Dormant is { Rows: > 0 } ? Text["Dormant.LagWell"] : Text["Facet.lag.Well"];
         return stores is null ? summary.Total == 0 ? null : well
             : IsConsortium ? Text["Consensus.AllCurrent"]
             : ShowsRegions ? Headlines.Regions(stores, Text)
-            : Headlines.Followers(stores, Text) ?? Headlines.Regions(stores, Text);
+            : Headlines.Followers(stores, Text, _rows) ?? Headlines.Regions(stores, Text);
     }
 
     private async Task TriggerAsync(string? region)

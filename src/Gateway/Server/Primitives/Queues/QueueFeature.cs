@@ -13,6 +13,7 @@ internal static class QueueFeature
         .AddRoutes(QueueEndpoints.Map)
         .AddResults(QueueProblems.Of, QueueViews.OutcomeOf)
         .AddOperations<QueueOperations>()
+        .AddSingleton<TrendSet>()
         .AddTopic<QueueTopic>()
         .AddNotices(QueueTopic.Tell)
         .AddClients(state => state.Queues.Range("").SelectMany(queue =>

@@ -1,10 +1,12 @@
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Live;
+using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Queues;
 
 /// <summary>Queues with their depths and rates; a snapshot has their recent depths as well.</summary>
-internal sealed class QueueTopic(ClusterClient cluster, QueueSampler sampler) : KeyedTopic<MessageQueue, QueueView>(Topics.Queues, cluster)
+internal sealed class QueueTopic(ClusterClient cluster, QueueSampler sampler, TrendSet trends)
+    : KeyedTopic<MessageQueue, QueueView>(Topics.Queues, cluster)
 {
     protected override string? KeyOf(StateEvent change) => (change as StateEvent.QueueChanged)?.Name;
 
@@ -12,9 +14,9 @@ internal sealed class QueueTopic(ClusterClient cluster, QueueSampler sampler) : 
 
     protected override MessageQueue? Find(ClusterState state, string key) => state.Queues.Get(key);
 
-    protected override QueueView ViewOf(MessageQueue item, ClusterState state) => sampler.View(item, recent: false);
+    protected override QueueView ViewOf(MessageQueue item, ClusterState state) => View(item, recent: false);
 
-    protected override QueueView FirstViewOf(MessageQueue item, ClusterState state) => sampler.View(item, recent: true);
+    protected override QueueView FirstViewOf(MessageQueue item, ClusterState state) => View(item, recent: true);
 
     protected override object Payload(IReadOnlyList<QueueView> items, IReadOnlyList<string> gone, long? total, ClusterState state) => new QueuesPayload(items, gone, total ?? state.Queues.Count);
 
@@ -35,4 +37,7 @@ internal sealed class QueueTopic(ClusterClient cluster, QueueSampler sampler) : 
                 "queue.purged", ("queue", purged.Name), ("count", purged.Count), ("state", QueueViews.Of(purged.State)), ("reason", purged.Reason))),
         _ => null,
     };
+
+    private QueueView View(MessageQueue queue, bool recent) =>
+        sampler.View(queue, recent) with { Trend = trends.Of(queue.Name, null, queue.Ready) };
 }

@@ -1,0 +1,83 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>The words for the trend of a queue or a reader.</summary>
+internal static class TrendWords
+{
+    /// <summary>The rows that a headline names.</summary>
+    public const int MaxNamed = 2;
+
+    public static RowTrend? TrendOf(SystemRow row) => (row as SystemQueue)?.Trend ?? (row as SystemLag)?.Trend;
+
+    public static string Of(SystemRow row, Text text) => TrendOf(row) switch
+    {
+        { EmptyInSeconds: { } left } => text[row is SystemLag ? "Trend.CaughtUp" : "Trend.Empty", Roughly(left, text)],
+        { GrowthPerSecond: > 0 } => "+" + Speed(row, text),
+        { GrowthPerSecond: < 0 } => "−" + Speed(row, text),
+        { GrowthPerSecond: 0 } => text["Trend.Steady"],
+        _ => Format.Unknown,
+    };
+
+    /// <summary>A value in the unit of the row.</summary>
+    public static string Amount(SystemRow row, double? value) =>
+        row is SystemLag { Unit: "bytes" } ? Format.Bytes((long?)value) : Format.Number(value);
+
+    /// <summary>
+    /// The word for a state that the trend refines. Verdicts follow a turn only after minutes, so their word gives no
+    /// direction while the trend differs. Null if the usual word applies.
+    /// </summary>
+    public static string? State(SystemRow row, Text text) => row switch
+    {
+        SystemLag { State: SystemStates.Slow, Trend.GrowthPerSecond: <= 0 }
+            or SystemLag { State: SystemStates.CatchingUp, Type: "group", Trend.GrowthPerSecond: 0 }
+            or SystemLag { State: SystemStates.CatchingUp, Trend.GrowthPerSecond: > 0 } =>
+            text["RowProblem.reader_behind"],
+        SystemQueue { Problems: [ProblemKinds.QueueGrowing or ProblemKinds.JobsGrowing, ..] }
+            and SystemQueue { Trend.GrowthPerSecond: <= 0 } => text["RowProblem.queue_behind"],
+        { State: not SystemStates.Ok } or { RejectsWrites: not null } or SystemQueue { Jobs.IsPaused: true } => null,
+        SystemQueue { Queue: null, Trend.GrowthPerSecond: > 0 } => text["Queue.Mood.Growing"],
+        SystemQueue { Trend.GrowthPerSecond: < 0 } => text["Trend.Draining"],
+        _ => null,
+    };
+
+    /// <returns>Null unless the row grows.</returns>
+    public static string? Growing(SystemRow? row, Text text) => row is not null && TrendOf(row)?.GrowthPerSecond > 0
+        ? text[row is SystemLag ? "Trend.LagGrows" : "Trend.Grows", NameOf(row), Speed(row, text)]
+        : null;
+
+    /// <summary>Names the worst rows, and counts the others. Null if none of these rows needs attention.</summary>
+    public static string? Attention(IEnumerable<SystemRow> worst, int troubled, Text text, DateTimeOffset now)
+    {
+        var rows = worst.Where(row => RowSeverities.IsTroubled(row.Severity)).Take(MaxNamed).ToList();
+        var names = rows.ConvertAll(NameOf);
+        return names switch
+        {
+            [] => null,
+            _ when troubled > names.Count =>
+                text["Trend.AttentionMore", string.Join(text["Quorum.Comma"], names), troubled - names.Count],
+            [var only] => text["Trend.AttentionOne", text["Scope.Because", only, RowWords.Of(rows[0], text, now)]],
+            _ => text["Trend.AttentionTwo", names[0], names[1]],
+        };
+    }
+
+    public static string NameOf(SystemRow row) =>
+        row is SystemLag { System: SystemView.Own, Type: "region" } link ? $"{link.Reads} → {link.Name}" : row.Name;
+
+    /// <summary>A slow change is given per minute, so that it does not read as 0.</summary>
+    private static string Speed(SystemRow row, Text text)
+    {
+        var rate = Math.Abs(TrendOf(row)?.GrowthPerSecond ?? 0);
+        var least = row is SystemLag { Unit: "bytes" } ? 1 : 0.1;
+        if (rate < least)
+        {
+            return text["Trend.PerMinute", Amount(row, rate * 60)];
+        }
+
+        return row is SystemLag { Unit: "bytes" } ? $"{Amount(row, rate)}/s" : Format.PerSecond(rate);
+    }
+
+    private static string Roughly(double seconds, Text text)
+    {
+        var unit = ((int[])[86_400, 3600, 60]).FirstOrDefault(each => seconds >= 1.5 * each, 1);
+        return text.Seconds(Math.Round(seconds / unit) * unit);
+    }
+}

@@ -1,0 +1,172 @@
+using System.Runtime.InteropServices;
+
+namespace Quorate.Gateway.Metrics;
+
+/// <summary>One reading, packed into 9 bytes.</summary>
+/// <param name="Tenths">Tenths of a second since the first reading of its track.</param>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal readonly record struct TrendPoint(int Tenths, float Value, bool FollowsGap)
+{
+    public double At => Tenths / 10.0;
+}
+
+/// <summary>
+/// Estimates growth per second from readings at irregular times. A swing is a period in which the value moves in one
+/// direction. The current swing is a trend if it exceeds the usual swings, which excludes noise and batch consumers.
+/// A single jump, such as a purge or a bulk insert, is no trend. All times are in seconds.
+/// </summary>
+internal static class TrendSlope
+{
+    public const int MinSpan = 10;
+
+    private const int RateSpan = 60;
+    private const int MinChange = 3;
+
+    /// <summary>A swing of this length is a trend whatever preceded it, and a pause of this length ends one.</summary>
+    private const int LongSwing = 300;
+
+    /// <summary>Filling and purging a queue twice does not make such swings usual.</summary>
+    private const int UnusualSwings = 4;
+
+    /// <summary>A move is a jump if it is this many times steeper than all others.</summary>
+    private const int JumpFactor = 3;
+
+    /// <returns>Null if the readings cover too little time, or end with a sudden change.</returns>
+    public static double? Of(ReadOnlySpan<TrendPoint> points)
+    {
+        if (points[^1].At - points[0].At < MinSpan)
+        {
+            return null;
+        }
+
+        var starts = SwingStarts(points);
+        if (starts.Count == 0 || HasStopped(points))
+        {
+            return 0;
+        }
+
+        var noise = Math.Max(2 * UsualSwing(points, starts), MinChange);
+        var swing = points[starts[^1]..];
+        var span = swing[^1].At - swing[0].At;
+        var isLarge = Math.Abs(swing[^1].Value - swing[0].Value) >= noise;
+        if (points.Length == 2 || (isLarge && (span < MinSpan || swing.Length == 2)))
+        {
+            // The next readings tell a trend from a jump.
+            return null;
+        }
+
+        if (isLarge || span >= LongSwing)
+        {
+            return RateOf(swing);
+        }
+
+        return Drift(points, RateSpan, noise) ?? Drift(points, 5 * RateSpan, noise) ?? 0;
+    }
+
+    private static List<int> SwingStarts(ReadOnlySpan<TrendPoint> points)
+    {
+        List<int> starts = [];
+        var direction = 0;
+        for (var i = 1; i < points.Length; i++)
+        {
+            var sign = Math.Sign(points[i].Value - points[i - 1].Value);
+            if (sign != 0 && sign != direction)
+            {
+                starts.Add(i - 1);
+            }
+
+            if (sign != 0 || points[i].At - points[i - 1].At >= LongSwing)
+            {
+                direction = sign;
+            }
+        }
+
+        return starts;
+    }
+
+    private static double UsualSwing(ReadOnlySpan<TrendPoint> points, List<int> starts)
+    {
+        List<double> sizes = [];
+        for (var i = 1; i < starts.Count; i++)
+        {
+            sizes.Add(Math.Abs(points[starts[i]].Value - points[starts[i - 1]].Value));
+        }
+
+        return sizes.OrderDescending().ElementAtOrDefault(UnusualSwings);
+    }
+
+    /// <summary>Whether the value has been constant for much longer than it was before its last move.</summary>
+    private static bool HasStopped(ReadOnlySpan<TrendPoint> points)
+    {
+        var moved = StartOfPause(points);
+        var movedBefore = StartOfPause(points[..moved]);
+        var patience = Math.Clamp(2 * (points[moved].At - points[movedBefore].At), MinSpan, RateSpan);
+        return points[^1].At - points[moved].At >= patience;
+    }
+
+    private static int StartOfPause(ReadOnlySpan<TrendPoint> points)
+    {
+        var start = points.Length - 1;
+        while (start > 0 && points[start - 1].Value == points[^1].Value)
+        {
+            start--;
+        }
+
+        return start;
+    }
+
+    /// <summary>The mean rate at the end of a swing, without a jump.</summary>
+    private static double RateOf(ReadOnlySpan<TrendPoint> swing)
+    {
+        List<(double Change, double Seconds)> moves = [];
+        var span = 0.0;
+        for (var i = swing.Length - 1; i > 0 && (span < RateSpan || moves.Count < 2); i--)
+        {
+            var seconds = swing[i].At - swing[i - 1].At;
+            span += seconds;
+            if (swing[i].Value != swing[i - 1].Value)
+            {
+                moves.Add((swing[i].Value - swing[i - 1].Value, seconds));
+            }
+        }
+
+        if (moves.Count < 2)
+        {
+            return 0;
+        }
+
+        moves = [.. moves.OrderByDescending(Steepness)];
+        if (Steepness(moves[0]) > JumpFactor * Steepness(moves[1]))
+        {
+            span -= moves[0].Seconds;
+            moves.RemoveAt(0);
+        }
+
+        return moves.Sum(move => move.Change) / span;
+
+        static double Steepness((double Change, double Seconds) move) => Math.Abs(move.Change / move.Seconds);
+    }
+
+    /// <summary>The mean rate of a fluctuating value; null unless both halves of the span contribute to it.</summary>
+    private static double? Drift(ReadOnlySpan<TrendPoint> points, int span, double noise)
+    {
+        var last = points[^1];
+        var first = FirstFrom(points, last.At - span);
+        var middle = FirstFrom(points, (first.At + last.At) / 2);
+        var change = last.Value - first.Value;
+        var share = (middle.Value - first.Value) / change;
+        var isDrift = Math.Abs(change) >= noise && share is > 0.25f and < 0.75f && last.At - first.At >= MinSpan;
+        return isDrift ? change / (last.At - first.At) : null;
+    }
+
+    private static TrendPoint FirstFrom(ReadOnlySpan<TrendPoint> points, double at)
+    {
+        var index = 0;
+        while (points[index].At < at)
+        {
+            index++;
+        }
+
+        return points[index];
+    }
+}
