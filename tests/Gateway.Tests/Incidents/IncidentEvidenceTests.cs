@@ -99,6 +99,12 @@ public sealed class IncidentEvidenceTests : IDisposable
         await _admin.UpdateAlertRuleAsync(
             ProblemKinds.LockAwaited, new(ForMs: 0, Expression: "lock.times_the_usual_hold_or_wait >= 0"));
         (await cluster.Api.PostAsync($"{Routes.Lock("import")}/acquire", """{"owner":"stuck","ttlMs":600000}""")).Ok();
+        foreach (var owner in (string[])["gone", "gone", "next", "next"])
+        {
+            await cluster.Api.PostAsync(
+                $"{Routes.Lock("import")}/acquire", $$"""{"owner":"{{owner}}","ttlMs":1000,"waitMs":50}""");
+        }
+
         using var patience = new CancellationTokenSource();
         using var content = new StringContent("""{"owner":"next","ttlMs":1000,"waitMs":60000}""", null, "application/json");
         using var request = new HttpRequestMessage(HttpMethod.Post, $"{Routes.Lock("import")}/acquire") { Content = content };
@@ -107,6 +113,8 @@ public sealed class IncidentEvidenceTests : IDisposable
         var held = await OpenAsync("import");
         await _admin.AcknowledgeAlertAsync((await _admin.GetIncidentAsync(held)).Alerts[0].Id, "Looking.");
         Assert.Equal("admin", (await _admin.GetIncidentAsync(held)).Incident.AcknowledgedBy);
+        await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(held)).Alerts[0].Evidence?.Figures
+            .Any(figure => figure is { Name: "gave_up", Value: 1 }) == true);
         await patience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiter);
         await _time.UntilAsync(async () => (await _admin.GetIncidentAsync(held)).Incident.Group.Message

@@ -16,8 +16,11 @@ internal sealed record LockFacts(string Name, int Waiters, DateTimeOffset Since,
 
     public TimeSpan? UsualHold { get; init; }
 
-    /// <summary>The waits that ended without the lock during the present hold.</summary>
+    /// <summary>The clients that stopped waiting during the present hold, and have not returned.</summary>
     public int GaveUp { get; init; }
+
+    /// <summary>Whether a client whose wait ended during the present hold has returned.</summary>
+    public bool IsRetried { get; init; }
 
     /// <summary>The last step that ended a hold; null if the history has none.</summary>
     public LockTransition? Freed { get; init; }
@@ -65,7 +68,8 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
             where alert.State == AlertStates.Firing
             let item = facts.Find(alert.Problem.Subject!)
             where item is { Holder: not null }
-            where item.GaveUp > 0 || (item.Holder == alert.Peak?.Detail && item.HeldSince <= alert.Peak?.At)
+            where item.GaveUp > 0 || item.IsRetried
+                || (item.Holder == alert.Peak?.Detail && item.HeldSince <= alert.Peak?.At)
             select FindingOf(item, alert.Problem.Since, double.MaxValue);
         var awaited =
             from item in facts.Locks
@@ -90,17 +94,20 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
         var hold = item?.Holds is [var first, ..] ? first : null;
         var steps = state.Locks.History(name) is { } history ? history.Transitions.ToArray() : [];
         var duringHold = Array.FindAll(steps, step => step.Time > hold?.AcquiredAt);
-        var gaveUp = duringHold.Count(step => step.Kind is LockTransitionKind.GaveUp or LockTransitionKind.Withdrawn);
+        var ended = duringHold.Where(step => step.Kind is LockTransitionKind.GaveUp or LockTransitionKind.Withdrawn)
+            .Select(step => step.Owner).ToList();
+        var present = waits.Select(wait => wait.Owner).Concat(item?.Holds.Select(each => each.Owner) ?? []).ToHashSet();
 
         // Clients that time out and retry have been waiting since their first attempt.
-        var attempts = duringHold.Where(step => gaveUp > 1 && step.Kind == LockTransitionKind.Waiting).Select(step => step.Time);
+        var attempts = duringHold.Where(step => ended.Count > 1 && step.Kind == LockTransitionKind.Waiting).Select(step => step.Time);
         var since = waits.Count == 0 ? default : Times.Of(waits.Select(wait => wait.Since).Concat(attempts).Min());
         return new(name, waits.Count, since, hold?.Owner)
         {
             HeldSince = Times.Of(hold?.AcquiredAt),
             UsualWait = LockFacts.Usual(LockTransitionKind.Waiting, LockTransitionKind.Granted, steps),
             UsualHold = LockFacts.Usual(LockTransitionKind.Granted, LockTransitionKind.Released, steps),
-            GaveUp = gaveUp,
+            GaveUp = ended.Except(present).Count(),
+            IsRetried = ended.Exists(present.Contains),
             Freed = steps.LastOrDefault(step => step.Token != 0 && step.Kind
                 is LockTransitionKind.Released or LockTransitionKind.Forced or LockTransitionKind.Expired
                     or LockTransitionKind.SessionEnded),
