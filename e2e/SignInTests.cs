@@ -6,6 +6,29 @@ namespace Quorate.EndToEnd;
 public sealed class SignInTests(Chromium browser)
 {
     [BrowserFact]
+    public async Task Tab_dropsItsData_whenItsRoleOrItsTokenIsRevoked()
+    {
+        await using var gateway = await Gateway.StartAsDeliveredAsync();
+        var admin = gateway.Client;
+        await gateway.PutAsync("salary", 1);
+        await admin.PutAccountAsync("ada", ["viewer"]);
+        var issued = await admin.IssueTokenAsync("ada");
+        await using var tab = await browser.OpenBlankAsync(gateway.Address);
+        await tab.Page.GotoAsync("/kv");
+        await tab.TestId("sign-in-token").FillAsync(issued.Token);
+        await tab.TestId("sign-in").ClickAsync();
+        await tab.ExpectLiveAsync();
+        await Expect(tab.Page.Locator("main")).ToContainTextAsync("salary");
+
+        await tab.Page.RunAndWaitForResponseAsync(() => admin.PutAccountAsync("ada", ["developer:orders/"]), "**/kv");
+        await Expect(tab.Page.Locator("main")).Not.ToContainTextAsync("salary");
+        await tab.ExpectLiveAsync();
+
+        await admin.RevokeTokenAsync(issued.Id);
+        await tab.ExpectUrlAsync($"{Routes.SignIn}?to=%2Fkv");
+    }
+
+    [BrowserFact]
     public async Task Invited_createsAPasskey_signsInWithIt_andDeletesIt()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync();
@@ -42,7 +65,6 @@ public sealed class SignInTests(Chromium browser)
         await tab.FillInDialogAsync("confirm-input", "phone");
         await tab.TestId("confirm-submit").ClickAsync();
         await Deadlines.EventuallyAsync(async () => (await admin.GetAccountAsync("ada")).Passkeys.Count == 0, "the passkey is deleted");
-        await tab.Page.GotoAsync("/");
         await tab.ExpectUrlAsync(Routes.SignIn);
         await tab.TestId("sign-in-passkey").ClickAsync();
         await Expect(tab.TestId("sign-in-wrong")).ToBeVisibleAsync();

@@ -16,6 +16,12 @@ public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text)
     /// <summary>Whether the first read has ended, successfully or not.</summary>
     internal bool IsRead => _starting is { IsCompleted: true };
 
+    /// <summary>Whether the gateway has stopped accepting the credential that opened this tab.</summary>
+    internal bool IsSignedOut { get; private set; }
+
+    /// <summary>Whether the tab may be showing data that the account can no longer read.</summary>
+    internal bool HasLostAccess { get; private set; }
+
     /// <summary>Later calls wait for the same read.</summary>
     public Task StartAsync()
     {
@@ -32,7 +38,7 @@ public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text)
 
     private void OnStatusChanged(FeedStatus status)
     {
-        if (status.State == FeedState.Connected)
+        if (status.State is FeedState.Connected or FeedState.Reconnecting)
         {
             _ = ReadAsync();
         }
@@ -40,8 +46,24 @@ public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text)
 
     internal async Task ReadAsync()
     {
-        await Failures.OfAsync(async () => Identity = await client.GetIdentityAsync(), text);
+        await Failures.OfAsync(ReadIdentityAsync, text);
         Changed?.Invoke();
+    }
+
+    private async Task ReadIdentityAsync()
+    {
+        try
+        {
+            var current = await client.GetIdentityAsync();
+            var removed = Identity?.Grants.Except(current.Grants) ?? [];
+            HasLostAccess |= removed.Any(grant => !Permission.Read(grant.Area, grant.Prefix).IsIn(current.Grants));
+            Identity = current;
+        }
+        catch (QuorateException rejected) when (rejected.Problem.Status == 401 && Identity is not null)
+        {
+            IsSignedOut = true;
+            HasLostAccess = true;
+        }
     }
 }
 

@@ -9,6 +9,7 @@ public partial class MainLayout(
     OtherRegions others, IOptions<DashboardOptions> options) : IDisposable
 {
     private bool _ready;
+    private bool _isReloading;
     private IDisposable? _moving;
 
     private string Address => "/" + navigation.ToBaseRelativePath(navigation.Uri);
@@ -20,7 +21,11 @@ public partial class MainLayout(
 
     private string ContentLink => $"{navigation.Uri.Split('#')[0]}#content";
 
-    public void Dispose() => _moving?.Dispose();
+    public void Dispose()
+    {
+        user.Changed -= OnUserChanged;
+        _moving?.Dispose();
+    }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
@@ -29,6 +34,7 @@ public partial class MainLayout(
             return;
         }
 
+        user.Changed += OnUserChanged;
         others.Start();
         live.Start();
         _moving = navigation.RegisterLocationChangingHandler(KeepFilters);
@@ -37,6 +43,22 @@ public partial class MainLayout(
         _ready = true;
         StateHasChanged();
     }
+
+    /// <summary>A reload discards all that the tab has read. Without a session, it leads to the sign-in page.</summary>
+    private void OnUserChanged() => _ = InvokeAsync(() =>
+    {
+        if (!user.HasLostAccess)
+        {
+            return;
+        }
+
+        StateHasChanged();
+        if (!_isReloading)
+        {
+            _isReloading = true;
+            navigation.Refresh(forceReload: true);
+        }
+    });
 
     private static bool IsList(string address) => MenuPage.At(address) is { AllRegions: true } && !ObjectAddresses.IsDetail(address);
 
