@@ -18,10 +18,12 @@ public sealed class ConflictingEditTests(OneNode gateway) : SystemTest(gateway),
 
         See("confirm-conflict", "viewer");
         Assert.Equal(["viewer"], (await Api.GetAccountAsync(Name)).Roles);
+        Confirm();
+        Assert.Equal(["developer", "viewer"], (await Api.GetAccountAsync(Name)).Roles.Order());
     }
 
     [Fact]
-    public async Task Queue_KeepsTheInput_AndOverwritesOnlyTheChangeThatItHasShown()
+    public async Task Queue_KeepsTheInput_AndMergesEachChangeThatItHasShown()
     {
         await Api.PutQueueAsync(Name, new(MaxLength: 5000));
         await OpenAsync($"/queues/detail?queue={Name}&view=configuration");
@@ -40,6 +42,7 @@ public sealed class ConflictingEditTests(OneNode gateway) : SystemTest(gateway),
 
         Confirm();
         Assert.Equal(7, (await Api.GetQueueAsync(Name)).Configuration.MaxDeliveries);
+        Assert.Equal(902, (await Api.GetQueueAsync(Name)).Configuration.MaxLength);
     }
 
     [Fact]
@@ -69,6 +72,7 @@ public sealed class ConflictingEditTests(OneNode gateway) : SystemTest(gateway),
         Submit(("rule-seconds", "42"));
 
         See("confirm-conflict", "enabled");
+        Confirm();
         Assert.False(
             (await Api.ListAlertRulesAsync()).Items.Single(rule => rule.Name == ProblemKinds.NoQuorum).Enabled);
     }
@@ -99,6 +103,55 @@ public sealed class ConflictingEditTests(OneNode gateway) : SystemTest(gateway),
 
         See("confirm-conflict", "77");
         Assert.Equal(77, (await Api.GetLedgerAccountAsync(Name)).LowBalance);
+        Confirm();
+        Assert.Equal(50, (await Api.GetLedgerAccountAsync(Name)).LowBalance);
+    }
+
+    [Fact]
+    public async Task Limit_KeepsTheOtherWindow()
+    {
+        await Api.PutLimitAsync(Name, new(10, 60_000));
+        await OpenAsync($"/limits?limit={Name}");
+        Click("limit-edit");
+        await Api.PutLimitAsync(Name, new(10, 5000));
+
+        Submit(("limit-permits", "20"));
+        See("confirm-conflict");
+        Confirm();
+
+        Assert.True(await Api.GetLimitAsync(Name) is { Permits: 20, WindowMs: 5000 });
+    }
+
+    [Fact]
+    public async Task Role_DoesNotRegainAGrant()
+    {
+        AccessGrant keys = new(AccessAreas.Keys, AccessLevels.Read);
+        await Api.PutRoleAsync(Name, [keys, new(AccessAreas.Locks, AccessLevels.Read)]);
+        await OpenAsync("/roles");
+        Click("role-edit", Name);
+        await Api.PutRoleAsync(Name, [keys]);
+
+        Submit(("grant-prefix", "a/"));
+        See("confirm-conflict");
+        Confirm();
+
+        var stored = (await Api.ListRolesAsync()).Items.Single(role => role.Name == Name);
+        Assert.Equal([keys with { Prefix = "a/" }], stored.Grants);
+    }
+
+    [Fact]
+    public async Task View_KeepsTheOtherSystems()
+    {
+        await Api.PutSavedViewAsync(Name, new(Prefixes: ["a/"]));
+        await OpenAsync("/views");
+        Click("view-edit", Name);
+        await Api.PutSavedViewAsync(Name, new(Systems: [SystemView.Own], Prefixes: ["a/"]));
+
+        Submit(("view-prefixes", "b/"));
+        See("confirm-conflict");
+        Confirm();
+
+        Assert.True(await Api.GetSavedViewAsync(Name) is { Systems: [SystemView.Own], Prefixes: ["b/"] });
     }
 
     [RedisFact]
@@ -115,6 +168,7 @@ public sealed class ConflictingEditTests(OneNode gateway) : SystemTest(gateway),
         Submit();
         See("confirm-conflict", "queues=mail");
         Confirm();
+        Assert.Equal($"{url}?queues=mail", (await Api.GetSystemConnectionAsync(Name)).ConnectionString);
 
         Click("system-edit");
         See("system-tested");

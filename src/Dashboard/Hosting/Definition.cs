@@ -16,7 +16,11 @@ public sealed record Definition(
 
 /// <param name="Revision">Null if the gateway reports none.</param>
 /// <param name="Fields">What a dialog can overwrite, as it is shown after a conflict.</param>
-public sealed record DefinitionState(long? Revision, JsonElement Fields);
+public sealed record DefinitionState(long? Revision, JsonElement Fields)
+{
+    /// <summary>The object as the gateway returned it.</summary>
+    internal object Stored { get; init; } = default!;
+}
 
 /// <summary>How each kind of definition is read and compared.</summary>
 internal static class Definitions
@@ -81,7 +85,7 @@ internal static class Definitions
     {
         return new Definition(client, name, StateOf(shown), async () => StateOf(await read().UnlessGoneAsync()));
 
-        DefinitionState? StateOf(T? stored) => stored is null ? null : describe(stored);
+        DefinitionState? StateOf(T? stored) => stored is null ? null : describe(stored) with { Stored = stored };
     }
 
     private static async Task<T> FindAsync<T>(Task<Page<T>> list, Func<T, bool> isWanted) =>

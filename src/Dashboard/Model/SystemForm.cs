@@ -113,6 +113,22 @@ public sealed class SystemForm
         return copy;
     }
 
+    /// <summary>Merges another user's change. The address, each option and each allowed operation count as fields.</summary>
+    internal SystemForm Merge(string before, string after)
+    {
+        var change = new OtherChange<ConnectionText>(Normalize(before), Normalize(after));
+        var mine = ConnectionText.Parse(ConnectionString);
+        var names = mine.Options.Concat(change.After.Options).Select(ConnectionText.NameOf).Distinct();
+        var options = names.Select(name => change.Merge(Written(mine, name), text => Written(text, name)));
+        var merged = new ConnectionText(change.Merge(mine.Address, text => text.Address), [.. options.Except([""])]);
+        return Of(merged.With(AllowOption, change.MergeList(Allowed, text => text.List(AllowOption))).ToString());
+
+        static ConnectionText Normalize(string stored) => ConnectionText.Parse(Of(stored).ConnectionString);
+
+        static string Written(ConnectionText text, string name) =>
+            string.Join('&', text.Options.Where(option => ConnectionText.NameOf(option) == name));
+    }
+
     public bool Allows(string operation) => Allowed.Contains(operation);
 
     public void Allow(IReadOnlyList<string> operations, bool isAllowed)

@@ -2,7 +2,7 @@ namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>
 /// Keeps an open dialog from overwriting a change that its user has not seen. After a conflict, the dialog shows the
-/// other change, and a second confirmation replaces exactly that change.
+/// other change and merges it into its form. A second confirmation writes over exactly that revision.
 /// </summary>
 internal sealed class ChangeGuard
 {
@@ -49,7 +49,7 @@ internal sealed class ChangeGuard
     }
 
     /// <exception cref="ExplainedException">The object has changed, or a new one's name is taken.</exception>
-    public async Task SaveAsync(Func<QuorateClient, Task> write, Text text)
+    public async Task SaveAsync(Func<QuorateClient, Task> write, EventCallback<OtherChange> merge, Text text)
     {
         var target = _target!;
 
@@ -59,7 +59,7 @@ internal sealed class ChangeGuard
             var current = await target.ReadAsync();
             if (!IsSeen(current))
             {
-                throw Explain(target, current, text);
+                throw await ExplainAsync(target, current, merge, text);
             }
         }
 
@@ -69,7 +69,7 @@ internal sealed class ChangeGuard
         }
         catch (QuorateException rejected) when (rejected.Code == ErrorCodes.RevisionMismatch)
         {
-            throw Explain(target, await target.ReadAsync(), text);
+            throw await ExplainAsync(target, await target.ReadAsync(), merge, text);
         }
     }
 
@@ -83,7 +83,8 @@ internal sealed class ChangeGuard
         return JsonElement.DeepEquals(current.Fields, _seen.Fields);
     }
 
-    private ExplainedException Explain(Definition target, DefinitionState? current, Text text)
+    private async Task<ExplainedException> ExplainAsync(
+        Definition target, DefinitionState? current, EventCallback<OtherChange> merge, Text text)
     {
         if (target.Shown is null)
         {
@@ -100,6 +101,7 @@ internal sealed class ChangeGuard
         }
 
         Conflict = (before.Fields, current.Fields);
-        return new ExplainedException(text["Overwrite.Changed", target.Name]);
+        await merge.InvokeAsync(new OtherChange(before.Stored, current.Stored));
+        return new ExplainedException(text[merge.HasDelegate ? "Overwrite.Merged" : "Overwrite.Changed", target.Name]);
     }
 }

@@ -57,6 +57,10 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     [Parameter]
     public Func<QuorateClient, string?, Task>? OnSave { get; set; }
 
+    /// <summary>Merges another user's change into the form. Every dialog that edits a stored object needs it.</summary>
+    [Parameter]
+    public EventCallback<OtherChange> OnConflict { get; set; }
+
     /// <summary>The equivalent command, given the reason.</summary>
     [Parameter, EditorRequired]
     public required Func<string?, string> Command { get; set; }
@@ -168,7 +172,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
             return OnConfirm!(reason);
         }
 
-        return _guard.SaveAsync(client => save(client, reason), Text);
+        return _guard.SaveAsync(client => save(client, reason), OnConflict, Text);
     }
 
     private Task OpenAsync()

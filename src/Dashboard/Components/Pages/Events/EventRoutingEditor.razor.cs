@@ -34,6 +34,14 @@ public partial class EventRoutingEditor
 
     private void Move(int place) => (_rules![place - 1], _rules[place]) = (_rules[place], _rules[place - 1]);
 
+    private void Merge(OtherChange other)
+    {
+        var change = other.Of<EventRoutingView>();
+        var merged = change.MergeList(Rules, routing => routing.Rules);
+        Take(change.After);
+        _rules = [.. merged.Select(Draft.Of)];
+    }
+
     private sealed class Draft
     {
         public string Pattern { get; set; } = "";

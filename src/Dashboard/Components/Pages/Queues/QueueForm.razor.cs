@@ -30,8 +30,13 @@ public partial class QueueForm
 
     private void Begin()
     {
-        var known = View?.Configuration;
-        (_name, _overflow) = (View?.Name, known?.Overflow ?? QueueOverflows.Reject);
+        _name = View?.Name;
+        Fill(View?.Configuration);
+    }
+
+    private void Fill(QueueConfiguration? known)
+    {
+        _overflow = known?.Overflow ?? QueueOverflows.Reject;
         Set(Deliveries, Digits(known?.MaxDeliveries));
         Set(Visibility, WithUnit(known?.VisibilityMs));
         Set(Length, Digits(known?.MaxLength));
@@ -74,4 +79,17 @@ public partial class QueueForm
     };
 
     private static string? Digits(long? value) => value?.ToString(CultureInfo.InvariantCulture);
+
+    private void Merge(OtherChange other)
+    {
+        var change = other.Of<QueueView>();
+        var mine = Configuration;
+        Fill(new(
+            change.Merge(mine.MaxDeliveries, queue => queue.Configuration.MaxDeliveries),
+            change.Merge(mine.VisibilityMs, queue => queue.Configuration.VisibilityMs),
+            change.Merge(mine.MaxLength, queue => queue.Configuration.MaxLength),
+            change.Merge(mine.MaxBytes, queue => queue.Configuration.MaxBytes),
+            change.Merge(_overflow, queue => queue.Configuration.Overflow ?? QueueOverflows.Reject),
+            change.Merge(mine.DedupWindowMs, queue => queue.Configuration.DedupWindowMs)));
+    }
 }

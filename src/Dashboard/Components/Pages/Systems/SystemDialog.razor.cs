@@ -159,4 +159,14 @@ public partial class SystemDialog
             ? $"{VariableOf(setting)}={Curl.Quote(masked)}"
             : Curl.Write("PUT", Routes.OfSystem(Name == "" ? "name" : Name), new PutSystemRequest(masked), reason);
     }
+
+    private async Task MergeAsync(OtherChange other)
+    {
+        var change = other.Of<SystemConnection>();
+        _form = _form.Merge(change.Before.ConnectionString, change.After.ConnectionString);
+        if (Tested is null)
+        {
+            await TestAsync();
+        }
+    }
 }

@@ -47,4 +47,12 @@ public partial class ViewDialog
             ],
             Text);
     }
+
+    private void Merge(OtherChange other)
+    {
+        var change = other.Of<SavedView>();
+        _regions = change.MergeList(_regions, view => view.Regions);
+        _systems = change.MergeList(_systems, view => view.Systems);
+        _prefixes = string.Join('\n', change.MergeList(Request.Prefixes!, view => view.Prefixes));
+    }
 }
