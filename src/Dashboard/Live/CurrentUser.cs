@@ -16,9 +16,6 @@ public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text)
     /// <summary>Whether the first read has ended, successfully or not.</summary>
     internal bool IsRead => _starting is { IsCompleted: true };
 
-    /// <summary>Whether the gateway has stopped accepting the credential that opened this tab.</summary>
-    internal bool IsSignedOut { get; private set; }
-
     /// <summary>Whether the tab may be showing data that the account can no longer read.</summary>
     internal bool HasLostAccess { get; private set; }
 
@@ -61,7 +58,6 @@ public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text)
         }
         catch (QuorateException rejected) when (rejected.Problem.Status == 401 && Identity is not null)
         {
-            IsSignedOut = true;
             HasLostAccess = true;
         }
     }

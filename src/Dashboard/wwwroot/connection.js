@@ -55,6 +55,7 @@ function causeOf({ isNegotiated, failures }) {
 async function attempt(open) {
   const found = await probe();
   if (found.failures.length === 0) return await open('_blazor', negotiated) ? null : 'unreachable';
+  if (!isFirstConnection && found.failures.includes(401) && await hasSessionEnded()) return leave();
   const cause = causeOf(found);
 
   // Browsers delay new WebSockets after many failures, so none is tried during an outage.
@@ -76,6 +77,22 @@ async function connect(open) {
   }
   show(null);
   isFirstConnection = false;
+}
+
+// One 401 can come from a gateway with other keys, so every gateway must reject the session.
+async function hasSessionEnded() {
+  for (let tries = 0; tries < spread; tries++) {
+    const { status } = await post('_blazor/negotiate?negotiateVersion=1');
+    if (status !== 401) return false;
+  }
+  return true;
+}
+
+// The reload leads to the sign-in page. The page is hidden first, because a warning about unsaved input can delay it.
+function leave() {
+  document.body.style.display = 'none';
+  location.reload();
+  return new Promise(() => {});
 }
 
 async function reconnect(open) {

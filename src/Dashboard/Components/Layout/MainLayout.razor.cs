@@ -9,7 +9,6 @@ public partial class MainLayout(
     OtherRegions others, IOptions<DashboardOptions> options) : IDisposable
 {
     private bool _ready;
-    private bool _isReloading;
     private IDisposable? _moving;
 
     private string Address => "/" + navigation.ToBaseRelativePath(navigation.Uri);
@@ -44,21 +43,13 @@ public partial class MainLayout(
         StateHasChanged();
     }
 
-    /// <summary>A reload discards all that the tab has read. Without a session, it leads to the sign-in page.</summary>
-    private void OnUserChanged() => _ = InvokeAsync(() =>
+    private void OnUserChanged()
     {
-        if (!user.HasLostAccess)
+        if (user.HasLostAccess)
         {
-            return;
+            _ = InvokeAsync(StateHasChanged);
         }
-
-        StateHasChanged();
-        if (!_isReloading)
-        {
-            _isReloading = true;
-            navigation.Refresh(forceReload: true);
-        }
-    });
+    }
 
     private static bool IsList(string address) => MenuPage.At(address) is { AllRegions: true } && !ObjectAddresses.IsDetail(address);
 
