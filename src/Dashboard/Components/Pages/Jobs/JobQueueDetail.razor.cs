@@ -117,4 +117,7 @@ public partial class JobQueueDetail
     private IEnumerable<Choice> Tabs(JobQueueView jobs) =>
         from state in jobs.States
         select new Choice(state, Text.Word("JobState", state), Here(Addresses.JobQueue(Name, state)));
+
+    /// <summary>The tab has the number of failed jobs, so the state does not repeat it.</summary>
+    private static SystemQueue WithoutCount(SystemQueue row) => row with { Jobs = row.Jobs! with { Failed = null } };
 }
