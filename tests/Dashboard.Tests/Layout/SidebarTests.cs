@@ -76,10 +76,7 @@ public class SidebarTests : ConsoleContext
         var layout = Frame(address);
 
         Assert.Equal(
-            [
-                "tab-summary", "nav-kv", "nav-documents", "nav-workflows", "nav-blobs", "nav-events", "nav-cache",
-                "nav-ledger", "nav-procedures", "nav-elections", "nav-limits", "nav-barriers",
-            ],
+            ["tab-summary", "nav-kv", "nav-documents", "nav-workflows", "nav-events", "nav-ledger"],
             Query(layout, "[data-testid=pages] .tabs a").Select(link => link.GetAttribute("data-testid")));
         Assert.Equal(open, First(layout, "[data-testid=tab-pages] a[aria-current]").GetAttribute("data-testid"));
     }

@@ -90,6 +90,9 @@ public sealed record MenuPage(
     /// <summary>Whether the page is a part of the tab above it, and is reached by a link.</summary>
     internal bool IsLinked => Under is not null && Under == LinkedFrom;
 
+    /// <summary>Whether Quorate's home offers the page as a link beside its tabs.</summary>
+    internal bool IsMinor => Name is "blobs" or "cache" or "procedures" or "elections" or "limits" or "barriers";
+
     /// <summary>The list of rows that the page shows; null if it shows none.</summary>
     public string? Facet => SystemPlaces.FacetOf(Path);
 

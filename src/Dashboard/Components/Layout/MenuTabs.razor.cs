@@ -4,6 +4,8 @@ namespace Quorate.Dashboard.Components.Layout;
 /// <remarks>The six views, the incidents and the page of one object render their own views, so they get no tabs here.</remarks>
 public partial class MenuTabs
 {
+    private const int MaxTabs = 6;
+
     /// <summary>A page that was opened by its address has a tab even if the menu does not offer it.</summary>
     private List<IGrouping<string, MenuPage>> Tabs()
     {
