@@ -36,6 +36,7 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
             await writer.EnqueueAsync($"queue/{number}", message);
         });
         await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new PutAlertRuleRequest(ProblemSeverities.Warning, "Start a consumer."));
+        await tab.TestId("problems-more").ClickAsync();
         await Expect(tab.TestId("problems")).ToContainTextAsync("1,980 queues have messages but no consumer");
         await Expect(tab.TestId("first-step")).ToHaveCountAsync(0);
 
@@ -117,6 +118,7 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
             .ToContainTextAsync("us: Quorate has no quorum n1 and n2 are down");
         await Expect(tab.Page.Locator("[data-testid=problem-row][data-kind=node_away]")).ToHaveCountAsync(0);
         await Expect(tab.Row("overview-panel", "members")).ToContainTextAsync(new Regex(@"4 of 6\s*nodes up, 2 down"));
-        await Expect(tab.Row("overview-panel", "locks").GetByTestId("overview-unknown")).ToHaveTextAsync("us unknown");
+        await Expect(tab.Row("overview-panel", "locks").GetByTestId("overview-unknown"))
+            .ToHaveTextAsync("No current data from region us");
     }
 }

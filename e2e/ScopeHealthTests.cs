@@ -52,7 +52,7 @@ public sealed class ScopeHealthTests(Chromium browser)
 
         redis.Kill();
         await tab.GoAsync("/locks?system=shop-redis");
-        await Expect(tab.TestId("headline")).ToHaveTextAsync("Unknown: shop-redis (unreachable)");
+        await Expect(tab.TestId("headline")).ToHaveTextAsync("No current data from shop-redis (unreachable)");
         await Expect(StateOf(tab, "system-locks-row", "shop-redis/lock:invoice")).ToHaveAttributeAsync("data-state", SystemStates.Unknown);
         await CheckScopesAsync(tab);
     }

@@ -35,7 +35,8 @@ internal static class IncidentWords
         { Count: > 0 } open => new(
             incidents.IsStale ? RowSeverities.Unknown : open.Items[0].Severity,
             text.Count("Incident.OpenCount", open.Count)),
-        { Missing: [var missing, ..] } => new(RowSeverities.Unknown, text["Board.Unknown", missing.Region]),
+        { Missing: [var missing, ..] } =>
+            new(RowSeverities.Unknown, text["Board.Unknown", text["Board.OfRegion", missing.Region]]),
         _ => incidents.IsComplete ? null : new(RowSeverities.Unknown, text["Problems.Unknown"]),
     };
 

@@ -15,6 +15,9 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
     /// <summary>The saved view; null for none.</summary>
     public string? View { get; init; }
 
+    /// <summary>The list of open incidents, with the overview's filters.</summary>
+    internal string Incidents => Filtered(Addresses.With(Addresses.Alerts, (ViewPlaces.CarriedField, View)), Region, System);
+
     /// <summary>Rounded up, because an address has whole seconds.</summary>
     private string? Moment => At is { } at ? PastQuery.Write(at.AddSeconds(1)) : null;
 

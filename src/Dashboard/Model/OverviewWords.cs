@@ -45,10 +45,18 @@ internal static class OverviewWords
     {
         0 => null,
         <= NamedSources => string.Join(
-            text["Board.Comma"],
+            " · ",
             scopes.GroupBy(scope => scope.Reason == UnknownReasons.Partial).OrderBy(same => same.Key).Select(same => text[
-                same.Key ? "Board.Incomplete" : "Board.Unknown", text.Join([.. same.Select(scope => text.Source(scope.System, scope.Region))])])),
+                same.Key ? "Board.Incomplete" : "Board.Unknown", text.Join([.. same.Select(scope => NameOf(scope, text))])])),
         _ => text["Board.UnknownSources", Format.Number(scopes.Count)],
+    };
+
+    /// <summary>A bare region such as "us" would read as a word of the sentence.</summary>
+    internal static string NameOf(UnknownScope scope, Text text) => scope switch
+    {
+        { System: not SystemView.Own } => scope.System,
+        { Region: { } region } => text["Board.OfRegion", region],
+        _ => text["Board.Cluster"],
     };
 
     public static string Source(this Text text, string system, string? region) => system == SystemView.Own ? region ?? text["Board.Cluster"] : system;

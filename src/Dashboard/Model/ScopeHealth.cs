@@ -68,8 +68,9 @@ public sealed record ScopeHealth(string Severity, string Sentence)
 
     private static string? Unknown(IReadOnlyList<UnknownScope> scopes, Text text)
     {
-        var names = scopes.Take(MaxNamed).Select(scope => text["Scope.Because", NameOf(scope, text), text.Word("UnknownReason", scope.Reason)]);
+        var names = scopes.Take(MaxNamed).Select(scope =>
+            text["Scope.Because", OverviewWords.NameOf(scope, text), text.Word("UnknownReason", scope.Reason)]);
         string[] more = scopes.Count > MaxNamed ? [text["Scope.More", scopes.Count - MaxNamed]] : [];
-        return scopes.Count == 0 ? null : text["Scope.Unknown", string.Join(text["Quorum.Comma"], names.Concat(more))];
+        return scopes.Count == 0 ? null : text["Board.Unknown", string.Join(text["Quorum.Comma"], names.Concat(more))];
     }
 }

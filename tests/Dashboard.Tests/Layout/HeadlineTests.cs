@@ -101,7 +101,8 @@ public class HeadlineTests : ConsoleContext
 
         var page = Open<LocksPage>("/locks");
 
-        Eventually(page, () => Assert.Equal("Unknown: us (no quorum)", Find(page, "headline").TextContent));
+        Eventually(page, () =>
+            Assert.Equal("No current data from region us (no quorum)", Find(page, "headline").TextContent));
         Assert.Equal("us", Find(page, "unknown-scope").GetAttribute("data-key"));
         Eventually(page, () => Assert.Contains("No known rows", Find(page, "empty-state").TextContent, StringComparison.Ordinal));
     }

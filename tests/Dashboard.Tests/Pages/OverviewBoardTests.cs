@@ -39,8 +39,8 @@ public class OverviewBoardTests : ConsoleContext
 
         Assert.Equal("2,004 problems", Find(page, "problems-title").TextContent);
         var rows = All(page, "problem-row");
-        Assert.Equal(5, rows.Count);
-        Assert.Equal("Details", Find(page, "problems-more").TextContent.Trim());
+        Assert.Equal([true, false, false, false], rows.Select(row => row.QuerySelector("small") is not null));
+        Assert.Equal("Show 1 more", Find(page, "problems-more").TextContent.Trim());
         Assert.Contains("us: Quorate has no quorum n4 and n5 are down", rows[0].TextContent);
         Assert.Contains("2,000 queues have messages but no consumer. Largest: x, 7", rows[1].TextContent);
         Assert.Equal("/queues", rows[1].QuerySelector("a")!.GetAttribute("href"));
@@ -52,14 +52,15 @@ public class OverviewBoardTests : ConsoleContext
     }
 
     [Fact]
-    public void Incidents_BeyondTen_AreOneClickAway_ButTheSizeOfTheirBurstIsShown()
+    public void Incidents_BeyondFour_AreOneClickAway_ButTheSizeOfTheirBurstIsShown()
     {
         var burst = Group(ProblemKinds.QueueUnattended) with { Count = 1980 };
         Bus.Snapshot(Topics.OpenIncidents, IncidentExamples.OfQueues(20) with { Unalerted = [new("", burst, null)] });
         var page = Show(Healthy);
 
         Eventually(page, () => Assert.Equal("20 open incidents", Find(page, "problems-title").TextContent));
-        Assert.Contains("1,980 queues", Assert.Single(All(page, "problem-row").Skip(10)).TextContent);
+        Assert.Equal(4, All(page, "problem-row").Count);
+        Assert.Equal("16 more incidents, 1,980 problems without an incident", Find(page, "problems-others").TextContent);
         Assert.Equal("/alerts/incidents/dead_letters-q1", First(page, ".problem a").GetAttribute("href"));
 
         Press(page, "problems-more");
@@ -89,7 +90,7 @@ public class OverviewBoardTests : ConsoleContext
         });
 
         Assert.Equal("No quorum in us", Find(page, "problems-title").TextContent);
-        Assert.Equal("us unknown", Find(page, "overview-unknown").TextContent.Trim());
+        Assert.Equal("No current data from region us", Find(page, "overview-unknown").TextContent.Trim());
         Assert.Equal("–", All(page, "overview-figure")[3].TextContent);
         Assert.Equal("2", Find(page, "overview-chart").GetAttribute("data-gaps"));
     }

@@ -33,7 +33,7 @@ public partial class BoardPanel
     };
 
     private string? UnknownOf(OverviewPanel panel) =>
-        Text.Unknown(panel.Unknown) ?? (panel.UnknownRows > 0 ? Text["Board.Unknown", Format.Number(panel.UnknownRows)] : null);
+        Text.Unknown(panel.Unknown) ?? (panel.UnknownRows > 0 ? Text["Board.UnknownRows", Format.Number(panel.UnknownRows)] : null);
 
     private string Explain(UnknownScope scope) => $"{Text["Board.Place", Text.Source(scope.System, scope.Region)]} "
         + (Text.Translation("UnknownReason", scope.Reason) ?? scope.Detail);

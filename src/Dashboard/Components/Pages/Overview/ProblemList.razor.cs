@@ -2,11 +2,8 @@ namespace Quorate.Dashboard.Components.Pages;
 
 public partial class ProblemList
 {
-    /// <summary>Notices fill the list up to this number of rows.</summary>
-    private const int MaxGroups = 4;
-
-    private const int MaxRowsOnWallboard = 4;
-    private const int MaxRowsOnPage = 10;
+    /// <summary>More rows would push the panels off a screen of 1440 × 900.</summary>
+    private const int MaxRows = 4;
 
     private readonly HashSet<string> _open = [];
     private List<ProblemGroupView> _rows = [];
@@ -38,21 +35,33 @@ public partial class ProblemList
 
     private IReadOnlyList<ProblemGroupView> Groups => View?.Problems ?? [];
 
-    private int MaxRows => Query.IsWallboard ? MaxRowsOnWallboard : MaxRowsOnPage;
-
     private ProblemGroupView? FirstNotice => _rows.Find(row => row.Severity == ProblemSeverities.Info);
 
-    /// <summary>The button also shows the text that the rows cut off.</summary>
-    private string MoreLabel
+    private string MoreLabel => (_showsAll, Omitted) switch
+    {
+        (true, _) => Text["Board.Fewer"],
+        (_, null) => Text["Board.ShowMore", Format.Number(_rows.Count - _first.Count)],
+        _ => Text["Board.ShowAll"],
+    };
+
+    /// <summary>Counts the incidents, and the problems without one, that have no row; null if there are none.</summary>
+    private string? Omitted
     {
         get
         {
-            if (_rows.Count <= _first.Count)
+            if (Incidents is null || _showsAll)
             {
-                return "Detail.Show";
+                return null;
             }
 
-            return _showsAll ? "Board.Fewer" : "Board.ShowAll";
+            var incidents = Incidents.Count - _rows.Take(Incidents.Items.Count).Count(_first.Contains);
+            var problems = _others.Except(_first).Where(row => row.Severity != ProblemSeverities.Info).Sum(row => row.Count);
+            string?[] parts =
+            [
+                incidents > 0 ? Text.Count("Board.MoreIncidents", incidents) : null,
+                problems > 0 ? Text.Count("Board.MoreProblems", problems) : null,
+            ];
+            return incidents + problems > 0 ? string.Join(Text["Board.Comma"], parts.OfType<string>()) : null;
         }
     }
 
@@ -69,10 +78,7 @@ public partial class ProblemList
         var isNotice = _others.SelectMany(WithNewest).ToLookup(row => row.Severity == ProblemSeverities.Info);
         var incidents = Incidents?.Items.Select(RowOf).ToList() ?? [];
         _rows = [.. incidents, .. isNotice[false], .. isNotice[true]];
-
-        // The incidents of a burst must not displace the row that has its size.
-        _first = [.. incidents.Take(MaxRows), .. isNotice[false].Take(incidents.Count > 0 ? 2 : MaxRows)];
-        _first.AddRange(isNotice[true].Take(MaxGroups - _first.Count));
+        _first = [.. _rows.OrderByDescending(row => RowSeverities.Rank(row.Severity)).Take(MaxRows)];
     }
 
     private static IEnumerable<ProblemGroupView> WithNewest(ProblemGroupView group) =>
