@@ -100,6 +100,20 @@ public sealed class RegionTests(TwoRegions gateway) : ConsoleTest(gateway), ICla
     }
 
     [Fact]
+    public async Task Conflict_IsFoundByAnyPartOfItsName()
+    {
+        var id = await CreateConflictAsync();
+
+        await OpenAsync($"/conflicts?filter={Name[3..]}/BO");
+        SeeRow("conflict-row", id);
+
+        await OpenAsync("/conflicts?filter=neither");
+        SeeExactly("row-count", "0 rows");
+        Click("clear-filter");
+        SeeRow("conflict-row", id);
+    }
+
+    [Fact]
     public async Task ParkedChange_IsRetried()
     {
         await CutAsync();

@@ -45,11 +45,16 @@ public sealed partial class QuorateClient
         int? limit = null,
         string? cursor = null,
         CancellationToken cancellation = default) =>
+        SearchConflictsAsync(search: null, status, collection, strategy, writer, prefix, limit, cursor, cancellation);
+
+    internal Task<Page<ConflictView>> SearchConflictsAsync(
+        string? search, string? status, string? collection, string? strategy, string? writer, string? prefix,
+        int? limit, string? cursor, CancellationToken cancellation = default) =>
         GetAsync<Page<ConflictView>>(
             WithQuery(
                 Routes.Conflicts,
                 ("status", status), ("collection", collection), ("strategy", strategy), ("writer", writer), ("prefix", prefix),
-                ("limit", Text(limit)), ("cursor", cursor)),
+                ("search", search), ("limit", Text(limit)), ("cursor", cursor)),
             cancellation);
 
     /// <exception cref="QuorateException"><c>conflict_not_found</c>.</exception>

@@ -7,8 +7,10 @@ public sealed record ConflictFilter(string? Status, string? Collection, string? 
 {
     public bool IsEmpty => this == new ConflictFilter(null, null, null, null, null);
 
-    public Task<Page<ConflictView>> ReadAsync(QuorateClient client, int limit, string? cursor = null) =>
-        client.ListConflictsAsync(Text(Status), Text(Collection), Text(Strategy), Text(Writer), Text(Prefix), limit, cursor);
+    public Task<Page<ConflictView>> ReadAsync(
+        QuorateClient client, int limit, string? cursor = null, string? search = null) =>
+        client.SearchConflictsAsync(
+            Text(search), Text(Status), Text(Collection), Text(Strategy), Text(Writer), Text(Prefix), limit, cursor);
 
     private static string? Text(string? value) => string.IsNullOrEmpty(value) ? null : value;
 }

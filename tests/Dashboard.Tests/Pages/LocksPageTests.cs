@@ -39,6 +39,9 @@ public class LocksPageTests : ConsoleContext
         Assert.Contains("worker-2", row);
         Assert.Contains("contended", row);
         Assert.Contains("11000", row);
+        Assert.Equal(["–", "worker-3"], All(page, "lock-first-waiter").Select(cell => cell.TextContent));
+        Assert.Equal("–", All(page, "lock-longest-wait")[0].TextContent.Trim());
+        Assert.Matches(@"^4\d\ss$", All(page, "lock-longest-wait")[1].TextContent.Trim());
     }
 
     [Fact]

@@ -13,12 +13,13 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
         // An election after a short stall would fail a write of the setup.
         await using var etcd = await LocalEtcd.StartAsync(3, "--election-timeout=3000");
         var holder = await etcd.LockAsync("/jobs/nightly");
-        await etcd.LockAsync("/jobs/nightly");
+        var waiter = await etcd.LockAsync("/jobs/nightly");
         await etcd.SayAsync("put /jobs/no-lock 1");
         await using var system = await Fronted.AddAsync(gateways, $"etcd://{etcd.Hosts}?locks=/jobs/");
 
         var held = (await system.RowsAsync<SystemLock>(rows => rows is [{ Waiters: 1 }]))[0];
         Assert.Equal(("/jobs/nightly", $"lease {holder}", true), (held.Name, held.Holders.Single(), held.ExpiresAt > DateTimeOffset.UtcNow.AddMinutes(8)));
+        Assert.Equal($"lease {waiter}", held.FirstWaiter);
         await system.RowsAsync<SystemLag>(rows => rows is [{ Behind: 0 }, { Behind: 0 }]);
         await system.RowsAsync<SystemMember>(rows => rows.All(row => row.FaultTolerance == 1
             && row.IfStopped?.Effect == (row.Type == "leader" ? StopEffects.Election : StopEffects.WritesContinue)));

@@ -31,7 +31,9 @@ public partial class DataTable<TRow>
             await column.HideAsync();
         }
 
-        var columns = _grid!.RenderedColumns.OrderBy(column => column is Column<TRow> own ? choice.Order.IndexOf(own.Id) : -1).ToList();
+        // A column that is newer than the choice must not precede the name.
+        var order = choice.Order.Union(_columns.Select(column => column.Id)).ToList();
+        var columns = _grid!.RenderedColumns.OrderBy(column => column is Column<TRow> own ? order.IndexOf(own.Id) : -1).ToList();
         _grid.RenderedColumns.Clear();
         _grid.RenderedColumns.AddRange(columns);
         StateHasChanged();

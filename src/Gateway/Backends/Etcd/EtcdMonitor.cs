@@ -118,8 +118,14 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
 
         var unread = _ends.Count(end => end.Value is null);
         reading.GapIf(unread > 0, SystemFacets.Locks, $"The expiry of {unread} of {_ends.Count} locks has not been read.");
-        reading.Rows.AddRange(locks.Select(each => SystemLock.Of(each.Key, "lease", [HolderOf(each.First())], each.Count() - 1, _ends[each.Key]))
+        reading.Rows.AddRange(locks.Select(RowOf)
             .Select(row => unreadable.Exists(prefix => $"{row.Name}/".StartsWith(prefix, StringComparison.Ordinal)) ? Reading.AsUnknown(row) : row));
+
+        SystemLock RowOf(IGrouping<string, KeyValue> keys)
+        {
+            var row = SystemLock.Of(keys.Key, "lease", [HolderOf(keys.First())], keys.Count() - 1, _ends[keys.Key]);
+            return row with { FirstWaiter = keys.Skip(1).Select(HolderOf).FirstOrDefault() };
+        }
 
         static string LockOf(KeyValue key) =>
             key.Key.ToStringUtf8() is var name && name.EndsWith($"/{key.Lease:x}", StringComparison.Ordinal) ? name[..name.LastIndexOf('/')] : name;

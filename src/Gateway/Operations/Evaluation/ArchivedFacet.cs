@@ -27,7 +27,10 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         IEnumerable<SystemRow> rows = facet switch
         {
             SystemFacets.Members => past.Topology.Nodes.Select(node => new SystemMember(node.Id, node.Role, Unknown, node.Address) { Node = node }),
-            SystemFacets.Locks => past.Locks.Select(each => new SystemLock(each.Name, "lock", Unknown, each.Holders, each.Waiters.Count, null)),
+            SystemFacets.Locks => past.Locks.Select(each => new SystemLock(each.Name, "lock", Unknown, each.Holders, each.Waiters.Count, null)
+            {
+                FirstWaiter = each.Waiters is [var first, ..] ? first : null,
+            }),
             SystemFacets.Queues => past.Queues.Select(each => new SystemQueue(each.Name, "queue", Unknown, each.Ready, null))
                 .Concat(past.JobQueues.Select(each => new SystemQueue(each.Name, "queue", Unknown, each.Ready, null) { System = each.System })),
             SystemFacets.Conflicts => past.Conflicts.Select(each =>

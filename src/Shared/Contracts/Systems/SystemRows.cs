@@ -183,6 +183,17 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LockView? Lock { get; init; }
 
+    /// <summary>The waiter that is next in line; absent if there is none, or if the system does not name it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FirstWaiter
+    {
+        get => field ?? (Lock?.Waiters is [var first, ..] ? first.Owner : null);
+        init;
+    }
+
+    /// <summary>When the longest current wait began. Attached systems do not record that.</summary>
+    internal DateTimeOffset? WaitingSince => Lock?.Waiters.Min(waiter => (DateTimeOffset?)waiter.Since);
+
     public static SystemLock Of(string name, string type, IReadOnlyList<string> holders, long? waiters, DateTimeOffset? expiresAt) =>
         new(name, type, waiters > 0 ? SystemStates.Contended : SystemStates.Ok, holders, waiters, expiresAt);
 }

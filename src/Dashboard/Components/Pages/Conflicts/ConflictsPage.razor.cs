@@ -28,6 +28,9 @@ public partial class ConflictsPage
     [SupplyParameterFromQuery(Name = "prefix")]
     private string? Prefix { get; set; }
 
+    [SupplyParameterFromQuery(Name = "filter")]
+    private string? Search { get; set; }
+
     [SupplyParameterFromQuery(Name = "view")]
     private string? View { get; set; }
 
@@ -50,6 +53,8 @@ public partial class ConflictsPage
 
     /// <summary>A saved view selects rows, and only open conflicts are rows.</summary>
     private bool ShowsLog => !IsPast && Navigation.SavedView() is null && ReadsCluster;
+
+    private bool HasFilters => ShowsOwn && Store.Regions is not null && ShowsLog;
 
     private bool ReadsCluster => LimitedAccess.ReadsCluster(User);
 
@@ -84,8 +89,8 @@ public partial class ConflictsPage
     {
         if (!ShowsLog)
         {
-            var open = await Client.In(Shown.Listed)
-                .ListViewRowsAsync<SystemConflict>(Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), PageSize, cursor);
+            var open = await Client.In(Shown.Listed).ListViewRowsAsync<SystemConflict>(
+                Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), PageSize, cursor, search: Search);
             return new Page<ConflictRow>([.. open.Items.Select(row => new ConflictRow(null, row))], open.NextCursor);
         }
 
@@ -119,7 +124,8 @@ public partial class ConflictsPage
             string? cursor = null;
             do
             {
-                var page = await Client.In(Shown.Listed).ListSystemRowsAsync<SystemConflict>(system, MaxPage, cursor);
+                var page = await Client.In(Shown.Listed)
+                    .ListSystemRowsAsync<SystemConflict>(system, MaxPage, cursor, search: Search);
                 rows.AddRange(page.Items.Where(row => row.ConflictId is null || row.State == SystemStates.Unknown));
                 cursor = page.NextCursor;
             }
@@ -143,7 +149,8 @@ public partial class ConflictsPage
     /// <summary>Every region has the ledger: a conflict is named with a region only while they do not agree.</summary>
     private async Task<Page<ConflictView>> ReadLogAsync(ConflictFilter filter, string? cursor)
     {
-        var page = await filter.ReadAsync(Client.In(Shown.Listed), PageSize, cursor);
+        var search = SystemView.Own.Equals(Search, StringComparison.OrdinalIgnoreCase) ? null : Search;
+        var page = await filter.ReadAsync(Client.In(Shown.Listed), PageSize, cursor, search);
         var answered = Store.Regions!.Regions.Count - (page.Missing?.Count ?? 0);
         return !Shown.IsOpen ? page : page with
         {
@@ -165,6 +172,6 @@ public partial class ConflictsPage
 
     private string AddressOf(ConflictFilter filter, string? view = null) => Here(Addresses.With(
         Addresses.Conflicts,
-        (SystemPlaces.SystemField, SystemName),
+        (SystemPlaces.SystemField, SystemName), ("filter", view == BulkView ? null : Search),
         ("view", view), ("status", filter.Status), ("collection", filter.Collection), ("strategy", filter.Strategy), ("writer", filter.Writer), ("prefix", filter.Prefix)));
 }

@@ -86,7 +86,11 @@ internal static class PayloadViews
     /// <summary>The holder of a lock is the value of its key. Rows are shared by all callers, alerts and the archive, so no caller sees it in a row.</summary>
     public static SystemRow Hide(SystemRow row) => row switch
     {
-        SystemLock held => held with { Holders = [.. held.Holders.Select(_ => Placeholder)] },
+        SystemLock held => held with
+        {
+            Holders = [.. held.Holders.Select(_ => Placeholder)],
+            FirstWaiter = held.FirstWaiter is null ? null : Placeholder,
+        },
         SystemConflict { Type: "two_owners" } conflict =>
             conflict with { Claims = [.. conflict.Claims.Select(claim => $"{claim.Split(": ")[0]}: {Placeholder}")] },
         _ => row,

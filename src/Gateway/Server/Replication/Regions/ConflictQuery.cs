@@ -13,15 +13,25 @@ internal sealed record ConflictQuery(string? Collection, string? Prefix, string?
 {
     private const string CollectionField = "collection";
     private const string PrefixField = "prefix";
+    private const string SearchField = "search";
     private const string StatusField = "status";
     private const string StrategyField = "strategy";
     private const string WriterField = "writer";
 
     public static readonly ConflictQuery Open = new(null, null, ConflictStatuses.Open, null, null);
 
+    private string? Search { get; init; }
+
     /// <exception cref="InvalidArgumentException">A filter has a value that nothing can have.</exception>
-    public static ValueTask<ConflictQuery?> BindAsync(HttpContext context, ParameterInfo parameter) => ValueTask.FromResult<ConflictQuery?>(Of(
-        Read(context, CollectionField), Read(context, PrefixField), Read(context, StatusField), Read(context, StrategyField), Read(context, WriterField)));
+    public static ValueTask<ConflictQuery?> BindAsync(HttpContext context, ParameterInfo parameter)
+    {
+        var search = Read(context, SearchField);
+        Names.RequireText(SearchField, search ?? "", Names.MaxBytes);
+        var query = Of(
+            Read(context, CollectionField), Read(context, PrefixField), Read(context, StatusField),
+            Read(context, StrategyField), Read(context, WriterField));
+        return ValueTask.FromResult<ConflictQuery?>(query with { Search = search });
+    }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
@@ -30,6 +40,8 @@ internal sealed record ConflictQuery(string? Collection, string? Prefix, string?
         yield return new ParameterDoc(StatusField, ParameterLocation.Query, $"{ClosedSet.Describe(ConflictStatuses.All)}; default all.");
         yield return new ParameterDoc(StrategyField, ParameterLocation.Query, $"{ClosedSet.Describe(ConflictStrategies.All)}; default all strategies.");
         yield return new ParameterDoc(WriterField, ParameterLocation.Query, "Returns only conflicts with a version written by this region.");
+        yield return new ParameterDoc(SearchField, ParameterLocation.Query,
+            "Returns only conflicts whose `collection/key` contains this string, ignoring case.");
     }
 
     /// <exception cref="InvalidArgumentException">A filter has a value that nothing can have.</exception>
@@ -70,6 +82,7 @@ internal sealed record ConflictQuery(string? Collection, string? Prefix, string?
     private bool Matches(Conflict conflict) =>
         (Collection is null || conflict.Collection == Collection)
         && (string.IsNullOrEmpty(Prefix) || conflict.Key.StartsWith(Prefix, StringComparison.Ordinal))
+        && (Search is null || $"{conflict.Collection}/{conflict.Key}".Contains(Search, StringComparison.OrdinalIgnoreCase))
         && (Strategy is null || conflict.Strategy == Strategy)
         && (Status is null || ConflictViews.Of(conflict.Status) == Status)
         && (Writer is null || conflict.Versions.Versions.Any(version => version.Region == Writer));
