@@ -13,6 +13,9 @@ internal static class TrendWords
         { EmptyInSeconds: { } left } => text[row is SystemLag ? "Trend.CaughtUp" : "Trend.Empty", Roughly(left, text)],
         { GrowthPerSecond: > 0 } => "+" + Speed(row, text),
         { GrowthPerSecond: < 0 } => "−" + Speed(row, text),
+
+        // A topic or stream without a group can grow, although nothing waits in it.
+        { InPerSecond: > 0, OutPerSecond: null } when row is SystemQueue { Backlog: 0 } => text["Trend.NoBacklog"],
         { GrowthPerSecond: 0 } => text["Trend.Steady"],
         _ => Format.Unknown,
     };

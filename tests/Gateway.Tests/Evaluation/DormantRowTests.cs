@@ -53,11 +53,11 @@ public sealed class DormantRowTests(GuardedFixture gateways)
     public async Task Doctor_ListsANewProblem_BesideMoreOldOnesThanItsLimit()
     {
         await using var redis = await StartRedisAsync();
-        await redis.SayAsync([.. Enumerable.Range(0, 25).SelectMany(index => FailedJob($"bull:old{index}", LongAgo))]);
+        await redis.SayAsync([.. Enumerable.Range(0, 70).SelectMany(index => FailedJob($"bull:old{index}", LongAgo))]);
         await redis.SayAsync("HSET bull:new:meta version bullmq:6.0.0", "SET bull:new:id 2");
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}");
         await system.UntilAsync(async () =>
-            (await gateways.Admin.GetOverviewAsync(system.Name)).Sources is [{ WouldBeDormant: >= 28 }]);
+            (await gateways.Admin.GetOverviewAsync(system.Name)).Sources is [{ WouldBeDormant: >= 73 }]);
 
         await redis.SayAsync(FailedJob("bull:new", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
         await system.UntilAsync(async () => (await gateways.Admin.GetProblemsAsync()).FurtherItems?

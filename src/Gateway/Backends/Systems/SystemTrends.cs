@@ -45,7 +45,8 @@ internal sealed class SystemTrends
             }
 
             var depth = queue.State == SystemStates.Unknown ? null : queue.Depth;
-            Set.Add(queue.Name, null, queue.ReadAt ?? reading.At, depth is null ? null : new(depth.Value));
+            TrendReading? read = depth is null ? null : new(depth.Value, queue.Appended);
+            Set.Add(queue.Name, null, queue.ReadAt ?? reading.At, read);
         }
 
         foreach (var replica in readers.Where(reader => reader.Type != "group"))

@@ -257,7 +257,7 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// <summary>The messages that wait for a consumer, for any type of queue.</summary>
     internal long? Waiting => Queue?.Ready ?? Backlog ?? Depth;
 
-    /// <summary>The messages ever appended to a topic or stream; null if the system does not count them.</summary>
+    /// <summary>The messages ever added to the queue; null if the system does not count them.</summary>
     internal long? Appended { get; init; }
 
     /// <summary>The rate that lists show and sort by. A Quorate queue has the same on its own page.</summary>

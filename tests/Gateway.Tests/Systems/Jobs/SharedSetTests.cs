@@ -112,6 +112,8 @@ public sealed class SharedSetTests
         Assert.Equal(2, (await CountAfterAsync("ZADD bull:mail:delayed 1 a 2 b")).Delayed);
         Assert.True((await CountAfterAsync("HSET bull:mail:meta paused 1")).IsPaused);
         Assert.Null((await CountAfterAsync("SET bull:mail:active text")).Active);
+        await CountAfterAsync("INCRBY bull:mail:id 7");
+        Assert.Equal(7, queues.Queues.Single().Row.Appended);
 
         async Task<JobQueueView> CountAfterAsync(string command)
         {

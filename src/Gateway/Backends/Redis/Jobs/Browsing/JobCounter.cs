@@ -51,7 +51,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             abbreviates: true);
         var next = (await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times))
             .ToLookup(job => job.Entry.Set);
-        var lengths = await store.ReadEachAsync(layouts, layout => layout.LengthCommands, omitsDenied: true);
+        var lengths = await store.ReadEachAsync(layouts, CountersOf, omitsDenied: true);
         foreach (var (set, size) in _sharedSizes)
         {
             sizes[set] = size;
@@ -62,7 +62,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         return lengths.ConvertAll(each =>
         {
             List<Job> ends = [.. each.Item.Sets.SelectMany(set => next[set])];
-            var row = RowOf(each.Item, sizes, own.Denied, ends, now);
+            var row = RowOf(each.Item, sizes, own.Denied, ends, now) with { Appended = AddedOf(each.Item, each.Replies) };
 
             // An empty list has no key. Only the main list of a queue keeps its series then.
             var raw = RawRowsOf(each.Item, sizes, each.Replies).Where((list, index) => list.Depth > 0 || index == 0);
@@ -72,6 +72,21 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
                 LastReadyAt = each.Item.IsUnattended && row.Depth > 0 ? LastReadyAt(ends, now) : null,
             };
         });
+    }
+
+    private static object[][] CountersOf(JobLayout layout) =>
+        layout.LastIdKey is { } key ? [.. layout.LengthCommands, ["GETRANGE", key, 0, 20]] : layout.LengthCommands;
+
+    /// <summary>Each added job increments the last id, also one with its own id. Nothing counts finished jobs.</summary>
+    private static long? AddedOf(JobLayout layout, RedisResult[] counters)
+    {
+        if (layout.LastIdKey is null || counters[^1].IsNull)
+        {
+            return null;
+        }
+
+        // A queue that has never had a job has no counter.
+        return long.TryParse($"0{counters[^1]}", out var added) ? added : null;
     }
 
     /// <returns>Null if one of the jobs has no time, because it can be the newest.</returns>
