@@ -15,7 +15,7 @@ internal static class ConflictEndpoints
         var conflicts = routes.MapGroup("")
             .WithTag("Conflicts", "Concurrent versions of a document from different regions, and their resolution.")
             .NeedsPartOf(AccessAreas.Documents);
-        conflicts.MapQuery(Routes.Conflicts, ListConflicts);
+        conflicts.MapQuery(Routes.Conflicts, ListConflicts).Ignores("contains q");
         conflicts.MapQuery(Routes.Conflicts + "/{id}", GetConflict, RegionProblems.ConflictNotFound);
         conflicts.MapCommand(
             HttpMethods.Post, Routes.Conflicts + "/{id}/resolve", ResolveConflict,
