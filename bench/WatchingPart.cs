@@ -50,7 +50,7 @@ internal static class WatchingPart
             rows.Add(await MeasurePeriodAsync(index * period));
         }
 
-        var system = await client.GetSystemAsync(Name, cancel);
+        var system = (await client.ListSystemsAsync(cancellation: cancel)).Items.Single(each => each.Name == Name);
         if (system.Freshness != SystemFreshness.Live || system.Rows[SystemFacets.Queues] != queues)
         {
             throw new BenchException($"The gateway does not watch all {queues} queues.");

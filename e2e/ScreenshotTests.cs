@@ -137,6 +137,17 @@ public sealed class ScreenshotTests(Chromium browser)
                 async () => (await gateway.Client.GetOverviewAsync()).Queues.Trend!.Values.Count(value => value is null) <= gaps, "the demo fills the charts");
         }
 
+        (string Page, string Part)[] views =
+            [("topology", "map-node"), ("leaders", "leader-timeline"), ("queues", "row-trend")];
+        foreach (var (page, part) in views)
+        {
+            await tab.GoAsync($"/{page}");
+            await Expect(tab.Page.Locator(".first-rows")).ToHaveCountAsync(0);
+            await Expect(tab.TestId(part).First).ToBeVisibleAsync();
+            await KeepAsync(tab, page);
+        }
+
+        await tab.GoAsync("/");
         await gateway.Client.In("us").ActOnNodeAsync("n1", "stop");
         await gateway.Client.In("us").ActOnNodeAsync("n2", "stop");
         await Expect(tab.TestId("problem-row").First).ToContainTextAsync("n1 and n2");

@@ -172,6 +172,8 @@ public static partial class CommandLine
           Environment:Color               Color of that badge. Default: #3b82f6
           FaultInjection:Enabled          Enables /api/v1/lab, which stops, starts, isolates and reconnects nodes. Default: On
                                           with embedded nodes, unless behind a proxy
+          Gateway:WarmUpConsole           Renders the overview in the background after a start, for a faster first visit.
+                                          Default: true
           Demo:Enabled                    The same as --demo.
         """;
 }
