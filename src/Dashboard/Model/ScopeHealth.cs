@@ -68,6 +68,13 @@ public sealed record ScopeHealth(string Severity, string Sentence)
 
     private static string? Unknown(IReadOnlyList<UnknownScope> scopes, Text text)
     {
+        var isPartial = scopes.ToLookup(scope => scope.Reason == UnknownReasons.Partial);
+        string?[] parts = [Unread([.. isPartial[false]], text), text.Unknown([.. isPartial[true]])];
+        return Join(RowSeverities.Unknown, parts)?.Sentence;
+    }
+
+    private static string? Unread(List<UnknownScope> scopes, Text text)
+    {
         var names = scopes.Take(MaxNamed).Select(scope =>
             text["Scope.Because", OverviewWords.NameOf(scope, text), text.Word("UnknownReason", scope.Reason)]);
         string[] more = scopes.Count > MaxNamed ? [text["Scope.More", scopes.Count - MaxNamed]] : [];

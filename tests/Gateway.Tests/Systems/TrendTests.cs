@@ -127,6 +127,28 @@ public class TrendTests
         Assert.Equal(new(0, null, 0, 0), Trend with { History = null });
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void ABatchEachMinute_HasOneRate_AtAnyTime(int interval)
+    {
+        List(200, second => second / 60 * 600, interval);
+        while (_second < 1200)
+        {
+            List(interval, second => second / 60 * 600, interval);
+            Assert.InRange(Trend.GrowthPerSecond!.Value, 9, 11);
+        }
+    }
+
+    [Fact]
+    public void RecreatedTopic_WithMoreRecords_StartsAgain()
+    {
+        Topic(60, second => second, _ => 0);
+        var refilled = new SystemQueue("q", "topic", SystemStates.Ok, 900, null) { Backlog = 900, Appended = 900 };
+        Poll(5, 5, () => [refilled with { Generation = 1 }]);
+        Assert.Equal([900], Trend.History!.Values);
+    }
+
     [Fact]
     public void DeletedQueue_IsEvicted()
     {

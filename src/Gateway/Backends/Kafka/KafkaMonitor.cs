@@ -117,6 +117,7 @@ internal sealed class KafkaMonitor(
             IsAtMost = depth > 0,
             Backlog = known is [] ? null : known.Sum(each => Math.Min(behind[each.Id].Append(0).Max(), each.Depth)),
             Appended = EndsOf(topic) is [_, ..] ends ? ends.Aggregate((sum, end) => unchecked(sum + end)) : null,
+            Generation = logs.GenerationOf(topic.Topic),
             WritesPerSecond = _writes.Of(topic.Topic),
             Unreplayed = replays.CountOf(topic),
             RejectsWrites = rejecting?.RejectsWrites,

@@ -31,6 +31,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
     private Dictionary<TopicPartition, long> _previousEnds = [];
     private Dictionary<(string Group, TopicPartition Partition), long> _backlogTurns = [];
     private ILookup<TopicPartition, Probe> _dated = Array.Empty<Probe>().ToLookup(_ => new TopicPartition("", 0));
+    private Dictionary<string, int> _generations = [];
     private long _turn;
     private string _lastDecisive = "";
     private string _lastUnmoved = "";
@@ -45,6 +46,9 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
     public bool IsCurrent(TopicPartition partition) => _ranges.ContainsKey(partition) && !_unreadable.Contains(partition);
 
     public bool IsDenied(string topic) => _denials.ContainsKey(topic);
+
+    /// <summary>Changes when a topic has lost its end or has another record at a probed offset, as if recreated.</summary>
+    public int GenerationOf(string topic) => _generations.GetValueOrDefault(topic);
 
     public Probe? ProbeAt(TopicPartition partition, long offset) => _probes.GetValueOrDefault((partition, offset));
 
@@ -79,6 +83,11 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
         }
 
         _probes = _probes.Where(probe => !truncated.Contains(probe.Key.Partition)).ToDictionary();
+        _generations = _generations.Where(each => all.ContainsKey(each.Key)).ToDictionary();
+        foreach (var partition in truncated)
+        {
+            _generations[partition.Topic] = GenerationOf(partition.Topic) + 1;
+        }
     }
 
     public async Task ProbeAsync(Reading reading, IEnumerable<PolledGroup> groups)
@@ -156,9 +165,15 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
         foreach (var slice in turn.Except(found.Rest))
         {
             _denials.Remove(slice.Partition.Topic);
+            var earlier = ProbeAt(slice.Partition, slice.From);
             _probes[(slice.Partition, slice.From)] = found.Records.Find(record => record.Partition == slice.Partition) is { } first
                 ? new(reading.At, first.Offset, IsRecord: true, first.Time())
                 : new(reading.At, slice.End, IsRecord: false);
+            var now = _probes[(slice.Partition, slice.From)];
+            if (earlier is { IsRecord: true } && now.IsRecord && now.Offset == earlier.Offset && now.Time != earlier.Time)
+            {
+                _generations[slice.Partition.Topic] = GenerationOf(slice.Partition.Topic) + 1;
+            }
         }
 
         foreach (var (partition, error) in found.Errors.DistinctBy(each => each.Key.Topic))

@@ -96,7 +96,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         _past.Share(reading, _servers.Values);
         var isComplete = _servers.Count < MaxServers;
         reading.Rows.AddRange(isComplete ? new RedisStops(servers).AddTo(MemberOf) : servers.Select(MemberOf));
-        reading.Rows.AddRange(servers.Where(server => server.Role is "primary" or "replica").GroupBy(GroupOf).SelectMany(RowsOf));
+        var copies = servers.Where(server => server.Role is "primary" or "replica" && !IsReplaced(server));
+        reading.Rows.AddRange(copies.GroupBy(GroupOf).SelectMany(RowsOf));
         reading.Rows.AddRange(
             from one in Primaries
             from other in Primaries.SkipWhile(each => each != one).Skip(1)
@@ -199,6 +200,10 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     /// <summary>After a failover, the former primary keeps its role until Sentinel reconfigures it.</summary>
     private bool IsDeposed(RedisNode server) =>
         server.Watched is not null && Primaries.Any(other => other != server && other.Address == server.SaidPrimary);
+
+    /// <summary>A cluster lists a failed primary without slots after its failover. It is no shard of its own.</summary>
+    private bool IsReplaced(RedisNode server) => server is { IsUp: false, Slots: [] }
+        && GroupOf(server) == server.Address && Primaries.Any(primary => primary.Slots is not []);
 
     private SystemMember MemberOf(RedisNode server) =>
         new(server.Address, server.Role, server.State, server.Address, GroupOf(server), server.Version, server.Number("used_memory"))

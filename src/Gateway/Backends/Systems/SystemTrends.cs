@@ -12,7 +12,7 @@ internal sealed class SystemTrends
 
     /// <param name="appended">The counter of the reader's source; null if it has none.</param>
     /// <returns>Null if the lag is unknown or only a bound.</returns>
-    public static TrendReading? ReadingOf(SystemLag reader, long? appended)
+    public static TrendReading? ReadingOf(SystemLag reader, long? appended, int generation = 0)
     {
         if (reader.State == SystemStates.Unknown || reader.IsCountCapped)
         {
@@ -22,7 +22,8 @@ internal sealed class SystemTrends
         // The position also moves when records are deleted, and when an operator resets a stuck reader.
         long? position = appended is null || reader.Lost > 0 ? null : PositionOf(reader);
         var isStuck = reader is { State: SystemStates.Stopped } or { State: SystemStates.Stalled, Parts.Count: 1 };
-        return new(reader.Behind, appended, position, HashCode.Combine(reader.Parts.Count, isStuck ? position + 1 : 0));
+        var basis = HashCode.Combine(reader.Parts.Count, isStuck ? position + 1 : 0);
+        return new(reader.Behind, appended, position, basis, generation);
     }
 
     /// <param name="readers">The evaluated readers of the poll.</param>
@@ -66,7 +67,7 @@ internal sealed class SystemTrends
         var basis = 0;
         foreach (var group in groups)
         {
-            var read = ReadingOf(group, log.Appended);
+            var read = ReadingOf(group, log.Appended, log.Generation);
             Set.Add(group.Name, group.Reads, group.ReadAt ?? at, read);
             basis = unchecked(basis + (read?.Basis ?? 0));
             if (read?.Out is null || read.Value.Out < consumed)
@@ -76,6 +77,7 @@ internal sealed class SystemTrends
         }
 
         var backlog = log.State == SystemStates.Unknown ? null : log.Backlog;
-        Set.Add(log.Name, null, at, backlog is null ? null : new(backlog.Value, log.Appended, consumed, basis));
+        TrendReading? own = backlog is null ? null : new(backlog.Value, log.Appended, consumed, basis, log.Generation);
+        Set.Add(log.Name, null, at, own);
     }
 }

@@ -23,7 +23,8 @@ public sealed record LeaderPeriod(DateTimeOffset From, string State, string? Lea
 /// <param name="At">For an attached system, the time of the poll that found the change.</param>
 /// <param name="Former">The previous leader; null if it is unknown, or if there were several.</param>
 /// <param name="Cause">
-/// The cause of a Raft election, or <c>unreachable</c> if the previous leader was down. Null if it is unknown.
+/// One of <c>bootstrap</c>, <c>timeout</c>, <c>connection_lost</c>, <c>transfer</c>, <c>operator</c>,
+/// <c>unreachable</c>: the cause of a Raft election, or that the previous leader was down. Null if it is unknown.
 /// </param>
 /// <param name="Partitions">The number of a topic's partitions that changed; 1 for other rows.</param>
 public sealed record LeaderChange(DateTimeOffset At, string? Former, string? Cause, int Partitions);

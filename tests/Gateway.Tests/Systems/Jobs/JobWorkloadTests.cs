@@ -91,6 +91,17 @@ public sealed class JobWorkloadTests(GuardedFixture gateways, ITestOutputHelper 
 
             Assert.Equal(0, (await library.CountAsync()).Delayed);
         }
+
+        var isFirstPrimary = (await first.SayAsync("ROLE")).StartsWith("master", StringComparison.Ordinal);
+        var failed = isFirstPrimary ? first : second;
+        var successor = isFirstPrimary ? second : first;
+        failed.Kill();
+        await successor.SayAsync("CLUSTER FAILOVER TAKEOVER");
+        await queue.System.UntilAsync(async () =>
+        {
+            var shards = await gateways.Admin.ListSystemRowsAsync<SystemLeader>(queue.System.Name);
+            return shards.Items is [var only] && only.Leader == successor.Address;
+        });
     }
 
     private static int Setting(string name, int otherwise) =>

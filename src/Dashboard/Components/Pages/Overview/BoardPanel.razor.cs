@@ -77,6 +77,7 @@ public partial class BoardPanel
                 null,
                 conflicts.Automatic is > 0 and long automatic ? Text["Board.Automatic", Format.Number(automatic)] : null),
             OverviewLag { Readers: 0 } => Summary(Format.Unknown, "none"),
+            OverviewLag { WorstSeconds: 0, UnknownRows: > 0 } => Summary(Format.Unknown, null),
             OverviewLag { WorstSeconds: { } worst } lag =>
                 Summary(Text.Lag(worst, lag.IsAtLeast), null, Text.Count("Board.WorstOf", lag.Readers ?? 0)),
             _ => Summary(Format.Unknown, "none"),

@@ -67,7 +67,7 @@ public partial class TrendChart
     private string Tip(int index)
     {
         var value = Trend!.Values[index] is not { } known ? Text["Board.NoData"]
-            : Trend.Incomplete.Contains(index) ? Text["Board.Incomplete", Label(known)]
+            : Trend.Incomplete.Contains(index) ? Text["Board.IncompleteValue", Label(known)]
             : Label(known);
         return $"{Clock.Second(TimeOf(index))} · {value}";
     }

@@ -61,7 +61,7 @@ public partial class ReplicationPage
         var sort = summary.Troubled > 0 ? "-state" : "-behindSeconds";
         var page = await Client.In(Shown.Listed).ListViewRowsAsync<SystemLag>(
             Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), Candidates, sort: sort, dormant: false);
-        var worst = page.Items.ElementAtOrDefault(0);
+        var worst = page.Items.MaxBy(row => RowSeverities.IsTroubled(row.Severity));
         var charted = page.Items.FirstOrDefault(row => row.Id == _worst?.Id && row.Region == _worst.Region);
 
         // Healthy rows overtake each other all the time, and the chart must not alternate between them.

@@ -28,7 +28,7 @@ internal static class TrendSlope
     /// <summary>Filling and purging a queue twice does not make such swings usual.</summary>
     private const int UnusualSwings = 4;
 
-    /// <summary>A move is a jump if it is this many times steeper than all others.</summary>
+    /// <summary>A move is a jump if it is this many times steeper or larger than all others.</summary>
     private const int JumpFactor = 3;
 
     /// <returns>Null if the readings cover too little time, or end with a sudden change.</returns>
@@ -100,7 +100,7 @@ internal static class TrendSlope
     {
         var moved = StartOfPause(points);
         var movedBefore = StartOfPause(points[..moved]);
-        var patience = Math.Clamp(2 * (points[moved].At - points[movedBefore].At), MinSpan, RateSpan);
+        var patience = Math.Clamp(2 * (points[moved].At - points[movedBefore].At), MinSpan, 2 * RateSpan);
         return points[^1].At - points[moved].At >= patience;
     }
 
@@ -115,19 +115,19 @@ internal static class TrendSlope
         return start;
     }
 
-    /// <summary>The mean rate at the end of a swing, without a jump.</summary>
+    /// <summary>
+    /// The mean rate at the end of a swing, without a jump. A move includes the pause before it, so that periodic
+    /// batches have the same rate at any time between them.
+    /// </summary>
     private static double RateOf(ReadOnlySpan<TrendPoint> swing)
     {
-        List<(double Change, double Seconds)> moves = [];
-        var span = 0.0;
-        for (var i = swing.Length - 1; i > 0 && (span < RateSpan || moves.Count < 2); i--)
+        List<Move> moves = [];
+        var end = StartOfPause(swing);
+        while (end > 0 && (moves.Sum(move => move.Seconds) < RateSpan || moves.Count < 2))
         {
-            var seconds = swing[i].At - swing[i - 1].At;
-            span += seconds;
-            if (swing[i].Value != swing[i - 1].Value)
-            {
-                moves.Add((swing[i].Value - swing[i - 1].Value, seconds));
-            }
+            var start = StartOfPause(swing[..end]);
+            moves.Add(new(swing[end].Value - swing[start].Value, swing[end].At - swing[start].At));
+            end = start;
         }
 
         if (moves.Count < 2)
@@ -135,16 +135,18 @@ internal static class TrendSlope
             return 0;
         }
 
-        moves = [.. moves.OrderByDescending(Steepness)];
-        if (Steepness(moves[0]) > JumpFactor * Steepness(moves[1]))
+        RemoveJump(moves, move => Math.Abs(move.Change / move.Seconds));
+        RemoveJump(moves, move => Math.Abs(move.Change));
+        return moves.Sum(move => move.Change) / moves.Sum(move => move.Seconds);
+    }
+
+    private static void RemoveJump(List<Move> moves, Func<Move, double> sizeOf)
+    {
+        var largest = moves.OrderByDescending(sizeOf).ToList();
+        if (largest is [var first, var second, ..] && sizeOf(first) > JumpFactor * sizeOf(second))
         {
-            span -= moves[0].Seconds;
-            moves.RemoveAt(0);
+            moves.Remove(first);
         }
-
-        return moves.Sum(move => move.Change) / span;
-
-        static double Steepness((double Change, double Seconds) move) => Math.Abs(move.Change / move.Seconds);
     }
 
     /// <summary>The mean rate of a fluctuating value; null unless both halves of the span contribute to it.</summary>
@@ -169,4 +171,6 @@ internal static class TrendSlope
 
         return points[index];
     }
+
+    private sealed record Move(double Change, double Seconds);
 }

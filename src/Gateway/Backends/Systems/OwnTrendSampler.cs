@@ -1,8 +1,8 @@
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
-using Quorate.Gateway.Systems;
+using Quorate.Gateway.Own;
 
-namespace Quorate.Gateway.Own;
+namespace Quorate.Gateway.Systems;
 
 /// <summary>Records the trends of a region's own queues, read replicas and links, also without a viewer.</summary>
 internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, TrendSet trends, TimeProvider time)
