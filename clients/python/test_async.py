@@ -2,13 +2,18 @@
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
-from threading import Event
+from contextlib import contextmanager, suppress
+from threading import Event, Timer
 from unittest import IsolatedAsyncioTestCase
 from unittest.mock import patch
 
-from quorate import QuorateError, loops
+from quorate import QuorateError, contenders, loops
 from test_support import DEADLINE, LONG_TTL, GatewayTest, wait_until
+
+
+def dependency(scope):
+    with scope:
+        yield
 
 
 async def hold(scope):
@@ -118,3 +123,30 @@ class AsyncTests(GatewayTest, IsolatedAsyncioTestCase):
             await self.until(1)
             self.assertRaises(RuntimeError, self.client.lock(self.name, wait=DEADLINE).__enter__)
         waiter.cancel()
+
+    async def test_plain_with_does_not_wait_for_a_dependency_that_the_loop_must_resume(self):
+        self.enterContext(patch.object(contenders, "LOOP_WORKERS", ()))
+        for scope in self.client.lock(self.name, wait=DEADLINE), self.client.leader(self.name):
+            request = dependency(scope)
+            await asyncio.to_thread(next, request)
+            with self.assertWarns(RuntimeWarning):
+                self.assertRaisesRegex(RuntimeError, "async with", scope.__enter__)
+            await asyncio.to_thread(list, request)
+
+    async def test_plain_with_waits_for_a_running_worker_thread_but_not_for_ever(self):
+        def work():
+            with contextmanager(dependency)(self.lock):
+                entered.set()
+                done.wait(DEADLINE)
+
+        entered = Event()
+        done = Event()
+        self.addCleanup(done.set)
+        worker = asyncio.create_task(asyncio.to_thread(work))
+        await asyncio.to_thread(entered.wait, DEADLINE)
+        with self.assertWarns(RuntimeWarning):
+            with patch.object(contenders, "WORKER_PATIENCE", 0.2):
+                self.assertRaisesRegex(RuntimeError, "async with", self.lock.__enter__)
+            Timer(0.2, done.set).start()
+            with self.lock:
+                await worker

@@ -1,9 +1,10 @@
 """A function whose body does not run when it is called must not count as finished."""
 
 import sys
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from functools import partial
-from threading import Event
+from threading import Event, Timer
+from unittest.mock import patch
 
 from quorate import QuorateError
 from test_support import LONG_TTL, GatewayTest, wait_until
@@ -55,6 +56,42 @@ class HandlerTests(GatewayTest):
             pool.submit(self.client.consume, self.name, lambda *_: next(endings)(), stop=stop).result()
         self.assertIn("result.items[0]", "".join(logs.output))
         wait_until(lambda: self.queue()["dead"] == 2)
+
+    def test_failed_future_and_lazy_work_use_a_delivery(self):
+        stop = Event()
+        pool = self.enterContext(ThreadPoolExecutor())
+        failed = pool.submit(int, "x")
+        results = [failed, {failed: 1}, [pool.submit(lambda: [failed])], map(print, [1]), [generator()]]
+        for _ in range(6):
+            self.fill_queue()
+        with self.assertLogs("quorate"):
+            self.client.consume(self.name, lambda *_: results.pop() if results else pool.submit(stop.set), stop=stop)
+        self.assertEqual(1, self.queue()["counters"]["acked"])
+
+    def test_step_fails_only_after_its_returned_futures_have_ended(self):
+        def handle(*_):
+            stop.set()
+            Timer(0.5, future.set_result, [None]).start()
+            return [future]
+
+        stop = Event()
+        future = Future()
+        self.client.request("PUT", f"workflows/{self.name}", {"steps": [{"name": "step"}]})
+        self.client.start_run(self.name)
+        with self.assertLogs("quorate"):
+            self.client.work(self.name, handle, stop=stop)
+        self.assertTrue(future.done())
+
+    def test_decorator_waits_for_returned_futures(self):
+        @self.client.lock(self.name)
+        def work():
+            future = Future()
+            Timer(0.2, lambda: future.set_result(self.client.request("GET", f"locks/{self.name}"))).start()
+            return [future]
+
+        self.assertEqual(1, len(work()[0].result()["holders"]))
+        with patch("quorate.deferred.LONGEST_HOLD", 0), self.assertLogs("quorate"):
+            self.client.lock(self.name)(Future)()
 
     def test_handler_may_return_an_iterator(self):
         stop = Event()

@@ -110,6 +110,29 @@ class LockTests(GatewayTest):
         with lock as second:
             self.assertGreater(second.fencing_token, first.fencing_token)
 
+    def test_shared_object_releases_the_grant_of_the_block_that_ends(self):
+        def request():
+            with semaphore as held:
+                yield held
+
+        semaphore = self.client.lock(self.name, permits=3)
+        requests = [request(), request()]
+        with semaphore as outer:
+            leases = [outer, *map(next, requests)]
+            with ThreadPoolExecutor() as pool:
+                pool.submit(list, requests[0]).result()
+            self.assertEqual([True, False, True], [each.held for each in leases])
+        self.assertEqual([False, False, True], [each.held for each in leases])
+        requests[1].close()
+
+    def test_exit_that_matches_no_block_releases_with_the_last_one(self):
+        lock = self.client.lock(self.name, shared=True)
+        with ThreadPoolExecutor(1) as pool:
+            leases = [pool.submit(lock.__enter__).result() for _ in range(2)]
+            for is_held in True, False:
+                pool.submit(lock.__exit__, None, None, None).result()
+                self.assertEqual([is_held] * 2, [each.held for each in leases])
+
     def test_set_is_lost_with_one_of_its_locks(self):
         self.enterContext(patch.object(lease, "RENEWED_AFTER", 0.05 / LONG_TTL))
         names = [self.name, f"{self.name}/other"]

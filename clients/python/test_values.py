@@ -20,6 +20,7 @@ class ValueTests(GatewayTest):
 
     def test_options_are_checked(self):
         for path, call in {
+            "name": lambda: self.client.put(7, 1),
             "ttl": lambda: self.client.put(self.name, 1, ttl=inf),
             "wait": self.client.lock(self.name, wait=nan).__enter__,
             "limit": lambda: self.client.list_collections(limit=nan),

@@ -11,12 +11,12 @@ from . import api
 from .blobs import Blobs
 from .connection import OutageLog, QuorateError, log, segment
 from .contenders import BlockedLoopError, Contender, contend
-from .deferred import is_deferred_function, is_deferred_result, reject_unawaited
+from .deferred import finish_work, is_deferred_function, is_deferred_result
 from .documents import Documents
 from .failures import ends_process, is_shutdown
 from .lease import Grant, Lease, Lock
 from .locks import Locks
-from .loops import GIVE_BACK, LONGEST_WAIT, OUTAGE_PAUSE, POLL, TTL, identity, ms
+from .loops import POLL, GIVE_BACK, LONGEST_WAIT, OUTAGE_PAUSE, POLL, TTL, identity, ms
 from .scopes import scope
 from .values import check_value
 from .waiting import interruptible
@@ -105,16 +105,19 @@ class Quorate(Documents, Blobs, Locks, Workflows):
         check_value(request, "")
         report = OutageLog(f"Campaigning for {election!r}")
         path, candidate, pid = f"elections/{segment(election)}", contender.owner, os.getpid()
+        wait = ttl / 3
+        if contender.caller.blocks_loop:  # A rival that needs the loop can be elected during the wait.
+            wait = min(wait, POLL)
         try:
             while True:  # Standing again in time keeps the place.
                 asked_at = monotonic()
                 would_hang = contender.would_hang()
                 with interruptible(contender.caller.check, disconnects=contender.caller.is_async):
                     standing: api.CampaignResponse = self._wait(
-                        report, f"{path}/campaign", request, 0 if would_hang else ttl / 3, retry=math.inf)
+                        report, f"{path}/campaign", request, 0 if would_hang else wait, retry=math.inf)
                 token = standing["fencingToken"]
                 if token is None and would_hang:
-                    raise BlockedLoopError(f"the election {election!r}")
+                    raise BlockedLoopError(f"the election {election!r}", contender.caller)
                 if token is None:
                     continue
                 renewal = api.RenewTermRequest(candidate=candidate, fencingToken=token)
@@ -154,7 +157,7 @@ class Quorate(Documents, Blobs, Locks, Workflows):
                         deferred = is_deferred_result(result)
                         if deferred:
                             raise TypeError(NOT_ASYNC)
-                        reject_unawaited(result, "result", set())
+                        finish_work(result)
                     if os.getpid() != pid:  # The handler has forked. Only the parent settles the message and continues.
                         return
                     self._settle(report, f"{path}/ack", api.AckRequest(receipts=receipts), visibility)

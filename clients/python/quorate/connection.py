@@ -271,6 +271,8 @@ def segment(name: str) -> str:
         raise ValueError(f"{name!r} is not a valid name, because a URL path cannot contain it.")
     if isinstance(name, str):
         check_value(name, "name")
+    elif not isinstance(name, bytes | bytearray):
+        raise TypeError(f"'name' is of type {type(name).__name__}, but must be a string.")
     return quote(name, safe="")
 
 

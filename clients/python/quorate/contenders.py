@@ -1,23 +1,29 @@
-"""Detects a plain `with` that would block an event loop while it waits for another coroutine of that loop."""
+"""Detects a wait that blocks its own holder: a block around it, or one that needs the blocked event loop."""
 
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from time import monotonic
 
 from . import api
 from .connection import QuorateError
+from .frames import is_finished_job
 from .lease import Lease
 from .waiting import Caller, current_caller
+
+LOOP_WORKERS = ("asyncio_", "AnyIO worker")  # The names of the threads that work for an event loop.
+WORKER_PATIENCE = 30.0  # Such a thread may be busy, or may be waiting for the loop.
 
 
 class BlockedLoopError(QuorateError, RuntimeError):
     """Has the code `lock_held`, with which a limited wait would have ended."""
 
-    def __init__(self, what: str) -> None:
-        super().__init__(
-            f"Waiting for {what} would block the event loop on which its holder runs. Use `async with`.",
-            409, code="lock_held")
+    def __init__(self, what: str, caller: Caller) -> None:
+        message = f"Waiting for {what} would block the event loop on which its holder runs. Use `async with`."
+        if caller.enclosing:
+            message = "This block is already entered, and would wait for itself. Reenter with `held.lock(name)`."
+        super().__init__(message, 409, code="lock_held")
 
 
 @dataclass(eq=False)
@@ -32,7 +38,7 @@ class Contender:
     pid: int = field(default_factory=os.getpid)
 
     def would_hang(self) -> bool:
-        if not self.caller.blocks_loop:
+        if not self.caller.blocks_loop and not self.caller.enclosing:
             return False
         rivals = [each for each in _contenders.copy() if self._is_rival(each)]
         return any(self._is_blocked(part, rivals) for part in self.parts)
@@ -40,8 +46,20 @@ class Contender:
     def _is_rival(self, other: "Contender") -> bool:
         if other.caller.is_cancelled or (other.lease and not other.lease._is_valid()):
             return False
-        shares_thread = other.pid == self.pid and other.caller.thread is self.caller.thread
-        return shares_thread and other.primitive == self.primitive and other.owner != self.owner
+        if other.pid != self.pid or other.primitive != self.primitive or other.owner == self.owner:
+            return False
+        return other.caller in self.caller.enclosing or (self.caller.blocks_loop and self._blocks_loop_of(other))
+
+    def _blocks_loop_of(self, other: "Contender") -> bool:
+        holder = other.caller
+        if holder.thread is self.caller.thread:
+            return True
+        if not other.lease or holder.is_async or holder.blocks_loop:
+            return False
+        # The loop must schedule the job that leaves the block, as for a FastAPI dependency that yields.
+        if is_finished_job(holder.stack):
+            return True
+        return holder.thread.name.startswith(LOOP_WORKERS) and monotonic() - self.caller.began_at > WORKER_PATIENCE
 
     def _is_blocked(self, wanted: api.LockRequestPart, rivals: list["Contender"]) -> bool:
         claims = [(rival, part) for rival in rivals for part in rival.parts if part["name"] == wanted["name"]]

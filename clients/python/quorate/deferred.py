@@ -1,9 +1,18 @@
 """Detects functions whose body does not run when they are called: it would run after the lease has ended, or never."""
 
 from asyncio import isfuture
+from collections import deque
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator
+from concurrent.futures import CancelledError, Future
+from contextlib import suppress
 from functools import partial
-from inspect import isasyncgenfunction, isawaitable, iscoroutinefunction, isgeneratorfunction
+from inspect import isasyncgenfunction, isawaitable, iscoroutinefunction, isgenerator, isgeneratorfunction
+from itertools import starmap
+from time import monotonic
+
+from .connection import log
+
+LONGEST_HOLD = 30.0  # A returned future may be waiting for the release, so the wait for it has a limit.
 
 
 def is_deferred_function(function: Callable[..., object]) -> bool:
@@ -19,16 +28,41 @@ def is_deferred_result(result: object) -> bool:
     return isawaitable(result) or isinstance(result, Generator | AsyncGenerator)
 
 
-def reject_unawaited(result: object, path: str, seen: set[int]) -> None:
-    """Finds work that has not run inside a result that is not sent."""
-    if id(result) in seen:
-        return
-    seen.add(id(result))
-    if isinstance(result, dict):
-        for key, member in result.items():
-            reject_unawaited(member, f"{path}.{key}", seen)
-    elif isinstance(result, list | tuple | set):
-        for index, item in enumerate(result):
-            reject_unawaited(item, f"{path}[{index}]", seen)
-    elif isinstance(result, Coroutine) or (isfuture(result) and not result.done()):
-        raise TypeError(f"'{path}' was not awaited.")
+def wait_for_futures(result: object, timeout: float | None = None) -> list[tuple[str, object]]:
+    """Waits for the futures in a result, and for those in their results. Returns the values found, with their paths."""
+    started = monotonic()
+    values = [("result", result)]
+    seen: set[int] = set()
+    for path, value in values:
+        if id(value) in seen:
+            continue
+        seen.add(id(value))
+        if isinstance(value, dict):
+            for key, member in list(value.items()):
+                values.append((path, key))  # `{pool.submit(...): item}` is a common idiom.
+                values.append((f"{path}.{key}", member))
+        elif isinstance(value, list | tuple | set | frozenset | deque):
+            values.extend((f"{path}[{index}]", item) for index, item in enumerate(list(value)))
+        elif isinstance(value, Future):
+            left = None if timeout is None else started + timeout - monotonic()
+            with suppress(CancelledError, TimeoutError):
+                if value.exception(left) is None:
+                    values.append((path, value.result()))
+    return values
+
+
+def wait_before_release(result: object) -> None:
+    for path, value in wait_for_futures(result, LONGEST_HOLD):
+        if isinstance(value, Future) and not value.done():
+            log.error("The lease ends before the future '%s'. Wait for it in the function.", path)
+
+
+def finish_work(result: object) -> None:
+    """Raises unless all work inside a result has run and succeeded."""
+    for path, value in wait_for_futures(result):
+        if isinstance(value, Future):
+            value.result()
+        elif isinstance(value, Coroutine) or (isfuture(value) and not value.done()):
+            raise TypeError(f"'{path}' was not awaited.")
+        elif isinstance(value, map | filter | starmap | AsyncGenerator) or (isgenerator(value) and value.gi_frame):
+            raise TypeError(f"'{path}' is lazy, so its work has not run. Iterate over it in the handler.")

@@ -138,23 +138,23 @@ class Owner:
         def check_turn() -> None:
             check()
             if contender.would_hang():
-                raise BlockedLoopError(what)
+                raise BlockedLoopError(what, contender.caller)
 
         check()
         report = OutageLog(f"Waiting for {what}")
-        can_end_early = contender.caller.is_async or bool(self.enclosing)
+        can_end_early = contender.caller.is_async or contender.caller.blocks_loop or bool(self.enclosing)
         waits = False  # The first attempt does not wait, so it passes over a gateway that is frozen.
         while True:
             with turn_to_wait((os.getpid(), self.name, what), end, check_turn):
                 asked_at = monotonic()
                 left = end - asked_at
                 try:
-                    with interruptible(check, disconnects=waits and can_end_early):
+                    with interruptible(check_turn if waits else check, disconnects=waits and can_end_early):
                         grant = self.client._wait(
                             report, path, request, left if waits else 0,
                             key=str(uuid4()), retry=max(self.client._retry, left))
                     return grant, asked_at
-                except (WaitCancelledError, LeaseLostError):
+                except (WaitCancelledError, LeaseLostError, BlockedLoopError):
                     self._release_unread(contender.parts)
                     raise
                 except QuorateError as error:

@@ -4,14 +4,15 @@ import asyncio
 import warnings
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from contextvars import copy_context
 from functools import partial, wraps
-from threading import Thread, current_thread
-from types import TracebackType
+from threading import RLock, Thread
+from types import FrameType, TracebackType
 from typing import Generic, ParamSpec, TypeVar
 
-from .deferred import is_deferred_function
+from .deferred import is_deferred_function, wait_before_release
+from .frames import block_of, calling_stack
 from .waiting import Caller, current_caller
 
 Parameters = ParamSpec("Parameters")
@@ -28,25 +29,27 @@ class Scope(AbstractContextManager[Held], Generic[Held]):
     def __init__(self, create: Callable[[], AbstractContextManager[Held]]) -> None:
         create()  # Rejects wrong arguments at the call.
         self._create = create
-        self._entered: list[tuple[object, AbstractContextManager[Held]]] = []
+        self._entered: dict[Caller, AbstractContextManager[Held]] = {}
+        self._unmatched_exits = 0
+        self._guard = RLock()
 
     def __enter__(self) -> Held:
-        caller = Caller(blocks_loop=is_in_loop())
+        caller = Caller(calling_stack(), blocks_loop=is_in_loop())
         if caller.blocks_loop:
             warnings.warn(BLOCKS_LOOP, RuntimeWarning, stacklevel=2)
-        context = self._begin()
+        context = self._begin(caller)
         held = enter(context, caller)
-        self._entered.append((task_or_thread(), context))
+        self._entered[caller] = context
         return held
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None,
     ) -> bool | None:
-        return self._end().__exit__(kind, error, traceback)
+        return self._end(block_of(calling_stack())).__exit__(kind, error, traceback)
 
     async def __aenter__(self) -> Held:
-        caller = Caller(is_async=True)
-        context = self._begin()
+        caller = Caller(calling_stack(), is_async=True)
+        context = self._begin(caller)
         entering = in_thread(lambda: enter(context, caller), daemon=True)
         try:
             await completion(entering)
@@ -57,13 +60,14 @@ class Scope(AbstractContextManager[Held], Generic[Held]):
                 await completion(abandoning, CLEANUP)
             raise
         held = entering.result()
-        self._entered.append((task_or_thread(), context))
+        self._entered[caller] = context
         return held
 
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None,
     ) -> None:
-        leaving = in_thread(partial(self._end().__exit__, kind, error, traceback), daemon=False)
+        leases = self._end(block_of(calling_stack()))
+        leaving = in_thread(partial(leases.__exit__, kind, error, traceback), daemon=False)
         try:
             await completion(leaving)
         except asyncio.CancelledError:
@@ -80,21 +84,34 @@ class Scope(AbstractContextManager[Held], Generic[Held]):
         @wraps(function)
         def decorated(*args: Parameters.args, **kwargs: Parameters.kwargs) -> Result:
             with Scope(self._create):
-                return function(*args, **kwargs)
+                result = function(*args, **kwargs)
+                if not is_in_loop():  # A future may need the loop to finish.
+                    wait_before_release(result)
+                return result
 
         return decorated
 
-    def _begin(self) -> AbstractContextManager[Held]:
-        if any(user is task_or_thread() for user, _ in self._entered.copy()):
-            raise RuntimeError("This block is already entered, and would wait for itself. Reenter with `held.lock(name)`.")
+    def _begin(self, caller: Caller) -> AbstractContextManager[Held]:
+        caller.enclosing = [other for other in self._entered.copy() if other.block in caller.stack]
         return self._create()
 
-    def _end(self) -> AbstractContextManager[Held]:
-        entries = self._entered.copy()
-        # A framework can leave a block in another thread or task than the one that entered it.
-        entry = next((each for each in entries if each[0] is task_or_thread()), entries[0])
-        self._entered.remove(entry)
-        return entry[1]
+    def _end(self, block: FrameType | None) -> ExitStack:
+        """Returns the leases to release. An exit that matches no block releases none while another block is open."""
+        leases = ExitStack()
+        with self._guard:
+            entered = list(self._entered)
+            own = [caller for caller in entered if block and caller.block is block][-1:]
+            if not own:
+                self._unmatched_exits += 1
+            ending = own
+            if self._unmatched_exits + len(own) >= len(entered):
+                self._unmatched_exits = 0
+                ending = entered
+            for caller in ending:
+                leases.push(self._entered.pop(caller))
+                caller.stack = []  # Frames keep their variables alive.
+                caller.block = None
+        return leases
 
 
 def scope(function: Callable[Parameters, Iterator[Held]]) -> Callable[Parameters, Scope[Held]]:
@@ -154,7 +171,3 @@ def is_in_loop() -> bool:
     except RuntimeError:
         return False
     return True
-
-
-def task_or_thread() -> object:
-    return (is_in_loop() and asyncio.current_task()) or current_thread()

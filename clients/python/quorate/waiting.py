@@ -6,6 +6,10 @@ from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from http.client import HTTPConnection
 from threading import Event, Thread, current_thread
+from time import monotonic
+from types import FrameType
+
+from .frames import block_of
 
 CHECK_INTERVAL = 0.05
 LAST_RESPONSE = 0.5  # How long a response that is already on its way can still arrive after a disconnect.
@@ -18,7 +22,11 @@ class WaitCancelledError(Exception):
 class Caller:
     """The code that enters a block. For a coroutine, a helper thread sends the requests."""
 
-    def __init__(self, *, is_async: bool = False, blocks_loop: bool = False) -> None:
+    def __init__(self, stack: list[FrameType], *, is_async: bool = False, blocks_loop: bool = False) -> None:
+        self.stack = stack
+        self.block = block_of(stack)
+        self.enclosing: list[Caller] = []  # The blocks of the same scope around this one.
+        self.began_at = monotonic()
         self.thread = current_thread()
         self.is_async = is_async
         self.blocks_loop = blocks_loop

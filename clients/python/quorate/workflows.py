@@ -13,7 +13,7 @@ from uuid import uuid4
 
 from . import api
 from .connection import OutageLog, QuorateError, log, segment, with_query
-from .deferred import is_deferred_function, is_deferred_result
+from .deferred import is_deferred_function, is_deferred_result, wait_for_futures
 from .failures import describe, ends_process, is_shutdown
 from .lease import Lease, LeaseLostError
 from .loops import LONGEST_WAIT, OUTAGE_PAUSE, TTL, Loops, identity, ms
@@ -21,6 +21,7 @@ from .values import check_durations, check_value
 
 STOP_POLL = 0.05  # How often a handler that waits for its cancellation looks at `stop`.
 REPORT_AFTER_STOP = 5.0  # How long a stopping worker tries to deliver its last report.
+UNAWAITED = 5.0  # How long returned futures can delay their step's failure, and so its compensation.
 NOT_ASYNC = "The handler must not be async or a generator: its tasks would complete before it has run."
 
 
@@ -190,6 +191,7 @@ class _Worker:
             check_value(output, "output")
             output = json.loads(json.dumps(output))  # Another thread could change it between attempts to report.
         except Exception as error:
+            wait_for_futures(output, UNAWAITED)
             return unusable_output(lease, error)
         return "complete", {"output": output}
 

@@ -3,6 +3,7 @@ import { newChecksum } from "#platform";
 import type * as api from "./api.js";
 import { hasCode, QuorateError, resultOf, type RequestOptions } from "./connection.js";
 import { Documents } from "./documents.js";
+import { checkOptions, checkWriteOptions } from "./options.js";
 import { concat, partsOf, type BlobContent, type Part } from "./parts.js";
 import { segment, withQuery } from "./paths.js";
 import { blobError, readRanges, type Range } from "./ranges.js";
@@ -35,6 +36,7 @@ export interface DownloadedBlob {
 export class Blobs extends Documents {
   /** Uploads bytes, a `Blob`, a `File` or a stream. Throws `upload_replaced` if another upload of the blob begins meanwhile. */
   async uploadBlob(id: string, content: BlobContent, options: UploadOptions = {}): Promise<api.PutBlobResponse> {
+    checkWriteOptions(options);
     const contentType = options.contentType ?? ((content as Blob).type || "application/octet-stream");
     const headers = { "Content-Type": contentType, ...headersOf(options) };
     const whole = newChecksum();
@@ -57,6 +59,7 @@ export class Blobs extends Documents {
 
   /** Returns the verified content, or undefined if the blob matches `ifNoneMatch`. Throws `blob_not_found` if there is no such blob. */
   async downloadBlob(id: string, options: BlobConditions = {}): Promise<DownloadedBlob | undefined> {
+    checkOptions(options);
     const ranges: Range[] = [];
     try {
       for await (const range of this.#download(id, options)) ranges.push(range);
@@ -69,6 +72,7 @@ export class Blobs extends Documents {
 
   /** Yields the content in parts. The last part is yielded only if the checksum of the whole is correct. */
   async *streamBlob(id: string, options: Omit<BlobConditions, "ifNoneMatch"> = {}): AsyncGenerator<Uint8Array> {
+    checkOptions(options);
     for await (const range of this.#download(id, options)) yield range.content;
   }
 
@@ -79,6 +83,7 @@ export class Blobs extends Documents {
   }
 
   async deleteBlob(id: string, options: BlobConditions = {}): Promise<api.DeleteBlobResponse> {
+    checkOptions(options);
     return this.request("DELETE", blobPath(id), undefined, { ...options, headers: headersOf(options) });
   }
 

@@ -5,9 +5,11 @@ import { stringify } from "./json.js";
 import { hold, holdIfGranted } from "./lease.js";
 import type { Grant, LeaseOptions } from "./locks.js";
 import { fenceOf, identity, isCausedBy, TTL_MS } from "./loops.js";
+import { checkOptions } from "./options.js";
 import { segment } from "./paths.js";
 import { reporter } from "./reporting.js";
-import { promisesIn, textOf } from "./values.js";
+import { acquiring, settleAll, settleBeforeRelease } from "./unawaited.js";
+import { textOf } from "./values.js";
 import { Workflows } from "./workflows.js";
 
 export interface Term extends Grant {
@@ -90,7 +92,12 @@ export class Quorate extends Workflows {
   }
 
   /** Waits to be elected, does the work and resigns. Throws `LeaseLostError` when the term ended before the work. */
-  async leader<T>(election: string, work: (term: Term) => T | Promise<T>, options: LeaderOptions = {}): Promise<T> {
+  leader<T>(election: string, work: (term: Term) => T | Promise<T>, options: LeaderOptions = {}): Promise<T> {
+    return acquiring([election], () => this.#lead(election, work, options));
+  }
+
+  async #lead<T>(election: string, work: (term: Term) => T | Promise<T>, options: LeaderOptions): Promise<T> {
+    checkOptions(options);
     rejectGeneratorFunction(work);
     const { ttlMs = TTL_MS, value, signal, primitive = "election", onError = this.onError } = options;
     if (primitive === "lock") {
@@ -111,7 +118,11 @@ export class Quorate extends Workflows {
         const renew = (options: RequestOptions) => this.post(report, `${path}/renew`, { candidate, fencingToken } satisfies api.RenewTermRequest, options);
         const fence = fenceOf(election, fencingToken);
         const lease = { what: `The lead of '${election}'`, ttlMs, askedAt, renew, onLost: report };
-        const done = await holdIfGranted(lease, signal, signal => work({ fencingToken, fence, signal }));
+        const done = await holdIfGranted(lease, signal, async signal => {
+          const result = await work({ fencingToken, fence, signal });
+          await settleBeforeRelease(result, [election], report);
+          return result;
+        });
         if (done) return done.result;
       }
     } finally {
@@ -121,6 +132,7 @@ export class Quorate extends Workflows {
 
   /** Handles one message after the other until the signal is aborted: acked when the handler returns, given back when it throws. */
   async consume(queue: string, handle: (message: api.DeliveredMessage, signal: AbortSignal) => unknown, options: ConsumeOptions = {}): Promise<void> {
+    checkOptions(options);
     rejectGeneratorFunction(handle);
     const { visibilityMs = TTL_MS, retryDelayMs = 1_000, onError = this.onError, signal, finishOnStop = false } = options;
     stringify({ retryDelayMs }); // Throws now, and not at the first nack.
@@ -140,9 +152,9 @@ export class Quorate extends Workflows {
             hasNotRun = isGenerator(result);
             if (hasNotRun) throw generatorError();
             // The handler has omitted Promise.all. All its work must end before the message is acked or nacked.
-            const unawaited = promisesIn(result);
-            await Promise.allSettled(unawaited);
-            await Promise.all(unawaited);
+            const failures: unknown[] = [];
+            await settleAll(result, error => failures.push(error), { isDiscarded: true });
+            if (failures.length > 0) throw failures[0];
           });
           await this.settle(report, `${path}/ack`, { receipts } satisfies api.AckRequest, visibilityMs, {});
         } catch (error) {
@@ -156,8 +168,9 @@ export class Quorate extends Workflows {
   }
 
   /** The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`. */
-  async *watch(prefix: string, { after, ...options }: LoopOptions & { after?: number | string } = {}): AsyncGenerator<WatchEvent & { position: string }> {
-    for await (const message of this.stream(`kv:watch?prefix=${encodeURIComponent(textOf(prefix, "prefix"))}`, after, options)) {
+  async *watch(prefix: string, options: LoopOptions & { after?: number | string } = {}): AsyncGenerator<WatchEvent & { position: string }> {
+    checkOptions(options);
+    for await (const message of this.stream(`kv:watch?prefix=${encodeURIComponent(textOf(prefix, "prefix"))}`, options.after, options)) {
       const event = { ...(message.payload as api.KvWatchPayload), version: message.version, position: positionOf(message), snapshot: message.kind === "snapshot" };
       if (event.snapshot || event.changes.length > 0) yield event;
     }

@@ -4,6 +4,7 @@ import { chunksOf, isBinary } from "./bytes.js";
 import type { HttpRequest } from "./fetch.js";
 import { encodeHeader } from "./headers.js";
 import { checkOperands, parse, stringify } from "./json.js";
+import { checkOptions, checkWriteOptions } from "./options.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
 import { checkDurations, textOf } from "./values.js";
@@ -98,9 +99,10 @@ export class Connection {
   readonly #token?: string;
   readonly #alwaysBigInt: boolean;
 
-  constructor({
-    url = defaults().url || "http://localhost:5080", token = defaults().token, timeoutMs = 5_000, retryMs = 30_000, alwaysBigInt = false, onError,
-  }: Options = {}) {
+  constructor(options: Options = {}) {
+    checkOptions(options);
+    const { url = defaults().url || "http://localhost:5080", token = defaults().token } = options;
+    const { timeoutMs = 5_000, retryMs = 30_000, alwaysBigInt = false, onError } = options;
     this.#urls = String(url).split(",").map(each => each.trim().replace(/\/+$/, ""));
     if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`url must begin with http:// or https://, but is '${url}'.`);
     checkDurations({ timeoutMs, retryMs });
@@ -113,6 +115,8 @@ export class Connection {
 
   /** Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key, so it happens once. */
   async request<T = unknown>(method: string, path: string, body?: unknown, options: RequestOptions = {}): Promise<T> {
+    if (method.toUpperCase() === "GET") checkOptions(options);
+    else checkWriteOptions(options);
     if (isBinary(body)) throw new TypeError("request sends only JSON. Use uploadBlob for binary content.");
     const alwaysBigInt = checkOperands(path, body) || this.#alwaysBigInt;
     const read = (response: Response) => resultOf(response, alwaysBigInt).catch(error => Promise.reject(notJson(response, error) ?? error));
@@ -222,7 +226,6 @@ export class Connection {
   }
 
   #headers(more?: Record<string, string>) {
-    if (more && Symbol.iterator in more) throw new TypeError("'headers' must be a plain object.");
     const given = Object.fromEntries(Object.entries(more ?? {}).filter(([, value]) => value !== undefined));
     const headers = { ...(this.#token && { Authorization: `Bearer ${this.#token}` }), ...given };
     return new Headers(Object.entries(headers).map(([name, value]) => [name, encodeHeader(name, value)]));

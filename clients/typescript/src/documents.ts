@@ -1,5 +1,6 @@
 import type * as api from "./api.js";
 import { Connection, type LoopOptions, type RequestOptions } from "./connection.js";
+import { checkOptions } from "./options.js";
 import { segment, withQuery } from "./paths.js";
 
 export interface PageOptions extends RequestOptions {
@@ -43,6 +44,7 @@ export class Documents extends Connection {
   async putDocument(
     collection: string, key: string, value: unknown, options: RequestOptions & { rev?: string | null; ifAbsent?: boolean } = {},
   ): Promise<api.PutDocumentResponse> {
+    checkOptions(options);
     const headers = { ...(options.ifAbsent && { "If-None-Match": "*" }), ...options.headers };
     return this.request("PUT", documentPath(collection, key), { value, rev: options.rev } satisfies api.PutDocumentRequest, { ...options, headers });
   }
@@ -66,7 +68,9 @@ export class Documents extends Connection {
   }
 
   /** The pages of `getChanges`, and then a page for each new change. It continues through outages, and can throw `position_expired` at any time. */
-  async *watchChanges(collection: string, { since, ...options }: LoopOptions & { since?: string | null } = {}): AsyncGenerator<api.DocumentChanges> {
+  async *watchChanges(collection: string, options: LoopOptions & { since?: string | null } = {}): AsyncGenerator<api.DocumentChanges> {
+    checkOptions(options);
+    let { since } = options;
     const resume = (): Record<string, string> => (since ? { "Last-Event-ID": since } : {});
     for await (const page of this.events<api.DocumentChanges>(`${collectionPath(collection)}/changes:watch`, resume, options)) {
       since = page.position;

@@ -5,10 +5,12 @@ import { hasCode, QuorateError, type RequestOptions } from "./connection.js";
 import { rejectGeneratorFunction } from "./generators.js";
 import { holdIfGranted } from "./lease.js";
 import { fenceOf, identity, Loops, TTL_MS } from "./loops.js";
+import { checkOptions } from "./options.js";
 import { segment } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline } from "./signals.js";
 import { turnToWait } from "./turns.js";
+import { acquiring, settleBeforeRelease } from "./unawaited.js";
 import { checkDurations } from "./values.js";
 
 export interface Grant {
@@ -85,13 +87,20 @@ interface Acquisition<Granted, T> {
 
 export class Locks extends Loops {
   /** Does the work under a lock. Throws `LeaseLostError` when that was not held to the end. */
-  async lock<T>(name: string, work: Work<HeldLock, T>, options: LockOptions = {}): Promise<T> {
-    return this.#holdOne(ownerNamed(options.owner), name, work, options);
+  lock<T>(name: string, work: Work<HeldLock, T>, options: LockOptions = {}): Promise<T> {
+    return acquiring([name], async () => {
+      checkOptions(options);
+      return this.#holdOne(ownerNamed(options.owner), name, work, options);
+    });
   }
 
   /** Does the work under up to 64 locks: all or none. The call holds none of them while it waits. */
-  async lockAll<T>(locks: LockNames, work: Work<HeldLocks, T>, options: LockSetOptions = {}): Promise<T> {
-    return this.#holdAll(ownerNamed(options.owner), locks, work, options);
+  lockAll<T>(locks: LockNames, work: Work<HeldLocks, T>, options: LockSetOptions = {}): Promise<T> {
+    const names = Array.isArray(locks) ? locks.map(each => each?.name ?? each) : [];
+    return acquiring(names, async () => {
+      checkOptions(options);
+      return this.#holdAll(ownerNamed(options.owner), locks, work, options);
+    });
   }
 
   async #holdOne<T>(owner: Owner, name: string, work: Work<HeldLock, T>, options: LockOptions): Promise<T> {
@@ -172,6 +181,7 @@ export class Locks extends Loops {
         const inner = { ...owner, isShared: true, losses: [...owner.losses, loss] };
         for (const outer of owner.losses) outer.throwIfAborted();
         const result = await acquisition.work(grant, this.#nesting(inner, signal, onError));
+        await settleBeforeRelease(result, acquisition.parts.map(part => part.name), report);
         for (const outer of owner.losses) outer.throwIfAborted();
         return result;
       };
@@ -192,11 +202,15 @@ export class Locks extends Loops {
   }
 
   #nesting(owner: Owner, signal: AbortSignal, onError: ErrorHandler | undefined): Nesting & { signal: AbortSignal } {
+    const inherit = (options?: LockOptions) => {
+      checkOptions(options);
+      return { signal, onError, ...options };
+    };
     return {
       owner: owner.name,
       signal,
-      lock: (name, work, options) => this.#holdOne(owner, name, work, { signal, onError, ...options }),
-      lockAll: (locks, work, options) => this.#holdAll(owner, locks, work, { signal, onError, ...options }),
+      lock: async (name, work, options) => this.#holdOne(owner, name, work, inherit(options)),
+      lockAll: async (locks, work, options) => this.#holdAll(owner, locks, work, inherit(options)),
     };
   }
 }

@@ -1,8 +1,9 @@
 // Rejects the values that JSON.stringify or String would silently drop or replace, and names their paths.
 
-const tagOf = (value: unknown) => Object.prototype.toString.call(value).slice("[object ".length, -1);
+export const tagOf = (value: unknown) => Object.prototype.toString.call(value).slice("[object ".length, -1);
 
-const isThenable = (value: unknown) => typeof (value as PromiseLike<unknown> | undefined)?.then === "function";
+export const isThenable = (value: unknown) =>
+  typeof (value as PromiseLike<unknown> | undefined)?.then === "function";
 
 const isInvalidDate = (value: unknown) => tagOf(value) === "Date" && Number.isNaN(Number(value));
 
@@ -59,22 +60,4 @@ export function checkDurations(durations: Record<string, number>): void {
   for (const [name, ms] of Object.entries(durations)) {
     if (Number.isNaN(Number(ms))) throw new TypeError(`'${name}' is NaN, but must be a number of milliseconds.`);
   }
-}
-
-/** The promises inside a handler's result. A rejection that nothing handles would end a Node.js process. */
-export function promisesIn(result: unknown): Promise<unknown>[] {
-  const promises: Promise<unknown>[] = [];
-  const values = new Set([result]);
-  for (const value of values) {
-    if (value instanceof Promise) promises.push(value);
-    else for (const member of contentOf(value)) values.add(member);
-  }
-  return promises;
-}
-
-/** Calls no getter, and skips instances of classes: a connection, for example, has promises that are not work. */
-function contentOf(value: unknown): Iterable<unknown> {
-  if (Array.isArray(value) || value instanceof Set || value instanceof Map) return value.values();
-  if (!value || ![Object.prototype, null].includes(Object.getPrototypeOf(value))) return [];
-  return Object.values(Object.getOwnPropertyDescriptors(value)).map(property => property.value);
 }

@@ -7,10 +7,11 @@ import { parse, stringify } from "./json.js";
 import { hold } from "./lease.js";
 import { Locks } from "./locks.js";
 import { afterGrace, identity, isCausedBy, LONGEST_WAIT_MS, OUTAGE_PAUSE_MS, POLL_MS, TTL_MS } from "./loops.js";
+import { checkOptions } from "./options.js";
 import { segment, withQuery } from "./paths.js";
 import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
-import { promisesIn } from "./values.js";
+import { settleAll } from "./unawaited.js";
 
 /** A stopping worker lets its poll end. A task that was granted to an aborted poll would lose an attempt. */
 const TAKE_AFTER_STOP_MS = 2 * POLL_MS;
@@ -76,6 +77,7 @@ export class Workflows extends Locks {
 
   /** Returns the run once it is completed, failed, cancelled or stuck. The wait outlasts outages. */
   async waitForRun(workflow: string, id: string, options: LoopOptions = {}): Promise<api.RunView> {
+    checkOptions(options);
     const { signal, onError = this.onError } = options;
     const report = reporter(`Waiting for the run '${id}' of '${workflow}'`, onError);
     // The first request passes over a gateway that is frozen.
@@ -89,6 +91,7 @@ export class Workflows extends Locks {
 
   /** Executes the tasks of a task queue, one at a time, until the signal is aborted. The handler returns the output. */
   async work(queue: string, handle: Handler, options: WorkOptions = {}): Promise<void> {
+    checkOptions(options);
     rejectGeneratorFunction(handle);
     const { leaseMs = TTL_MS, name = identity(), onError = this.onError, signal, finishOnStop = false } = options;
     const report = reporter(`Working on '${queue}'`, onError);
@@ -180,7 +183,9 @@ async function runHandler(worker: Worker, task: api.WorkflowTask, interrupted: A
   } catch (error) {
     const outcome = unusableOutput(worker, error);
     const settled = new Deadline(interrupted);
-    void Promise.all(promisesIn(output).map(each => each.catch(worker.reportFailure))).then(() => settled.abort());
+    void settleAll(output, worker.reportFailure, { entersInstances: true })
+      .catch(worker.reportFailure)
+      .then(() => settled.abort());
     await pause(UNAWAITED_MS, settled.signal);
     return outcome;
   }

@@ -39,3 +39,33 @@ it("undefined, toJSON, instances and repeated objects are sent", async () => {
   await client.put(key, value, { ttlMs: undefined });
   deepEqual((await client.get(key)).value, JSON.parse(JSON.stringify(value)));
 });
+
+it("options that would be ignored are rejected", async () => {
+  const name = randomUUID();
+  await client.lock(name, async held => {
+    const writes = [
+      options => client.postTransfer(name, options),
+      options => client.put(name, 1, options),
+      options => client.putDocument(name, name, 1, options),
+      options => client.uploadBlob(name, new Uint8Array(1), options),
+      options => client.deleteBlob(name, options),
+    ];
+    const others = [
+      options => client.leader(name, () => {}, options),
+      options => held.lock(name, () => {}, options),
+      options => client.watch(name, options).next(),
+      async options => new Quorate(options),
+    ];
+    for (const call of [...writes, ...others]) {
+      for (const options of [12, NaN, "a", Promise.resolve({}), held.fence]) await rejects(call(options), names("options"));
+    }
+    for (const write of writes) {
+      for (const options of [held, { fence: held.fence }]) await rejects(write(options), names("options"));
+      for (const headers of [Promise.resolve(held.fence), { "If-Match": undefined }, { "x-fencing": undefined }]) {
+        await rejects(write({ headers }), names("headers"));
+      }
+    }
+    equal(await client.get(name, held), undefined);
+    await client.put(name, 1, { ...held, headers: { ...held.fence, "X-Reason": undefined } });
+  });
+});
