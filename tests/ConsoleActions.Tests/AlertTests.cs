@@ -86,13 +86,15 @@ public sealed class AlertTests(OneNode gateway) : ConsoleTest(gateway), IClassFi
         SeeRow("alert", Name);
         await Api.PutAlertRuleAsync($"{Name}-2", new(ProblemSeverities.Warning, "Start a consumer.", 0, Condition));
 
-        Click("alert-group-toggle", Name);
+        // After a minute, the queue's own alert leads the incident, so only the id identifies its row.
+        var incident = $"{(await AlertAsync()).IncidentId}";
+        Click("alert-group-toggle", incident);
         ActOn($"{Name}-2", "alert-acknowledge");
         SeeRow("alert-acknowledged", $"{Name}-2");
         Assert.Null((await AlertAsync()).AcknowledgedBy);
 
-        ActOn(Name, "alert-group-acknowledge");
-        See("incident-acknowledged", AccessRoles.Admin, Name);
+        ActOn(incident, "alert-group-acknowledge");
+        See("incident-acknowledged", AccessRoles.Admin, incident);
     }
 
     [Fact]

@@ -204,6 +204,10 @@ if (!globalThis.quorateListening) {
   document.addEventListener('click', onClick);
   document.addEventListener('keydown', onKeyDown);
   watchCharts();
+
+  // The browser sends no pointer events during a drag, and no dragend if the drop replaces the dragged element.
+  addEventListener('dragenter', () => document.documentElement.toggleAttribute('data-dragging', true), true);
+  addEventListener('pointermove', () => document.documentElement.toggleAttribute('data-dragging', false), true);
   document.addEventListener('scroll', onScroll, { capture: true, passive: true });
   remember('quorate-time-zone', timeZone() ?? 'UTC');
   rememberLayout();

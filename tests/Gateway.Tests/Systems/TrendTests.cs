@@ -141,6 +141,21 @@ public class TrendTests
     }
 
     [Fact]
+    public void Batches_ThatArePartlyConsumed_Grow_UntilTheyEnd()
+    {
+        static long Depth(int second) => ((Math.Min(second, 1200) / 120 * 1200) + 1200) - (5 * second);
+        List(250, Depth);
+        while (_second < 1300)
+        {
+            List(5, Depth);
+            Assert.InRange(Trend.GrowthPerSecond!.Value, 3.5, 6.5);
+        }
+
+        List(300, Depth);
+        Assert.Equal(-5, Trend.GrowthPerSecond);
+    }
+
+    [Fact]
     public void RecreatedTopic_WithMoreRecords_StartsAgain()
     {
         Topic(60, second => second, _ => 0);

@@ -158,7 +158,9 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
 
     private static IEnumerable<SystemRow> RowsOf(IGrouping<string?, RedisNode> group)
     {
-        var primary = group.Where(server => server is { IsUp: true, Role: "primary" }).MaxBy(server => server.Number("connected_slaves"));
+        // A restarted former primary claims its role until Sentinel reconfigures it.
+        var primary = group.Where(server => server is { IsUp: true, Role: "primary" })
+            .MaxBy(server => (server.SaidPrimary == server.Address, server.Number("connected_slaves")));
         var kind = group.Any(server => server.Watched is not null) ? "sentinel" : group.Any(server => server.IsCluster) ? "shard" : "replication";
         string[] inSync = [.. group.Where(server => server == primary || IsInSync(server)).Select(server => server.Address)];
         yield return SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch) with

@@ -21,6 +21,7 @@ internal static class TrendSlope
 
     private const int RateSpan = 60;
     private const int MinChange = 3;
+    private const int MinTurns = 4;
 
     /// <summary>A swing of this length is a trend whatever preceded it, and a pause of this length ends one.</summary>
     private const int LongSwing = 300;
@@ -43,6 +44,11 @@ internal static class TrendSlope
         if (starts.Count == 0 || HasStopped(points))
         {
             return 0;
+        }
+
+        if (NetGrowth(points, starts) is { } net)
+        {
+            return net;
         }
 
         var noise = Math.Max(2 * UsualSwing(points, starts), MinChange);
@@ -82,6 +88,32 @@ internal static class TrendSlope
         }
 
         return starts;
+    }
+
+    /// <summary>
+    /// The rate over whole cycles, for batches that are only partly consumed before the next arrives. Null unless each
+    /// peak and each trough is clearly above the one before, and the current swing is like its predecessor.
+    /// </summary>
+    private static double? NetGrowth(ReadOnlySpan<TrendPoint> points, List<int> starts)
+    {
+        if (starts.Count < MinTurns)
+        {
+            return null;
+        }
+
+        // The first point can be in the middle of a swing.
+        List<TrendPoint> turns = [];
+        foreach (var start in starts.TakeLast(Math.Clamp(starts.Count - 1, MinTurns, 2 * MinTurns)))
+        {
+            turns.Add(points[start]);
+        }
+
+        var sizes = turns.Zip(turns.Skip(1), (from, to) => Math.Abs(to.Value - from.Value)).ToList();
+        var gains = turns.Zip(turns.Skip(2), (from, to) => to.Value - from.Value);
+        var isRising = gains.Min() >= Math.Max(sizes.Max() / 6, MinChange);
+        var isAlike = Math.Abs(points[^1].Value - turns[^1].Value) <= 1.5 * sizes[^2];
+        var first = turns[(turns.Count - 1) % 2];
+        return isRising && isAlike ? (turns[^1].Value - first.Value) / (turns[^1].At - first.At) : null;
     }
 
     private static double UsualSwing(ReadOnlySpan<TrendPoint> points, List<int> starts)
