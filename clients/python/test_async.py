@@ -133,6 +133,20 @@ class AsyncTests(GatewayTest, IsolatedAsyncioTestCase):
                 self.assertRaisesRegex(RuntimeError, "async with", scope.__enter__)
             await asyncio.to_thread(list, request)
 
+    async def test_plain_with_does_not_suspend_the_holder_of_another_lock_for_ever(self):
+        async def hold_other():
+            async with self.client.lock(f"{self.name}-other"):
+                entered.set()
+                await asyncio.sleep(DEADLINE)
+
+        entered = asyncio.Event()
+        self.client.request("POST", f"locks/{self.name}/acquire", {"owner": "elsewhere", "ttlMs": 600_000})
+        holder = asyncio.create_task(hold_other())
+        await entered.wait()
+        with self.assertWarns(RuntimeWarning), patch.object(contenders, "WORKER_PATIENCE", 0.2):
+            self.assertRaisesRegex(RuntimeError, "async with", self.client.lock(self.name, wait=DEADLINE).__enter__)
+        holder.cancel()
+
     async def test_plain_with_waits_for_a_running_worker_thread_but_not_for_ever(self):
         def work():
             with contextmanager(dependency)(self.lock):

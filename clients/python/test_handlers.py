@@ -62,7 +62,8 @@ class HandlerTests(GatewayTest):
         pool = self.enterContext(ThreadPoolExecutor())
         failed = pool.submit(int, "x")
         results = [failed, {failed: 1}, [pool.submit(lambda: [failed])], map(print, [1]), [generator()]]
-        for _ in range(6):
+        results.append(pool.map(int, ["1", "x"]))
+        for _ in range(7):
             self.fill_queue()
         with self.assertLogs("quorate"):
             self.client.consume(self.name, lambda *_: results.pop() if results else pool.submit(stop.set), stop=stop)

@@ -20,7 +20,7 @@ class BlockedLoopError(QuorateError, RuntimeError):
     """Has the code `lock_held`, with which a limited wait would have ended."""
 
     def __init__(self, what: str, caller: Caller) -> None:
-        message = f"Waiting for {what} would block the event loop on which its holder runs. Use `async with`."
+        message = f"Waiting for {what} would block the event loop on which a holder runs. Use `async with`."
         if caller.enclosing:
             message = "This block is already entered, and would wait for itself. Reenter with `held.lock(name)`."
         super().__init__(message, 409, code="lock_held")
@@ -41,7 +41,11 @@ class Contender:
         if not self.caller.blocks_loop and not self.caller.enclosing:
             return False
         rivals = [each for each in _contenders.copy() if self._is_rival(each)]
-        return any(self._is_blocked(part, rivals) for part in self.parts)
+        if any(self._is_blocked(part, rivals) for part in self.parts):
+            return True
+        # The wanted lock's holder, in any process, may be waiting for a lock of a task that this wait suspends.
+        is_overdue = self.caller.blocks_loop and monotonic() - self.caller.began_at > WORKER_PATIENCE
+        return is_overdue and any(rival.lease and rival.caller.block not in self.caller.stack for rival in rivals)
 
     def _is_rival(self, other: "Contender") -> bool:
         if other.caller.is_cancelled or (other.lease and not other.lease._is_valid()):

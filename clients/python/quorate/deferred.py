@@ -25,7 +25,18 @@ def is_deferred_result(result: object) -> bool:
     """Catches what a lambda or a decorator hides from `is_deferred_function`."""
     if isinstance(result, Coroutine):
         result.close()  # Avoids a second report, the warning "never awaited".
+    if futures_of_map(result) is not None:
+        return False
     return isawaitable(result) or isinstance(result, Generator | AsyncGenerator)
+
+
+def futures_of_map(value: object) -> list[object] | None:
+    """`Executor.map` returns a generator, but has already submitted its work. Returns None for any other value."""
+    if isgenerator(value) and value.gi_frame and value.__qualname__.startswith("Executor.map."):
+        futures = value.gi_frame.f_locals.get("fs")
+        if isinstance(futures, list):
+            return futures
+    return None
 
 
 def wait_for_futures(result: object, timeout: float | None = None) -> list[tuple[str, object]]:
@@ -43,6 +54,8 @@ def wait_for_futures(result: object, timeout: float | None = None) -> list[tuple
                 values.append((f"{path}.{key}", member))
         elif isinstance(value, list | tuple | set | frozenset | deque):
             values.extend((f"{path}[{index}]", item) for index, item in enumerate(list(value)))
+        elif isgenerator(value):
+            values.append((path, futures_of_map(value)))
         elif isinstance(value, Future):
             left = None if timeout is None else started + timeout - monotonic()
             with suppress(CancelledError, TimeoutError):
@@ -60,6 +73,8 @@ def wait_before_release(result: object) -> None:
 def finish_work(result: object) -> None:
     """Raises unless all work inside a result has run and succeeded."""
     for path, value in wait_for_futures(result):
+        if futures_of_map(value) is not None:
+            continue
         if isinstance(value, Future):
             value.result()
         elif isinstance(value, Coroutine) or (isfuture(value) and not value.done()):
