@@ -156,6 +156,32 @@ public class TrendTests
     }
 
     [Fact]
+    public void Drain_AfterAHalt_HasItsRateAtOnce()
+    {
+        List(100, second => 820 - second);
+        List(165, _ => 720);
+        while (_second < 400)
+        {
+            List(5, second => 985 - second);
+            Assert.Equal(-1, Trend.GrowthPerSecond);
+        }
+    }
+
+    [Fact]
+    public void Counters_ThatMoveInBatches_HaveOneRate_UntilTheyStop()
+    {
+        Topic(130, second => 5000 + (second / 60 * 600), second => second / 45 * 90);
+        while (_second < 400)
+        {
+            Topic(5, second => 5000 + (second / 60 * 600), second => second / 45 * 90);
+            Assert.Equal((10, 2), (Trend.InPerSecond, Trend.OutPerSecond));
+        }
+
+        Topic(100, _ => 8600, _ => 720);
+        Assert.Equal((0, 0), (Trend.InPerSecond, Trend.OutPerSecond));
+    }
+
+    [Fact]
     public void RecreatedTopic_WithMoreRecords_StartsAgain()
     {
         Topic(60, second => second, _ => 0);

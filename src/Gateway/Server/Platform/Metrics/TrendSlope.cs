@@ -158,7 +158,8 @@ internal static class TrendSlope
         while (end > 0 && (moves.Sum(move => move.Seconds) < RateSpan || moves.Count < 2))
         {
             var start = StartOfPause(swing[..end]);
-            moves.Add(new(swing[end].Value - swing[start].Value, swing[end].At - swing[start].At));
+            var began = IsHalt(swing[..end], start) ? swing[end - 1] : swing[start];
+            moves.Add(new(swing[end].Value - began.Value, swing[end].At - began.At));
             end = start;
         }
 
@@ -170,6 +171,17 @@ internal static class TrendSlope
         RemoveJump(moves, move => Math.Abs(move.Change / move.Seconds));
         RemoveJump(moves, move => Math.Abs(move.Change));
         return moves.Sum(move => move.Change) / moves.Sum(move => move.Seconds);
+    }
+
+    /// <summary>Whether a pause interrupts continuous work. It then says nothing about the rate afterwards.</summary>
+    private static bool IsHalt(ReadOnlySpan<TrendPoint> points, int start)
+    {
+        if (points[^1].At - points[start].At < 2 * MinSpan || points[..start] is not [.., var a, var b, var c])
+        {
+            return false;
+        }
+
+        return a.Value != b.Value && b.Value != c.Value;
     }
 
     private static void RemoveJump(List<Move> moves, Func<Move, double> sizeOf)

@@ -23,9 +23,6 @@ internal sealed class TrendTrack(DateTimeOffset origin)
     /// <summary>Growth is measured across a shorter outage, so that one failed poll does not erase it.</summary>
     private const int MaxBridged = 45;
 
-    /// <summary>The rates of the counters cover between one and two of these.</summary>
-    private const int RateStep = 30;
-
     /// <summary>A backlog that is consumed within this time is work in progress, as between two commits.</summary>
     private const int InProgress = 6;
 
@@ -33,8 +30,8 @@ internal sealed class TrendTrack(DateTimeOffset origin)
 
     private readonly List<TrendPoint> _points = [];
     private TrendReading _last;
-    private Counters _older;
-    private Counters _newer;
+    private CounterRate? _in;
+    private CounterRate? _out;
     private int _measuredFrom;
 
     /// <summary>Whether the last attempt to read the value failed.</summary>
@@ -81,7 +78,7 @@ internal sealed class TrendTrack(DateTimeOffset origin)
 
         var first = _points.FindIndex(point => point.Tenths >= _measuredFrom);
         var growth = TrendSlope.Of(CollectionsMarshal.AsSpan(_points)[first..]);
-        var consumed = RateOf(_last.Out - _older.Out);
+        var consumed = _out?.At(_points[^1].At, MinSpacing);
         var isInProgress = value <= consumed * InProgress && Math.Abs(growth ?? 0) < consumed / 4;
         if (growth is { } rate)
         {
@@ -89,7 +86,7 @@ internal sealed class TrendTrack(DateTimeOffset origin)
         }
 
         double? emptyIn = growth < 0 ? Math.Ceiling(value / -growth.Value) : null;
-        return new(growth, emptyIn, RateOf(_last.In - _older.In), consumed);
+        return new(growth, emptyIn, _in?.At(_points[^1].At, MinSpacing), consumed);
     }
 
     /// <summary>Returns the value at the end of each interval. A young track has shorter intervals.</summary>
@@ -122,28 +119,28 @@ internal sealed class TrendTrack(DateTimeOffset origin)
         return after.FollowsGap ? null : Math.Round(double.Lerp(before.Value, after.Value, share));
     }
 
-    private double? RateOf(long? count)
-    {
-        var seconds = _points[^1].At - _older.At;
-        return count is null || seconds < MinSpacing ? null : Math.Round(count.Value / seconds, 3);
-    }
-
     private void Count(TrendPoint point, TrendReading reading)
     {
-        var counters = new Counters(point.At, reading.In ?? 0, reading.Out ?? 0);
-        var hasSameCounters = reading.In.HasValue == _last.In.HasValue && reading.Out.HasValue == _last.Out.HasValue;
-        if (point.Tenths == _measuredFrom || !hasSameCounters || reading.Basis != _last.Basis || reading.Out < _last.Out)
-        {
-            _older = counters;
-            _newer = counters;
-        }
-        else if (point.At - _newer.At >= RateStep)
-        {
-            _older = _newer;
-            _newer = counters;
-        }
-
+        var isComparable = point.Tenths != _measuredFrom && reading.Basis == _last.Basis && !(reading.Out < _last.Out);
+        _in = Continue(_in, reading.In);
+        _out = Continue(_out, reading.Out);
         _last = reading;
+
+        CounterRate? Continue(CounterRate? rate, long? count)
+        {
+            if (count is null)
+            {
+                return null;
+            }
+
+            if (rate is null || !isComparable)
+            {
+                return new(point.At, count.Value);
+            }
+
+            rate.Add(_points[^1].At, point.At, count.Value);
+            return rate;
+        }
     }
 
     private void Append(TrendPoint point)
@@ -183,6 +180,4 @@ internal sealed class TrendTrack(DateTimeOffset origin)
 
         double Loss(int i) => (_points[i + 1].At - _points[i - 1].At) / (_points[^1].At - _points[i].At + (Kept / 3.0));
     }
-
-    private readonly record struct Counters(double At, long In, long Out);
 }
