@@ -147,6 +147,14 @@ class AsyncTests(GatewayTest, IsolatedAsyncioTestCase):
             self.assertRaisesRegex(RuntimeError, "async with", self.client.lock(self.name, wait=DEADLINE).__enter__)
         holder.cancel()
 
+    async def test_unfinished_generator_releases_when_it_is_dropped(self):
+        def read_first():
+            rows = dependency(self.lock)
+            next(rows)
+
+        await asyncio.to_thread(read_first)
+        await self.assert_free()
+
     async def test_plain_with_waits_for_a_running_worker_thread_but_not_for_ever(self):
         def work():
             with contextmanager(dependency)(self.lock):

@@ -8,11 +8,11 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, suppre
 from contextvars import copy_context
 from functools import partial, wraps
 from threading import RLock, Thread
-from types import FrameType, TracebackType
+from types import TracebackType
 from typing import Generic, ParamSpec, TypeVar
 
 from .deferred import is_deferred_function, wait_before_release
-from .frames import block_of, calling_stack
+from .frames import Frame, block_of, calling_stack
 from .waiting import Caller, current_caller
 
 Parameters = ParamSpec("Parameters")
@@ -92,15 +92,16 @@ class Scope(AbstractContextManager[Held], Generic[Held]):
         return decorated
 
     def _begin(self, caller: Caller) -> AbstractContextManager[Held]:
-        caller.enclosing = [other for other in self._entered.copy() if other.block in caller.stack]
+        entered = self._entered.copy()
+        caller.enclosing = [other for other in entered if other.block and other.block.encloses(caller.stack)]
         return self._create()
 
-    def _end(self, block: FrameType | None) -> ExitStack:
+    def _end(self, block: Frame | None) -> ExitStack:
         """Returns the leases to release. An exit that matches no block releases none while another block is open."""
         leases = ExitStack()
         with self._guard:
             entered = list(self._entered)
-            own = [caller for caller in entered if block and caller.block is block][-1:]
+            own = [caller for caller in entered if block and caller.block == block][-1:]
             if not own:
                 self._unmatched_exits += 1
             ending = own
@@ -109,8 +110,6 @@ class Scope(AbstractContextManager[Held], Generic[Held]):
                 ending = entered
             for caller in ending:
                 leases.push(self._entered.pop(caller))
-                caller.stack = []  # Frames keep their variables alive.
-                caller.block = None
         return leases
 
 

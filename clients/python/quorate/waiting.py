@@ -7,9 +7,8 @@ from contextvars import ContextVar
 from http.client import HTTPConnection
 from threading import Event, Thread, current_thread
 from time import monotonic
-from types import FrameType
 
-from .frames import block_of
+from .frames import Frame, block_of
 
 CHECK_INTERVAL = 0.05
 LAST_RESPONSE = 0.5  # How long a response that is already on its way can still arrive after a disconnect.
@@ -22,7 +21,7 @@ class WaitCancelledError(Exception):
 class Caller:
     """The code that enters a block. For a coroutine, a helper thread sends the requests."""
 
-    def __init__(self, stack: list[FrameType], *, is_async: bool = False, blocks_loop: bool = False) -> None:
+    def __init__(self, stack: list[Frame], *, is_async: bool = False, blocks_loop: bool = False) -> None:
         self.stack = stack
         self.block = block_of(stack)
         self.enclosing: list[Caller] = []  # The blocks of the same scope around this one.
