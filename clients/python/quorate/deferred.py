@@ -68,6 +68,8 @@ def wait_before_release(result: object) -> None:
     for path, value in wait_for_futures(result, LONGEST_HOLD):
         if isinstance(value, Future) and not value.done():
             log.error("The lease ends before the future '%s'. Wait for it in the function.", path)
+        elif isinstance(value, Future) and not value.cancelled() and value.exception():
+            log.error("The future '%s' failed.", path, exc_info=value.exception())
 
 
 def finish_work(result: object) -> None:

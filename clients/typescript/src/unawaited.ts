@@ -7,6 +7,9 @@ import { isThenable, tagOf } from "./values.js";
 /** A returned promise may be waiting for the release, so the wait for it has a limit. */
 const LONGEST_HOLD_MS = 30_000;
 
+/** A search of a large result would block the renewals. The members of this many objects are examined. */
+const MOST_OBJECTS = 10_000;
+
 /** The names that each call of `lock`, `lockAll` or `leader` acquires. */
 const acquisitions = new WeakMap<object, string[]>();
 
@@ -19,9 +22,16 @@ export function acquiring<T>(names: string[], acquire: () => Promise<T>): Promis
 /** Delays the release of the names until the work in a result has ended. */
 export async function settleBeforeRelease(result: unknown, held: string[], report: ErrorHandler): Promise<void> {
   const settled = new Deadline();
-  void settleAll(result, report, { held }).catch(report).then(() => settled.abort());
+  const failures: unknown[] = [];
+  const onFailure = (error: unknown) => {
+    failures.push(error);
+    report(error);
+  };
+  void settleAll(result, onFailure, { held }).catch(report).then(() => settled.abort());
   await pause(LONGEST_HOLD_MS, settled.signal);
   if (!settled.signal.aborted) report(new Error("The lease ends before a returned promise. Use Promise.all."));
+  // An array lacks only Promise.all. Another result can hand background work to its caller on purpose.
+  if (Array.isArray(result) && failures.length > 0) throw failures[0];
 }
 
 interface Search {
@@ -47,7 +57,7 @@ export async function settleAll(
       pending.push(Promise.resolve(value).then(inner => settleAll(inner, onFailure, search, seen)).catch(onFailure));
     } else if (search.isDiscarded && (isGenerator(value) || tagOf(value) === "Iterator Helper")) {
       onFailure(new TypeError("The result has a lazy iterator, whose work has not run. Iterate over it in the handler."));
-    } else {
+    } else if (seen.size <= MOST_OBJECTS) {
       for (const member of contentOf(value, search)) values.push(member);
     }
   }

@@ -50,7 +50,7 @@ it("a lock and a term last until the promises in their result have settled", asy
   for (const method of ["lock", "leader"]) {
     const events = [];
     const work = ({ signal }) => [Promise.resolve({ inner: failLater().finally(() => events.push(signal.aborted)) })];
-    await client[method](randomUUID(), work, { onError: error => events.push(error.message) });
+    await rejects(client[method](randomUUID(), work, { onError: error => events.push(error.message) }), /late/);
     deepEqual(events, [false, "late"]);
   }
 });
