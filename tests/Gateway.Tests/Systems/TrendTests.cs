@@ -156,6 +156,14 @@ public class TrendTests
     }
 
     [Fact]
+    public void Drain_WithoutAViewer_EndsAtTheFirstUnchangedPoll()
+    {
+        List(300, second => 900 - second, interval: 30);
+        List(30, _ => 600, interval: 30);
+        Assert.Null(Trend.EmptyInSeconds);
+    }
+
+    [Fact]
     public void Drain_AfterAHalt_HasItsRateAtOnce()
     {
         List(100, second => 820 - second);

@@ -48,6 +48,7 @@ internal sealed class RowTrends(RegionSet regions, RegionServices services, Time
 
         // Retention, or progress in other partitions, can shrink a backlog that will never be consumed.
         var isStuck = row.State is SystemStates.Stopped or SystemStates.Stalled
+            || row is SystemQueue { Jobs: { IsPaused: true } or { Workers: 0, Active: 0 } }
             || row.Problems?.Contains(ProblemKinds.ReaderStuck) == true;
         return isStuck ? trend with { EmptyInSeconds = null } : trend;
     }

@@ -132,7 +132,7 @@ internal static class TrendSlope
     {
         var moved = StartOfPause(points);
         var movedBefore = StartOfPause(points[..moved]);
-        var patience = Math.Clamp(2 * (points[moved].At - points[movedBefore].At), MinSpan, 2 * RateSpan);
+        var patience = Math.Clamp(2 * (points[moved - 1].At - points[movedBefore].At), MinSpan, 2 * RateSpan);
         return points[^1].At - points[moved].At >= patience;
     }
 
