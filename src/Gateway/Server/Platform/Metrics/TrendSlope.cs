@@ -111,7 +111,7 @@ internal static class TrendSlope
         var sizes = turns.Zip(turns.Skip(1), (from, to) => Math.Abs(to.Value - from.Value)).ToList();
         var gains = turns.Zip(turns.Skip(2), (from, to) => to.Value - from.Value);
         var isRising = gains.Min() >= Math.Max(sizes.Max() / 6, MinChange);
-        var isAlike = Math.Abs(points[^1].Value - turns[^1].Value) <= 1.2 * sizes[^2];
+        var isAlike = Math.Abs(points[^1].Value - turns[^1].Value) <= 1.5 * sizes[^2];
         var first = turns[(turns.Count - 1) % 2];
         return isRising && isAlike ? (turns[^1].Value - first.Value) / (turns[^1].At - first.At) : null;
     }
