@@ -35,12 +35,18 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
         where row.Jobs is not null
         select new PolledQueue(row, row.Jobs!, row.ReadAt ?? system.View.ReadAt);
 
-    private ObjectMetric Metric(string name, string description, string[] labels, Func<PolledQueue, IEnumerable<Measurement<double>>> measure) => new(
-        name,
-        description,
-        labels,
-        () => systems.Others.Where(system => SystemMeter.Responds(system.View)).SelectMany(Chosen.Of).SelectMany(measure),
-        _ => systems.Others.SelectMany(QueuesOf).SelectMany(measure));
+    private ObjectMetric Metric(
+        string name, string description, string[] labels, Func<PolledQueue, IEnumerable<Measurement<double>>> measure)
+    {
+        // The values change only with a poll.
+        var measured = new TrackedRows<Measurement<double>>(pinned, system => Chosen.Of(system).SelectMany(measure));
+        return new(
+            name,
+            description,
+            labels,
+            () => systems.Others.Where(system => SystemMeter.Responds(system.View)).SelectMany(measured.Of),
+            _ => systems.Others.SelectMany(QueuesOf).SelectMany(measure));
+    }
 
     /// <summary>Job queues have their own limit, so that large streams and lists do not displace their history.</summary>
     private IEnumerable<PolledQueue> Tracked(SystemPicture system)

@@ -98,13 +98,9 @@ internal static class ProblemGrouping
             }
         }
 
-        var leads = all.Where(problem => RootOf(problem) is null).GroupBy(ObjectOf).Where(same => same.Key is not null)
-            .ToDictionary(same => same.Key!, same => same.MinBy(Precedence)!);
-        return
-        [
-            .. all.GroupBy<HealthProblem, HealthProblem>(LeadOf, ReferenceEqualityComparer.Instance)
-                .Select(related => LedByFirst([.. related.OrderBy(problem => !ReferenceEquals(problem, related.Key))])),
-        ];
+        var leads = LeadsOfObjects(all.Where(problem => RootOf(problem) is null));
+        var related = all.GroupBy<HealthProblem, HealthProblem>(LeadOf, ReferenceEqualityComparer.Instance);
+        return [.. related.Select(GroupOf)];
 
         HealthProblem? RootOf(HealthProblem problem) => roots.Find(root => Explains(root, problem));
 
@@ -174,6 +170,37 @@ internal static class ProblemGrouping
         _ => TimeSpan.Zero,
     };
 
+    private static Dictionary<ObjectKey, HealthProblem> LeadsOfObjects(IEnumerable<HealthProblem> problems)
+    {
+        var leads = new Dictionary<ObjectKey, HealthProblem>();
+        foreach (var problem in problems)
+        {
+            if (ObjectOf(problem) is not { } key)
+            {
+                continue;
+            }
+
+            if (!leads.TryGetValue(key, out var lead) || Precedence(problem).CompareTo(Precedence(lead)) < 0)
+            {
+                leads[key] = problem;
+            }
+        }
+
+        return leads;
+    }
+
+    private static ProblemGroup GroupOf(IGrouping<HealthProblem, HealthProblem> related)
+    {
+        // Each round relates thousands of problems, and nearly all of them are alone.
+        if (related.Count() == 1)
+        {
+            var only = related.First();
+            return new(KeyOf(only), [only], []);
+        }
+
+        return LedByFirst([.. related.OrderBy(problem => !ReferenceEquals(problem, related.Key))]);
+    }
+
     private static int RankOf(HealthProblem problem) => IsRoot(problem) ? problem.Info.CauseRank : int.MaxValue;
 
     private static bool IsConflictCount(HealthProblem problem) => problem.Kind == ProblemKinds.ConflictsOpen;
@@ -192,14 +219,14 @@ internal static class ProblemGrouping
         (Order(problem.Severity), problem.Kind == ProblemKinds.Custom, problem.Info.QueueRank, -problem.Value);
 
     /// <summary>Identifies a queue, a lock, a reader, or a system that is out of space and therefore has two problems.</summary>
-    private static string? ObjectOf(HealthProblem problem) => problem switch
+    private static ObjectKey? ObjectOf(HealthProblem problem) => problem switch
     {
         // A placeholder for other objects has no value.
         { Value: null } => null,
         { Kind: ProblemKinds.SystemDegraded, Cause: SystemCauses.OutOfMemory or SystemCauses.NoSpace } =>
-            $"{problem.Region}/{problem.Cause}/{problem.Target.System}",
+            new(problem.Region, problem.Cause, problem.Target.System),
         { Target: { Facet: SystemFacets.Queues or SystemFacets.Locks or SystemFacets.Lag, Row: { } row } target } =>
-            $"{problem.Region}/{target.Facet}/{row}",
+            new(problem.Region, target.Facet, row),
         _ => null,
     };
 
@@ -220,4 +247,6 @@ internal static class ProblemGrouping
         (ProblemKinds.SystemAway, _) => other.Target.IsAttached && other.Target.System == root.Subject,
         _ => false,
     };
+
+    private sealed record ObjectKey(string? Region, string Category, string Name);
 }

@@ -9,7 +9,7 @@ internal sealed record DeferredSamples(string Gateway)
 {
     public static readonly DeferredSamples None = new("");
 
-    public IEnumerable<ArchiveBatch> Batches => Parts.Select(part => part.Batch with { Records = [] });
+    public IEnumerable<ArchiveBatch> Batches => Parts.Select(part => part.Batch);
 
     private Part[] Parts { get; init; } = [];
 

@@ -50,9 +50,17 @@ internal sealed class JobTrends
     private static readonly TimeSpan Step = TimeSpan.FromMinutes(1);
 
     private Dictionary<string, JobQueueFacts> _queues = [];
+    private IReadOnlyList<SystemPicture> _observed = [];
+    private IReadOnlyList<JobQueueFacts> _current = [];
 
     public IReadOnlyList<JobQueueFacts> Observe(IReadOnlyList<SystemPicture> systems)
     {
+        // Rounds are more frequent than polls.
+        if (systems.SequenceEqual(_observed, ReferenceEqualityComparer.Instance))
+        {
+            return _current;
+        }
+
         var queues =
             from system in systems
             from row in system.Rows[SystemFacets.Queues].Cast<SystemQueue>()
@@ -64,6 +72,8 @@ internal sealed class JobTrends
         var unread = systems.Where(system => system.View.ReadAt is null).Select(system => system.View.Name).ToHashSet();
         _queues = current.Concat(_queues.Values.Where(queue => unread.Contains(queue.Row.System)))
             .DistinctBy(queue => queue.Row.Id).ToDictionary(queue => queue.Row.Id);
+        _observed = systems;
+        _current = current;
         return current;
     }
 
