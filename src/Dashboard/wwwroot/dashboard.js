@@ -159,13 +159,14 @@ function keepWidths() {
 }
 
 let lastChange = new Date();
+let revealFrame = 0;
 const revealed = new WeakMap();
 
 function onChanges(changes) {
   const modal = document.getElementById('components-reconnect-modal');
   if (changes.some(change => !modal?.contains(change.target) && !change.target.closest?.('.code-view'))) {
     lastChange = new Date();
-    revealCurrent();
+    revealInNextFrame();
     if (changes.some(change => change.target.matches?.('.mud-resizer:not(.mud-resizing)'))) keepWidths();
     redraw();
     if (document.querySelector('#unsent-notice:popover-open')) checkSizes();
@@ -175,6 +176,12 @@ function onChanges(changes) {
       if (time.textContent !== text) time.textContent = text;
     }
   }
+}
+
+// Measuring forces a layout. At once, that would delay the acknowledgement of a render, for which the circuit waits.
+function revealInNextFrame() {
+  cancelAnimationFrame(revealFrame);
+  revealFrame = requestAnimationFrame(revealCurrent);
 }
 
 // The tabs and the list of systems can scroll. Each centers its current link once, so that the user can scroll away from it.
@@ -192,7 +199,7 @@ function revealCurrent() {
 if (!globalThis.quorateListening) {
   globalThis.quorateListening = true;
   new MutationObserver(onChanges).observe(document.body, { childList: true, subtree: true, characterData: true, attributes: true, attributeFilter: ['class'] });
-  revealCurrent();
+  revealInNextFrame();
   ruleWidths();
   watchTyping();
   keepFocusOfDialogs();
@@ -219,8 +226,9 @@ function rememberLayout() {
   remember('quorate-layout', [isNarrow ? 'narrow' : 'wide', hidesFirstSteps ? 'first-steps-hidden' : ''].join(' '));
 }
 
+// The first DateTimeFormat of a page loads the locale's data, which delays the circuit's start.
 export function timeZone() {
-  return Intl.DateTimeFormat().resolvedOptions().timeZone ?? null;
+  return globalThis.Temporal?.Now.timeZoneId() ?? Intl.DateTimeFormat().resolvedOptions().timeZone ?? null;
 }
 
 // As the style sheets have it.
