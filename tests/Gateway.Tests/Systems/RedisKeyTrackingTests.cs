@@ -151,6 +151,20 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task PausedJobQueue_WhoseVersionDoesNotNameItsLibrary_IsInEveryPoll()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("HSET bull:mail:meta version 2.1.0 paused 1", "XADD bull:mail:events * a b");
+        await using var watch = Watch("paused", $"redis://{redis.Address}");
+
+        for (var poll = 0; poll < 3; poll++)
+        {
+            Assert.True(await watch.ReadAsync());
+            Assert.Equal("bull:mail", Assert.Single(watch.Picture.Rows[SystemFacets.Queues]).Name);
+        }
+    }
+
+    [RedisFact]
     public async Task Patterns_MatchAsRedisDoes_AndTheirMergedFormMissesNothing()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -170,7 +170,10 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     /// <summary>Bull also writes <c>paused</c> to a hash <c>meta</c>, but has no other field there and no event stream.</summary>
     protected static bool IsBullMq(RedisResult[] replies) => RedisServers.Items(replies[0]) is [var version, var paused, var maxEvents]
-        && ($"{version}".StartsWith("bullmq", StringComparison.Ordinal) || !maxEvents.IsNull || (!paused.IsNull && $"{replies[^1]}" == "stream"));
+        && (NamesBullMq($"{version}") || !maxEvents.IsNull || (!paused.IsNull && $"{replies[^1]}" == "stream"));
+
+    protected static bool NamesBullMq(string? version) =>
+        version?.StartsWith("bullmq", StringComparison.Ordinal) == true;
 
     /// <summary>The layout of the last poll; null for a new queue.</summary>
     protected JobLayout? EarlierOf(string queue) => _queues.GetValueOrDefault(queue);

@@ -38,9 +38,12 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
         return queues.ConvertAll(queue => Describe(queue.Name, (string?)queue.Meta[0], isPaused: !queue.Meta[1].IsNull));
     }
 
-    /// <summary>A recorded version identifies the library without the type of the event stream.</summary>
-    private object[][] CommandsOf(string queue) =>
-        EarlierOf(queue)?.Version is null ? KindCommands(queue) : KindCommands(queue)[..1];
+    /// <summary>A version that names BullMQ identifies it without the type of the event stream.</summary>
+    private object[][] CommandsOf(string queue)
+    {
+        var commands = KindCommands(queue);
+        return NamesBullMq(EarlierOf(queue)?.Option) ? commands[..1] : commands;
+    }
 
     private JobLayout Describe(string queue, string? recorded, bool isPaused)
     {
