@@ -31,9 +31,18 @@ public sealed class EarlyInputTests(Chromium browser)
 
         var head = tab.Page.Locator(".first-rows .sortable-column-header").Last;
         await OpenAsync("/locks", head);
+        await search.FillAsync("shop");
         await head.ClickAsync();
         await ReleaseAsync();
         await tab.ExpectUrlAsync("sort=");
+        await tab.ExpectUrlAsync("filter=shop");
+
+        await OpenAsync("/locks", search);
+        await tab.Page.Keyboard.PressAsync("Control+k");
+        await tab.Page.Keyboard.TypeAsync("shop/ti");
+        await ReleaseAsync();
+        await Expect(tab.TestId("palette-input")).ToHaveValueAsync("shop/ti");
+        await Expect(tab.TestId("palette-item").First).ToContainTextAsync("shop/till");
 
         var create = tab.TestId("queue-create").First;
         await OpenAsync("/", tab.TestId("nav-queues"));
@@ -45,6 +54,11 @@ public sealed class EarlyInputTests(Chromium browser)
         await ReleaseAsync();
         await Expect(tab.Page.Locator(".mud-dialog")).ToHaveCountAsync(1);
         await Expect(notice).ToBeHiddenAsync();
+
+        await OpenAsync("/queues", create);
+        await create.ClickAsync();
+        await tab.Page.Keyboard.TypeAsync("mail");
+        await Expect(notice).ToBeVisibleAsync();
 
         // The circuit renders no button with this key, as if its row had gone.
         await OpenAsync("/queues", create);

@@ -9,10 +9,14 @@
   // A user no longer expects an older click to take effect.
   const maxClickAgeMs = 20_000;
 
+  // How long an input can take to change the address, and the page to follow that change.
+  const navigationMs = 1000;
+  const renderMs = 400;
+
   const fields = 'textarea, select, input:not([readonly], [type=file], [type=submit], [type=hidden])';
   const controls = 'button, input, [role=button], [role=tab], [tabindex="0"], .mud-select, .mud-table-body tr';
   const handledByBrowser = `${fields}, label, summary, [popovertarget], form[action] button, :disabled`;
-  const handledByModule = '[data-theme-toggle], [data-sidebar-toggle], [data-language], [data-draft-action]';
+  const handledByModule = '[data-theme-toggle], [data-sidebar-toggle], [data-language], [data-draft-action], .plot';
 
   const listening = new AbortController();
   const trackers = new WeakMap();
@@ -46,11 +50,11 @@
       .filter(each => identityOf(each) === identity);
     const before = findAlike();
 
-    // Nested elements are parts of one control.
-    const isOneControl = before.every(each => before[0].contains(each));
+    // Nested elements are parts of one control. Unfolding a legend is harmless, so its position suffices.
+    const isIdentified = element.matches('details') || before.every(each => before[0].contains(each));
     return () => {
       const after = findAlike();
-      return isOneControl && after.length === before.length ? after[before.indexOf(element)] : undefined;
+      return isIdentified && after.length === before.length ? after[before.indexOf(element)] : undefined;
     };
   }
 
@@ -90,11 +94,15 @@
     element.form?.requestSubmit();
   }
 
+  function showWaiting(element, isWaiting) {
+    element?.toggleAttribute('data-waiting', isWaiting);
+    element?.setAttribute('aria-busy', isWaiting);
+  }
+
   // An impatient second click on one control counts once.
   function defer(event, element, act) {
     event.preventDefault();
-    element.dataset.waiting = '';
-    element.ariaBusy = 'true';
+    showWaiting(element, true);
     actions.set(track(element), { act, at: performance.now() });
   }
 
@@ -110,17 +118,76 @@
 
     const control = controlAt(event.target);
     if (control) defer(event, control, click);
+    if (control?.matches('[data-palette]')) takeSearchText(control);
+  }
+
+  // Users type at once after Ctrl+K. A plain field takes the text until the dialog's own field exists.
+  function takeSearchText(opener) {
+    if (document.getElementById('early-search')) return;
+    const field = document.createElement('input');
+    Object.assign(field, { id: 'early-search', className: 'input', ariaLabel: opener.ariaLabel, ariaBusy: 'true' });
+    let isSubmitted = false;
+    const observer = new MutationObserver(() => {
+      const successor = document.querySelector('[data-testid=palette-input]');
+      if (!successor) return;
+      close();
+      successor.focus();
+      successor.value = field.value;
+      successor.dispatchEvent(new Event('input', { bubbles: true }));
+      if (isSubmitted) pressEnter(successor);
+    });
+    const open = new AbortController();
+
+    function close() {
+      open.abort();
+      observer.disconnect();
+      actions.delete(opener);
+      showWaiting(opener, false);
+      field.remove();
+    }
+
+    field.addEventListener('keydown', event => {
+      isSubmitted = event.key === 'Enter' && !event.isComposing;
+      if (event.key === 'Escape') close();
+    });
+    addEventListener('pointerdown', ({ target }) => {
+      if (target !== field) close();
+    }, { signal: open.signal });
+    document.body.append(field);
+    field.focus();
+    focused = undefined;
+    observer.observe(document.body, { childList: true, subtree: true });
+  }
+
+  // dashboard.js handles these keys once it has loaded.
+  function onShortcut(event) {
+    if (globalThis.quorateListening) return;
+    if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'k') {
+      event.preventDefault();
+      document.querySelector('[data-palette]')?.click();
+    } else if (event.key === 'Escape') {
+      [...document.querySelectorAll('[data-dismiss]')].at(-1)?.click();
+    }
   }
 
   function onKeyDown(event) {
+    onShortcut(event);
+
+    // The text is meant for a dialog that a waiting click has not opened yet.
+    const isText = /^\S$/u.test(event.key) && !event.ctrlKey && !event.metaKey;
+    if (isText && actions.size > 0 && !event.target.matches(fields)) reportLoss();
+
     const isEnter = event.key === 'Enter' && !event.isComposing && isOriginal(event.target);
-    if (isEnter && event.target.matches('input, [tabindex="0"]:not(a, button, summary)')) {
+    if (isEnter && event.target.matches('input, [tabindex="0"]:not(a, button, summary, .plot)')) {
       defer(event, event.target, pressEnter);
     }
   }
 
-  // The browser sends no click if the element was replaced while the button was down.
   function onPointerUp(event) {
+    // The button waits for text that the server does not have yet. The release also closes an open notice.
+    if (edited.size > 0 && event.target.closest('button:disabled')) setTimeout(reportLoss);
+
+    // The browser sends no click if the element was replaced while the button was down.
     const successor = pressed && !pressed.isConnected ? successorOf(pressed) : undefined;
     pressed = undefined;
     if (successor?.contains(event.target)) click(successor);
@@ -151,7 +218,16 @@
     }
   }
 
-  function replay() {
+  // A search or a sort changes the address. That closes dialogs, and can change what the next control does.
+  async function awaitNavigation() {
+    const pause = ms => new Promise(resolve => setTimeout(resolve, ms));
+    const address = location.href;
+    const end = performance.now() + navigationMs;
+    while (location.href === address && performance.now() < end) await pause(20);
+    if (location.href !== address) await pause(renderMs);
+  }
+
+  async function replay() {
     for (const field of edited) {
       const successor = successorOf(field);
       if (!successor) reportLoss();
@@ -159,9 +235,19 @@
       for (const type of ['input', 'change']) successor?.dispatchEvent(new Event(type, { bubbles: true }));
     }
 
+    let followsInput = edited.size > 0;
     for (const [element, { act, at }] of actions) {
+      if (followsInput && !edited.has(element)) {
+        const waiting = successorOf(element);
+        showWaiting(waiting, true);
+        await awaitNavigation();
+        showWaiting(waiting, false);
+      }
+
+      followsInput = true;
       const successor = successorOf(element);
-      if (successor && !successor.disabled && performance.now() - at < maxClickAgeMs) act(successor);
+      const isUsable = successor && !successor.disabled && !document.querySelector('.mud-dialog');
+      if (isUsable && performance.now() - at < maxClickAgeMs) act(successor);
       else reportLoss();
     }
   }
