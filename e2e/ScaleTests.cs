@@ -109,7 +109,7 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
     /// <summary>Whoever scrolls sees the rows that are there.</summary>
     private static async Task ScrollToTheEndAsync(Tab tab, string until)
     {
-        var list = tab.Page.Locator(".mud-table-container");
+        var list = tab.Page.Locator(".mud-table:not(.first-rows) > .mud-table-container");
         await Deadlines.EventuallyAsync(
             async () =>
             {
