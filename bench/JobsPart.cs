@@ -12,6 +12,8 @@ internal static class JobsPart
     public const string Title = "Watching job queues";
 
     private const string Name = "jobs";
+    private const string FailingQueue = "bull:q0";
+    private const int PageSize = 50;
     private const int Queues = 200;
     private const int ManyViewers = 20;
     private const double MaxCpuPercent = 3;
@@ -29,6 +31,7 @@ internal static class JobsPart
         var viewing = new JobViewing(redis, duration, () => board.FailAsync(cancel));
         var boardOne = await viewing.MeasureAsync(1, TimeSpan.FromSeconds(5), FailedOnBoardAsync, cancel);
         var boardMany = await viewing.MeasureAsync(ManyViewers, TimeSpan.FromSeconds(5), FailedOnBoardAsync, cancel);
+        var boardList = await viewing.MeasureAsync(1, TimeSpan.FromSeconds(5), ListOnBoardAsync, cancel);
 
         await using var peer = new AllInOne(workspace, "jobs-", GatewayProcess.SignIn);
         await peer.StartAsync(cancel);
@@ -37,9 +40,15 @@ internal static class JobsPart
         var discovery = await RedisLoad.MeasureAsync(redis, DiscoverAsync);
         var one = await viewing.MeasureAsync(1, TimeSpan.FromSeconds(1), FailedInQuorateAsync, cancel);
         var many = await viewing.MeasureAsync(ManyViewers, TimeSpan.FromSeconds(1), FailedInQuorateAsync, cancel);
+        var listed = 0L;
+        var list = await viewing.MeasureAsync(1, TimeSpan.FromSeconds(1), ListInQuorateAsync, cancel);
         return new Section(
             Title,
-            [.. Rows("1 viewer", boardOne, one), .. Rows($"{ManyViewers} viewers", boardMany, many)],
+            [
+                .. Rows("1 viewer", boardOne, one),
+                .. Rows($"{ManyViewers} viewers", boardMany, many),
+                .. Rows("1 viewer of the failed jobs", boardList, list),
+            ],
             [
                 $"One Redis has {Queues} BullMQ queues and {Numbers.Show(keys)} other keys. Each viewer reads the overview of the queues for "
                 + $"{duration.TotalSeconds} s: every 5 s in Bull Board, which is its default, and every second in Quorate. A worker fails a job "
@@ -60,6 +69,22 @@ internal static class JobsPart
         }
 
         Task<long> FailedOnBoardAsync() => board.CountFailedAsync(cancel);
+
+        Task<long> ListOnBoardAsync() => board.ListFailedAsync(cancel);
+
+        // The console reads the jobs and groups their errors again whenever their number changes.
+        async Task<long> ListInQuorateAsync()
+        {
+            var failed = await FailedInQuorateAsync();
+            if (failed != listed)
+            {
+                await client.ListJobsAsync(Name, FailingQueue, JobStates.Failed, limit: PageSize, cancellation: cancel);
+                await client.GetJobFailuresByPatternAsync(Name, FailingQueue, JobStates.Failed, cancellation: cancel);
+                listed = failed;
+            }
+
+            return failed;
+        }
 
         async Task<long> FailedInQuorateAsync() =>
             (await client.ListSystemRowsAsync<SystemQueue>(Name, limit: Queues, cancellation: cancel)).Items.Sum(row => row.Jobs?.Failed ?? 0);

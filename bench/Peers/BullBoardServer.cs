@@ -77,17 +77,23 @@ internal sealed class BullBoardServer : IDisposable
     }
 
     /// <summary>Reads the overview of the queues, as a viewer does.</summary>
-    public async Task<long> CountFailedAsync(CancellationToken cancel)
-    {
-        var address = new Uri("/api/queues?page=1&jobsPerPage=10", UriKind.Relative);
-        var overview = await _http.GetFromJsonAsync<JsonElement>(address, cancel);
-        var queues = overview.GetProperty("queues").EnumerateArray();
-        return queues.Sum(queue => queue.GetProperty("counts").GetProperty("failed").GetInt64());
-    }
+    public Task<long> CountFailedAsync(CancellationToken cancel) => CountFailedAsync("", cancel);
+
+    /// <summary>Also reads the first page of the failed jobs.</summary>
+    public Task<long> ListFailedAsync(CancellationToken cancel) =>
+        CountFailedAsync("&activeQueue=q0&status=failed", cancel);
 
     public void Dispose()
     {
         _process.Dispose();
         _http.Dispose();
+    }
+
+    private async Task<long> CountFailedAsync(string query, CancellationToken cancel)
+    {
+        var address = new Uri($"/api/queues?page=1&jobsPerPage=10{query}", UriKind.Relative);
+        var overview = await _http.GetFromJsonAsync<JsonElement>(address, cancel);
+        var queues = overview.GetProperty("queues").EnumerateArray();
+        return queues.Sum(queue => queue.GetProperty("counts").GetProperty("failed").GetInt64());
     }
 }
