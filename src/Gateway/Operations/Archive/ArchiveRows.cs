@@ -29,12 +29,10 @@ internal sealed record PointRow(int Step, long Series, long At, double Min, doub
         var byTime = new Dictionary<long, PointRow>();
         foreach (var part in parts)
         {
-            for (var i = 0; i < Math.Min(part.Times.Count, part.Values.Count); i++)
+            for (var next = 0; next < part.Length;)
             {
-                var at = part.Times[i];
-                var value = part.Values[i];
-                var readAt = part.ReadTimes?[i] ?? at;
-                var point = new PointRow(step, series, at / step * step, value, value, value, 1, value, readAt);
+                var point = RunOf(step, series, part, next);
+                next += point.Count;
                 byTime[point.At] = byTime.TryGetValue(point.At, out var earlier) ? earlier.Merge(point) : point;
             }
         }
@@ -63,6 +61,25 @@ internal sealed record PointRow(int Step, long Series, long At, double Min, doub
             Count = Count + other.Count,
         };
     }
+
+    /// <summary>Most values repeat. Equal samples that were read within one step need no merging.</summary>
+    private static PointRow RunOf(int step, long series, BatchSeries part, int first)
+    {
+        var readTimes = part.ReadTimes ?? part.Times;
+        var at = part.Times[first] / step * step;
+        var value = part.Values[first];
+        var last = first;
+        while (readTimes[first] >= at && last + 1 < part.Length && Continues(last + 1))
+        {
+            last++;
+        }
+
+        var count = last - first + 1;
+        return new(step, series, at, value, value, value * count, count, value, readTimes[last]);
+
+        bool Continues(int index) => part.Values[index] == value
+            && part.Times[index] / step * step == at && readTimes[index] >= readTimes[index - 1];
+    }
 }
 
 /// <summary>A number that only grows: how far a gateway's buffer was written, or the newest fencing token of a cluster.</summary>
@@ -78,6 +95,8 @@ internal sealed record BatchSeries(string Region, string Text, List<long> Times,
 {
     /// <summary>When each value was read from an attached system; null if that is its time.</summary>
     public List<long>? ReadTimes { get; init; }
+
+    internal int Length => Math.Min(Times.Count, Values.Count);
 
     public SeriesRow ToRow() => new(RecordRow.HashOf($"{Region} {Text}"), Region, Text.Split('{')[0], Text);
 
