@@ -165,6 +165,31 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task AbandonedJobQueue_HasItsOldestJobReadAgain_WhenACounterChanges()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(
+            "HSET bull:mail:meta version bullmq:5.0.0", "XADD bull:mail:events * a b", "SET bull:mail:id 1",
+            "LPUSH bull:mail:wait 1");
+        await using var watch = Watch("abandoned", $"redis://{redis.Address}");
+        var at = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
+        string[] changes = ["PING", "XADD bull:mail:events * a b", "INCR bull:mail:id", "ZADD bull:mail:delayed 1 2"];
+
+        foreach (var change in changes)
+        {
+            at = at.AddMinutes(1);
+            await redis.SayAsync($"HSET bull:mail:1 timestamp {at.ToUnixTimeMilliseconds()}", change);
+
+            // The second poll finds the same counters.
+            for (var poll = 0; poll < 2; poll++)
+            {
+                Assert.True(await watch.ReadAsync());
+                Assert.Equal(at, watch.Picture.Rows[SystemFacets.Queues].Cast<SystemQueue>().Single().OldestAt);
+            }
+        }
+    }
+
+    [RedisFact]
     public async Task Patterns_MatchAsRedisDoes_AndTheirMergedFormMissesNothing()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -98,21 +98,22 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     /// <param name="what">The name of the request in a gap.</param>
     /// <param name="omitsDenied">As in <see cref="AskEachAsync"/>.</param>
     public Task<RedisResult[]> PipelineAsync(string server, string what, object[][] commands, bool omitsDenied = false) =>
-        ConverseAsync(server, what, send => Task.WhenAll(commands.Select(send)), commands.Length, omitsDenied);
+        UseAsync(server, what, commands.Length, async connected =>
+        {
+            var sent = Array.ConvertAll(commands, each => ExecuteAsync(connected, (string)each[0], each[1..]));
+
+            // Replies arrive in order. Waiting for each would queue one work item for each command.
+            var last = sent.LastOrDefault() ?? Task.CompletedTask;
+            await last.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var replies = commands.Zip(sent, (each, reply) => ReplyAsync(server, (string)each[0], reply, omitsDenied));
+            return await Task.WhenAll(replies);
+        });
 
     /// <summary>Like <see cref="PipelineAsync"/>, for commands that depend on earlier replies.</summary>
     public Task<T> ConverseAsync<T>(
         string server, string what, Func<Func<object[], Task<RedisResult>>, Task<T>> converse, int commands = 1, bool omitsDenied = false) =>
-        budget.AskAsync(
-            $"{what} at {server}",
-            async limit =>
-            {
-                var connected = await ConnectAsync(server);
-                await SelectAsync(connected).WaitAsync(limit);
-                return await converse(each => SendAsync(server, connected, (string)each[0], each[1..], omitsDenied))
-                    .WaitAsync(limit);
-            },
-            commands);
+        UseAsync(server, what, commands, connected =>
+            converse(each => SendAsync(server, connected, (string)each[0], each[1..], omitsDenied)));
 
     /// <summary>Runs a script. The script selects the database itself, so that it cannot write to another one even after a reconnect.</summary>
     public Task<RedisResult> EvaluateAsync(string server, string script, object[] keys, IEnumerable<object> arguments) =>
@@ -172,13 +173,38 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
         }
     }
 
-    private async Task<RedisResult> SendAsync(string name, IServer server, string command, object[] arguments, bool omitsDenied)
+    /// <summary>Runs one request of the budget in the configured database.</summary>
+    private Task<T> UseAsync<T>(string server, string what, int commands, Func<IServer, Task<T>> use) =>
+        budget.AskAsync(
+            $"{what} at {server}",
+            async limit =>
+            {
+                var connected = await ConnectAsync(server);
+                await SelectAsync(connected).WaitAsync(limit);
+                return await use(connected).WaitAsync(limit);
+            },
+            commands);
+
+    private Task<RedisResult> ExecuteAsync(IServer server, string command, object[] arguments)
+    {
+        var selected = server.ServerType switch
+        {
+            ServerType.Standalone => _database,
+            ServerType.Cluster => 0,
+            _ => -1,
+        };
+        return server.ExecuteAsync(selected, command, arguments, CommandFlags.NoRedirect);
+    }
+
+    private Task<RedisResult> SendAsync(
+        string name, IServer server, string command, object[] arguments, bool omitsDenied) =>
+        ReplyAsync(name, command, ExecuteAsync(server, command, arguments), omitsDenied);
+
+    private async Task<RedisResult> ReplyAsync(string name, string command, Task<RedisResult> sent, bool omitsDenied)
     {
         try
         {
-            return await (server.ServerType == ServerType.Standalone
-                ? server.ExecuteAsync(_database, command, arguments, CommandFlags.NoRedirect)
-                : server.ExecuteAsync(server.ServerType == ServerType.Cluster ? 0 : -1, command, arguments, CommandFlags.NoRedirect));
+            return await sent;
         }
         catch (RedisServerException gone) when (command != "EVAL" && IsGone(gone.Message))
         {

@@ -124,6 +124,9 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
     /// <summary>The keys of the sets that were empty at the last count. See <see cref="SetSizes"/>.</summary>
     public string[] EmptyKeys { get; init; } = [];
 
+    /// <summary>Those of the last count, if the next one may reuse them.</summary>
+    public ReadyEnds? Ends { get; init; }
+
     public int? Workers { get; init; }
 
     public bool? IsPaused { get; init; }

@@ -117,6 +117,7 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
         var layouts = names.ConvertAll(name => library.LayoutOf(name) with
         {
             EmptyKeys = Find(name)?.Layout.EmptyKeys ?? [],
+            Ends = Find(name)?.Layout.Ends,
         });
         var counted = await Counter.CountAsync(layouts, now);
         var continued = names.Zip(counted, (name, queue) => queue with { Past = Find(name)?.Past ?? queue.Past });

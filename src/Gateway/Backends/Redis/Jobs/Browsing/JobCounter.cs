@@ -43,15 +43,10 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         var own = new SetSizes(store, now);
         await own.ReadAsync(layouts);
         var sizes = own.Sizes;
-        var ready = sizes.Where(each => each is { Key.State: JobStates.Ready, Value: > 0 }).Select(each => each.Key);
-        var unattended = layouts.Where(layout => layout.IsUnattended && library.HasReadyTimes)
-            .SelectMany(layout => layout.Sets).ToHashSet();
-        var heads = await new JobReader(store, library).PagesAsync(
-            [.. ready.SelectMany(set => HeadsOf(set, unattended.Contains(set)).Select(range => (set, range)))],
-            abbreviates: true);
-        var next = (await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times))
-            .ToLookup(job => job.Entry.Set);
         var lengths = await store.ReadEachAsync(layouts, CountersOf, omitsDenied: true);
+        var counted = lengths.ConvertAll(each => (each.Item, each.Replies, Ends: EndsOf(each.Item, each.Replies)));
+        var changed = counted.Where(each => each.Ends.Jobs is null).Select(each => each.Item);
+        var next = await ReadEndsAsync(changed, sizes);
         foreach (var (set, size) in _sharedSizes)
         {
             sizes[set] = size;
@@ -59,19 +54,23 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
 
         // A library's actions can change between two counts.
         _lastOffer = null;
-        return lengths.ConvertAll(each =>
+        return counted.ConvertAll(each =>
         {
-            List<Job> ends = [.. each.Item.Sets.SelectMany(set => next[set])];
+            var ends = each.Ends.Jobs ?? [.. each.Item.Sets.SelectMany(set => next[set])];
             var row = RowOf(each.Item, sizes, own.Denied, ends, now) with { Appended = AddedOf(each.Item, each.Replies) };
 
             // An empty list has no key. Only the main list of a queue keeps its series then.
             var raw = RawRowsOf(each.Item, sizes, each.Replies).Where((list, index) => list.Depth > 0 || index == 0);
-            return new JobQueue(library, store, each.Item with { EmptyKeys = own.EmptyKeysOf(each.Item) }, row)
+            var kept = each.Ends.Counters is null ? null : each.Ends with { Jobs = ends };
+            var layout = each.Item with { EmptyKeys = own.EmptyKeysOf(each.Item), Ends = kept };
+            return new JobQueue(library, store, layout, row)
             {
                 RawRows = [.. raw],
                 LastReadyAt = each.Item.IsUnattended && row.Depth > 0 ? LastReadyAt(ends, now) : null,
             };
         });
+
+        ReadyEnds EndsOf(JobLayout layout, RedisResult[] counters) => ReadyEnds.Of(layout, sizes, counters, now);
     }
 
     private static object[][] CountersOf(JobLayout layout) =>
@@ -104,6 +103,22 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         .. layout.LengthCommands.Zip(lengths, (command, length) =>
             new SystemQueue($"{command[1]}", command[0] is "XLEN" ? "stream" : "list", SystemStates.Ok, (long?)length, null)),
     ];
+
+    private async Task<ILookup<JobSet, Job>> ReadEndsAsync(
+        IEnumerable<JobLayout> layouts, Dictionary<JobSet, long?> sizes)
+    {
+        List<(JobSet, RedisRange)> ranges = [];
+        foreach (var layout in layouts)
+        {
+            var needsNewest = layout.IsUnattended && library.HasReadyTimes;
+            var ready = layout.Sets.Where(set => set.State == JobStates.Ready && sizes.GetValueOrDefault(set) > 0);
+            ranges.AddRange(ready.SelectMany(set => HeadsOf(set, needsNewest), (set, range) => (set, range)));
+        }
+
+        var heads = await new JobReader(store, library).PagesAsync(ranges, abbreviates: true);
+        var jobs = await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times);
+        return jobs.ToLookup(job => job.Entry.Set);
+    }
 
     private RedisRange[] HeadsOf(JobSet set, bool needsNewest) => set.Kind switch
     {
