@@ -13,6 +13,9 @@
   const navigationMs = 1000;
   const renderMs = 400;
 
+  // How long the server can take to respond to a replayed input.
+  const followMs = 5000;
+
   const fields = 'textarea, select, input:not([readonly], [type=file], [type=submit], [type=hidden])';
   const controls = 'button, input, [role=button], [role=tab], [tabindex="0"], .mud-select, .mud-table-body tr';
   const handledByBrowser = `${fields}, label, summary, [popovertarget], form[action] button, :disabled`;
@@ -121,6 +124,37 @@
     if (control?.matches('[data-palette]')) takeSearchText(control);
   }
 
+  // Calls a function after each render, for a few seconds or until the user's next input.
+  function followRenders(onRender) {
+    const observer = new MutationObserver(onRender);
+    observer.observe(document.body, { childList: true, subtree: true });
+    const stop = () => observer.disconnect();
+    setTimeout(stop, followMs);
+    for (const type of ['pointerdown', 'keydown']) addEventListener(type, stop, { once: true });
+  }
+
+  // Pages match at once. The dialog ignores Enter while it waits for other results.
+  function submitSearch(field) {
+    pressEnter(field);
+    let wasEmpty = false;
+    followRenders(() => {
+      const isEmpty = !document.querySelector('[data-testid=palette-item]');
+      if (wasEmpty && !isEmpty) pressEnter(field);
+      wasEmpty = isEmpty;
+    });
+  }
+
+  // The circuit's first reload can replace a row. The server drops an event that is on its way to the old row.
+  function keepChoice(checkbox) {
+    let receiver = successorOf(checkbox);
+    followRenders(() => {
+      if (!receiver || receiver.isConnected) return;
+      receiver = successorOf(checkbox);
+      if (!receiver) reportLoss();
+      else if (receiver.checked !== checkbox.checked) receiver.click();
+    });
+  }
+
   // Users type at once after Ctrl+K. A plain field takes the text until the dialog's own field exists.
   function takeSearchText(opener) {
     if (document.getElementById('early-search')) return;
@@ -134,7 +168,7 @@
       successor.focus();
       successor.value = field.value;
       successor.dispatchEvent(new Event('input', { bubbles: true }));
-      if (isSubmitted) pressEnter(successor);
+      if (isSubmitted) submitSearch(successor);
     });
     const open = new AbortController();
 
@@ -233,6 +267,7 @@
       if (!successor) reportLoss();
       else if (field.closest('.first-rows')) successor.checked = field.checked;
       for (const type of ['input', 'change']) successor?.dispatchEvent(new Event(type, { bubbles: true }));
+      if (field.matches('tr [type=checkbox]')) keepChoice(field);
     }
 
     let followsInput = edited.size > 0;
