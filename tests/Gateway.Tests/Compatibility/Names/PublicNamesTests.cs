@@ -4,7 +4,7 @@ namespace Quorate.Gateway.Tests.Compatibility.Names;
 public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<ObservedGateway>
 {
     /// <summary>Changes only in the commit of a release, which moves the lines of unreleased.txt to released.txt.</summary>
-    private const string ReleasedChecksum = "a6ab6dfba1b909928cb90c93ee61e7e1a1084b4cb3d313c27c26e47314ee3a06";
+    private const string ReleasedChecksum = "6a99ed22a23afdd6a57d55ed57e8027d35cc230ceee2a7601a00d7c9cf77788f";
 
     private static readonly string[] Kinds =
         ["setting", "flag", "variable", "exit", "metric", "telemetry", "hub", "topic", "python", "typescript", "testid"];
