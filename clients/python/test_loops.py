@@ -5,10 +5,10 @@ from asyncio import CancelledError
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from io import BytesIO
 from threading import Event, Thread
-from time import monotonic
 from unittest.mock import patch
 
 from quorate import LeaseLostError, Quorate, QuorateError, lease
+from quorate.clock import monotonic
 from test_support import LONG_TTL, GatewayTest, wait_until
 
 

@@ -3,12 +3,12 @@ import os
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from threading import Event
-from time import monotonic
 from typing import Literal, NamedTuple, cast
 from urllib.parse import quote
 
 from . import api
 from .blobs import Blobs
+from .clock import monotonic
 from .connection import OutageLog, QuorateError, log, segment
 from .contenders import BlockedLoopError, Contender, contend
 from .deferred import finish_work, is_deferred_function, is_deferred_result

@@ -4,9 +4,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from mmap import mmap
 from threading import Event, Thread
-from time import monotonic, sleep
+from time import sleep
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from .clock import LONGEST_PAUSE, monotonic
 from .connection import log, segment
 from .loops import TTL
 from .scopes import scope
@@ -72,7 +73,7 @@ class Lease:
             if self._inherited or self._enclosing:
                 sleep(max(0, min(end - monotonic(), CHILD_POLL)))
             else:
-                self._ended.wait(min(end - monotonic(), self._until(TRUSTED)))
+                self._ended.wait(min(end - monotonic(), self._until(TRUSTED), LONGEST_PAUSE))
         return not self.held
 
     def __enter__(self: AnyLease) -> AnyLease:
@@ -124,8 +125,9 @@ class Lease:
 
     def _keep(self) -> None:
         # The loss of an outer lock does not end the renewals, because the block may still be running.
-        while not self._ended.wait(self._until(RENEWED_AFTER)) and self._is_valid():
-            self._extend(self._until(TRUSTED))
+        while not self._ended.wait(min(self._until(RENEWED_AFTER), LONGEST_PAUSE)) and self._is_valid():
+            if self._until(RENEWED_AFTER) <= 0:
+                self._extend(self._until(TRUSTED))
         if not self._released:
             log.warning("The lease on %r was lost: %s", self.name, self._cause or "it was not renewed in time.")
 

@@ -7,11 +7,11 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from threading import Event, RLock
-from time import monotonic
 from typing import Any, TypeVar
 from uuid import uuid4
 
 from . import api
+from .clock import monotonic
 from .connection import OutageLog, QuorateError, log, segment
 from .contenders import BlockedLoopError, Contender, contend
 from .lease import Lease, LeaseLostError, Lock, LockSet, check_enclosing

@@ -6,10 +6,10 @@ import socket
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from threading import Event
-from time import monotonic
 from typing import Any
 from uuid import uuid4
 
+from .clock import monotonic
 from .connection import Connection, OutageLog, QuorateError
 from .values import check_value
 

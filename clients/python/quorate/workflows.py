@@ -7,11 +7,12 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
 from threading import Event
-from time import monotonic, sleep
+from time import sleep
 from typing import Any, cast
 from uuid import uuid4
 
 from . import api
+from .clock import monotonic
 from .connection import OutageLog, QuorateError, log, segment, with_query
 from .deferred import is_deferred_function, is_deferred_result, wait_for_futures
 from .failures import describe, ends_process, is_shutdown

@@ -1,4 +1,5 @@
 import type * as api from "./api.js";
+import { now } from "./clock.js";
 import { isTransient, positionOf, type LoopOptions, type RequestOptions } from "./connection.js";
 import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
 import { stringify } from "./json.js";
@@ -111,7 +112,7 @@ export class Quorate extends Workflows {
     try {
       for (;;) {
         // Standing again in time keeps the place.
-        const askedAt = performance.now();
+        const askedAt = now();
         const { fencingToken } = await this.longPoll<api.CampaignResponse>(report, `${path}/campaign`, { candidate, value, ttlMs } satisfies api.CampaignRequest, ttlMs / 3, { signal, idempotencyKey: null, retryMs: Infinity });
         if (fencingToken === null) continue;
 

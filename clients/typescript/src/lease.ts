@@ -1,3 +1,4 @@
+import { now } from "./clock.js";
 import { hasCode, isTransient, type RequestOptions } from "./connection.js";
 import type { ErrorHandler } from "./reporting.js";
 import { Deadline, onAbort, pause } from "./signals.js";
@@ -5,6 +6,8 @@ import { Deadline, onAbort, pause } from "./signals.js";
 /** The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ. */
 const TRUSTED = 0.9;
 const RENEWED_AFTER = 1 / 3;
+/** Timers stop while the machine sleeps, so a holder also reads the clock this often. */
+const CLOCK_CHECK_MS = 1000;
 /** One attempt to renew or to report: short enough to leave time for another gateway. */
 export const ATTEMPT = 1 / 4;
 
@@ -29,11 +32,11 @@ type Work<T> = (signal: AbortSignal, loss: AbortSignal) => T | Promise<T>;
 /** Renews a lease until the work has ended, also while that winds down after `stop`. */
 export async function hold<T>({ what, ttlMs, askedAt, renew, onLost }: Lease, stop: AbortSignal | undefined, work: Work<T>): Promise<T> {
   const lost = new LeaseLostError(`${what} was lost.`);
-  const until = (part: number) => askedAt + part * ttlMs - performance.now();
+  const until = (part: number) => askedAt + part * ttlMs - now();
   const extend = async (options: RequestOptions) => {
-    const now = performance.now();
+    const sentAt = now();
     await renew({ idempotencyKey: null, timeoutMs: ATTEMPT * ttlMs, ...options });
-    askedAt = now;
+    askedAt = sentAt;
   };
 
   // After a long wait nobody knows how old the grant is.
@@ -54,6 +57,8 @@ export async function hold<T>({ what, ttlMs, askedAt, renew, onLost }: Lease, st
     }
   };
   keep().catch(cause => held.signal.aborted || loss.abort(Object.assign(lost, { cause })));
+  const clockCheck = setInterval(() => loss.signal.aborted, CLOCK_CHECK_MS);
+  onAbort(held.signal, () => clearInterval(clockCheck));
 
   try {
     const result = await work(working.signal, loss.signal);
@@ -79,7 +84,7 @@ export async function holdIfGranted<T>(
   try {
     return { result: await hold(lease, stop, begin) };
   } catch (error) {
-    const canWait = !hasBegun && !stop?.aborted && performance.now() < waitsUntil;
+    const canWait = !hasBegun && !stop?.aborted && now() < waitsUntil;
     if (!canWait || !(error instanceof LeaseLostError || isTransient(error))) throw error;
     lease.onLost?.(error);
     return undefined;

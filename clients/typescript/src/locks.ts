@@ -1,6 +1,7 @@
 // Locks, alone or several at once. Locks that are acquired through a held lock share its owner.
 import { randomUUID } from "#platform";
 import type * as api from "./api.js";
+import { now } from "./clock.js";
 import { hasCode, QuorateError, type RequestOptions } from "./connection.js";
 import { rejectGeneratorFunction } from "./generators.js";
 import { holdIfGranted } from "./lease.js";
@@ -157,11 +158,11 @@ export class Locks extends Loops {
     checkDurations({ waitMs });
     const report = reporter(what, onError);
     const request = { ...acquisition.request, owner: owner.name, ttlMs };
-    const end = performance.now() + waitMs;
+    const end = now() + waitMs;
     // The first attempt does not wait, so it passes over a gateway that is frozen.
     for (let isFirst = true; ; isFirst = false) {
       const endTurn = await turnToWait(`${owner.name}\n${what}`, end, signal);
-      const askedAt = performance.now();
+      const askedAt = now();
       const left = end - askedAt;
       const waiting = { signal, retryMs: Math.max(this.retryMs, left) };
       let grant: Granted;
@@ -169,7 +170,7 @@ export class Locks extends Loops {
         grant = await this.longPoll(report, `${prefix}acquire`, request, isFirst ? 0 : left, waiting);
       } catch (error) {
         // A stale grant went to an attempt whose response was lost, and has ended since.
-        if (hasCode(error, "stale_token") || (hasCode(error, "lock_held") && performance.now() < end)) continue;
+        if (hasCode(error, "stale_token") || (hasCode(error, "lock_held") && now() < end)) continue;
         throw error;
       } finally {
         endTurn();

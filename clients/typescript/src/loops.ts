@@ -1,6 +1,7 @@
 // What locks, elections, consumers and workers share: long polls that outlast outages.
 import { processName, randomUUID } from "#platform";
 import { Blobs } from "./blobs.js";
+import { now } from "./clock.js";
 import { hasCode, isTransient, type RequestOptions } from "./connection.js";
 import { ATTEMPT } from "./lease.js";
 import { segment } from "./paths.js";
@@ -38,7 +39,7 @@ export class Loops extends Blobs {
     let request: { idempotencyKey: string; askedAt: number } | undefined;
     while (!signal?.aborted) {
       // A request keeps its key until it has a response, so work that was granted to a lost attempt arrives.
-      request ??= { idempotencyKey: randomUUID(), askedAt: performance.now() };
+      request ??= { idempotencyKey: randomUUID(), askedAt: now() };
       const { idempotencyKey, askedAt } = request;
       const attempt = afterGrace(signal, graceMs);
       let answer: Answer;

@@ -13,4 +13,7 @@ export const defaults: typeof node.defaults = () => ({});
 
 export const processName: typeof node.processName = () => "browser";
 
+/** A browser has no uptime, so setting its clock forward counts as sleep. */
+export const uptimeMs: typeof node.uptimeMs = () => Date.now();
+
 export const newChecksum: typeof node.newChecksum = () => new Sha256();

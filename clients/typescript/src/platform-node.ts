@@ -1,6 +1,6 @@
 // What the client needs from Node.js. The `imports` of package.json select this file, or platform-browser.ts, as `#platform`.
 import { createHash } from "node:crypto";
-import { hostname } from "node:os";
+import { hostname, uptime } from "node:os";
 import type { Checksum } from "./sha256.js";
 
 export { randomUUID } from "node:crypto";
@@ -9,6 +9,14 @@ export { fetchBypassingProxy as httpFetch } from "./proxy.js";
 export const defaults = (): { url?: string; token?: string } => ({ url: process.env.QUORATE_URL, token: process.env.QUORATE_TOKEN });
 
 export const processName = (): string => `${hostname()}:${process.pid}`;
+
+export function uptimeMs(): number {
+  try {
+    return uptime() * 1000;
+  } catch {
+    return Date.now(); // Some sandboxes deny the uptime.
+  }
+}
 
 export function newChecksum(): Checksum {
   const hash = createHash("sha256");

@@ -1,3 +1,5 @@
+import { now } from "./clock.js";
+
 /** A timer with a longer delay fires immediately. This is almost 25 days. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1;
 
@@ -54,7 +56,7 @@ export class Deadline extends AbortController {
   /** Replaces the time that was set before. */
   in(ms: number, reason = new Error(`no response within ${ms} ms`)): this {
     clearTimeout(this.#timer);
-    this.#end = performance.now() + Number(ms);
+    this.#end = now() + Number(ms);
     this.#reason = reason;
     if (ms === Infinity || this.signal.aborted) return this;
     this.#timer = globalThis.setTimeout(() => this.abort(reason), Math.min(Math.max(0, ms), LONGEST_DELAY_MS));
@@ -83,6 +85,6 @@ export class Deadline extends AbortController {
   #abortIfDue(): void {
     const parent = this.#parents.find(each => each?.aborted);
     if (parent) this.abort(parent.reason);
-    else if (performance.now() >= this.#end) this.abort(this.#reason);
+    else if (now() >= this.#end) this.abort(this.#reason);
   }
 }

@@ -11,6 +11,9 @@ public abstract partial class Lease
 
     private TimeSpan RenewalPause => _timing.Ttl / RenewalsPerTtl;
 
+    /// <summary>Timers stop while the machine sleeps, so the timer reads the clock at least once a second.</summary>
+    private TimeSpan NextCheck => TimeSpan.FromTicks(Math.Min(Remaining.Ticks, TimeSpan.TicksPerSecond));
+
     /// <summary>
     /// Begins to renew. Waiting in the queue counts against the deadline, because nobody here knows when the wait ended; where it
     /// used up much, the first renewal comes before the lease is given out.
@@ -35,7 +38,7 @@ public abstract partial class Lease
         lock (_gate)
         {
             // The callback reads the field under this lock, and may run before CreateTimer returns.
-            _timer = _clock.CreateTimer(_ => Watch(), null, Remaining, Timeout.InfiniteTimeSpan);
+            _timer = _clock.CreateTimer(_ => Watch(), null, NextCheck, Timeout.InfiniteTimeSpan);
         }
 
         _outerLosses = [.. Enclosing.Select(each => each.LostToken.Register(Watch))];
@@ -109,7 +112,7 @@ public abstract partial class Lease
             if (IsHeld)
             {
                 _deadline = Math.Max(_deadline, deadline);
-                _timer!.Change(Remaining, Timeout.InfiniteTimeSpan);
+                _timer!.Change(NextCheck, Timeout.InfiniteTimeSpan);
             }
         }
     }
@@ -121,7 +124,7 @@ public abstract partial class Lease
         {
             if (IsHeld)
             {
-                _timer?.Change(Remaining, Timeout.InfiniteTimeSpan);
+                _timer?.Change(NextCheck, Timeout.InfiniteTimeSpan);
             }
         }
     }
