@@ -12,6 +12,7 @@ internal static class Transport
         var options = new QuorateOptions();
         var sockets = new SocketsHttpHandler
         {
+            ConnectCallback = Dialer.ConnectAsync,
             ConnectTimeout = options.ConnectTimeout,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
             Proxy = new LoopbackBypass(HttpClient.DefaultProxy),
@@ -43,7 +44,7 @@ internal static class Transport
         public SynchronousStart(SocketsHttpHandler inner)
             : base(inner) => inner.ConnectCallback = (context, cancellation) => Interlocked.Read(ref _sent) <= 1
                 ? new(Connect(context.DnsEndPoint, cancellation))
-                : ConnectAsync(context.DnsEndPoint, cancellation);
+                : Dialer.ConnectAsync(context, cancellation);
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
@@ -65,7 +66,7 @@ internal static class Transport
             {
                 using (cancellation.Register(socket.Dispose))
                 {
-                    socket.Connect(address);
+                    Dialer.Connect(socket, address);
                 }
 
                 return new(socket, ownsSocket: true);
@@ -74,21 +75,6 @@ internal static class Transport
             {
                 socket.Dispose();
                 cancellation.ThrowIfCancellationRequested();
-                throw;
-            }
-        }
-
-        private static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, CancellationToken cancellation)
-        {
-            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            try
-            {
-                await socket.ConnectAsync(address, cancellation);
-                return new NetworkStream(socket, ownsSocket: true);
-            }
-            catch
-            {
-                socket.Dispose();
                 throw;
             }
         }

@@ -112,6 +112,7 @@ internal sealed class RedisConnection(RedisSyncOptions options, TimeProvider tim
                 configuration.AbortOnConnectFail = false;
                 configuration.ConnectTimeout = 1000;
                 configuration.ConnectRetry = 1;
+                configuration.Tunnel ??= new LocalhostTunnel();
                 configuration.KeepAlive = 1;
                 configuration.ReconnectRetryPolicy = new LinearRetry(250);
                 _connection = await ConnectionMultiplexer.ConnectAsync(configuration);

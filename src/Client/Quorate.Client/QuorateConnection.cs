@@ -1,3 +1,5 @@
+using Quorate.Contracts;
+
 namespace Quorate.Client;
 
 /// <summary>Where the gateways are, and who calls.</summary>
@@ -32,10 +34,18 @@ public sealed class QuorateConnection
     /// <summary>A client that goes from gateway to gateway (<see cref="FailoverHandler"/>). It has no time limit, since a lock may be waited for.</summary>
     public HttpClient CreateHttpClient() => CreateHttpClient(new QuorateOptions());
 
-    internal HttpClient CreateHttpClient(QuorateOptions options) =>
-        new(new FailoverHandler(Gateways) { Patience = options.RetryFor, InnerHandler = new SocketsHttpHandler { ConnectTimeout = options.ConnectTimeout, PooledConnectionLifetime = TimeSpan.FromMinutes(5) } })
+    internal HttpClient CreateHttpClient(QuorateOptions options)
+    {
+        var sockets = new SocketsHttpHandler
+        {
+            ConnectCallback = Dialer.ConnectAsync,
+            ConnectTimeout = options.ConnectTimeout,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        };
+        return new(new FailoverHandler(Gateways) { Patience = options.RetryFor, InnerHandler = sockets })
         {
             BaseAddress = Gateways[0],
             Timeout = Timeout.InfiniteTimeSpan,
         };
+    }
 }

@@ -3,6 +3,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Quorate.Contracts;
 
 namespace Quorate.Engines.Connections;
 
@@ -36,6 +37,9 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
     {
         SslOptions = address.Tls(),
         UseProxy = false,
+
+        // With a callback, gRPC no longer tracks the state of the connection itself.
+        ConnectCallback = address.Hosts.Any(host => Dialer.IsLocalhost(UrlOf(host).Host)) ? Dialer.ConnectAsync : null,
 
         // The other half of the extension remains for the next member.
         ConnectTimeout = TimeSpan.FromSeconds(3) + (Extension() / 2),

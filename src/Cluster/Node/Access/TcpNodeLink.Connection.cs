@@ -56,7 +56,7 @@ public sealed partial class TcpNodeLink
             socket.SendTimeout = socket.ReceiveTimeout = (int)_options.HandshakeTimeout.TotalMilliseconds;
             var stream = HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
             {
-                socket.Connect(_address);
+                Contracts.Dialer.Connect(socket, _address);
                 var stream = _tls.Over(socket);
                 Handshake.Dial(stream, ConnectionPurpose.Client, _options.Client, Id, _options.Secret);
                 return stream;

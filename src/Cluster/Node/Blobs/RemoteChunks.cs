@@ -165,7 +165,7 @@ public sealed class RemoteChunks : IChunkReplica, IDisposable
             socket.SendTimeout = socket.ReceiveTimeout = (int)_options.HandshakeTimeout.TotalMilliseconds;
             return HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
             {
-                socket.Connect(_address);
+                Contracts.Dialer.Connect(socket, _address);
                 var stream = _tls.Over(socket);
                 Handshake.Dial(stream, ConnectionPurpose.Chunks, _options.Client, _node, _options.Secret);
                 return stream;

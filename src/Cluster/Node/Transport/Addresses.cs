@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net.Sockets;
+using Quorate.Contracts;
 
 namespace Quorate.Node.Transport;
 
@@ -31,8 +32,12 @@ public static class Addresses
 
     /// <summary>The address itself, or the first that its name stands for.</summary>
     /// <exception cref="SocketException">The name is unknown.</exception>
-    public static IPEndPoint Resolve(EndPoint address) =>
-        address is DnsEndPoint dns ? new IPEndPoint(Dns.GetHostAddresses(dns.Host)[0], dns.Port) : (IPEndPoint)address;
+    public static IPEndPoint Resolve(EndPoint address) => address switch
+    {
+        DnsEndPoint name when Dialer.IsLocalhost(name.Host) => new(Dialer.Loopbacks()[0], name.Port),
+        DnsEndPoint name => new(Dns.GetHostAddresses(name.Host)[0], name.Port),
+        _ => (IPEndPoint)address,
+    };
 
     public static string Show(EndPoint address) => address is DnsEndPoint dns ? $"{dns.Host}:{dns.Port}" : address.ToString()!;
 

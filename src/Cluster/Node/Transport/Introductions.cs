@@ -12,7 +12,7 @@ internal static class Introductions
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         return HandshakeDeadline.Run(socket, options.HandshakeTimeout, () =>
         {
-            socket.Connect(address);
+            Contracts.Dialer.Connect(socket, address);
             using var stream = options.Tls.Over(socket);
             Handshake.Dial(stream, ConnectionPurpose.Introduction, options.Node, peer, options.Secret);
             Handshake.Say(stream, own);

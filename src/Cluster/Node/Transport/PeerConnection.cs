@@ -221,7 +221,7 @@ internal sealed class PeerConnection
             socket.SendTimeout = socket.ReceiveTimeout = (int)_options.HandshakeTimeout.TotalMilliseconds;
             var (stream, others) = HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
             {
-                socket.Connect(Address);
+                Contracts.Dialer.Connect(socket, Address);
                 var stream = _tls.Over(socket);
                 return (stream, Handshake.Dial(stream, ConnectionPurpose.Peer, _handlers.Card?.Invoke() ?? PeerCard.Of(_options.Node), Peer, _options.Secret));
             });

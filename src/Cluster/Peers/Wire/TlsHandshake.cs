@@ -12,11 +12,6 @@ internal sealed class TlsHandshake(SslStreamCertificateContext own)
     public static TlsHandshake For(PeerKey key)
     {
         var certificate = PeerCertificate.Create(key);
-        if (!OperatingSystem.IsLinux())
-        {
-            // The TLS libraries of other systems cannot use a key that exists only in memory.
-            certificate = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
-        }
 
         // An explicit trust list avoids loading the system's root certificates.
         return new(SslStreamCertificateContext.Create(certificate, null, offline: true, SslCertificateTrust.CreateForX509Collection([certificate])));

@@ -84,11 +84,11 @@ internal static class RedisProbe
         var host = server[..server.LastIndexOf(':')].Trim('[', ']');
         var port = int.TryParse(server[(server.LastIndexOf(':') + 1)..], out var number) && number is > 0 and <= IPEndPoint.MaxPort ? number
             : throw new IOException($"{Budget.Unreachable} Its port is not valid.");
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        Socket? socket = null;
         string? rejection = null;
         try
         {
-            await socket.ConnectAsync(host, port, cancel);
+            socket = await Dialer.ConnectAsync(host, port, cancel);
             var stream = new NetworkStream(socket, ownsSocket: true);
             if (!address.UsesTls)
             {
@@ -101,7 +101,7 @@ internal static class RedisProbe
         }
         catch (Exception error)
         {
-            socket.Dispose();
+            socket?.Dispose();
             if (error is SocketException or AuthenticationException)
             {
                 var why = error is SocketException ? $"{Budget.Unreachable} {error.Message}." : rejection;

@@ -267,6 +267,7 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
             AllowAdmin = true,
             ConnectRetry = 1,
             ConnectTimeout = 1500,
+            Tunnel = new Client.LocalhostTunnel(),
 
             // The library opens its socket for subscriptions at the first SUBSCRIBE, which must wait for it.
             BacklogPolicy = subscribes ? BacklogPolicy.Default : BacklogPolicy.FailFast,

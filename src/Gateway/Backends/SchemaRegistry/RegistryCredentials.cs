@@ -72,7 +72,12 @@ internal sealed class RegistryCredentials(ConnectionString address, TimeProvider
             form["scope"] = scope;
         }
 
-        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = address.RegistryTokenTls() });
+        using var http = new HttpClient(new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            ConnectCallback = Dialer.ConnectAsync,
+            SslOptions = address.RegistryTokenTls(),
+        });
         http.MaxResponseContentBufferSize = MaxResponseBytes;
         http.DefaultRequestHeaders.Authorization = new("Basic", Basic);
         try

@@ -20,7 +20,12 @@ internal sealed class RegistryRequests(ConnectionString address, RegistryCredent
     /// <summary>A schema is a string in the response, so its quotes and line breaks are escaped.</summary>
     private const int MaxResponseBytes = 2 * SchemaSize.Max;
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = address.RegistryTls() })
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        ConnectCallback = Dialer.ConnectAsync,
+        SslOptions = address.RegistryTls(),
+    })
     {
         MaxResponseContentBufferSize = MaxResponseBytes,
     };

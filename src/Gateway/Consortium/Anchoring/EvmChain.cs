@@ -24,7 +24,12 @@ internal sealed class EvmChain(Uri url, string account, Hash cluster) : IDisposa
     private const int MaxQuotedCharacters = 200;
     private const int MaxNonce = 1_000_000;
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        ConnectCallback = Dialer.ConnectAsync,
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+    })
     {
         Timeout = TimeSpan.FromSeconds(TimeoutSeconds),
         MaxResponseContentBufferSize = MaxResponseBytes,

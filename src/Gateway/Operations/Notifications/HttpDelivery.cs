@@ -44,6 +44,7 @@ internal static partial class HttpDelivery
     {
         // A simple receiver closes each connection unannounced. Reusing one would fail the next message of a burst.
         PooledConnectionLifetime = TimeSpan.Zero,
+        ConnectCallback = Dialer.ConnectAsync,
         AllowAutoRedirect = false,
         SslOptions = { CertificateChainPolicy = trust, CertificateRevocationCheckMode = X509RevocationMode.NoCheck },
     });

@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
-using System.Net.Sockets;
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Node.Transport;
@@ -58,12 +57,10 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
     /// <summary>The handler has one set of TLS options for all connections, but each is to have the certificates and authorities of its time.</summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        IDisposable made = socket;
+        var plain = await Contracts.Dialer.ConnectAsync(context, cancel).ConfigureAwait(false);
+        IDisposable made = plain;
         try
         {
-            await socket.ConnectAsync(context.DnsEndPoint, cancel).ConfigureAwait(false);
-            var plain = new NetworkStream(socket, ownsSocket: true);
             if (_options.Tls is not { } tls || context.InitialRequestMessage.RequestUri!.Scheme != Uri.UriSchemeHttps)
             {
                 return plain;

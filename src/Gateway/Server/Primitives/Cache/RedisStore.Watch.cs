@@ -70,6 +70,7 @@ public sealed partial class RedisStore
         configuration.AbortOnConnectFail = false;
         configuration.ConnectTimeout = 1000;
         configuration.ConnectRetry = 1;
+        configuration.Tunnel ??= new Client.LocalhostTunnel();
         configuration.ReconnectRetryPolicy = new LinearRetry(500);
         return ConnectionMultiplexer.ConnectAsync(configuration);
     }

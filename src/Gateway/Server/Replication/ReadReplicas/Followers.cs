@@ -9,8 +9,15 @@ namespace Quorate.Gateway.Replication;
 internal static class Followers
 {
     /// <param name="token">Shown to the gateway, if there is one.</param>
-    public static HttpClient Client(Func<string?> token) =>
-        new(new TokenHandler(token) { InnerHandler = new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(2) } }) { Timeout = Timeout.InfiniteTimeSpan };
+    public static HttpClient Client(Func<string?> token)
+    {
+        var sockets = new SocketsHttpHandler
+        {
+            ConnectCallback = Dialer.ConnectAsync,
+            ConnectTimeout = TimeSpan.FromSeconds(2),
+        };
+        return new(new TokenHandler(token) { InnerHandler = sockets }) { Timeout = Timeout.InfiniteTimeSpan };
+    }
 
     /// <exception cref="StartupException">The data directory cannot be used.</exception>
     public static FollowerWorker Create(string id, string directory, HttpClient http, Func<Uri> gateway, ILogger logger)
