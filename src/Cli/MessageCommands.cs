@@ -118,6 +118,11 @@ internal static class MessageCommands
                 try
                 {
                     call.Print(message, text);
+                    if (WindowsPipe.IsClosed)
+                    {
+                        throw new IOException("Standard output was closed.");
+                    }
+
                     return;
                 }
                 catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -130,8 +135,7 @@ internal static class MessageCommands
             }
 
             var variables = new Dictionary<string, object?> { ["QUORATE_MESSAGE_ID"] = message.Id, ["QUORATE_DELIVERIES"] = message.Deliveries, ["TRACEPARENT"] = message.Headers.GetValueOrDefault("traceparent") };
-            string[] shell = OperatingSystem.IsWindows() ? ["cmd.exe", "/c", command] : ["/bin/sh", "-c", command];
-            using var supervisor = new Supervisor(shell, Call.TextOf(message.Body));
+            using var supervisor = new Supervisor([Supervisor.Shell, command], Call.TextOf(message.Body));
             if (await supervisor.GuardAsync(lease, options.Lease, variables, call.Signals) is not 0 and var code)
             {
                 throw new ExitException(Exit.Failed, $"Message {message.Id} was returned to the queue: the command exited with {code}.");

@@ -11,6 +11,8 @@ internal sealed class Signals : IDisposable
     public const int Terminate = 15;
 
     private const int BrokenPipe = 13;
+    private const long PollOut = 0x4;
+    private const long PollInvalid = 0x20;
 
     private readonly CancellationTokenSource _stop = new();
     private readonly PosixSignalRegistration[] _registrations;
@@ -83,9 +85,18 @@ internal sealed class Signals : IDisposable
     /// <summary>Whether whoever read the standard output has gone, as <c>head</c> does. .NET writes on without a word.</summary>
     public static bool IsOutputClosed()
     {
-        // A pollfd for descriptor 1 that asks for no events: errors are told all the same.
-        var output = 1L;
-        return OperatingSystem.IsLinux() && poll(ref output, 1, 0) > 0;
+        if (OperatingSystem.IsWindows())
+        {
+            return WindowsPipe.IsClosed;
+        }
+
+        // A pollfd has the descriptor, the requested events and the returned ones. macOS needs a requested event.
+        var output = 1 | (PollOut << 32);
+        _ = poll(ref output, 1, 0);
+
+        // macOS returns POLLNVAL for every device.
+        var closed = OperatingSystem.IsLinux() ? ~PollOut : ~(PollOut | PollInvalid);
+        return ((output >> 48) & closed) != 0;
     }
 
     public void Dispose() => Array.ForEach(_registrations, registration => registration.Dispose());

@@ -15,6 +15,9 @@ internal sealed partial class Supervisor : IDisposable
 {
     public const string Verb = "[supervise]";
 
+    /// <summary>As the first word of a command, makes the second word a command line for the system's shell.</summary>
+    public const string Shell = "[shell]";
+
     private const int TickMs = 20;
 
     /// <summary>For what the command leaves running, and for the command itself when its lease is gone without notice.</summary>
@@ -31,6 +34,9 @@ internal sealed partial class Supervisor : IDisposable
         (_command, _input) = (command, input);
         _child = Task.Factory.StartNew(Start, TaskCreationOptions.LongRunning);
     }
+
+    /// <summary>The clock of the deadlines. It is the same in both processes, and counts the machine's sleep.</summary>
+    private static long NowMs => (long)BootClock.Now.TotalMilliseconds;
 
     /// <summary>Ends the process if it was never given a lease.</summary>
     public void Dispose()
@@ -116,13 +122,13 @@ internal sealed partial class Supervisor : IDisposable
         try
         {
             WriteVariables(deadlines, variables);
-            while (!exit.IsCompleted && Environment.TickCount64 + (long)lease.Remaining.TotalMilliseconds is var killAt && lease.IsHeld)
+            while (!exit.IsCompleted && NowMs + (long)lease.Remaining.TotalMilliseconds is var killAt && lease.IsHeld)
             {
                 var terminateAt = killAt - (long)grace.TotalMilliseconds;
                 deadlines.Write(terminateAt);
                 deadlines.Write(killAt);
                 await Task.WhenAny(exit, Task.Delay(grace / 16, lease.LostToken));
-                wasLate |= Environment.TickCount64 >= terminateAt;
+                wasLate |= NowMs >= terminateAt;
             }
 
             deadlines.Close();
