@@ -84,11 +84,12 @@ internal sealed record Contexts(string? Current, Dictionary<string, Context> All
 
     private static async Task<FileStream> LockAsync()
     {
+        Disk.CreateDirectory(Home, isPrivate: false);
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                return PrivateFile.Create(FileName + ".lock", FileShare.None);
+                return Disk.Lock(FileName + ".lock");
             }
             catch (IOException) when (attempt < LockAttempts && File.Exists(FileName + ".lock"))
             {

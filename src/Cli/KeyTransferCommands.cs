@@ -1,3 +1,5 @@
+using Quorate.Node.Storage;
+
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;
@@ -32,9 +34,16 @@ internal static class KeyTransferCommands
         try
         {
             KeyExport done;
-            await using (var output = path is null ? Console.OpenStandardOutput() : new FileStream(partial ?? path, FileMode.Create, FileAccess.Write))
+            var output = path is null
+                ? Console.OpenStandardOutput()
+                : Disk.Open(partial ?? path, FileMode.Create, FileAccess.Write, isPrivate: false);
+            await using (output)
             {
                 done = await KeyExport.WriteAsync(call.Client, call.Get(Prefix) ?? "", output, Progress("Read"), call.Stop);
+                if (partial is not null)
+                {
+                    Disk.Sync((FileStream)output);
+                }
             }
 
             if (partial is not null)
@@ -44,7 +53,8 @@ internal static class KeyTransferCommands
                     File.SetUnixFileMode(partial, File.GetUnixFileMode(file));
                 }
 
-                File.Move(partial, file!, overwrite: true);
+                Disk.Move(partial, file!);
+                Disk.SyncName(file!);
             }
 
             Call.Complain($"Keys exported: {done.Exported}.{(done.SessionKeys > 0 ? $" Skipped because they belong to a session: {done.SessionKeys}." : "")}");
@@ -53,7 +63,7 @@ internal static class KeyTransferCommands
         {
             if (File.Exists(partial))
             {
-                File.Delete(partial);
+                Disk.Delete(partial);
             }
         }
     }

@@ -1,14 +1,16 @@
+using Quorate.Node.Storage;
+
 namespace Quorate.Cli;
 
 /// <summary>Files for this user's eyes only.</summary>
 internal static class PrivateFile
 {
-    public static FileStream Create(string path, FileShare share = FileShare.Read) => Open(path, FileMode.Create, share, isPrivate: true);
+    public static FileStream Create(string path) => Open(path, FileMode.Create, isPrivate: true);
 
     /// <summary>For a file that must never replace another.</summary>
     public static FileStream CreateNew(string path, bool isPrivate = true) => Path.Exists(path)
         ? throw new ExitException(Exit.Conflict, $"{path} already exists. Choose another name.")
-        : Open(path, FileMode.CreateNew, FileShare.Read, isPrivate);
+        : Open(path, FileMode.CreateNew, isPrivate);
 
     /// <summary>The file has its name only once all of it is on disk.</summary>
     /// <param name="verify">Gets the path of the written file, and throws to discard it.</param>
@@ -21,27 +23,22 @@ internal static class PrivateFile
             await using (file)
             {
                 await write(file);
-                file.Flush(flushToDisk: true);
+                Disk.Sync(file);
             }
 
             verify?.Invoke(partial);
-            File.Move(partial, path, overwrite: true);
+            Disk.Move(partial, path);
+            Disk.SyncName(path);
         }
         finally
         {
-            File.Delete(partial);
+            Disk.Delete(partial);
         }
     }
 
-    private static FileStream Open(string path, FileMode mode, FileShare share, bool isPrivate)
+    private static FileStream Open(string path, FileMode mode, bool isPrivate)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        var options = new FileStreamOptions { Mode = mode, Access = FileAccess.Write, Share = share };
-        if (isPrivate && !OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        return new FileStream(path, options);
+        Disk.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!, isPrivate: false);
+        return Disk.Open(path, mode, FileAccess.Write, isPrivate: isPrivate);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Node.Storage;
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;
@@ -51,7 +52,7 @@ internal static class ReceiptCommands
             await write(call);
             var receipt = await FetchAsync(call, id ?? throw new ExitException(Exit.Failed, "The command succeeded, but the gateway issued no receipt."));
             await file.WriteAsync(Encoding.UTF8.GetBytes(JsonText.Of(receipt) + "\n"));
-            file.Flush(flushToDisk: true);
+            Disk.Sync(file);
             isSaved = true;
         }
         finally
@@ -59,7 +60,7 @@ internal static class ReceiptCommands
             await file.DisposeAsync();
             if (!isSaved)
             {
-                File.Delete(path);
+                Disk.Delete(path);
             }
         }
     }

@@ -1,6 +1,7 @@
 using Quorate.Gateway;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Kafka.Worker;
+using Quorate.Node.Hosting;
 using Quorate.Node.Transport;
 
 // Some 350 are open before it serves anybody; ConnectionLimit then counts them.
@@ -11,6 +12,7 @@ if (args is [KafkaWorker.Verb])
     return KafkaWorker.RunAsChild();
 }
 
+ServerProgram.Begin();
 if (OpenFiles.Lack(LeastFiles) is { } lack)
 {
     Console.Error.WriteLine(lack);

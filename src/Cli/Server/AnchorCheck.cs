@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Quorate.Gateway.Anchoring;
 using Quorate.Gateway.Hosting;
+using Quorate.Node.Storage;
 using Quorate.Tendermint.Chain;
 
 namespace Quorate.Cli;
@@ -50,7 +51,7 @@ internal sealed partial class AnchorCheck(Call call, Uri url, string account)
                 fields[ProofField] = proof;
                 await using var file = PrivateFile.CreateNew(path);
                 await file.WriteAsync(Encoding.UTF8.GetBytes(JsonText.Of(fields) + "\n"));
-                file.Flush(flushToDisk: true);
+                Disk.Sync(file);
             }
 
             if (repeated is not null)

@@ -14,7 +14,7 @@ internal static class BackupCheck
     {
         try
         {
-            using var archive = new TarReader(File.OpenRead(file));
+            using var archive = new TarReader(Disk.OpenRead(file));
             if (archive.GetNextEntry() is not { Name: BackupArchive.Snapshot, DataStream: { } snapshot })
             {
                 throw new InvalidDataException($"It does not begin with {BackupArchive.Snapshot}.");

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Quorate.Node.Commands;
+using Quorate.Node.Storage;
 
 namespace Quorate.Cli;
 
@@ -61,7 +62,7 @@ internal static partial class BackupCommands
 
         async Task RestoreAsync(string file)
         {
-            await using var backup = File.OpenRead(file);
+            await using var backup = Disk.OpenRead(file);
             var consent = call.Get(Offline) ? "no cluster was asked"
                 : await AskAsync(call, Convert.ToHexStringLower(await SHA256.HashDataAsync(backup, call.Stop)), directory);
             call.Exit = RestoreCommand.Run(file, directory, Console.Error, $"{call.Reason ?? name} ({consent})") == ExitCode.Fine ? Exit.Done : Exit.Failed;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Quorate.Node.Storage;
 
 namespace Quorate.Cli;
 
@@ -35,7 +36,7 @@ internal abstract partial class BackupStore
 
         public override Task ReadAsync(string name, Func<string, Task> read, CancellationToken stop) => read(Path.Combine(path, name));
 
-        public override Task DeleteAsync(string name, CancellationToken stop) => Task.Run(() => File.Delete(Path.Combine(path, name)), stop);
+        public override Task DeleteAsync(string name, CancellationToken stop) => Task.Run(() => Disk.Delete(Path.Combine(path, name)), stop);
 
         protected override Task<List<string>> NamesAsync(CancellationToken stop) =>
             Task.FromResult(new DirectoryInfo(path).EnumerateFiles().Select(file => file.Name).ToList());

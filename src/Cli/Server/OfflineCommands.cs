@@ -45,7 +45,7 @@ internal static class OfflineCommands
         await using (var file = PrivateFile.CreateNew(call.Get(ConsortiumCommands.GenesisFile), isPrivate: false))
         {
             await file.WriteAsync(Encoding.UTF8.GetBytes(genesis.ToJson()));
-            file.Flush(flushToDisk: true);
+            Disk.Sync(file);
         }
 
         call.Print(JsonElement.Parse(genesis.ToJson()), genesis.Hash.ToString());

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Quorate.Node.Storage;
 
 namespace Quorate.Cli;
 
@@ -29,7 +30,7 @@ internal sealed class S3BackupStore(string bucket, string prefix) : BackupStore
     public override Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken stop) => WithTemporaryFileAsync(async path =>
     {
         await PrivateFile.WriteAsync(path, write, BackupCheck.Verify);
-        await using var file = File.OpenRead(path);
+        await using var file = Disk.OpenRead(path);
         await CallAsync("store", name, () => UploadAsync(file, prefix + name, stop));
         await CallAsync("verify", name, () => ReadBackAsync(file, name, stop));
     });
@@ -77,7 +78,7 @@ internal sealed class S3BackupStore(string bucket, string prefix) : BackupStore
         }
         finally
         {
-            folder.Delete(recursive: true);
+            Disk.DeleteDirectory(folder.FullName);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Quorate.Gateway;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Kafka.Worker;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Cli;
 
@@ -25,6 +26,7 @@ internal static partial class SetupCommands
     private static async Task RunDevAsync(Call call) =>
         call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, NameOfDev(call)), .. call.Rest], arguments =>
         {
+            ServerProgram.Begin();
             var app = GatewayApplication.CreateBuilder(arguments, "quorate").BuildGateway();
             call.Stop.Register(app.Lifetime.StopApplication);
             var tokenFile = Path.GetFullPath(Path.Combine(GatewayConfiguration.DataDirectory(app.Configuration), "admin-token"));

@@ -6,6 +6,7 @@ using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Blobs;
 using Quorate.Node.Commands;
+using Quorate.Node.Storage;
 
 namespace Quorate.Byzantine;
 
@@ -35,7 +36,7 @@ public static class MemberBackup
         {
             using var store = new SnapshotStore(temporary.FullName, GroupId.Default, NullLogger.Instance);
             store.Save(member.Cluster.Peek(state => state.Freeze()), Membership.Empty);
-            await using var snapshot = temporary.GetFiles().Single().OpenRead();
+            await using var snapshot = Disk.OpenRead(temporary.GetFiles().Single().FullName);
             var identity = InitialState.Identify(snapshot);
             await using var archive = new TarWriter(to, leaveOpen: true);
             await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, BackupArchive.Snapshot) { DataStream = snapshot }, cancel);
@@ -43,7 +44,7 @@ public static class MemberBackup
         }
         finally
         {
-            temporary.Delete(recursive: true);
+            Disk.DeleteDirectory(temporary.FullName);
         }
     }
 
@@ -88,9 +89,9 @@ public static class MemberBackup
         var initial = new InitialState(directory, genesis);
         initial.Adopt(WithSnapshot(backup, snapshot =>
         {
-            using var copy = File.Create(initial.Path + ".tmp");
+            using var copy = Disk.Open(initial.Path + ".tmp", FileMode.Create, FileAccess.Write);
             snapshot.CopyTo(copy);
-            copy.Flush(flushToDisk: true);
+            Disk.Sync(copy);
             return copy.Name;
         }));
         LocalActs.Record(directory, "restore", reason);
@@ -104,7 +105,7 @@ public static class MemberBackup
     {
         try
         {
-            using var file = File.OpenRead(backup);
+            using var file = Disk.OpenRead(backup);
             using var archive = new TarReader(file);
             return read(!BackupArchive.IsOne(backup) ? file
                 : archive.GetNextEntry() is { Name: BackupArchive.Snapshot, DataStream: { } snapshot } ? snapshot

@@ -14,6 +14,13 @@ internal sealed class MemberResources : IAsyncDisposable
     /// <exception cref="MemberStartException">An option is invalid, or the directory cannot be used.</exception>
     public MemberResources(Genesis genesis, MemberOptions options)
     {
+        var isOldWindows = OperatingSystem.IsWindows() && !OperatingSystem.IsWindowsVersionAtLeast(10, 0, 20348);
+        if (isOldWindows || OperatingSystem.IsMacOS())
+        {
+            throw new MemberStartException("Byzantine mode needs a TLS 1.3 server, which .NET lacks on this system. "
+                + "Run the member on Linux, Windows 11 or Windows Server 2022.");
+        }
+
         var directory = options.DataDirectory;
         var hostOptions = HostOptions(genesis, options);
         try

@@ -6,6 +6,7 @@ using Quorate.Node.Transport;
 // Half of them are open before it serves anybody.
 const int LeastFiles = 256;
 
+ServerProgram.Begin();
 using var traces = string.IsNullOrEmpty(Environment.GetEnvironmentVariable(NodeTraces.Endpoint)) ? null : NodeTraces.Export();
 return (OpenFiles.Lack(LeastFiles) ?? IdleMemory.SettingError) is { } error
     ? NodeCommandLine.Complain(ExitCode.Configuration, error)

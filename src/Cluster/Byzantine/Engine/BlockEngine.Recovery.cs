@@ -1,3 +1,5 @@
+using Quorate.Node.Storage;
+
 namespace Quorate.Byzantine;
 
 // Starting from the disk, catching up from a peer's snapshot, and halting.
@@ -188,7 +190,7 @@ internal sealed partial class BlockEngine
     {
         if (_node is null || snapshot.Chain.Height <= _executor.Chain.Height)
         {
-            File.Delete(snapshot.Source.File.Path);
+            Disk.Delete(snapshot.Source.File.Path);
             return;
         }
 

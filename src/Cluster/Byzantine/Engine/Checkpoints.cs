@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Nodes;
 using Quorate.Engines.Links;
 using Quorate.Node.Access;
+using Quorate.Node.Storage;
 
 namespace Quorate.Byzantine;
 
@@ -166,7 +167,7 @@ internal sealed class Checkpoints(SnapshotFiles files, LogLink link, long snapsh
     {
         _candidates.Remove(candidate);
         _ = candidate.Written?.ContinueWith(
-            written => File.Delete(written.Result.File.Path), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+            written => Disk.Delete(written.Result.File.Path), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
     }
 
     private void Fail(string reason)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Quorate.Node.Storage;
 
 namespace Quorate.Byzantine;
 
@@ -85,7 +86,7 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
         {
             if (!isValid)
             {
-                File.Delete(path);
+                Disk.Delete(path);
             }
         }
     }
@@ -106,7 +107,7 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
         }
         catch (Exception error) when (error is FormatException or IOException or OperationCanceledException)
         {
-            File.Delete(path);
+            Disk.Delete(path);
             throw Rejected(peer, error);
         }
     }
@@ -132,7 +133,7 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
     private async Task DownloadAsync(PeerStream stream, string path, long length)
     {
         var began = Stopwatch.GetTimestamp();
-        await using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
+        await using var file = Disk.Open(path, FileMode.CreateNew, FileAccess.Write);
         for (var left = length; left > 0; left -= ChunkBytes)
         {
             if (Stopwatch.GetElapsedTime(began) > _downloadLimit)
@@ -145,12 +146,12 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
             file.Write(chunk?.Length == Math.Min(left, ChunkBytes) ? chunk : throw new FormatException("it is incomplete"));
         }
 
-        file.Flush(flushToDisk: true);
+        Disk.Sync(file);
     }
 
     private async Task SendFileAsync(PeerStream stream, byte[] offer, string path, long length)
     {
-        await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0);
+        await using var file = Disk.OpenRead(path, bufferSize: 0);
         await SendAsync(stream, offer);
         for (var left = length; left > 0; left -= ChunkBytes)
         {

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Quorate.Node.Storage;
 
 namespace Quorate.Byzantine;
 
@@ -58,7 +59,7 @@ internal sealed class BlockStore : IDisposable
             {
                 if (first > next)
                 {
-                    File.Delete(path);
+                    Disk.Delete(path);
                     continue;
                 }
 
@@ -182,7 +183,7 @@ internal sealed class BlockStore : IDisposable
         var segment = _segments[position];
         _segments.RemoveAt(position);
         segment.Handle.Dispose();
-        File.Delete(segment.Path);
+        Disk.Delete(segment.Path);
     }
 
     private T Locked<T>(Func<T> read)
@@ -197,7 +198,7 @@ internal sealed class BlockStore : IDisposable
     {
         public string Path => path;
 
-        public SafeFileHandle Handle { get; } = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
+        public SafeFileHandle Handle { get; } = Disk.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite);
 
         public List<Frame> Frames { get; } = [];
 
@@ -211,7 +212,7 @@ internal sealed class BlockStore : IDisposable
         public static Segment Scan(string path, long first)
         {
             var segment = new Segment(path, first);
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 64 << 10);
+            using var file = Disk.OpenRead(path, bufferSize: 64 << 10);
             var (header, end) = (new byte[HeaderBytes], file.Length);
             while (file.ReadAtLeast(header, HeaderBytes, throwOnEndOfStream: false) == HeaderBytes)
             {

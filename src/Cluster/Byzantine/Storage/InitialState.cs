@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
+using Quorate.Node.Storage;
 
 namespace Quorate.Byzantine;
 
@@ -27,7 +28,7 @@ internal sealed class InitialState(string directory, Genesis genesis)
     /// <exception cref="FormatException">It is not the backup that the genesis names.</exception>
     public void Adopt(string temporary)
     {
-        using (var file = File.OpenRead(temporary))
+        using (var file = Disk.OpenRead(temporary))
         {
             if (Identify(file) != genesis.Backup)
             {
@@ -41,7 +42,7 @@ internal sealed class InitialState(string directory, Genesis genesis)
     /// <exception cref="FormatException">The file is corrupt, or the genesis does not fit it.</exception>
     public (Sequencer Log, ClusterState State) Load()
     {
-        using var file = File.OpenRead(Path);
+        using var file = Disk.OpenRead(Path);
         var state = Identify(file) == genesis.Backup
             ? StateSnapshot.Read(new SnapshotReader(file).Records())
             : throw new FormatException($"{Path} is not the backup that the genesis names. Delete it and restart, so that the member fetches it from a peer.");

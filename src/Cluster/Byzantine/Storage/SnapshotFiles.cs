@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Node.Storage;
 
 namespace Quorate.Byzantine;
 
@@ -54,7 +55,7 @@ internal sealed class SnapshotFiles(string directory, Genesis genesis, IVerifier
         }
 
         _current = loaded?.Source;
-        Array.ForEach([.. Directory.GetFiles(directory).Except([CertificatePath, _current?.File.Path ?? ""])], File.Delete);
+        Array.ForEach([.. Directory.GetFiles(directory).Except([CertificatePath, _current?.File.Path ?? ""])], Disk.Delete);
         return loaded;
     }
 
@@ -69,7 +70,7 @@ internal sealed class SnapshotFiles(string directory, Genesis genesis, IVerifier
     /// <exception cref="FormatException">The file is not the agreed snapshot.</exception>
     public static LoadedSnapshot Load(string path, ConsortiumResult.StateAgreed agreed, Receipt certificate)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, BufferBytes);
+        using var file = Disk.OpenRead(path, BufferBytes);
         if (file.Length != agreed.Length || !SHA256.HashData(file).AsSpan().SequenceEqual(agreed.Hash.Span))
         {
             throw new FormatException("its hash is not the one that the members signed");
@@ -98,7 +99,7 @@ internal sealed class SnapshotFiles(string directory, Genesis genesis, IVerifier
         var path = NewTemporaryPath();
         try
         {
-            using var file = new FileStream(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, BufferBytes);
+            using var file = Disk.Open(path, FileMode.CreateNew, FileAccess.ReadWrite, BufferBytes);
             using var writer = new BinaryWriter(file);
             foreach (var record in state.Records().Prepend(sequencer).Prepend(chain.Encode()))
             {
@@ -107,13 +108,13 @@ internal sealed class SnapshotFiles(string directory, Genesis genesis, IVerifier
                 writer.Write(record.Span);
             }
 
-            file.Flush(flushToDisk: true);
+            Disk.Sync(file);
             file.Position = 0;
             return new SnapshotFile(path, chain.Height - 1, file.Length, new Hash(SHA256.HashData(file)));
         }
         catch
         {
-            File.Delete(path);
+            Disk.Delete(path);
             throw;
         }
     }
@@ -131,7 +132,7 @@ internal sealed class SnapshotFiles(string directory, Genesis genesis, IVerifier
         _current = snapshot with { File = snapshot.File with { Path = path } };
         if (previous is not null && previous != path)
         {
-            File.Delete(previous);
+            Disk.Delete(previous);
         }
     }
 

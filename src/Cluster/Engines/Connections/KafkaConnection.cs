@@ -37,6 +37,11 @@ public sealed class KafkaConnection : IDisposable
     /// <param name="discovered">The brokers that an earlier connection has found, as <c>host:port</c>.</param>
     public KafkaConnection(ConnectionString address, bool createsTopics, string[] discovered)
     {
+        if (ConnectionString.KafkaPlatformError is { } unsupported)
+        {
+            throw new PlatformNotSupportedException(unsupported);
+        }
+
         _address = address;
         _discovered = discovered;
         var settings = _producing = new ProducerConfig(Settings())

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Net.Security;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using Quorate.Node.Transport;
 
 namespace Quorate.Engines.Connections;
 
@@ -97,6 +99,12 @@ public sealed partial class ConnectionString
         return parsed.Problems().FirstOrDefault() is { } problem ? throw new FormatException(problem) : parsed;
     }
 
+    /// <summary>Why this process cannot connect to Kafka; null if it can.</summary>
+    public static string? KafkaPlatformError =>
+        OperatingSystem.IsWindows() && RuntimeInformation.ProcessArchitecture == Architecture.Arm64
+            ? "Kafka's client library does not exist for Windows on Arm. Run this program with the x64 .NET runtime."
+            : null;
+
     /// <summary>Whether others must not see a text, be it valid or not.</summary>
     public static bool HasSecret(string? text) => text is not null
         && (text.Contains('@') || text.Contains("password", StringComparison.OrdinalIgnoreCase) || EncodedUserInfo().IsMatch(text));
@@ -115,7 +123,7 @@ public sealed partial class ConnectionString
         var tls = new SslClientAuthenticationOptions
         {
             TargetHost = host,
-            ClientCertificates = own is null ? null : [X509Certificate2.CreateFromPemFile(own, key)],
+            ClientCertificates = own is null ? null : [Certificates.LoadFiles(own, key)],
         };
         if (authorities is not null)
         {

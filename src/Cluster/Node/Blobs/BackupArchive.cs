@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Blobs.Manifests;
+using Quorate.Node.Storage;
 
 namespace Quorate.Node.Blobs;
 
@@ -17,7 +18,7 @@ public static class BackupArchive
     /// <summary>Whether a file is an archive and no snapshot.</summary>
     public static bool IsOne(string file)
     {
-        using var content = File.OpenRead(file);
+        using var content = Disk.OpenRead(file);
         Span<byte> start = stackalloc byte[MagicAt + 5];
         return content.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) == start.Length && start[MagicAt..].SequenceEqual("ustar"u8);
     }
@@ -27,7 +28,7 @@ public static class BackupArchive
     /// <exception cref="InvalidDataException">The archive has none.</exception>
     public static void ExtractSnapshot(string archive, string to)
     {
-        using var reader = new TarReader(File.OpenRead(archive));
+        using var reader = new TarReader(Disk.OpenRead(archive));
         if (reader.GetNextEntry() is not { Name: Snapshot } entry)
         {
             throw new InvalidDataException($"{archive} is not a backup: its first entry is not {Snapshot}.");
@@ -42,7 +43,7 @@ public static class BackupArchive
     /// <exception cref="InvalidDataException">A chunk is damaged.</exception>
     public static int ExtractChunks(string archive, ChunkStore to)
     {
-        using var reader = new TarReader(File.OpenRead(archive));
+        using var reader = new TarReader(Disk.OpenRead(archive));
         var buffer = new byte[BlobLimits.ChunkBytes];
         var count = 0;
         while (reader.GetNextEntry() is { } entry)

@@ -45,7 +45,7 @@ public sealed class ChunkStore
         {
             foreach (var file in Directory.EnumerateFiles(_temporary))
             {
-                File.Delete(file);
+                Disk.Delete(file);
             }
         }
     }
@@ -95,7 +95,7 @@ public sealed class ChunkStore
         var isRenamed = false;
         try
         {
-            using (var handle = File.OpenHandle(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None))
+            using (var handle = Disk.OpenHandle(temporary, FileMode.CreateNew, FileAccess.Write))
             {
                 RandomAccess.Write(handle, data, 0);
                 DurableFile.Sync(handle, temporary);
@@ -104,7 +104,7 @@ public sealed class ChunkStore
             _unsynced[chunk] = true;
             lock (StripeOf(chunk))
             {
-                File.Move(temporary, path, overwrite: true);
+                Disk.Move(temporary, path);
             }
 
             isRenamed = true;
@@ -112,13 +112,13 @@ public sealed class ChunkStore
         }
         catch (IOException)
         {
-            File.Delete(temporary);
+            Disk.Delete(temporary);
 
             // After a failed fsync, the name must not count as durable. Before the rename, a file of that name is the
             // copy that another thread has stored.
             if (isRenamed)
             {
-                File.Delete(path);
+                Disk.Delete(path);
             }
 
             throw;
@@ -132,7 +132,7 @@ public sealed class ChunkStore
         Interlocked.Add(ref _bytes, data.Length);
         if (File.Exists(path + Damaged))
         {
-            File.Delete(path + Damaged);
+            Disk.Delete(path + Damaged);
             Interlocked.Increment(ref _repaired);
         }
     }
@@ -157,7 +157,7 @@ public sealed class ChunkStore
                 return again.Length;
             }
 
-            File.Move(PathOf(chunk), PathOf(chunk) + Damaged, overwrite: true);
+            Disk.Move(PathOf(chunk), PathOf(chunk) + Damaged);
         }
 
         Interlocked.Increment(ref _corrupt);
@@ -179,7 +179,7 @@ public sealed class ChunkStore
             }
 
             var length = file.Length;
-            file.Delete();
+            Disk.Delete(path);
             Interlocked.Decrement(ref _chunks);
             Interlocked.Add(ref _bytes, -length);
         }
@@ -235,7 +235,7 @@ public sealed class ChunkStore
     {
         try
         {
-            using var handle = File.OpenHandle(PathOf(chunk));
+            using var handle = Disk.OpenHandle(PathOf(chunk), FileMode.Open, FileAccess.Read);
             var length = ReadAll(handle, buffer);
             if (DigestOf(buffer[..length]) == chunk)
             {
@@ -246,6 +246,11 @@ public sealed class ChunkStore
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
+            return (null, false);
+        }
+        catch (Exception error) when (Disk.IsInUse(error) || DiskErrors.IsOutOfFiles(error))
+        {
+            // The file may be intact. The caller reads another node's copy.
             return (null, false);
         }
         catch (IOException)
@@ -271,11 +276,14 @@ public sealed class ChunkStore
     private bool Create()
     {
         DurableFile.CreateDirectory(_directory);
-        Directory.CreateDirectory(_temporary);
+        Disk.CreateDirectory(_temporary);
         for (var prefix = 0; prefix < 256; prefix++)
         {
+            var folder = Path.Combine(_directory, Convert.ToHexStringLower([(byte)prefix]));
+            FileCalls.CreateDirectory(folder, isPrivate: true);
+
             // Synced too: a process that was killed may have left names that are not durable.
-            DurableFile.SyncDirectory(Directory.CreateDirectory(Path.Combine(_directory, prefix.ToString("x2", System.Globalization.CultureInfo.InvariantCulture))).FullName);
+            DurableFile.SyncDirectory(folder);
         }
 
         DurableFile.SyncDirectory(_directory);

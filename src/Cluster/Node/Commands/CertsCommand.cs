@@ -32,7 +32,7 @@ internal static class CertsCommand
             output.WriteLine($"{keyPath} is the CA's private key: do not copy it to the nodes");
         }
 
-        using var authority = X509Certificate2.CreateFromPemFile(certificatePath, keyPath);
+        using var authority = Certificates.LoadFiles(certificatePath, keyPath);
         foreach (var name in names)
         {
             var own = Path.Combine(directory, name.Id);

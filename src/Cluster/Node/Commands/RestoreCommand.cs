@@ -53,11 +53,11 @@ internal static class RestoreCommand
         }
         finally
         {
-            File.Delete(snapshot);
+            Disk.Delete(snapshot);
             if (code != ExitCode.Fine)
             {
-                Array.ForEach(Array.FindAll(ContentOf(directory), File.Exists), File.Delete);
-                Array.ForEach(ContentOf(directory), folder => Directory.Delete(folder, recursive: true));
+                Array.ForEach(Array.FindAll(ContentOf(directory), File.Exists), Disk.Delete);
+                Array.ForEach(ContentOf(directory), Disk.DeleteDirectory);
             }
         }
     }
@@ -112,7 +112,7 @@ internal static class RestoreCommand
     private static void CopySnapshot(DataLayout layout, SnapshotMeta meta, string from)
     {
         using var store = new SnapshotStore(layout.Snapshots, GroupId.Default, NullLogger.Instance);
-        using var source = File.OpenRead(from);
+        using var source = Disk.OpenRead(from);
         var buffer = new byte[CopyBytes];
         var offset = 0L;
         var done = false;

@@ -12,7 +12,7 @@ internal sealed record SnapshotCheck(string Path, long Bytes, SnapshotMeta? Meta
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static SnapshotCheck Of(string path)
     {
-        using var file = File.OpenRead(path);
+        using var file = Disk.OpenRead(path);
         SnapshotReader? reader = null;
         try
         {
@@ -29,7 +29,7 @@ internal sealed record SnapshotCheck(string Path, long Bytes, SnapshotMeta? Meta
 
     private SnapshotCheck WithState()
     {
-        using var reader = new SnapshotReader(File.OpenRead(Path));
+        using var reader = new SnapshotReader(Disk.OpenRead(Path));
         try
         {
             return this with { IsByzantine = StateSnapshot.Read(reader.Records()).Consortium.IsFounded };

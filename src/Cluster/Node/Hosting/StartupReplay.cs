@@ -17,7 +17,14 @@ internal sealed class StartupReplay(LogIndex lastIndex, Term lastTerm)
     /// <summary>
     /// Returns the memory of the pages that the replay replaced, which can be as much as the state. The pause is shorter than the replay, and occurs once.
     /// </summary>
-    public static void ReleaseMemory() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+    public static void ReleaseMemory()
+    {
+        // The heap of an application that embeds a node can be far larger than the state.
+        if (ServerProgram.OwnsProcess)
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        }
+    }
 
     /// <summary>An entry of a later term also ends the replay: the remaining recovered entries were not committed.</summary>
     public bool IsOver(ClusterState state) => state.AppliedIndex >= lastIndex || state.AppliedTerm > lastTerm;

@@ -18,7 +18,7 @@ public sealed class DirectoryLock : IDisposable
         var path = Path.Combine(Path.GetFullPath(directory), FileName);
         try
         {
-            return new DirectoryLock(new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 1, options));
+            return new DirectoryLock(Disk.Lock(path, options));
         }
         catch (UnauthorizedAccessException e)
         {

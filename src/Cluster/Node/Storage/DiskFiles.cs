@@ -19,7 +19,7 @@ public sealed class DiskFiles : IWalFiles
 
     public IWalFile Create(string path, long length)
     {
-        var handle = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite);
+        var handle = Disk.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite);
         try
         {
             NativeFile.Allocate(handle, path, length);
@@ -33,17 +33,17 @@ public sealed class DiskFiles : IWalFiles
     }
 
     public IWalFile Open(string path) =>
-        new DiskFile(File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite), path);
+        new DiskFile(Disk.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite), path);
 
-    public void Rename(string from, string to) => File.Move(from, to, overwrite: true);
+    public void Rename(string from, string to) => Disk.Move(from, to);
 
-    public void Delete(string path) => File.Delete(path);
+    public void Delete(string path) => Disk.Delete(path);
 
     public void SyncDirectory(string directory) => DurableFile.SyncDirectory(directory);
 
-    public long FreeBytes(string directory) => new DriveInfo(directory).AvailableFreeSpace;
+    public long FreeBytes(string directory) => NativeFile.SpaceOf(directory).Free;
 
-    public long TotalBytes(string directory) => new DriveInfo(directory).TotalSize;
+    public long TotalBytes(string directory) => NativeFile.SpaceOf(directory).Total;
 
     /// <returns>Null if the file system is unknown.</returns>
     private static string? FormatOf(string file)
@@ -98,7 +98,7 @@ public sealed class DiskFiles : IWalFiles
             }
         }
 
-        public void Sync() => NativeFile.SyncData(handle, path);
+        public void Sync() => Disk.Sync(handle, path);
 
         public void Dispose() => handle.Dispose();
     }

@@ -9,13 +9,13 @@ public static class DurableFile
     public static void SyncDirectory(string directory) => NativeFile.SyncDirectory(directory);
 
     /// <summary>Makes the contents of an open file durable.</summary>
-    public static void Sync(SafeFileHandle handle, string path) => NativeFile.SyncData(handle, path);
+    public static void Sync(SafeFileHandle handle, string path) => Disk.Sync(handle, path);
 
     /// <summary>Gives a durable file its final name, replacing what has it: afterwards there is the old or the new one, whole.</summary>
     public static void Rename(string from, string to)
     {
-        File.Move(from, to, overwrite: true);
-        SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(to))!);
+        Disk.Move(from, to);
+        Disk.SyncName(to);
     }
 
     /// <summary>Replaces a small file atomically.</summary>
@@ -23,7 +23,7 @@ public static class DurableFile
     public static void Replace(string path, ReadOnlySpan<byte> contents, int room = 0)
     {
         var temporary = path + ".tmp";
-        using (var handle = File.OpenHandle(temporary, FileMode.OpenOrCreate, FileAccess.Write))
+        using (var handle = Disk.OpenHandle(temporary, FileMode.OpenOrCreate, FileAccess.Write))
         {
             PrivateFiles.Close(handle);
             RandomAccess.Write(handle, contents, 0);
@@ -43,7 +43,8 @@ public static class DurableFile
     {
         try
         {
-            File.WriteAllBytes(path, new byte[bytes]);
+            using var file = Disk.Open(path, FileMode.Create, FileAccess.Write);
+            file.Write(new byte[bytes]);
         }
         catch (IOException)
         {
@@ -51,39 +52,18 @@ public static class DurableFile
         }
     }
 
-    /// <summary>Creates a directory with its parents, each name durable. From the first one on, what this process creates is for its user alone.</summary>
+    /// <summary>Creates a private directory with its parents, and makes each name durable.</summary>
     /// <exception cref="DataDirectoryException">It cannot be created or written.</exception>
     public static void CreateDirectory(string directory)
     {
-        PrivateFiles.Begin();
         var full = Path.GetFullPath(directory);
         try
         {
-            CreateWithParents(full);
+            Disk.CreateDirectory(full);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new DataDirectoryException($"cannot create the directory {full}: {e.Message} Check its owner and permissions.", e);
-        }
-    }
-
-    private static void CreateWithParents(string directory)
-    {
-        if (Directory.Exists(directory))
-        {
-            return;
-        }
-
-        var parent = Path.GetDirectoryName(directory);
-        if (parent is not null)
-        {
-            CreateWithParents(parent);
-        }
-
-        Directory.CreateDirectory(directory);
-        if (parent is not null)
-        {
-            SyncDirectory(parent);
         }
     }
 }

@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Quorate.Node.Storage;
 
 /// <summary>
-/// Keeps durable data to the user that runs the process: directories 0700, files 0600. The process's file mode mask sees to everything that is
-/// created, by whichever library; what an earlier version left open to others is closed when its directory is opened.
+/// Restricts existing data to the user that runs the process: directories 0700, files 0600. <see cref="Disk"/> creates
+/// new ones with those modes.
 /// </summary>
 public static partial class PrivateFiles
 {
@@ -16,7 +16,7 @@ public static partial class PrivateFiles
     /// <summary>What the directories of nodes, followers and gateways are made of.</summary>
     private static readonly string[] Parts = ["log", "snapshots", "chunks", "keys", "followers", "founders"];
 
-    /// <summary>From now on nobody else may read what this process creates.</summary>
+    /// <summary>Sets the umask, which also covers the files of other libraries. Only a program may call it.</summary>
     public static void Begin()
     {
         if (!OperatingSystem.IsWindows())

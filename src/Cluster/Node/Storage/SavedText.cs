@@ -21,7 +21,7 @@ public static class SavedText
     /// <exception cref="FormatException">As for <see cref="Lines"/>.</exception>
     public static string Read(string path)
     {
-        using var file = File.OpenRead(path);
+        using var file = Disk.OpenRead(path);
         return string.Concat(Lines(file));
     }
 

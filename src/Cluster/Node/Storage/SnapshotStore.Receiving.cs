@@ -98,7 +98,7 @@ public sealed partial class SnapshotStore
 
     private void VerifyReceived(Incoming incoming)
     {
-        using var reader = new SnapshotReader(File.OpenRead(incoming.Path));
+        using var reader = new SnapshotReader(Disk.OpenRead(incoming.Path));
         if (reader.Meta != incoming.Meta || reader.Group != _group)
         {
             throw new FormatException($"it is the snapshot at entry {reader.Meta.Index} of group {reader.Group}");
@@ -123,7 +123,7 @@ public sealed partial class SnapshotStore
 
         public string Path { get; } = path;
 
-        public SafeFileHandle Handle { get; } = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.Read);
+        public SafeFileHandle Handle { get; } = Disk.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite);
 
         public long Length { get; set; }
 

@@ -144,7 +144,7 @@ public sealed partial class SnapshotStore : IDisposable
         var data = new byte[(int)Math.Min(maxLength, file.Length - offset)];
         try
         {
-            using var handle = File.OpenHandle(file.Path);
+            using var handle = Disk.OpenHandle(file.Path, FileMode.Open, FileAccess.Read);
             var read = 0;
             while (read < data.Length)
             {
@@ -223,7 +223,7 @@ public sealed partial class SnapshotStore : IDisposable
         {
             if (Path.GetExtension(path) == SnapshotFormat.TemporaryExtension)
             {
-                File.Delete(path);
+                Disk.Delete(path);
             }
             else if (Path.GetExtension(path) == SnapshotFormat.Extension)
             {
@@ -238,7 +238,7 @@ public sealed partial class SnapshotStore : IDisposable
     {
         try
         {
-            using var file = File.OpenRead(path);
+            using var file = Disk.OpenRead(path);
             var header = SnapshotFormat.ReadHeader(file);
             if (header.Group != _group)
             {
@@ -259,11 +259,11 @@ public sealed partial class SnapshotStore : IDisposable
         {
             if (verifyFirst)
             {
-                using var check = new SnapshotReader(File.OpenRead(file.Path));
+                using var check = new SnapshotReader(Disk.OpenRead(file.Path));
                 check.Verify();
             }
 
-            return new SnapshotReader(new FileStream(file.Path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete));
+            return new SnapshotReader(Disk.OpenRead(file.Path));
         }
         catch (FormatException e)
         {
@@ -287,7 +287,7 @@ public sealed partial class SnapshotStore : IDisposable
     {
         try
         {
-            File.Delete(path);
+            Disk.Delete(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

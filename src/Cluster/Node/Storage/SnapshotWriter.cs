@@ -29,7 +29,7 @@ public sealed class SnapshotWriter : IDisposable
         _store = store;
         _path = path;
         Meta = meta;
-        _handle = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.None);
+        _handle = Disk.OpenHandle(path, FileMode.Create, FileAccess.Write);
         Put(SnapshotFormat.EncodeHeader(group, meta, out _checksum));
     }
 
@@ -70,7 +70,7 @@ public sealed class SnapshotWriter : IDisposable
         _handle.Dispose();
         if (!_committed)
         {
-            File.Delete(_path);
+            Disk.Delete(_path);
         }
     }
 

@@ -278,15 +278,17 @@ public sealed partial class WriteAheadLog
             throw DiskErrors.DiskFull(path);
         }
 
+        IWalFile? file = null;
         try
         {
-            var file = _files.Create(path, Math.Max(length, needed));
+            file = _files.Create(path, Math.Max(length, needed));
             file.Sync();
             return file;
         }
         catch (Exception e) when (HasNoRoom(e))
         {
             // A part of the space may have been taken before the rest was refused.
+            file?.Dispose();
             _files.Delete(path);
             throw;
         }

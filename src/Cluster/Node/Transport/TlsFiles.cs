@@ -143,7 +143,7 @@ public sealed class TlsFiles
         {
             try
             {
-                return X509Certificate2.CreateFromPem(certificate, key);
+                return Certificates.Load(certificate, key);
             }
             catch (ArgumentException e)
             {

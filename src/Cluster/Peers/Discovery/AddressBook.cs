@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Node.Storage;
 
 namespace Quorate.Peers;
 
@@ -106,14 +107,14 @@ internal sealed class AddressBook(PeerKey key, string network)
 
     public void Save(string path)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        using (var file = File.Create(path + ".tmp"))
+        Disk.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        using (var file = Disk.Open(path + ".tmp", FileMode.Create, FileAccess.Write))
         {
             file.Write(Encoding.ASCII.GetBytes(string.Concat(Records().Select(record => Convert.ToBase64String(record.Bytes) + "\n"))));
-            file.Flush(flushToDisk: true);
+            Disk.Sync(file);
         }
 
-        File.Move(path + ".tmp", path, overwrite: true);
+        Disk.Move(path + ".tmp", path);
     }
 
     private void Store(AddressRecord record)

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using NSec.Cryptography;
+using Quorate.Node.Storage;
 
 namespace Quorate.Peers;
 
@@ -25,7 +26,7 @@ public sealed class PeerKey : IDisposable
     /// <exception cref="InvalidDataException">The file contains no such key.</exception>
     public static PeerKey Load(string path)
     {
-        using var file = File.OpenText(path);
+        using var file = new StreamReader(Disk.OpenRead(path));
         Span<char> text = new char[MaxFileChars];
         text = text[..file.ReadBlock(text)];
         var der = PemEncoding.TryFind(text, out var pem) ? Convert.FromBase64String(text[pem.Base64Data].ToString()) : [];
@@ -39,26 +40,20 @@ public sealed class PeerKey : IDisposable
     public void Save(string path)
     {
         var partial = $"{path}.{Guid.NewGuid():N}.partial";
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        Disk.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
         try
         {
-            using (var file = new FileStream(partial, options))
+            using (var file = Disk.Open(partial, FileMode.CreateNew, FileAccess.Write))
             {
                 file.Write(_key.Export(KeyBlobFormat.PkixPrivateKeyText));
-                file.Flush(flushToDisk: true);
+                Disk.Sync(file);
             }
 
-            File.Move(partial, path, overwrite: false);
+            Disk.Move(partial, path, overwrite: false);
         }
         finally
         {
-            File.Delete(partial);
+            Disk.Delete(partial);
         }
     }
 

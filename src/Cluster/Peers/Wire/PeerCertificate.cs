@@ -2,6 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Quorate.Node.Transport;
 
 namespace Quorate.Peers;
 
@@ -20,7 +21,8 @@ internal static class PeerCertificate
         request.CertificateExtensions.Add(Extension(key, request.PublicKey));
 
         // The validity is so long that no clock error and no uptime can disconnect a member.
-        return request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(2000));
+        using var signed = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(2000));
+        return Certificates.Load(signed.ExportCertificatePem(), temporary.ExportPkcs8PrivateKeyPem());
     }
 
     public static X509Extension Extension(PeerKey key, PublicKey certificateKey)

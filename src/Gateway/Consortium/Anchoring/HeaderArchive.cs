@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Microsoft.Win32.SafeHandles;
+using Quorate.Node.Storage;
 using Quorate.Tendermint.Chain;
 
 namespace Quorate.Gateway.Anchoring;
@@ -17,7 +18,7 @@ internal sealed class HeaderArchive(string path, int capacity = HeaderArchive.De
 
     // A failure to open is not cached, so the next use tries again.
     private readonly Lazy<SafeFileHandle> _file = new(
-        () => File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite), LazyThreadSafetyMode.PublicationOnly);
+        () => Disk.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite), LazyThreadSafetyMode.PublicationOnly);
 
     public void Write(long height, Hash header)
     {
@@ -27,7 +28,7 @@ internal sealed class HeaderArchive(string path, int capacity = HeaderArchive.De
         RandomAccess.Write(_file.Value, slot, height % capacity * SlotBytes);
     }
 
-    public void Flush() => RandomAccess.FlushToDisk(_file.Value);
+    public void Flush() => Disk.Sync(_file.Value, path);
 
     /// <summary>The first consecutive hashes that are stored between two heights, at most as many as one anchor covers.</summary>
     public (long First, Hash[] Headers) Read(long from, long to)

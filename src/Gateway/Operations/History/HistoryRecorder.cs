@@ -8,6 +8,7 @@ using Quorate.Gateway.Records;
 using Quorate.Gateway.Settings;
 using Quorate.Gateway.Systems;
 using Quorate.Gateway.Timeline;
+using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.History;
 
@@ -128,7 +129,7 @@ internal sealed class HistoryRecorder(
                 0, now, "system.setting.changed", ProblemSeverities.Info, setting.Key, $"{setting.Key}: {before![setting.Key] ?? "–"} → {setting.Value ?? "–"}", gateway.Value)));
             if (_settings is null || changed.Count > 0)
             {
-                File.WriteAllBytes(file, JsonSerializer.SerializeToUtf8Bytes(settings));
+                DurableFile.Replace(file, JsonSerializer.SerializeToUtf8Bytes(settings));
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)

@@ -120,6 +120,11 @@ internal sealed partial class KafkaSupervisor(Func<ProcessStartInfo?> command, T
     /// <returns>Why the worker ended.</returns>
     private string RunWorker(CancellationToken stop)
     {
+        if (ConnectionString.KafkaPlatformError is { } unsupported)
+        {
+            return unsupported;
+        }
+
         try
         {
             var worker = new WorkerConnection(StartHost(), time);

@@ -1,5 +1,6 @@
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
+using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Cluster;
 
@@ -91,9 +92,7 @@ internal sealed class LeaderObservations(ClusterClient cluster, ITopologySource 
         {
             if (_spans is [_, ..] spans)
             {
-                var file = FileOf(options);
-                File.WriteAllBytes(file + ".new", JsonSerializer.SerializeToUtf8Bytes(spans));
-                File.Move(file + ".new", file, overwrite: true);
+                DurableFile.Replace(FileOf(options), JsonSerializer.SerializeToUtf8Bytes(spans));
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -66,6 +66,12 @@ internal static class MemberEndpoints
             return (Refusal)new ProblemResult(ClusterProblems.NodeAddressTaken, $"'{holder}' already has this address.") { Field = "address" };
         }
 
+        if (request.Address is null && members.IsAlias(id))
+        {
+            throw new InvalidArgumentException(
+                "id", $"On this file system, '{id}' names the data directory of another node. Choose another id.");
+        }
+
         var known = members.Find(id);
         var voter = request.Voter ?? known?.Voter ?? true;
         var change = members.PreviewAdd(id, voter, dryRun.Value);

@@ -21,6 +21,9 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
 
     public bool RunsNodesHere => _embedded is not null;
 
+    /// <inheritdoc cref="EmbeddedRoster.IsAlias"/>
+    internal bool IsAlias(string id) => _embedded?.IsAlias(id) is true;
+
     /// <summary>The members and those that are to become or stop being ones, by id.</summary>
     public IReadOnlyList<MemberView> List()
     {

@@ -1,5 +1,7 @@
+using System.Text;
 using Quorate.Gateway.Records;
 using Quorate.Node.Hosting;
+using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Timeline;
 
@@ -134,15 +136,20 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
 
         try
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(_file)!);
+            Disk.CreateDirectory(Path.GetDirectoryName(_file)!);
             if (_lines >= KeptEntries)
             {
-                File.Move(_file, _earlier, overwrite: true);
+                using var full = Disk.Open(_file, FileMode.OpenOrCreate, FileAccess.Write);
+                Disk.Sync(full);
+                DurableFile.Rename(_file, _earlier);
                 _lines = 0;
             }
 
             // The line break stands first: a line that a crash tore is then lost alone.
-            File.AppendAllText(_file, string.Concat(fresh.Select(entry => "\n" + JsonSerializer.Serialize(entry, ContractJson.Options))));
+            var lines = fresh.Select(entry => "\n" + JsonSerializer.Serialize(entry, ContractJson.Options));
+            using var file = Disk.Open(_file, FileMode.OpenOrCreate, FileAccess.Write, bufferSize: 0);
+            file.Seek(0, SeekOrigin.End);
+            file.Write(Encoding.UTF8.GetBytes(string.Concat(lines)));
             (_written, _failed) = (fresh[^1].Id, false);
             _lines += fresh.Count;
         }

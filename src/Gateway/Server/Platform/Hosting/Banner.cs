@@ -11,13 +11,21 @@ internal static class Banner
         var version = typeof(Banner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0];
         var url = Reachable(urls.FirstOrDefault() ?? "");
         var data = GatewayConfiguration.DataDirectory(configuration);
-        var credentials = GatewayConfiguration.AsksWhoItIs(configuration) ? $"-K '{Path.Combine(data, "curlrc")}' " : "";
+
+        // In Windows PowerShell, curl is another command. cmd.exe does not remove single quotes.
+        var curl = OperatingSystem.IsWindows() ? "curl.exe" : "curl";
+        var quote = OperatingSystem.IsWindows() ? "\"" : "'";
+        if (GatewayConfiguration.AsksWhoItIs(configuration))
+        {
+            curl += $" -K {quote}{Path.Combine(data, "curlrc")}{quote}";
+        }
+
         return $"""
 
             Quorate {version}{(isAllInOne ? ", all in one" : "")}{(GatewaySettings.DemoEnabled.Read(configuration) ? ", with the demo workload" : "")}
             {string.Join(Environment.NewLine, consortium is null ? regions.Served.Select(region => Nodes(region, regions.Options)) : Members(consortium))}
               data     {(isAllInOne || consortium is not null ? data : regions.First.Options.Log?.ToString() ?? "on the nodes")}
-              API      curl {credentials}{url}{Routes.Cluster}    (reference at {url}/swagger)
+              API      {curl} {url}{Routes.Cluster}    (reference at {url}/swagger)
               console  {url}{(signIn is null ? "" : $"{signIn}    (single-use sign-in link, valid for 10 minutes)")}
             Press Ctrl+C to stop; the data is kept.
 

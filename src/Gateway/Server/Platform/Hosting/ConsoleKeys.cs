@@ -2,6 +2,7 @@ using System.Xml;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Quorate.Node.Diagnostics;
+using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Hosting;
 
@@ -21,7 +22,7 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
         {
             foreach (var (name, key) in _unwritten)
             {
-                if (Tried(() => base.StoreElement(key, name)) is null)
+                if (Tried(() => Write(key, name)) is null)
                 {
                     _unwritten.Remove(name);
                 }
@@ -41,7 +42,7 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
     {
         lock (_unwritten)
         {
-            if (Tried(() => base.StoreElement(element, friendlyName)) is { } error)
+            if (Tried(() => Write(element, friendlyName)) is { } error)
             {
                 _unwritten[friendlyName] = element;
                 NotWritten(_logger, Directory.FullName, error.Message);
@@ -49,12 +50,19 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
         }
     }
 
+    private void Write(XElement key, string name)
+    {
+        // The framework would create the directory with its parent's ACL.
+        Disk.CreateDirectory(Directory.FullName);
+        base.StoreElement(key, name);
+    }
+
     /// <returns>Null when the file is damaged, as after a loss of power: the other keys stay good.</returns>
     private XElement? Read(FileInfo file)
     {
         try
         {
-            using var stream = file.OpenRead();
+            using var stream = Disk.OpenRead(file.FullName);
             return XElement.Load(stream);
         }
         catch (Exception error) when (error is XmlException or IOException or UnauthorizedAccessException)

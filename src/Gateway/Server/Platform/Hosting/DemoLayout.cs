@@ -1,4 +1,6 @@
+using System.Text;
 using Quorate.Client.Coordination;
+using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Hosting;
 
@@ -33,9 +35,10 @@ internal static class DemoLayout
     {
         if (Applies(configuration))
         {
-            File.WriteAllText(
-                Path.Combine(Directory.CreateDirectory(DirectoryOf(configuration)).FullName, FileName),
-                $"The demo created the regions {string.Join(" and ", Regions)} in this directory. The gateway opens them at every start.\n");
+            var text = $"The demo created the regions {string.Join(" and ", Regions)} in this directory. "
+                + "The gateway opens them at every start.\n";
+            Disk.CreateDirectory(DirectoryOf(configuration));
+            DurableFile.Replace(Path.Combine(DirectoryOf(configuration), FileName), Encoding.UTF8.GetBytes(text));
         }
     }
 

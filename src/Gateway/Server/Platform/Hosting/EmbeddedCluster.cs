@@ -55,6 +55,9 @@ public sealed class EmbeddedCluster : IDisposable
         }
     }
 
+    /// <inheritdoc cref="EmbeddedRoster.IsAlias"/>
+    internal bool IsAlias(string id) => _roster.IsAlias(id);
+
     /// <summary>Starts one more node, empty, which waits to be made a member.</summary>
     /// <exception cref="StartupException">Its data directory cannot be used.</exception>
     public QuorateNode Add(string id)

@@ -66,16 +66,20 @@ internal sealed class EmbeddedRoster
     /// <summary>Where a node keeps its data.</summary>
     public string DirectoryOf(string id) => Path.Combine(_directory, IsTaken(id) ? Mark + id : id);
 
+    /// <summary>Whether the file system maps the id to another name's directory, as Windows maps N1 to n1.</summary>
+    public bool IsAlias(string id) =>
+        Directory.Exists(DirectoryOf(id)) && !Names("").Contains(Path.GetFileName(DirectoryOf(id)));
+
     /// <summary>Remembers that a node left. What it knew is kept, until a node of that name leaves again.</summary>
     public void Leave(string id)
     {
         var left = Path.Combine(_directory, LeftPrefix + id);
         if (Directory.Exists(left))
         {
-            Directory.Delete(left, recursive: true);
+            Disk.DeleteDirectory(left);
         }
 
-        Directory.Move(DirectoryOf(id), left);
+        Disk.MoveDirectory(DirectoryOf(id), left);
     }
 
     // Some file systems take upper and lower case for the same.
@@ -98,7 +102,7 @@ internal sealed class EmbeddedRoster
             {
                 if (Directory.Exists(from))
                 {
-                    Directory.Move(from, to);
+                    Disk.MoveDirectory(from, to);
                 }
             }
         }

@@ -57,7 +57,6 @@ internal static class GatewayHostExtensions
             builder.Logging.AddFilter(category, level => level >= LogLevel.Warning && logs.AreHeard);
         }
 
-        PrivateFiles.Begin();
         LoopbackBypass.Begin();
         var keys = new DirectoryInfo(Path.Combine(GatewayConfiguration.DataDirectory(builder.Configuration), "keys"));
         builder.Services.AddDataProtection().SetApplicationName("quorate");

@@ -106,9 +106,15 @@ internal static class Secrets
     {
         try
         {
-            return configuration[key] is not { Length: > 0 } text ? null
+            var connection = configuration[key] is not { Length: > 0 } text ? null
                 : ConnectionString.Parse(text) is var address && kinds.Contains(address.Kind) ? address
                 : throw new FormatException($"must begin with {string.Join(" or ", kinds.Select(kind => kind + "://"))}");
+            if (connection?.Kind == ConnectionString.Kafka && ConnectionString.KafkaPlatformError is { } unsupported)
+            {
+                errors.Add($"{key}: {unsupported}");
+            }
+
+            return connection;
         }
         catch (FormatException error)
         {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Quorate.Core.StateMachine.GatewayRecords;
+using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Hosting;
 
@@ -38,7 +39,7 @@ internal sealed partial class UnreadableRecords(Region region, TimeProvider time
 
     /// <summary>Renames a file, so that the next write does not destroy it. Different contents get different names.</summary>
     public static void Keep(string file) =>
-        File.Move(file, $"{file}.{FingerprintOf(file)}{Suffix}", overwrite: true);
+        Disk.Move(file, $"{file}.{FingerprintOf(file)}{Suffix}");
 
     /// <summary>Logs each entry when it first appears. Not thread-safe.</summary>
     public IReadOnlyList<UnreadableRecord> Read()

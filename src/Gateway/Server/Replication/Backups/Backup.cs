@@ -62,18 +62,21 @@ internal static class Backup
     private static FileStream Write(FrozenState frozen, Membership membership)
     {
         var directory = Directory.CreateTempSubdirectory("quorate-backup-").FullName;
+        var path = directory + ".snapshot";
         try
         {
             using var store = new SnapshotStore(directory, GroupId.Default, NullLogger.Instance);
             store.Save(frozen, membership);
 
-            // Open first, then unlink: the file lives as long as the download.
-            var path = Directory.EnumerateFiles(directory).Single();
-            return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, 1 << 16, FileOptions.SequentialScan);
+            // Windows cannot always delete a directory with an open file, so the file leaves it first.
+            Disk.Move(Directory.EnumerateFiles(directory).Single(), path, overwrite: false);
+            return Disk.OpenRead(path, 1 << 16);
         }
         finally
         {
-            Directory.Delete(directory, recursive: true);
+            // The open file remains readable until the download ends.
+            Disk.Delete(path);
+            Disk.DeleteDirectory(directory);
         }
     }
 

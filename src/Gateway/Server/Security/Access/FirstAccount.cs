@@ -168,7 +168,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         }
 
         Write(token, isPending: false);
-        File.Delete(PendingFile);
+        Disk.Delete(PendingFile);
         directory.AcceptLocally();
         foreach (var id in former.Where(id => id != command.Name))
         {

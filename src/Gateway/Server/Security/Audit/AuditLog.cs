@@ -35,7 +35,7 @@ internal sealed class AuditLog : IDisposable
         DurableFile.CreateDirectory(directory);
         foreach (var newest in Files().AsEnumerable().Reverse())
         {
-            var file = new FileStream(newest, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+            var file = Disk.Open(newest, FileMode.Open, FileAccess.ReadWrite, bufferSize: 0);
             if (FindEnd(file) is { } end)
             {
                 // What a crash left behind the last seal is heard again from the nodes.
@@ -46,7 +46,7 @@ internal sealed class AuditLog : IDisposable
             }
 
             file.Dispose();
-            File.Delete(newest);
+            Disk.Delete(newest);
         }
 
         var ends = AuditLines.Parse<Ends>(Read(_anchor));
@@ -94,7 +94,7 @@ internal sealed class AuditLog : IDisposable
     /// <exception cref="IOException">The disk does not take it.</exception>
     public void Anchor()
     {
-        _file?.Flush(flushToDisk: true);
+        Sync();
         DurableFile.Replace(_anchor, JsonSerializer.SerializeToUtf8Bytes(new Ends(_first, Last), ContractJson.Options));
     }
 
@@ -175,20 +175,29 @@ internal sealed class AuditLog : IDisposable
 
     private static byte[] LineOf(Seal seal) => [.. JsonSerializer.SerializeToUtf8Bytes(seal, ContractJson.Options), LineBreak];
 
+    private void Sync()
+    {
+        if (_file is not null)
+        {
+            Disk.Sync(_file);
+        }
+    }
+
     private void Begin(long id)
     {
-        _file?.Flush(flushToDisk: true);
+        Sync();
         _first = _first == 0 ? id : _first;
         var path = Path.Combine(_directory, $"{id:D19}.jsonl");
-        var file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        var file = Disk.Open(path, FileMode.Create, FileAccess.ReadWrite, bufferSize: 0);
         try
         {
             file.Write(LineOf(Last));
+            Disk.SyncName(path);
         }
         catch (IOException)
         {
             file.Dispose();
-            File.Delete(path);
+            Disk.Delete(path);
             throw;
         }
 
@@ -201,7 +210,7 @@ internal sealed class AuditLog : IDisposable
         {
             Volatile.Write(ref _first, FirstOf(files[old.Count]));
             Anchor();
-            old.ForEach(File.Delete);
+            old.ForEach(Disk.Delete);
         }
     }
 
@@ -234,7 +243,7 @@ internal sealed class AuditLog : IDisposable
     {
         try
         {
-            return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            return Disk.OpenRead(path);
         }
         catch (FileNotFoundException)
         {

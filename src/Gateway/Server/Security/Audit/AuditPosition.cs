@@ -1,3 +1,5 @@
+using Quorate.Node.Storage;
+
 namespace Quorate.Gateway.Audit;
 
 /// <summary>
@@ -46,7 +48,7 @@ internal sealed class AuditPosition(string directory, AuditLog[] logs)
         {
             // In place, because truncating or renaming a file makes some file systems flush it.
             var json = JsonSerializer.SerializeToUtf8Bytes(new Stored(Checkpoints, positions), ContractJson.Options);
-            using var file = File.OpenHandle(_path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+            using var file = Disk.OpenHandle(_path, FileMode.OpenOrCreate, FileAccess.Write);
             RandomAccess.Write(file, json, 0);
             RandomAccess.SetLength(file, json.Length);
         }

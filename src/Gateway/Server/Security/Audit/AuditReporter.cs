@@ -220,7 +220,7 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
             }
             else if (_isKept)
             {
-                File.Delete(_file);
+                Disk.Delete(_file);
                 _isKept = false;
             }
         }

@@ -12,23 +12,40 @@ internal static partial class NativeFile
 {
     private const int Interrupted = 4;
     private const int NotSupportedLinux = 95;
+    private const int NotSupportedMac = 45;
+    private const int PermissionDenied = 13;
     private const int InvalidArgument = 22;
+    private const int NoSuchControl = 25;
+    private const int FullSync = 51;
     private const int ReadOnly = 0;
     private const uint StartWrite = 2;
 
     /// <summary>Makes the contents durable.</summary>
     public static void SyncData(SafeFileHandle handle, string path)
     {
-        if (!OperatingSystem.IsLinux())
+        while (!TrySync(handle, isDirectory: false))
         {
-            RandomAccess.FlushToDisk(handle);
-            return;
+            ThrowUnlessInterrupted("fsync", path);
+        }
+    }
+
+    /// <summary>The bytes that this user can still write below a directory, and the size of its volume.</summary>
+    public static (long Free, long Total) SpaceOf(string directory)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            var drive = new DriveInfo(directory);
+            return (drive.AvailableFreeSpace, drive.TotalSize);
         }
 
-        while (FDataSync(handle) != 0)
+        // DriveInfo accepts only a drive letter there, so it fails for a relative path or a network share.
+        var isRead = GetDiskFreeSpace(Path.GetFullPath(directory + '\\'), out var free, out var total, out _);
+        if (!isRead)
         {
-            ThrowUnlessInterrupted("fdatasync", path);
+            throw ErrorOf("GetDiskFreeSpaceEx", directory, Marshal.GetHRForLastWin32Error());
         }
+
+        return (free, total);
     }
 
     /// <summary>Lets the disk begin with what was written, without waiting for it and without a promise.</summary>
@@ -61,6 +78,7 @@ internal static partial class NativeFile
     }
 
     /// <summary>Makes names in a directory durable. Windows journals them by itself.</summary>
+    /// <remarks>A write-only directory cannot be synced, nor can a directory on some network file systems.</remarks>
     public static void SyncDirectory(string directory)
     {
         if (OperatingSystem.IsWindows())
@@ -69,16 +87,53 @@ internal static partial class NativeFile
         }
 
         var descriptor = Open(directory, ReadOnly);
+        if (descriptor < 0 && Marshal.GetLastPInvokeError() == PermissionDenied)
+        {
+            return;
+        }
+
         if (descriptor < 0)
         {
             throw ErrorOf("open", directory, Marshal.GetLastPInvokeError());
         }
 
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
-        while (FSync(handle) != 0)
+        while (!TrySync(handle, isDirectory: true) && !WasUnsupported())
         {
             ThrowUnlessInterrupted("fsync", directory);
         }
+    }
+
+    private static bool TrySync(SafeFileHandle handle, bool isDirectory)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return FlushFileBuffers(handle);
+        }
+
+        if (OperatingSystem.IsLinux() && !isDirectory)
+        {
+            return FDataSync(handle) == 0;
+        }
+
+        if (OperatingSystem.IsMacOS())
+        {
+            // There, fsync leaves the data in the drive's cache. It is only the fallback for network file systems.
+            var isSynced = FileControl(handle, FullSync) != -1;
+            if (isSynced || !WasUnsupported())
+            {
+                return isSynced;
+            }
+        }
+
+        return FSync(handle) == 0;
+    }
+
+    private static bool WasUnsupported()
+    {
+        var error = Marshal.GetLastPInvokeError();
+        var notSupported = OperatingSystem.IsMacOS() ? NotSupportedMac : NotSupportedLinux;
+        return error is InvalidArgument or NoSuchControl || error == notSupported;
     }
 
     private static void WriteZeros(SafeFileHandle handle, long length)
@@ -92,7 +147,7 @@ internal static partial class NativeFile
 
     private static void ThrowUnlessInterrupted(string call, string path)
     {
-        var error = Marshal.GetLastPInvokeError();
+        var error = OperatingSystem.IsWindows() ? Marshal.GetHRForLastWin32Error() : Marshal.GetLastPInvokeError();
         if (error != Interrupted)
         {
             throw ErrorOf(call, path, error);
@@ -101,6 +156,18 @@ internal static partial class NativeFile
 
     private static IOException ErrorOf(string call, string path, int error) =>
         new($"{call} of {path}: {new Win32Exception(error).Message}.", error);
+
+    [LibraryImport("kernel32", SetLastError = true)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool FlushFileBuffers(SafeFileHandle file);
+
+    [LibraryImport("kernel32", EntryPoint = "GetDiskFreeSpaceExW", SetLastError = true)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool GetDiskFreeSpace(
+        [MarshalAs(UnmanagedType.LPWStr)] string directory, out long available, out long total, out long free);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int FileControl(SafeFileHandle file, int command);
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int FDataSync(SafeFileHandle file);
