@@ -66,5 +66,8 @@ internal sealed class ServerMeter(SystemSet systems, PinnedObjects pinned) : IOb
 
     private IEnumerable<SystemMember> Tracked() => systems.Others
         .Where(system => system.View.Freshness is SystemFreshness.Live or SystemFreshness.Partial)
-        .SelectMany(system => ServersOf(system).OrderBy(row => row.Type != "primary").Where((row, i) => i < MaxTracked || pinned["server"].Contains(row.Name)));
+        .SelectMany(system => ServersOf(system)
+            // Sentinel keeps listing replaced servers. They must not displace those that respond.
+            .OrderBy(row => row.Statistics is null).ThenBy(row => row.Type != "primary")
+            .Where((row, i) => i < MaxTracked || pinned["server"].Contains(row.Name)));
 }

@@ -247,6 +247,22 @@ public sealed class CeleryWorkerTests(GuardedFixture gateways)
         await celery.System.UntilAsync(view => view.Freshness == SystemFreshness.Live);
     }
 
+    [Fact]
+    public void ANewWorker_AtTheLimit_DisplacesOnlySilentOnes()
+    {
+        var clock = new JumpingClock();
+        var workers = new CeleryWorkers(mailbox: null!, clock);
+        for (var i = 0; i <= WorkerList.MaxWorkers; i++)
+        {
+            workers.Hear($"killed{i}@test", "worker-heartbeat");
+        }
+
+        Assert.False(workers.Hear("new@test", "worker-heartbeat"));
+
+        clock.Elapsed = TimeSpan.FromMinutes(6);
+        Assert.True(workers.Hear("new@test", "worker-heartbeat"));
+    }
+
     private sealed class JumpingClock : TimeProvider
     {
         public TimeSpan Elapsed { get; set; }

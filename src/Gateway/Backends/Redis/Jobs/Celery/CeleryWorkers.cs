@@ -48,6 +48,9 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     /// <summary>Why the last call has failed; otherwise null.</summary>
     public SystemGap? Gap { get; private set; }
 
+    /// <summary>Killed workers must not keep the places of new ones for <see cref="SilentLifetime"/>.</summary>
+    private bool IsFull => _workers.Count > WorkerList.MaxWorkers;
+
     private TimeSpan Interval
     {
         get
@@ -72,6 +75,11 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     public bool Hear(string name, string type, int running = 0)
     {
         var isKnown = _workers.ContainsKey(name);
+        if (!isKnown && IsFull)
+        {
+            Forget(DisconnectedLifetime);
+        }
+
         var hasLeft = type == "worker-offline";
         Update(name, worker => worker with { HeardAt = time.GetUtcNow(), Finishing = hasLeft ? running : null });
         if (type == "worker-online")
@@ -158,7 +166,7 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
         var silent = Math.Max(0, call.Listeners - replies.Count);
         var isStuck = silent > 0 && call.Listeners == listeners && !call.Replies.Exists(reply => reply.IsLate);
         _unanswered = isStuck ? _unanswered + 1 : 0;
-        Forget(silent > 0 ? SilentLifetime : DisconnectedLifetime);
+        Forget(silent > 0 && !IsFull ? SilentLifetime : DisconnectedLifetime);
 
         // A solo worker can have been busy since before this gateway started.
         var unheard = call.Mailboxes.FindAll(name => !_workers.ContainsKey(name));
@@ -245,7 +253,7 @@ internal sealed class CeleryWorkers(CeleryMailbox mailbox, TimeProvider time)
     private void Update(string name, Func<CeleryWorker, CeleryWorker> change)
     {
         // One more than the limit shows that the limit is reached.
-        if (_workers.ContainsKey(name) || _workers.Count <= WorkerList.MaxWorkers)
+        if (_workers.ContainsKey(name) || !IsFull)
         {
             _workers.AddOrUpdate(name, _ => change(new(name)), (_, worker) => change(worker));
         }
