@@ -19,6 +19,9 @@ internal sealed class GatewayRegistry(
 {
     public static readonly SharedRecords<GatewayRegistration> Records = new(RecordBudget.Gateways);
 
+    /// <summary>Crashed gateways must not fill the store, because a new one could then not register.</summary>
+    private const int MaxMissing = 100;
+
     /// <summary>A shorter absence is a reconnection, or a roll call that precedes the gateway's start.</summary>
     private const int AbsentRounds = 5;
 
@@ -56,6 +59,13 @@ internal sealed class GatewayRegistry(
             .Select(each => ViewOf(each.Key, each.Value.Value, present));
         return [.. others.Append(own).OrderBy(each => each.Id, StringComparer.Ordinal)];
     }
+
+    /// <summary>The ids of the gateways beyond <see cref="MaxMissing"/>, which have been missing longest.</summary>
+    public static HashSet<string> SurplusOf(Dictionary<string, Shared<GatewayRegistration>> records) =>
+    [
+        .. records.Where(each => each.Value.Value.MissingSince is not null)
+            .OrderByDescending(each => each.Value.Revision).Skip(MaxMissing).Select(each => each.Key),
+    ];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -123,10 +133,11 @@ internal sealed class GatewayRegistry(
         records.Remove(gateway.Value, out var own);
         await RegisterAsync(own?.Value, cancel);
         ObserveAbsences(records.Values.Select(record => record.Value.ClientName));
+        var surplus = SurplusOf(records);
         foreach (var (id, (other, revision)) in records)
         {
             var absence = _absent.GetValueOrDefault(other.ClientName);
-            if (other.Cluster != ClusterId())
+            if (other.Cluster != ClusterId() || surplus.Contains(id))
             {
                 await Records.TryPutAsync(Cluster, id, null, revision, cancel);
             }
