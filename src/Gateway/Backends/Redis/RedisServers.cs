@@ -228,6 +228,16 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
         }
     }
 
+    /// <summary>The library would try forever to reconnect to a server that has been replaced.</summary>
+    private void CloseDisconnected()
+    {
+        foreach (var lost in _connections.Where(each => !each.Value.IsConnected))
+        {
+            _connections.TryRemove(lost);
+            lost.Value.Dispose();
+        }
+    }
+
     /// <summary>A connection to one server of a cluster has all of them.</summary>
     private async Task<IServer> ConnectAsync(string server)
     {
@@ -239,6 +249,7 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
 
         Forget(server);
         var connection = await OpenAsync(server, endpoint);
+        CloseDisconnected();
         if (_connections.GetOrAdd(server, connection) is var kept && kept != connection)
         {
             await connection.DisposeAsync();

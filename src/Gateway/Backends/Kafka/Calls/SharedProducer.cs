@@ -23,6 +23,9 @@ internal sealed record Delivery(ProduceResult Result, int Partition = -1, bool I
 /// <param name="isOrdered">Whether the producer is idempotent.</param>
 internal sealed class SharedProducer(KafkaConnection kafka, bool isOrdered = true) : IDisposable
 {
+    /// <summary>A producer remembers deleted topics too, so it is replaced after this many.</summary>
+    private const int MaxTopics = 10_000;
+
     /// <summary>Longer than the producer's <c>message.timeout.ms</c>, so that every record is reported.</summary>
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(15);
 
@@ -94,7 +97,7 @@ internal sealed class SharedProducer(KafkaConnection kafka, bool isOrdered = tru
         /// <summary>The identity and size of each topic when this producer first wrote to it.</summary>
         public Dictionary<string, string> Layouts { get; } = [];
 
-        public bool IsStale => _fatal is not null || _hasLostTopic;
+        public bool IsStale => _fatal is not null || _hasLostTopic || Layouts.Count > MaxTopics;
 
         public void Send(string topic, RawRecord record, Action<Delivery> report)
         {

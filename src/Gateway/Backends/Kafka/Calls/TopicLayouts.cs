@@ -19,6 +19,7 @@ internal sealed record DescribeLayout(string Topic) : KafkaCall<TopicLayout?>
 internal sealed class TopicLayouts(KafkaSession session)
 {
     private const int MaxAgeMs = 2000;
+    private const int RetentionMs = 3_600_000;
     private const int IdBytes = 8;
 
     private static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
@@ -46,6 +47,12 @@ internal sealed class TopicLayouts(KafkaSession session)
         {
             LogId = kafka.IsOld ? null : await KafkaConnection.Blocking(() => LogIdOf(topic, metadata)),
         };
+        if (!_latest.ContainsKey(topic))
+        {
+            // Nothing reports a topic that another client has deleted.
+            _latest.RemoveWhere(each => RealTime.Clock.GetTickCount() - each.Value.At > RetentionMs);
+        }
+
         _latest[topic] = (layout, RealTime.Clock.GetTickCount());
         return layout;
     }
