@@ -64,6 +64,10 @@ public sealed class ConsortiumRulesTests
 
         rows.Lag(Healthy, Now.AddSeconds(31));
         Assert.Equal(0, Assert.IsType<SystemLag>(Assert.Single(rows.Lag(away, Now.AddSeconds(40)))).BehindSeconds);
+
+        // A member that is removed and admitted again does not inherit its lag.
+        rows.Lag(Healthy with { Members = [Member("m1")] }, Now.AddSeconds(50));
+        Assert.Equal(0, Assert.IsType<SystemLag>(Assert.Single(rows.Lag(away, Now.AddSeconds(60)))).BehindSeconds);
     }
 
     [Theory]

@@ -22,6 +22,8 @@ internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, Ti
 
     private readonly ConcurrentDictionary<string, ReplayCheckpoint[]> _unsaved = new();
 
+    public bool IsSaved => _unsaved.IsEmpty;
+
     /// <exception cref="NoQuorumException">The cluster has had no quorum since this gateway started, so earlier progress is unknown.</exception>
     public async Task<ReplayCheckpoint[]> ReadAsync(string topic)
     {

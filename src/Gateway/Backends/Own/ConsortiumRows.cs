@@ -30,6 +30,7 @@ internal sealed class ConsortiumRows
 
     public List<SystemRow> Lag(ConsortiumView view, DateTimeOffset now)
     {
+        _behindSince.RemoveWhere(each => !view.Members.Any(member => member.Name == each.Key));
         var rows = new List<SystemRow>();
         foreach (var member in view.Members)
         {

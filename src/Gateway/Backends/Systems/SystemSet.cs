@@ -208,6 +208,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
                 await Task.WhenAll(gone.Select(each => each.Value.Watch.DisposeAsync().AsTask()));
             }
 
+            _checkpoints.RemoveWhere(each => Find(each.Key) is null && each.Value.IsSaved);
             HasStored = true;
             _followed = version;
         }

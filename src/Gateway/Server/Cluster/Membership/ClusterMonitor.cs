@@ -65,6 +65,7 @@ public sealed class ClusterMonitor(
                 }
             }
 
+            _lastSeen.RemoveWhere(each => !links.Any(link => link.Id.Value == each.Key));
             var ofLinks = Compose(links, statuses);
             var topology = _consortium is not null ? ConsortiumTopology.Of(ofLinks, _consortium.View)
                 : LogLink.Of(cluster) is { } log ? EngineTopology.Of(ofLinks, log)

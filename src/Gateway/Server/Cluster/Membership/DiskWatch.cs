@@ -27,7 +27,9 @@ internal sealed class DiskWatch(ITopologySource topology, ChangeFeed feed, TimeP
         using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            foreach (var node in topology.Current.Nodes)
+            var nodes = topology.Current.Nodes;
+            _states.RemoveWhere(each => !nodes.Any(node => node.Id == each.Key));
+            foreach (var node in nodes)
             {
                 Look(node);
             }

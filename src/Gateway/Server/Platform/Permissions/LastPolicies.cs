@@ -35,6 +35,7 @@ internal sealed class LastPolicies(ClusterClient cluster)
     /// <summary>A policy that cannot be written now is written by a later call.</summary>
     public async Task RecordAsync(IReadOnlyList<SystemView> systems, CancellationToken cancel)
     {
+        _recorded.RemoveWhere(each => !systems.Any(system => system.Name == each.Key));
         foreach (var system in systems)
         {
             var policy = system.Payloads ?? PayloadPolicies.Open;

@@ -36,5 +36,7 @@ internal sealed class ReplicaAges
         return new(Math.Max(0, (now.ToUnixTimeMilliseconds() - oldest.UnixMs) / 1000.0), oldest.IsAtLeast);
     }
 
+    public void EvictUnregistered(SyncTable log) => _oldest.RemoveWhere(each => log.GetFollower(each.Key) is null);
+
     public void Remove(string replica) => _oldest.TryRemove(replica, out _);
 }

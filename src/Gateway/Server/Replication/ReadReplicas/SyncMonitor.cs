@@ -62,7 +62,18 @@ public sealed class SyncMonitor
     internal bool IsReplaying => _cluster.IsReplaying;
 
     /// <summary>Empty during a replay.</summary>
-    public SyncStatus Status() => _cluster.Peek(state => Status(IsReplaying ? Unloaded.Value : state));
+    public SyncStatus Status() => _cluster.Peek(state =>
+    {
+        if (IsReplaying)
+        {
+            return Status(Unloaded.Value);
+        }
+
+        // Another gateway can remove a read replica, and a rejected request can name one that never existed.
+        _contacts.RemoveWhere(each => each.Value.Open == 0 && state.Sync.GetFollower(each.Key) is null);
+        _ages.EvictUnregistered(state.Sync);
+        return Status(state);
+    });
 
     public SyncStatus Status(ClusterState state)
     {

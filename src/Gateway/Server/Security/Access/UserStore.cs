@@ -100,7 +100,15 @@ internal sealed class UserStore(ClusterClient cluster, AccessDirectory directory
     public Task<User?> FindByPasskeyIdAsync(byte[] credentialId, CancellationToken cancellationToken) =>
         directory.Peek(table => table.Get(AccessKind.Passkey, IdOf(credentialId))?.Values[0]) is { } name ? FindByIdAsync(name, cancellationToken) : Task.FromResult<User?>(null);
 
-    public Task<int> IncrementAccessFailedCountAsync(User user, CancellationToken cancellationToken) => Task.FromResult(_failures.AddOrUpdate(user.Name, 1, (_, count) => count + 1));
+    public Task<int> IncrementAccessFailedCountAsync(User user, CancellationToken cancellationToken)
+    {
+        _failures.RemoveWhere(each => IsDeleted(each.Key));
+        _lockedUntil.RemoveWhere(each => IsDeleted(each.Key));
+        return Task.FromResult(_failures.AddOrUpdate(user.Name, 1, (_, count) => count + 1));
+
+        bool IsDeleted(string account) =>
+            directory.Peek(table => !directory.IsEmpty && table.Get(AccessKind.Account, account) is null);
+    }
 
     public Task<int> GetAccessFailedCountAsync(User user, CancellationToken cancellationToken) => Task.FromResult(_failures.GetValueOrDefault(user.Name));
 

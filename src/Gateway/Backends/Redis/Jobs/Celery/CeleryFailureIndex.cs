@@ -141,8 +141,9 @@ internal sealed class CeleryFailureIndex(
 
     /// <summary>Checks the next failures in turn, and removes those whose result has expired or changed.</summary>
     /// <returns>The number of removed failures.</returns>
-    public async Task<int> PruneAsync(IEnumerable<string> queues)
+    public async Task<int> PruneAsync(IReadOnlyCollection<string> queues)
     {
+        _ranks.RemoveWhere(each => each.Value == 0 || !queues.Contains(each.Key));
         var turn = Budget.InTurn(queues.Order(StringComparer.Ordinal), QueuesPerTurn, ref _lastQueue);
         var count = CheckedPerTurn / Math.Max(turn.Count, 1);
         var pages = await store.ReadEachAsync(turn, queue => [RangeOf(queue, count)]);
