@@ -16,7 +16,7 @@ public sealed class ByzantineGuideTests
         """;
 
     /// <summary>As printed, but for the ports.</summary>
-    [Fact]
+    [TerminalFact]
     public async Task Guide_foundsACluster_changesItsMembers_andProvesAWriteOffline()
     {
         var (script, ports) = (string.Concat(Terminal.Blocks("docs/guides/byzantine.md")), new Dictionary<string, int>());

@@ -9,23 +9,23 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
 
         """;
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Manual_asPrinted_works() => Assert.Matches(
         """3 of 3 voters.*consistency +ok.*migrate \d+ leading.*a mistake.* \{"limit":100} Deleted.*mail 1 mail 2 quorate-.*rollback$""",
         await terminal.RunAsync(string.Concat(Terminal.Blocks("docs/guides/cli.md")) + "COMP_LINE='quorate kv ro' COMP_POINT=13 _quorate quorate ro; echo $COMPREPLY"));
 
-    [Fact]
+    [TerminalFact]
     public async Task Manual_givesAServiceOnePrefix_andNoOther() => Assert.Matches(
         """\{"key":"orders/7","revision":\d+.*"code":"forbidden".*"area":"keys","level":"write"}\{"name":"orders-topics",""",
         await terminal.RunAsync(string.Concat(Terminal.Blocks("docs/security/rbac.md"))));
 
-    [Fact]
+    [TerminalFact]
     public async Task Token_forAGatewayOnThisMachine_isNotHandedToTheProxy() =>
         Assert.Equal("0", await terminal.RunAsync($"http_proxy=http://127.0.0.1:{FreePort.Next()} no_proxy=example.org code quorate status"));
 
     /// <summary>As the README and the CLI guide print it, but for the port and the directories, and without building the sample again.</summary>
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Extended")]
     public async Task Readme_installsTheTool_whichServesTheConsole_andGuardsAJob()
     {
@@ -53,7 +53,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
             .Replace("~/.quorate", "$QUORATE_HOME").Replace("localhost:5080", address)));
     }
 
-    [Theory]
+    [ServerTheory("bash")]
     [InlineData("STOP", "0 76")]
     [InlineData("KILL", "0 137")]
     [Trait("Category", "Slow")]
@@ -66,7 +66,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     /// <summary>The pipe has no variables, two deadlines in the past, and two in the distant future.</summary>
-    [Fact]
+    [TerminalFact]
     public async Task Supervisor_thatStartsLate_usesTheNewerDeadlines()
     {
         var output = await terminal.RunAsync("""
@@ -79,7 +79,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         Assert.Equal("ran", output);
     }
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Command_whoseLockIsTakenAway_isStopped() => Assert.Equal("76", await terminal.RunAsync($"""
         name=taken; {Stubborn}
@@ -123,7 +123,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
             """));
     }
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Restore_besideAClusterThatWantsTwoPeople_waitsForTheSecond_andLeavesNothingOfAFailure() => Assert.Matches(
         @"^66 1 77 1 77 \{""name"":""b.tar"".* the cluster agreed$",
@@ -151,7 +151,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         audited() { api audit | grep $(sha256sum < b.tar | cut -c1-64)'","result":"done'; }; await audited
         """));
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Signal_reachesTheWholeGroup_andTheNextCandidateLeads() => Assert.Equal("75 7 heard next", await terminal.RunAsync("""
         quorate elect e --ttl 1h -- sh -c 'trap "wait; exit 7" USR1; (trap "echo heard > inner; exit" USR1; touch ready; sleep 300 & wait) & wait' & leader=$!
@@ -163,7 +163,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         quorate elect e --try -- echo next
         """));
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Signal_thatArrivesAsTheCommandEnds_doesNotReplaceItsExitCode() => Assert.Equal("7 7 7", await terminal.RunAsync("""
         for round in 1 2 3; do
@@ -171,7 +171,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         done
         """));
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task ExitCodes_areAsListed() => Assert.Equal("3 127 75 64 64 64 64 66 65 77 64 5 @a --try piped", await terminal.RunAsync("""
         code quorate lock a -- sh -c 'exit 3'
@@ -189,7 +189,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         echo piped | quorate lock a -- xargs echo @a --try
         """));
 
-    [Fact]
+    [TerminalFact]
     public async Task Streams_goIntoPipes_andEndWithThem() => Assert.Equal("w/a w.x", await terminal.RunAsync("""
         quorate kv watch w/ | head -1 | cut -f3 > keys && touch ended &
         quorate events tail 'w.*' --count 1 | cut -f2 > events &
@@ -200,7 +200,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         cat keys events
         """));
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public Task Backup_toADirectory_isRestoredWithItsBlobs() => RehearseAsync("store/bucket/daily", "");
 

@@ -48,7 +48,7 @@ public sealed class GrowthTests : IDisposable
             "dotnet", ports[number - 1], [Paths.NodeAssembly, "--id", $"n{number}", "--listen", $"127.0.0.1:{ports[number - 1]}", "--peers", members, "--data", Path.Combine(_data.Path, $"n{number}")]);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Extended")]
     public async Task Sample_runsInByzantineMode_bySettingsAlone()
     {

@@ -3,7 +3,7 @@ namespace Quorate.EndToEnd;
 [Trait("Category", "Extended")]
 public sealed class LinkSampleTests
 {
-    [Fact]
+    [TerminalFact]
     public async Task Sample_carriesMessagesAndCredit_throughAChangeOfMembersAndAnOutage()
     {
         var output = await Terminal.RunAsync(

@@ -22,7 +22,7 @@ public sealed partial class ManualTests : IAsyncLifetime
 
     private string GatewayData => Path.Combine(_directory.Path, "gateway");
 
-    [Fact]
+    [TerminalFact]
     public async Task Commands_OfTheManual_InstallReplaceAddMoveUpgradeRemoveAndRestore()
     {
         // Install.

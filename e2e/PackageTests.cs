@@ -6,7 +6,7 @@ namespace Quorate.EndToEnd;
 [Trait("Category", "Extended")]
 public sealed class PackageTests
 {
-    [Fact]
+    [TerminalFact]
     public async Task NewProject_compilesTheGuide_andRunsAClusterInMemory()
     {
         using var clone = new TempDirectory();

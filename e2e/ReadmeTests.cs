@@ -41,7 +41,7 @@ public sealed class ReadmeTests
         Assert.Contains("sidekiq:mail", await notification);
     }
 
-    [Fact]
+    [TerminalFact]
     public async Task Tour_withoutItsRedis_showsEachError_andEnds()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync();
@@ -54,7 +54,7 @@ public sealed class ReadmeTests
         Assert.Equal(2, Regex.Count(output, "quorate: [^:]*'jobs'"));
     }
 
-    [Fact]
+    [TerminalFact]
     public async Task Tour_runBlockByBlock_answersAsTheTextSays()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync();

@@ -3,7 +3,7 @@ namespace Quorate.EndToEnd;
 /// <summary>The scripts of samples/recipes.</summary>
 public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
 {
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Cron_runsOncePerPeriod() => Assert.Equal("once 75 ran 3", await terminal.RunAsync("""
         AT_LEAST=10m cron.sh short echo once; cron.sh short echo twice
@@ -14,7 +14,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         PERIOD=second code cron.sh job sh -c 'exit 3'
         """));
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Deployment_waitsForTheOneBefore() => Assert.Equal("first second", await terminal.RunAsync("""
         deploy.sh production sh -c 'touch begun; until [ -e go ]; do sleep 0.05; done; echo first' &
@@ -24,7 +24,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         touch go; wait
         """));
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Reboots_ofTwoOperators_areTwoAtATime() => Assert.Equal("2 3", await terminal.RunAsync("""
         mkdir down; printf '#!/bin/sh\ntouch down/$1; until [ -e go ]; do sleep 0.05; done' > reboot; chmod +x reboot
@@ -33,7 +33,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         ls down | wc -l; touch go; wait; ls down | wc -l
         """));
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Rollout_thatFailsItsCheck_isTakenBack_howeverLargeTheValue() => Assert.Equal("1 66 0 1 1 mended", await terminal.RunAsync("""
         (seq 20000; echo) > good
@@ -46,11 +46,11 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         quorate kv get config
         """));
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Job_thatFailsTwice_waitsForItsRedrive() => Assert.EndsWith("made cat.png 1 mended broken.png", await terminal.RunAsync("jobs.sh"));
 
-    [Fact]
+    [TerminalFact]
     public async Task Sale_ofTheLastPiece_isShippedOnce()
     {
         var client = terminal.Gateway.Client;
@@ -61,7 +61,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         Assert.Single((await client.DequeueAsync("shipping", new(Max: 10))).Messages);
     }
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Reservations_ofTheLastPieces_neverOversell()
     {
@@ -76,7 +76,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         Assert.Equal(2, (await client.DequeueAsync("reservations", new(Max: 10))).Messages.Count);
     }
 
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Slow")]
     public async Task Build_isChargedWhatItUsed_andDoesNotStartWithoutCredit()
     {

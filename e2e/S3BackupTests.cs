@@ -32,7 +32,7 @@ public sealed class S3BackupTests(Terminal terminal) : IClassFixture<Terminal>
             """, gateway));
     }
 
-    [Fact]
+    [TerminalFact]
     public async Task Backup_isConfirmedOnlyIfTheStoreHasItIntact()
     {
         await using var stub = await StubAws.StartAsync(terminal.Gateway.Address);
@@ -50,7 +50,7 @@ public sealed class S3BackupTests(Terminal terminal) : IClassFixture<Terminal>
         Assert.Equal((2, 2), (stub.Confirmations, stub.Objects.Count));
     }
 
-    [Fact]
+    [TerminalFact]
     public async Task Backup_assumesARole_fromAProfileOrAWebIdentityToken()
     {
         await using var stub = await StubAws.StartAsync(terminal.Gateway.Address);

@@ -4,7 +4,7 @@ namespace Quorate.EndToEnd;
 public sealed class StakeSampleTests
 {
     /// <summary>The fee of 100 is split by the weights 1549, 1200, 1100 and 800, and two units wait for later fees.</summary>
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Extended")]
     public async Task Sample_bonds_splitsFees_andSlashesAMember()
     {
@@ -21,7 +21,7 @@ public sealed class StakeSampleTests
     }
 
     /// <summary>As printed in the guide.</summary>
-    [Fact]
+    [TerminalFact]
     public async Task Genesis_takesBondsAndCredit_onlyWithProofOfStake()
     {
         var create = Terminal.Blocks("docs/guides/stake-links-anchors.md").First(block => block.Contains("--proof-of-stake", StringComparison.Ordinal));

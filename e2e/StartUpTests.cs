@@ -49,7 +49,7 @@ public sealed class StartUpTests : IDisposable
     }
 
     /// <summary>A new home directory has no certificate for development.</summary>
-    [Theory]
+    [ServerTheory("bash")]
     [InlineData("--urls https://127.0.0.1:0")]
     [InlineData("--urls https://127.0.0.1:0 --Gateway:Http2Urls http://127.0.0.1:0")]
     [InlineData("--urls https://192.0.2.1:5443 --Gateway:BehindProxy true")]

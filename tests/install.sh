@@ -38,6 +38,7 @@ find_missing() {
   need openssl openssl
   need pgbouncer pgbouncer
   need postgresql initdb /usr/lib/postgresql/*/bin/initdb
+  need procps pgrep
   need prometheus promtool
   need prometheus-alertmanager prometheus-alertmanager
   need python3 python3

@@ -13,7 +13,7 @@ public sealed class DockerfileTests
     /// <summary>The files that MSBuild finds by searching the parent folders.</summary>
     private static readonly string[] ImplicitInputs = [".editorconfig", "global.json", "Directory.Build.props", "Directory.Packages.props"];
 
-    [Fact]
+    [LinuxFact(Needs.UnixFiles)]
     public void BuildStage_copiesNoFileThatAContainerMountsOrRuns()
     {
         var files = ComposeFile.Read().Values.SelectMany(service => service.Files.Values)
@@ -25,7 +25,7 @@ public sealed class DockerfileTests
         Assert.DoesNotContain([.. files, "docker-compose.yml", "README.md", "docs/operations/deploy.md", "test.sh"], IsCopied);
     }
 
-    [Fact]
+    [LinuxFact(Needs.UnixFiles)]
     public void BuildStage_copiesEverythingThatTheProjectsReferTo()
     {
         var inputs = new HashSet<string>();

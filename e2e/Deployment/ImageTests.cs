@@ -14,7 +14,7 @@ namespace Quorate.EndToEnd.Deployment;
 [Trait("Category", "Extended")]
 public sealed class ImageTests
 {
-    [Theory]
+    [ServerTheory("bash")]
     [InlineData("node", "arm64", "800000", "dotnet")]
     [InlineData("gateway", "amd64", "2000000", "bash")]
     public async Task Image_runsAsAUser_whoOwnsData_andChecksItsHealth(

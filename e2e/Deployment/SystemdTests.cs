@@ -20,7 +20,7 @@ public sealed class SystemdTests
     }
 
     /// <summary>With the certificates of docs/operations/deploy.md, on one machine.</summary>
-    [Fact]
+    [TerminalFact]
     [Trait("Category", "Extended")]
     public async Task CommandsOfTheUnits_withTheirFiles_runAClusterAndBackItUp() => Assert.Matches(@"tls.crt: OK quorate-\w+\.tar$", await Terminal.RunAsync(gateway: null, script: $$"""
         mkdir artifacts; ln -s '{{Path.GetDirectoryName(Paths.GatewayAssembly)}}' artifacts/quorate

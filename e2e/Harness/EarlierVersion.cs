@@ -84,6 +84,8 @@ internal sealed class EarlierVersionFactAttribute : FactAttribute
 {
     public EarlierVersionFactAttribute()
     {
+        Skip = LocalServer.WhyMissing("git");
+
         // The oldest commit that the tests build. A clone that has it also has the later ones.
         var commit = EarlierVersion.Version040.Commit;
         try
@@ -92,7 +94,7 @@ internal sealed class EarlierVersionFactAttribute : FactAttribute
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception)
         {
-            Skip = $"commit {commit} is not in this clone; 'git fetch --unshallow' fetches it";
+            Skip ??= $"commit {commit} is not in this clone; 'git fetch --unshallow' fetches it";
         }
     }
 }

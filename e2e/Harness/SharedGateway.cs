@@ -2,6 +2,9 @@
 // collections keeps about one core busy, so xunit.runner.json runs one collection for every two cores.
 [assembly: CollectionBehavior(CollectionBehavior.CollectionPerAssembly)]
 
+// The shared fixtures start a browser, so a plain `dotnet test` leaves out this project.
+[assembly: AssemblyTrait("Category", "Server")]
+
 namespace Quorate.EndToEnd.Harness;
 
 /// <summary>One gateway for a collection or a class. Each test uses names of its own and leaves three healthy voters.</summary>

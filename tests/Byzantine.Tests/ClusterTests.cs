@@ -4,7 +4,7 @@ namespace Quorate.Byzantine.Tests;
 
 public sealed class ClusterTests
 {
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Every_process_writes_and_reads_the_same_state()
     {
         await using var cluster = await TestCluster.StartAsync();
@@ -23,7 +23,7 @@ public sealed class ClusterTests
         Assert.Same(cluster["b"], ByzantineMember.Of(cluster["b"].Cluster));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task Four_members_survive_one_failure_and_report_the_second()
     {
@@ -44,7 +44,7 @@ public sealed class ClusterTests
         Assert.Equal("v", await cluster.GetAsync("d", "one"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task A_restart_of_all_members_keeps_the_writes_before_and_after_a_snapshot()
     {
@@ -59,7 +59,7 @@ public sealed class ClusterTests
         await cluster.UntilHealthyAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task Members_that_lost_their_last_blocks_fetch_them_and_do_not_sign_twice()
     {
@@ -96,7 +96,7 @@ public sealed class ClusterTests
         await cluster.UntilHealthyAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task Restarts_under_load_lose_no_acknowledged_write_and_cause_no_double_signing()
     {
@@ -137,7 +137,7 @@ public sealed class ClusterTests
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Writes_beyond_the_backlog_are_rejected_and_earlier_ones_complete()
     {
         await using var cluster = await TestCluster.StartAsync();
@@ -155,7 +155,7 @@ public sealed class ClusterTests
         Assert.IsType<CommandResult.KvWritten>(await writes[0]);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task An_idle_cluster_trims_its_blocks()
     {
@@ -166,7 +166,7 @@ public sealed class ClusterTests
         Assert.False(File.Exists(cluster.PathOf("a", "blocks/0000000000000001.blocks")));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task A_key_without_its_signing_record_follows_but_does_not_vote_until_it_is_replaced()
     {

@@ -17,7 +17,7 @@ public sealed class DirectoryTests : IDisposable
         Assert.Equal(MemberDirectory.Initialize(Data), MemberDirectory.Initialize(Data));
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("")]
     [InlineData("n1")]
     [InlineData("region/n1")]
@@ -31,7 +31,7 @@ public sealed class DirectoryTests : IDisposable
         Assert.Equal(before, Directory.GetFileSystemEntries(Data));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_directory_serves_one_process_and_one_cluster()
     {
         await using (ByzantineMember.Start(GenesisOf("one"), new(Data)))
@@ -43,7 +43,7 @@ public sealed class DirectoryTests : IDisposable
         Assert.Contains("single member", Assert.Throws<MemberStartException>(() => LocalConsortium.Start(new(Data))).Message);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_bad_address_or_a_taken_port_is_named_and_releases_the_directory()
     {
         await using var other = ByzantineMember.Start(GenesisOf("one"), new(Path.Combine(_directory.Path, "other")));
@@ -55,7 +55,7 @@ public sealed class DirectoryTests : IDisposable
         await ByzantineMember.Start(GenesisOf("one"), new(Data)).DisposeAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_corrupt_signing_record_or_a_lost_key_stops_the_start()
     {
         var genesis = GenesisOf("one");

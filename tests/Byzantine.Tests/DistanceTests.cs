@@ -13,7 +13,7 @@ public sealed class DistanceTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _proxies.ForEach(proxy => proxy.Dispose());
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_large_write_costs_at_most_three_times_the_traffic_without_delay()
     {
         await using var cluster = await TestCluster.StartAsync(options =>
@@ -40,7 +40,7 @@ public sealed class DistanceTests(ITestOutputHelper output) : IDisposable
     }
 
     /// <summary>The test connects as a's further gateway. With a payload stream, it never reads that stream. Without one, it is release 0.2.0.</summary>
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Votes_overtake_payloads_and_an_earlier_release_receives_whole_messages(bool hasPayloadStream)

@@ -22,7 +22,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData(Misbehavior.Abstain)]
     [InlineData(Misbehavior.Isolate)]
     [InlineData(Misbehavior.Silent)]
@@ -36,7 +36,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
         await UntilHealthyAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_censor_and_a_false_clock_neither_stop_writes_nor_end_a_lease()
     {
         var acquire = new LockAcquire("door", "holder", LockMode.Exclusive, TtlMs: 600_000, WaitMs: 0, null);
@@ -52,7 +52,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
         Assert.IsType<CommandResult.LockHeld>(await Third.Cluster.ExecuteAsync(acquire with { Owner = "other" }, WriteOptions.None, CancellationToken.None));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Evidence_of_double_signing_outlasts_a_restart_until_the_drill_ends()
     {
         Third.Misbehavior = Misbehavior.Equivocate;
@@ -74,7 +74,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
         await UntilHealthyAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_diverged_member_stops_serving_and_is_named_with_the_entry()
     {
         await WriteAsync(Third, count: 1);
@@ -92,7 +92,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
         Assert.Equal(5, await Third.Cluster.ReadAsync(state => state.Kv.Get("key")!.Version, CancellationToken.None));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_wrong_result_is_traced_to_its_entry()
     {
         await FlipBitAsync();
@@ -104,7 +104,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
         await UntilAsync(() => Third.Status.Problem?.Contains($"entry {read} ") == true);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_state_that_differs_silently_is_detected_at_the_next_snapshot()
     {
         await FlipBitAsync();
@@ -117,7 +117,7 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
         await UntilHealthyAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task Stopping_the_first_member_keeps_its_api_and_a_stopped_member_returns()
     {

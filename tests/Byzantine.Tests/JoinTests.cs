@@ -3,7 +3,7 @@ namespace Quorate.Byzantine.Tests;
 [Trait("Category", "Slow")]
 public sealed class JoinTests
 {
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_newcomer_waits_for_admission_and_then_joins_from_a_snapshot()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
@@ -28,7 +28,7 @@ public sealed class JoinTests
         await cluster.PutAsync("e", "joined");
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_newcomer_joins_through_a_member_that_is_not_in_the_genesis()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
@@ -47,7 +47,7 @@ public sealed class JoinTests
         Assert.Equal("f", receipt.Verify(cluster.Genesis, TestCluster.Verifier).Request!.Member);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_newcomer_fetches_a_snapshot_although_most_initial_members_are_absent_and_one_serves_nothing()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
@@ -65,7 +65,7 @@ public sealed class JoinTests
         await cluster.UntilAsync(() => newcomer.Status.OldestHeight > 256);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_snapshot_with_another_hash_is_rejected_and_the_next_peer_is_tried()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
@@ -89,7 +89,7 @@ public sealed class JoinTests
         Assert.Equal("genuine", await cluster.GetAsync("d", "key"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_removed_key_loses_access_to_blocks_and_snapshots()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);

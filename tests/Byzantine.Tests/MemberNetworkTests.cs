@@ -2,7 +2,7 @@ namespace Quorate.Byzantine.Tests;
 
 public sealed class MemberNetworkTests
 {
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_report_that_a_full_stream_rejected_is_sent_later()
     {
         using var senderKey = PeerKey.Generate();

@@ -2,7 +2,7 @@ namespace Quorate.Byzantine.Tests;
 
 public sealed class ReceiptTests
 {
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData(10)]
     [InlineData(1_000_000)]
     public async Task Any_member_proves_a_write_with_its_command(int valueLength)
@@ -19,7 +19,7 @@ public sealed class ReceiptTests
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task The_receipt_of_a_request_that_waited_proves_the_grant_and_the_request()
     {
         await using var cluster = await TestCluster.StartAsync();
@@ -35,7 +35,7 @@ public sealed class ReceiptTests
         Assert.Equal("door", Assert.IsType<LockAcquire>(CommandCodec.Decode(proved.Command!.Value, out _).Command).Name);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task The_receipt_of_a_wait_that_timed_out_omits_the_holders()
     {
@@ -50,7 +50,7 @@ public sealed class ReceiptTests
         Assert.Empty(Assert.IsType<CommandResult.LockHeld>(Assert.IsType<WaitEndLeaf>(proved.Leaf).Outcome.Result).Holders);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task Receipts_outlast_a_restart_and_end_with_their_blocks()
     {

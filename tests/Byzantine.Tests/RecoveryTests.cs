@@ -11,7 +11,7 @@ public sealed class RecoveryTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_member_that_starts_from_an_older_copy_does_not_vote_alone_and_rejoins()
     {
         await using var cluster = await TestCluster.StartAsync();
@@ -37,7 +37,7 @@ public sealed class RecoveryTests : IDisposable
         await cluster.UntilHealthyAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task A_cluster_without_a_quorum_continues_in_a_new_genesis_from_one_survivor()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
@@ -80,7 +80,7 @@ public sealed class RecoveryTests : IDisposable
         Assert.Throws<InvalidReceiptException>(() => receipt.Verify(old, TestCluster.Verifier));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Recovery_keeps_bonds_and_releases_those_of_omitted_members()
     {
         var options = new MemberOptions(_directory.Sub("old")) { Link = new("api") { Timeout = Eventually.Deadline } };

@@ -22,7 +22,7 @@ public sealed class StakeTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task An_equivocating_member_is_slashed_once_and_the_cluster_continues()
     {
         _local.Find("m3")!.Misbehavior = Misbehavior.Equivocate;
@@ -34,7 +34,7 @@ public sealed class StakeTests : IAsyncLifetime, IDisposable
         Assert.Equal(("m3", 1100), (slashing.Member, slashing.Burned));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task A_bond_changes_the_weights_of_consensus_and_outlasts_a_restart_from_a_snapshot()
     {
@@ -50,7 +50,7 @@ public sealed class StakeTests : IAsyncLifetime, IDisposable
         await UntilAsync(() => First.Members[0].Weight == 1400);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public void The_evidence_file_replaces_only_expired_evidence()
     {
         var file = new EvidenceFile(Path.Combine(_directory.Path, "evidence"));

@@ -10,7 +10,7 @@ namespace Quorate.ConsoleActions.Tests;
 [Trait("Category", "Slow")]
 public sealed class ConsortiumTests(FourMembers gateway) : ConsoleTest(gateway), IClassFixture<FourMembers>
 {
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Motion_IsProposed_AndPasses()
     {
         await OpenAsync("/motions");
@@ -27,7 +27,7 @@ public sealed class ConsortiumTests(FourMembers gateway) : ConsoleTest(gateway),
         Assert.Contains((await Api.ListPoliciesAsync()).Items, policy => policy.Prefix == Name);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Stake_IsBonded_AndUnbonded()
     {
         await OpenAsync("/stake");
@@ -40,7 +40,7 @@ public sealed class ConsortiumTests(FourMembers gateway) : ConsoleTest(gateway),
         Assert.True(await Api.GetStakeAsync() is { Members: [{ Stake: 1307, Unbonding: 4 }, ..] });
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Evidence_SlashesTheMember()
     {
         var cluster = Genesis.Parse((await Api.GetGenesisAsync()).GetRawText()).Hash;
@@ -58,7 +58,7 @@ public sealed class ConsortiumTests(FourMembers gateway) : ConsoleTest(gateway),
         Assert.Equal("m4", Assert.Single((await Api.GetStakeAsync()).Slashings).Member);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Member_Misbehaves_AndIsHealed()
     {
         await OpenAsync("/faults");

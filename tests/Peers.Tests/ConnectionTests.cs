@@ -5,7 +5,7 @@ namespace Quorate.Peers.Tests;
 
 public sealed class ConnectionTests : LoopbackTest
 {
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task SimultaneousDials_LeaveOneConnection()
     {
         for (var round = 0; round < 10; round++)
@@ -20,7 +20,7 @@ public sealed class ConnectionTests : LoopbackTest
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task ClosedConnection_IsReplaced_AndEventsAlternate()
     {
         var (host, peer, events) = (Start(), Start(), new ConcurrentQueue<(bool IsConnected, PeerConnection Connection)>());
@@ -37,7 +37,7 @@ public sealed class ConnectionTests : LoopbackTest
         Assert.All(events.Chunk(2), pair => Assert.Equal([(true, pair[0].Connection), (false, pair[0].Connection)], pair));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Connected_WaitsUntilBothSidesAdmitEachOther()
     {
         var (early, late) = (Start(), Start());
@@ -50,7 +50,7 @@ public sealed class ConnectionTests : LoopbackTest
         await UntilMeshAsync(early, late);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task RemovedKey_IsDisconnected_AndLosesAccess()
     {
         var (host, key) = (Start(), PeerKey.Generate());
@@ -64,7 +64,7 @@ public sealed class ConnectionTests : LoopbackTest
         await Assert.ThrowsAsync<IOException>(() => again.OpenAsync(Echo, Deadline));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task PeerThatStopsResponding_IsDisconnected()
     {
         var (host, key) = (Start(Patient with { PingTimeout = Soon }), PeerKey.Generate());
@@ -72,7 +72,7 @@ public sealed class ConnectionTests : LoopbackTest
         await UntilClosedAsync(await HandshakeAsync(host, key));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task RestartedPeer_ReplacesItsDeadConnection()
     {
         var (host, key) = (Start(), PeerKey.Generate());
@@ -87,7 +87,7 @@ public sealed class ConnectionTests : LoopbackTest
         await UntilClosedAsync(dead);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task HostOfAnotherNetwork_IsNotConnected()
     {
         var host = Start(Patient with { Network = "one" });
@@ -98,7 +98,7 @@ public sealed class ConnectionTests : LoopbackTest
         Assert.Empty(host.Connections.Concat(other.Connections));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task AllKeysOfTheLargestCluster_CanBeAdmitted()
     {
         using var key = PeerKey.Generate();
@@ -108,7 +108,7 @@ public sealed class ConnectionTests : LoopbackTest
         Assert.Null(Record.Exception(() => host.Admit(keys)));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public void DefaultOptions_ListenOnLoopback_AndNameNothingToDial()
     {
         var options = new PeerHostOptions();

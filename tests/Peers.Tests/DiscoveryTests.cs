@@ -8,7 +8,7 @@ public sealed class DiscoveryTests : LoopbackTest
 {
     private static readonly byte[] Network = SHA256.HashData([]);
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task ChainOfBootstrapAddresses_BecomesAMesh()
     {
         List<PeerHost> hosts = [Start()];
@@ -21,7 +21,7 @@ public sealed class DiscoveryTests : LoopbackTest
         await UntilMeshAsync([.. hosts]);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Newcomer_FindsTheInitialMembers_ThroughABootstrapNodeThatItDoesNotAdmit()
     {
         var initial = Start();
@@ -40,7 +40,7 @@ public sealed class DiscoveryTests : LoopbackTest
         Assert.Empty(newcomer.BootstrapConnections);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task RestartedMember_RemembersAddresses_AndIsFoundAtItsNewOne()
     {
         using var folder = new TempDirectory();
@@ -58,7 +58,7 @@ public sealed class DiscoveryTests : LoopbackTest
         await UntilAsync(() => second.AddressesOf(key.Id).SequenceEqual(after.Addresses) && HasLogged("Skipped 2 address records"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task NewerRecord_SpreadsAtTheInterval_AndAnOlderOneIsIgnored()
     {
         var (first, key) = (Start(), PeerKey.Generate());
@@ -75,7 +75,7 @@ public sealed class DiscoveryTests : LoopbackTest
         await UntilAsync(() => second.AddressesOf(key.Id).SequenceEqual([moved]));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task RecordFromARunWithAFastClock_IsSuperseded()
     {
         var (key, member) = (PeerKey.Generate(), PeerKey.Generate());
@@ -87,7 +87,7 @@ public sealed class DiscoveryTests : LoopbackTest
         Assert.Equal(((1ul << 60) + 1, host.Addresses[0].Port), (records.Single().Sequence, records.Single().Addresses.Single().Port));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task InvalidRecords_AreRejected_AndThoseOfUnadmittedKeysAreIgnored()
     {
         var (host, member, absent, unadmitted) = (Start(), PeerKey.Generate(), PeerKey.Generate(), PeerKey.Generate());
@@ -115,7 +115,7 @@ public sealed class DiscoveryTests : LoopbackTest
         Assert.Empty(host.AddressesOf(absent.Id).Concat(host.AddressesOf(unadmitted.Id)));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task RecordsOfOneKey_CauseOneDialAtATime()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -135,7 +135,7 @@ public sealed class DiscoveryTests : LoopbackTest
         Assert.False(silent.Pending());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task BootstrapNode_CanBeAName()
     {
         var host = Start(Patient with { Listen = Multiaddress.Parse("/dns4/localhost/tcp/0") });

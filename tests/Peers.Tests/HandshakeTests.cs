@@ -10,7 +10,7 @@ public sealed class HandshakeTests : LoopbackTest
 {
     private const string Header = "\u0013/multistream/1.0.0\n";
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("\u0004GET\n")]
     [InlineData("\u00ff\u00ff\u00ff\u00ff\u000f")]
     [InlineData("\u0080\u0080\u0080\u0080\u0080\u0080")]
@@ -24,10 +24,10 @@ public sealed class HandshakeTests : LoopbackTest
         await UntilClosedAsync(socket);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task SilentSocket_IsClosedAfterTheTimeout() => await UntilClosedAsync(await ConnectAsync(Start(Patient with { HandshakeTimeout = Soon })));
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task SilentSockets_AreLimited_AndDoNotLockOutAMember()
     {
         var (host, member) = (Start(), Start());
@@ -44,7 +44,7 @@ public sealed class HandshakeTests : LoopbackTest
         sockets.ForEach(socket => socket.Dispose());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task AddressOfAnotherKey_IsRejected_AndTheErrorNamesBothKeys()
     {
         var (host, other, expected) = (Start(), Start(), PeerKey.Generate().Id);
@@ -56,7 +56,7 @@ public sealed class HandshakeTests : LoopbackTest
         Assert.Null(host.AnyConnection(other.Id));
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData(SslProtocols.Tls13, 1, true)]
     [InlineData(SslProtocols.Tls12, 1, false)]
     [InlineData(SslProtocols.Tls13, 0, false)]
@@ -77,7 +77,7 @@ public sealed class HandshakeTests : LoopbackTest
         Assert.True(isAccepted ? error is null : error is IOException or AuthenticationException, $"{error}");
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task UnadmittedKey_CanOnlyPingAndIdentify()
     {
         var connection = await ConnectAsAsync(Start(), PeerKey.Generate());
@@ -88,11 +88,11 @@ public sealed class HandshakeTests : LoopbackTest
         await Assert.ThrowsAsync<IOException>(() => connection.OpenAsync(PeerHost.DiscoveryProtocol, Deadline));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task UnadmittedKey_IsDisconnectedAfterTheTimeout() =>
         await UntilClosedAsync(await HandshakeAsync(Start(Patient with { UnadmittedTimeout = Soon }), PeerKey.Generate()));
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task UnadmittedKeys_AreLimited_AndDoNotDisplaceAMember()
     {
         var (host, member) = await ConnectPairAsync();

@@ -7,7 +7,7 @@ public sealed class StreamTests : LoopbackTest
 {
     private const string Held = "/test/held";
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task ConcurrentStreams_DeliverMessagesOfEverySizeInOrder()
     {
         var (_, connection) = await ConnectPairAsync();
@@ -23,7 +23,7 @@ public sealed class StreamTests : LoopbackTest
         }));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task FinishedStreams_FreeTheirSlots()
     {
         var (_, connection) = await ConnectPairAsync();
@@ -38,7 +38,7 @@ public sealed class StreamTests : LoopbackTest
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task StalledReader_StopsOnlyItsOwnSender_UntilItResumes()
     {
         var (sender, receiver) = await OpenHeldAsync();
@@ -57,7 +57,7 @@ public sealed class StreamTests : LoopbackTest
         Assert.Equal(new byte[] { 7 }, await receiver.ReadMessageAsync(1, Deadline));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task ClosedConnection_FailsWaitingSendersAndReaders()
     {
         var (sender, receiver) = await OpenHeldAsync();
@@ -69,7 +69,7 @@ public sealed class StreamTests : LoopbackTest
         Assert.False(sender.TrySend(new byte[1]));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task OversizedMessage_ResetsOnlyItsStream()
     {
         var (sender, receiver) = await OpenHeldAsync();
@@ -80,7 +80,7 @@ public sealed class StreamTests : LoopbackTest
         await sender.Connection.PingAsync(Deadline);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task TruncatedMessage_IsAnError()
     {
         var (sender, receiver) = await OpenHeldAsync();
@@ -89,7 +89,7 @@ public sealed class StreamTests : LoopbackTest
         await Assert.ThrowsAsync<EndOfStreamException>(() => receiver.ReadMessageAsync(2, Deadline).AsTask());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task RunningHandlers_AreLimited_EvenIfThePeerResetsTheirStreams()
     {
         var (host, key, release) = (Start(), PeerKey.Generate(), new TaskCompletionSource());
@@ -112,7 +112,7 @@ public sealed class StreamTests : LoopbackTest
         release.SetResult();
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("01 00 0000 00000001 00000000")] // An unknown version.
     [InlineData("00 04 0000 00000001 00000000")] // An unknown type.
     [InlineData("00 00 0001 00000001 00040001")] // One byte more than the window.
@@ -127,7 +127,7 @@ public sealed class StreamTests : LoopbackTest
         await UntilClosedAsync(connection);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task SenderThatIgnoresTheWindow_IsDisconnected()
     {
         var (sender, receiver) = await OpenHeldAsync();
@@ -141,7 +141,7 @@ public sealed class StreamTests : LoopbackTest
         Assert.Equal("The peer exceeded the receive window.", receiver.Connection.Session.CloseReason);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task PeerThatNeverReadsReplies_IsDisconnected()
     {
         await using var connection = await HandshakeAsync(Start(), PeerKey.Generate());

@@ -9,6 +9,10 @@ internal class LocalServer(string program, int port, string[] arguments) : IAsyn
 {
     private static readonly string[] Servers = ["etcd", "haproxy", "java", "nginx", "pgbouncer", "prometheus-alertmanager", "redis-server"];
 
+    /// <summary>A plain <c>dotnet test</c> sets the default, in tests/portable.runsettings.</summary>
+    private static readonly string? Mode = Environment.GetEnvironmentVariable("QUORATE_TEST_SERVERS")
+        ?? Environment.GetEnvironmentVariable("QUORATE_TEST_SERVERS_DEFAULT");
+
     private Process? _process;
 
     public int Port => port;
@@ -27,8 +31,9 @@ internal class LocalServer(string program, int port, string[] arguments) : IAsyn
     /// Why a test that needs a program is skipped; null when it runs. <c>test.sh</c> sets <c>QUORATE_TEST_SERVERS</c> to <c>off</c> for
     /// <c>--quick</c>, and to <c>required</c> in CI once it has installed everything, so that a test cannot be skipped there by accident.
     /// </summary>
-    public static string? WhySkipped(string name, bool isInstalled, bool isServer) => Environment.GetEnvironmentVariable("QUORATE_TEST_SERVERS") switch
+    public static string? WhySkipped(string name, bool isInstalled, bool isServer) => Mode switch
     {
+        _ when !Needs.IsLinux => Needs.WhyUnmet(name),
         "off" when isServer => $"external servers are turned off ({name})",
         "required" => null,
         _ => isInstalled ? null : $"{name} is not installed",

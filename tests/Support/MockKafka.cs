@@ -19,8 +19,11 @@ internal sealed class MockKafka : IDisposable
     private StoppablePort[]? _ports;
 
     // The package has several builds of the library: the one that the client has chosen.
+    // Other systems have one build, which the default search finds. macOS does not list the modules of a process.
     static MockKafka() => NativeLibrary.SetDllImportResolver(typeof(MockKafka).Assembly, (name, _, _) =>
-        name == Library ? NativeLibrary.Load(Process.GetCurrentProcess().Modules.Cast<ProcessModule>().First(module => module.ModuleName.Contains(Library)).FileName) : 0);
+        name == Library && OperatingSystem.IsLinux()
+            ? NativeLibrary.Load(Process.GetCurrentProcess().Modules.Cast<ProcessModule>().First(module => module.ModuleName.Contains(Library)).FileName)
+            : 0);
 
     public MockKafka(params string[] topics)
     {

@@ -12,7 +12,7 @@ public sealed class LocalKubernetes : IAsyncLifetime
     private FakeKubelet? _kubelet;
 
     /// <summary>Why the tests are skipped; null if they run.</summary>
-    internal static string? WhyMissing =>
+    internal static string? WhyMissing => Needs.WhyUnmet("Kubernetes") ??
         Programs.Where(program => !LocalServer.IsOnPath(program)).Select(program => $"{program} is not installed").FirstOrDefault();
 
     internal string Folder => _folder.Path;

@@ -19,11 +19,11 @@ public abstract class Application : IAsyncLifetime
         return new ServiceCollection().AddQuorate(configuration).BuildServiceProvider();
     }
 
-    public async Task InitializeAsync() => Services = Start([$"Cluster:DataDirectory={_data}", .. await SettingsAsync()]);
+    public virtual async Task InitializeAsync() => Services = Start([$"Cluster:DataDirectory={_data}", .. await SettingsAsync()]);
 
     public virtual async Task DisposeAsync()
     {
-        await Services.DisposeAsync();
+        await (Services?.DisposeAsync() ?? default);
         await (Beside?.DisposeAsync() ?? default);
         _data.Delete(recursive: true);
     }
@@ -42,6 +42,9 @@ public abstract class Application : IAsyncLifetime
 
     public sealed class Byzantine : Application
     {
+        // xUnit starts a fixture even if all of its tests are skipped.
+        public override Task InitializeAsync() => Needs.IsLinux ? base.InitializeAsync() : Task.CompletedTask;
+
         protected override Task<string[]> SettingsAsync() => Task.FromResult<string[]>(["Deployment:Mode=P2P", "Consensus:Algorithm=Byzantine"]);
     }
 

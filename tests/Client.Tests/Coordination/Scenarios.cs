@@ -21,7 +21,7 @@ public sealed class ByzantineScenarios : Scenarios, IClassFixture<Application.By
     public ByzantineScenarios(Application.Byzantine application)
         : base(application) => _client = application.Services.GetRequiredService<QuorateClient>();
 
-    [Fact]
+    [ScenarioFact]
     public async Task Write_InTheApplicationsProcess_HasAReceipt()
     {
         string? id = null;
@@ -52,7 +52,7 @@ public abstract class Scenarios(Application application) : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    [Fact]
+    [ScenarioFact]
     public async Task Lock_IsHeldByOne_AndGoesToWhoStillWaits()
     {
         const string Name = "a/100% é";
@@ -76,7 +76,7 @@ public abstract class Scenarios(Application application) : IDisposable
         Assert.Equal((false, null), (second.IsHeld, await locks.GetStatusAsync(Name)));
     }
 
-    [Fact]
+    [ScenarioFact]
     [Trait("Category", "Slow")]
     public async Task Proposal_OutvotesAMinority_AndIsCarriedOutOnce()
     {
@@ -95,7 +95,7 @@ public abstract class Scenarios(Application application) : IDisposable
         Assert.Equal(ProposalStatuses.Committed, (await consensus.ProposeAsync(new("alone", []))).Status);
     }
 
-    [Fact]
+    [ScenarioFact]
     [Trait("Category", "Slow")]
     public async Task Workflow_GoesThroughEveryKindOfStep_OverAnElection()
     {
@@ -129,7 +129,7 @@ public abstract class Scenarios(Application application) : IDisposable
         await Eventually.HoldsAsync(async () => !hasVoters || (await state.CheckConsistencyAsync()).Consistent is true);
     }
 
-    [Fact]
+    [ScenarioFact]
     public async Task Workflow_ThatFails_IsUndone()
     {
         var tasks = new ConcurrentQueue<WorkflowTask>();
@@ -141,7 +141,7 @@ public abstract class Scenarios(Application application) : IDisposable
         Assert.Equal([("a", false), ("b", false), ("a", true)], tasks.Select(task => (task.Step, task.Compensates)));
     }
 
-    [Fact]
+    [ScenarioFact]
     [Trait("Category", "Slow")]
     public async Task Worker_RenewsWhileItWorks_AndGivesBackWhenStopped()
     {
@@ -165,7 +165,7 @@ public abstract class Scenarios(Application application) : IDisposable
         }
     }
 
-    [Fact]
+    [ScenarioFact]
     [Trait("Category", "Slow")]
     public async Task Consumer_WorksInTheSendersTrace_Acks_Extends_AndGivesBackWhenStopped()
     {
@@ -191,7 +191,7 @@ public abstract class Scenarios(Application application) : IDisposable
         }
     }
 
-    [Fact]
+    [ScenarioFact]
     [Trait("Category", "Slow")]
     public async Task Events_ReachWhoSubscribedBefore_InTheirScope_AsRouted()
     {
@@ -214,7 +214,7 @@ public abstract class Scenarios(Application application) : IDisposable
         await Eventually.HoldsAsync(async () => (await bus.GetStatisticsAsync()).Subscribers == 2);
     }
 
-    [Fact]
+    [ScenarioFact]
     [Trait("Category", "Slow")]
     public async Task Nodes_AreFound_UntilTheyLeaveOrAreTakenOffline()
     {
@@ -234,7 +234,7 @@ public abstract class Scenarios(Application application) : IDisposable
         Assert.Empty(await nodes.DiscoverAsync());
     }
 
-    [Fact]
+    [ScenarioFact]
     [Trait("Category", "Slow")]
     public async Task Client_HasTheOtherPrimitivesToo()
     {

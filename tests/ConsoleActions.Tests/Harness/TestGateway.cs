@@ -13,14 +13,14 @@ public abstract class TestGateway(params string[] settings) : IAsyncLifetime
     /// <param name="token">Null for the administrator's.</param>
     public QuorateClient Connect(string? token = null) => new(_http, token ?? Server.Token);
 
-    public async Task InitializeAsync()
+    public virtual async Task InitializeAsync()
     {
         Server = await ClusterFixture.StartAsync(
             ["--Auth:Mode=Tokens", $"--Cluster:DataDirectory={Folder}", .. settings]);
         _http.BaseAddress = Server.Address;
     }
 
-    public async Task DisposeAsync()
+    public virtual async Task DisposeAsync()
     {
         _http.Dispose();
         await Server.DisposeAsync();
@@ -34,4 +34,10 @@ public sealed class ThreeNodes() : TestGateway;
 
 public sealed class TwoRegions() : TestGateway("--Regions:Embedded=eu,us", "--Regions:DeletionGuardMinimum=1");
 
-public sealed class FourMembers() : TestGateway("--Consensus:Algorithm=PoS");
+public sealed class FourMembers() : TestGateway("--Consensus:Algorithm=PoS")
+{
+    // xUnit starts a fixture even if all of its tests are skipped.
+    public override Task InitializeAsync() => Needs.IsLinux ? base.InitializeAsync() : Task.CompletedTask;
+
+    public override Task DisposeAsync() => Needs.IsLinux ? base.DisposeAsync() : Task.CompletedTask;
+}

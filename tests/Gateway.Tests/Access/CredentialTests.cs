@@ -67,7 +67,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
         Assert.Equal(account, signIn.Use(code)?.Account);
     }
 
-    [Theory]
+    [LinuxTheory(Needs.UnixFiles)]
     [InlineData("admin-token")]
     [InlineData("curlrc")]
     [UnsupportedOSPlatform("windows")]

@@ -38,7 +38,7 @@ public sealed class ChannelTests : IDisposable
         Assert.Equal(2, _receiver.Bodies("/s3cret").Count(body => body.Contains("is testing this channel")));
         var stored = first.Cluster.Peek(state => Encoding.UTF8.GetString(state.GatewayRecords.Range("channel/").Single().Value.Span));
         var (listed, audit) = ((await first.Api.GetAsync(Routes.AlertChannels)).Text, (await first.Api.GetAsync(Routes.Audit)).Text);
-        var cached = await File.ReadAllTextAsync(Path.Combine(first.Service<ClusterOptions>().DataDirectory, "channels.json"));
+        var cached = SharedFile.ReadAllText(Path.Combine(first.Service<ClusterOptions>().DataDirectory, "channels.json"));
         Assert.All([stored, listed, audit, cached], text => Assert.DoesNotContain("s3cret", text));
 
         (await olga.DeleteAsync(Routes.AlertChannel("room"))).Ok(HttpStatusCode.Forbidden);

@@ -29,7 +29,7 @@ public sealed class ConsortiumAlertTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task StoppedAndSilentMembers_UseUpTheToleranceAndHaltConsensus()
     {
         string[] delayed =
@@ -56,7 +56,7 @@ public sealed class ConsortiumAlertTests : IAsyncLifetime, IDisposable
         await AwaitRecoveryAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task DoubleSigning_FiresUntilTheMemberIsRemoved()
     {
         await Client.MisbehaveAsync("m4", Misbehaviors.Equivocate);
@@ -71,7 +71,7 @@ public sealed class ConsortiumAlertTests : IAsyncLifetime, IDisposable
         await AwaitRecoveryAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Divergence_NamesTheMemberAndTheEntry_UntilTheMemberRestarts()
     {
         await Client.MisbehaveAsync("m2", Misbehaviors.Diverge);

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -91,7 +90,7 @@ public sealed class DeliveryTests
     {
         var folder = Directory.CreateTempSubdirectory("quorate-ca-").FullName;
         MailServer.WriteCertificates(folder);
-        using var certificate = X509Certificate2.CreateFromPemFile($"{folder}/tls.crt", $"{folder}/tls.key");
+        using var certificate = Node.Transport.Certificates.LoadFiles($"{folder}/tls.crt", $"{folder}/tls.key");
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(System.Net.IPAddress.Loopback, 0, port => port.UseHttps(certificate)));
         await using var server = builder.Build();

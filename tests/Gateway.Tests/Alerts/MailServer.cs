@@ -5,7 +5,7 @@ using MimeKit;
 
 namespace Quorate.Gateway.Tests.Alerts;
 
-internal sealed class MailFactAttribute : FactAttribute
+internal sealed class MailFactAttribute : ServerFactAttribute
 {
     public MailFactAttribute() =>
         Skip = LocalServer.WhySkipped("python3-aiosmtpd", Directory.Exists("/usr/lib/python3/dist-packages/aiosmtpd"), isServer: true);

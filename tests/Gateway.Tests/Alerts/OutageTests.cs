@@ -19,7 +19,7 @@ public sealed class OutageTests : IDisposable
 
     public void Dispose() => _receiver.Dispose();
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("n1 n2", "admin", "--Auth:Mode=Tokens")]
     [InlineData("m3 m4", "anonymous", "--Deployment:Mode=P2P --Consensus:Algorithm=Byzantine")]
     public async Task AcknowledgeAndSilence_ApplyWithoutAQuorum_AndAreReplicatedAfterwards(string nodes, string caller, string settings)
@@ -95,7 +95,7 @@ public sealed class OutageTests : IDisposable
 
         string Cached(string name) =>
             Path.Combine(gateway.Service<ClusterOptions>().DataDirectory, "alert-state", $"{name}.json") is var file && File.Exists(file)
-                ? File.ReadAllText(file)
+                ? SharedFile.ReadAllText(file)
                 : "";
     }
 

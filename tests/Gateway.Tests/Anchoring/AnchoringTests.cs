@@ -193,7 +193,7 @@ public sealed class AnchoringTests
         Assert.Null(view.PendingTransaction);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task HangingChain_BlocksNeitherWritesNorShutdown_AndProofsAreServed()
     {
@@ -230,7 +230,7 @@ public sealed class AnchoringTests
         Assert.DoesNotContain(Credential, error.Message, StringComparison.OrdinalIgnoreCase);
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("Anchoring:Url requires Deployment:Mode=P2P", "--Deployment:Mode=Cluster", $"--Anchoring:Url=http://127.0.0.1:1/{Credential}")]
     [InlineData("Anchoring:Url is required with Anchoring:Interval", "--Anchoring:Interval=5s")]
     [InlineData("Anchoring:Url must be an http", $"--Anchoring:Url=ws://127.0.0.1:1/{Credential}")]
@@ -243,7 +243,7 @@ public sealed class AnchoringTests
         Assert.DoesNotContain(Credential, error.Message);
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData('0', 64)]
     [InlineData('f', 64)]
     [InlineData('1', 63)]

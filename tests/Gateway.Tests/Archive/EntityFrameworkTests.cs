@@ -85,7 +85,7 @@ public sealed class EntityFrameworkTests(Databases databases)
         Assert.All(["records", "series", "points", "positions"], table => Assert.Contains(queries.Texts, text => text.Contains($"\nFROM {table} ")));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task DefaultGateway_UsesItsArchiveWithoutLoadingEfCore()
     {

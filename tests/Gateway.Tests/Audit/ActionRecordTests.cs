@@ -45,7 +45,7 @@ public sealed class ActionRecordTests(GuardedFixture gateways)
         {
             try
             {
-                return File.ReadAllText(file).Contains("audited%3Akey", StringComparison.Ordinal);
+                return SharedFile.ReadAllText(file).Contains("audited%3Akey", StringComparison.Ordinal);
             }
             catch (FileNotFoundException)
             {

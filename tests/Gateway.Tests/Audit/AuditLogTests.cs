@@ -53,10 +53,10 @@ public sealed class AuditLogTests : IDisposable
         using var log = new AuditLog(_directory, MaxBytes);
         log.Append(Lines([Entry(1), Entry(2)]), Position(1));
         log.Append(Lines([Entry(3)]), Position(2));
-        var text = File.ReadAllText(Single());
+        var text = SharedFile.ReadAllText(Single());
         Assert.Contains(from, text, StringComparison.Ordinal);
 
-        File.WriteAllText(Single(), text.Replace(from, to, StringComparison.Ordinal));
+        SharedFile.WriteAllText(Single(), text.Replace(from, to, StringComparison.Ordinal));
 
         Assert.Contains("was modified before line", log.Verify().Problem, StringComparison.Ordinal);
     }
@@ -94,7 +94,7 @@ public sealed class AuditLogTests : IDisposable
         Assert.Equal([ben with { Id = 4, At = third.At, Resource = "kv/c", Revision = 41 }, third, ben, anna], log.Before(long.MaxValue, null, []));
         Assert.Equal([4], log.Before(long.MaxValue, null, ["\"ben\""u8.ToArray(), "\"kv/c"u8.ToArray()]).Select(entry => entry.Id));
         Assert.Equal((4, null), (log.Verify().Entries, log.Verify().Problem));
-        File.WriteAllText(Single(), File.ReadAllText(Single()).Replace(",41,0]", ",41,0,0]", StringComparison.Ordinal));
+        SharedFile.WriteAllText(Single(), SharedFile.ReadAllText(Single()).Replace(",41,0]", ",41,0,0]", StringComparison.Ordinal));
         Assert.NotNull(log.Verify().Problem);
         Assert.Equal(3, log.Before(long.MaxValue, null, []).Count());
     }

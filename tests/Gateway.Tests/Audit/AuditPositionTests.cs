@@ -24,7 +24,7 @@ public sealed class AuditPositionTests : IDisposable
     [Fact]
     public void EntriesWithoutRecords_AreRememberedAfterACrash_WithoutGrowingTheLog()
     {
-        var (position, log) = (new AuditPosition(_directory, [_log]), File.ReadAllBytes(LogFile()));
+        var (position, log) = (new AuditPosition(_directory, [_log]), SharedFile.ReadAllBytes(LogFile()));
         position.Save(At(7));
         Assert.False(File.Exists(PositionFile));
 
@@ -32,17 +32,17 @@ public sealed class AuditPositionTests : IDisposable
         position.Save(At(12));
 
         Assert.Equal(At(12), Restart());
-        Assert.Equal(log, File.ReadAllBytes(LogFile()));
+        Assert.Equal(log, SharedFile.ReadAllBytes(LogFile()));
     }
 
     [Fact]
     public void Position_AfterACheckpointThatWasLost_IsIgnored()
     {
-        var durable = File.ReadAllBytes(LogFile());
+        var durable = SharedFile.ReadAllBytes(LogFile());
         _log.Append(new AuditLines(), At(9));
         new AuditPosition(_directory, [_log]).Save(At(12));
 
-        File.WriteAllBytes(LogFile(), durable);
+        SharedFile.WriteAllBytes(LogFile(), durable);
 
         Assert.Empty(Restart());
     }

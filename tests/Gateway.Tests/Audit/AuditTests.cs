@@ -101,7 +101,7 @@ public sealed class AuditTests : IAsyncLifetime
         }
 
         var (file, counts) = (Path.Combine(_cluster.Service<ClusterOptions>().DataDirectory, "audit", "unreported.json"), new List<int>());
-        await Eventually.HoldsAsync(() => File.Exists(file) && (counts = [.. File.ReadAllText(file).Split("\"Count\":").Skip(1).Select(rest => int.Parse(rest.Split('}')[0], null))]).Sum() == 5000);
+        await Eventually.HoldsAsync(() => File.Exists(file) && (counts = [.. SharedFile.ReadAllText(file).Split("\"Count\":").Skip(1).Select(rest => int.Parse(rest.Split('}')[0], null))]).Sum() == 5000);
         Assert.InRange(counts.Count, 2000, 2101);
 
         _http.Dispose();

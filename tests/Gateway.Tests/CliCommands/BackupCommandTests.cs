@@ -8,7 +8,7 @@ public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase
 {
     private const int MiB = 1 << 20;
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task PeriodicBackup_AfterAFailure_TriesAgain()
     {
         var obstacle = Path.Combine(Shell.Home, "backups");
@@ -41,7 +41,7 @@ public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase
         Assert.Empty(Directory.GetFileSystemEntries(Shell.Home));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task MultipartUpload_WhosePartIsRejected_IsAborted()
     {

@@ -106,7 +106,7 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
         Assert.NotNull(stored.ExpiresInMs);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Logins_InParallel_KeepEveryContext_AndUnknownMembers()
     {

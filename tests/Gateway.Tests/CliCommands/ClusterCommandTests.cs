@@ -20,7 +20,7 @@ public sealed class ClusterCommandTests(CommandGateway fixture) : CommandTestBas
             async () => !(await gateway.QuorateAsync("members")).Succeeded().Contains("\nn2 ", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Context_IsListedSelectedAndDeleted_WithItsToken()
     {
@@ -37,7 +37,7 @@ public sealed class ClusterCommandTests(CommandGateway fixture) : CommandTestBas
         Assert.Contains("second", outcome.Output.Split("No context is selected")[1]);
     }
 
-    [Fact]
+    [ServerFact("curl")]
     public async Task Elect_LeadsWhileItsCommandRuns()
     {
         var outcome = await Shell.RunAsync($"""

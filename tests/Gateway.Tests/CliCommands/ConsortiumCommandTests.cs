@@ -12,7 +12,7 @@ namespace Quorate.Gateway.Tests.CliCommands;
 [Trait("Category", "Slow")]
 public sealed class ConsortiumCommandTests
 {
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task SoleMember_ChangesTheFormatTheQuotaAndTheMembers()
     {
         using var data = new TempDirectory();
@@ -43,7 +43,7 @@ public sealed class ConsortiumCommandTests
         async Task<string> MembersAsync() => (await gateway.QuorateAsync("consortium")).Succeeded();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Stake_IsBondedUnbondedAndSlashed()
     {
         await using var gateway = await ClusterFixture.StartAsync("--Consensus:Algorithm=PoS");

@@ -40,8 +40,11 @@ internal static class InProcess
             code = await RunAsync(["--url", connection, .. words]);
         }
 
-        return new(code, Output.Value.ToString(), Errors.Value.ToString());
+        return new(code, TextOf(Output.Value), TextOf(Errors.Value));
     }
+
+    /// <summary>Tests expect the same line breaks on every system.</summary>
+    private static string TextOf(StringWriter writer) => writer.ToString().Replace(Environment.NewLine, "\n");
 
     private static async Task<int> RunAsync(string[] arguments)
     {

@@ -28,7 +28,7 @@ public sealed class KeyCommandTests(CommandGateway fixture) : CommandTestBase(fi
         Assert.Equal("old\n", await OutputOfAsync("kv get reused"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Keys_WithoutAPrefix_AreImportedListedAndExported()
     {
@@ -40,7 +40,7 @@ public sealed class KeyCommandTests(CommandGateway fixture) : CommandTestBase(fi
         Assert.Matches("""(?s)\n!all .* \[1\] .*\n~all .* "z" """, await OutputOfAsync("kv list"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Keys_ExportedAndImportedUnderAnotherPrefix_ArePreviewedFirst()
     {
@@ -57,7 +57,7 @@ public sealed class KeyCommandTests(CommandGateway fixture) : CommandTestBase(fi
         Assert.EndsWith("[\n  {\"key\":\"cli-to/é\",\"value\":{\"b\":12345678901234567890123,\"a\":\"😀\"}}\n]\n", outcome.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Export_ToALinkOrPipe_WritesThroughIt()
     {

@@ -22,7 +22,7 @@ public sealed class LedgerCommandTests(CommandGateway fixture) : CommandTestBase
         Assert.Matches("""(?s)cli-team\s+0.*cli-fund.*\ncli-hold\nposted\n.*cli-metered/.*keys.*"change":-2,"balance":9007199254740991""", output);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Link_AppliesAllTransfersOrNone()
     {

@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Tests.CliCommands;
 [Trait("Category", "Slow")]
 public sealed class LockOutageTests(CommandGateway fixture) : CommandTestBase(fixture)
 {
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Lock_DuringAnOutage_KeepsWaitingOnlyIfItWasAskedTo()
     {
         using var gateway = new StubHttpServer((context, _) =>

@@ -11,7 +11,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
 
     public void Dispose() => _shell.Dispose();
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task PolicySet_KeepsWhatIsNotNamed()
     {
         await members.SetPolicyAsync(AccessAreas.Keys, "kept/", required: 2, "m1", "m2", "m3");
@@ -20,7 +20,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Matches("""\[\].*"required":2""", await ChangeOfAsync("policy set keys kept/ --all-members"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task LinkOpen_KeepsWhatIsNotNamed()
     {
         (await members.Api.PutAsync(Routes.Queue("inbox"), "{}")).Ok();
@@ -35,7 +35,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
             (await members.Api.GetAsync($"{Routes.ClusterLinks}/kept")).Ok().Text);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Import_AgainstAPolicy_WritesNothing()
     {
         await members.SetPolicyAsync(AccessAreas.Keys, "theirs/", required: 1, "m2");
@@ -45,7 +45,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Equal(HttpStatusCode.NotFound, (await members.Api.GetAsync(Routes.Key("ours"))).Status);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task DryRunOfAnImport_WithoutThePermissionToWrite_ShowsTheDifferences()
     {
         await members.SetPolicyAsync(AccessAreas.Keys, "compared/", required: 1, "m2");
@@ -56,7 +56,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Contains("cannot import: 1. The first is 'compared/a' (member_denied)", outcome.Errors);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Link_WithItsDefaults_TakesCreditIntoEscrowOnce()
     {
         await PassAsync($"link open plain --genesis '{await PeerGenesisAsync()}'");
@@ -71,7 +71,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Matches(@"\nplain-shop +5 +5 ", await OutputOfAsync("ledger show plain-shop"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Policy_IsListedAfterItsMotion_UntilAnotherDeletesIt()
     {
         var motion = (await OutputOfAsync("policy set locks voted/")).Trim();
@@ -89,7 +89,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.DoesNotContain("voted/", await OutputOfAsync("policy list"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Receipt_ThatIsFetchedLater_ProvesTheWrite()
     {
         var genesis = Path.Combine(_shell.Home, "genesis.json");
@@ -102,7 +102,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Matches(@"member +\S+ m4, weight 1", await OutputOfAsync($"genesis show '{genesis}'"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Receipt_OfAMotion_ShowsTheProposedChangeAndTheReason()
     {
         using var http = new HttpClient { BaseAddress = members.Gateway.Address };
@@ -121,7 +121,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Matches(@"\n  proposed +.*receipted/", report);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task ReceiptFile_IsNeverReplaced_AndIsRemovedIfTheWriteFails()
     {
         var file = Path.Combine(_shell.Home, "receipt.json");
@@ -135,7 +135,7 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Equal(HttpStatusCode.NotFound, (await members.Api.GetAsync(Routes.Key("unproven"))).Status);
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("--anchor-url http://127.0.0.1:1 --anchor-account 0x12", "40 hexadecimal digits")]
     [InlineData("--anchor-url nowhere --anchor-account 0x12", "--anchor-url or QUORATE_ANCHOR_URL")]
     public async Task Verify_WithAnInvalidAnchorOption_NamesIt(string options, string cause) =>

@@ -11,7 +11,7 @@ public sealed class MinimumHoldTests(ClusterFixture cluster) : IDisposable
 
     public void Dispose() => _shell.Dispose();
 
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData("", "true", 0)]
     [InlineData("--ttl 1h --permits 1", "exit 3", 3)]
     [InlineData("", "kill -TERM $GUARD; exec sleep 600", 143)]
@@ -29,7 +29,7 @@ public sealed class MinimumHoldTests(ClusterFixture cluster) : IDisposable
         Assert.InRange((holder.GetProperty("expiresAt").GetDateTimeOffset() - DateTimeOffset.UtcNow).TotalMinutes, 5, 11);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Lock_IsFreeAfterTheMinimum_AndAfterALongerCommand()
     {
         var elapsed = Stopwatch.StartNew();

@@ -27,7 +27,7 @@ public sealed class ProcedureCommandTests(CommandGateway fixture) : CommandTestB
         (await RunAsync("procedure get cli-add")).Failed(66);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Procedure_FromStandardInput_IsPrintedAsItWasGiven_AndCalledWithoutArguments()
     {

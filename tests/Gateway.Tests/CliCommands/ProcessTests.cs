@@ -9,7 +9,7 @@ public sealed class ProcessTests(ClusterFixture cluster) : IDisposable
 
     public void Dispose() => _shell.Dispose();
 
-    [Fact]
+    [ServerFact("ps")]
     public async Task Lock_LoadsNeitherTheServerNorIcu()
     {
         const string Script = "quorate lock cli-maps -- sh -c 'cat /proc/$PPID/maps /proc/$(ps -o ppid= -p $PPID | xargs)/maps'";
@@ -21,7 +21,7 @@ public sealed class ProcessTests(ClusterFixture cluster) : IDisposable
     }
 
     /// <summary>The supervisor starts before the lock is granted.</summary>
-    [Theory]
+    [ServerTheory("curl", "pgrep")]
     [InlineData("$supervisor", "ran\n")]
     [InlineData("$waiter", "")]
     public async Task Command_OfAWaiter_RunsOnlyIfTheWaiterSurvives(string killed, string output)

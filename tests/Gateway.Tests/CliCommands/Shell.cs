@@ -43,6 +43,7 @@ internal sealed class Shell(ClusterFixture cluster) : IDisposable
             ["LANG"] = "de_DE.ISO-8859-1",
             ["LC_ALL"] = null,
             ["LC_MESSAGES"] = null,
+            ["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/bin:/bin",
             ["QUORATE_HOME"] = Home,
             ["QUORATE_URL"] = Url,
             ["QUORATE_TOKEN"] = cluster.Token,

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Tests.CliCommands;
 [Collection(CommandGateway.Name)]
 public sealed class StreamCommandTests(CommandGateway fixture) : CommandTestBase(fixture)
 {
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Watch_OfMoreKeysThanASnapshotHolds_PrintsAllAndThenEachChange()
     {
@@ -28,7 +28,7 @@ public sealed class StreamCommandTests(CommandGateway fixture) : CommandTestBase
         Assert.Equal(143, await watch.TerminateAsync());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Consume_PrintsAndAcksEachMessage()
     {
         await OutputOfAsync("queue create printed\nqueue send printed low\nqueue send printed high --priority 9");
@@ -41,7 +41,7 @@ public sealed class StreamCommandTests(CommandGateway fixture) : CommandTestBase
         Assert.Equal(2, (await Client.GetQueueAsync("printed")).Counters.Acked);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Tail_PrintsTheEventsOfEveryTopic()
     {

@@ -13,7 +13,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
 
     public void Dispose() => _shell.Dispose();
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Values_InALatin1Locale_AreStoredAndPrintedAsUtf8()
     {
@@ -30,21 +30,21 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
         (await _shell.RunAsync("quorate context use 日本")).Failed(66, "日本");
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData("utf-8", "\uFEFF{\"a\":\"é\"}\r\n", "{\"a\":\"é\"}\n")]
     [InlineData("utf-16", "\uFEFFé\r\n", "é\n")]
     [InlineData("utf-8", "one\r\ntwo\r\n", "one\r\ntwo\r\n")]
     public async Task Put_ReadsAFileAsItWasSaved(string encoding, string saved, string printed) => Assert.Equal(
         printed, (await _shell.RunAsync("quorate kv put saved >&2; quorate kv get saved", Encoding.GetEncoding(encoding).GetBytes(saved))).Succeeded());
 
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData("{\n\"a\": 1\n\"b\": 2}", "line 3, byte 1")]
     [InlineData("// limits\n{\"a\": 1}", "comments")]
     [InlineData("a\ncafé\n", "Line 2 is not valid UTF-8")]
     public async Task Put_OfBadInput_NamesTheCause(string latin1, string cause) =>
         (await _shell.RunAsync("quorate kv put bad", Encoding.Latin1.GetBytes(latin1))).Failed(64, cause);
 
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData("\uFEFF1\r\n   \r\n\r\n\uFEFF{\"a\": \"😀\"}\r\n x\ry \né", "1\n{\"a\":\"😀\"}\n x\ry \né\n", 4)]
     [InlineData("1\r2\r", "1\n2\n", 2)]
     [Trait("Category", "Slow")]
@@ -57,7 +57,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
         Assert.Equal(bodies, (await _shell.RunAsync($"quorate queue consume {queue} --count {count} --exec cat")).Succeeded());
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData("{\"cut\":", 64, "Line 5: The value is not valid JSON")]
     [InlineData("café", 64, "Line 5 is not valid UTF-8")]
     [InlineData("{\"a\":1,\"a\":2}", 64, "Line 5: ")]
@@ -72,7 +72,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
         Assert.Equal(3, (await _cluster.Api.GetAsync(Routes.Queue(queue)))["ready"].GetInt32());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Send_FromAnOpenPipe_SendsEachLineAsItArrives()
     {
         using var process = _shell.Start($"quorate queue send {await CreateQueueAsync()}");
@@ -85,7 +85,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
         Assert.Matches("^[0-9]+$", id);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Consume_WhenOutputOrCommandFails_ExitsWith1_AndLosesNothing()
     {
@@ -98,7 +98,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
         (await _shell.RunAsync($"quorate queue consume {queue} --count 1 --exec 'exit 3'")).Failed(1, "exited with 3");
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData("utf-16", "\uFEFFTOKEN\r\n")]
     [InlineData("utf-16", "TOKEN\r\n")]
     [InlineData("utf-8", "\uFEFF# staging\r\nTOKEN\r\n\r\n")]
@@ -111,7 +111,7 @@ public sealed class TextTests(CommandGateway fixture) : IDisposable
         Assert.Contains("NODE", (await _shell.RunAsync("unset QUORATE_URL QUORATE_TOKEN; quorate members")).Succeeded());
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData("printf '{\\n\"all\": {}\\n\"current\": null}' > contexts.json; quorate context", 1, "contexts.json: Invalid JSON at line 3")]
     [InlineData("echo null > contexts.json; quorate context", 1, "must have the member 'all'")]
     [InlineData("QUORATE_TOKEN='“abc”' quorate status", 64, "QUORATE_TOKEN has characters that are not printable ASCII")]

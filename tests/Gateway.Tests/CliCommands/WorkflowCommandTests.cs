@@ -62,7 +62,7 @@ public sealed class WorkflowCommandTests(CommandGateway fixture) : CommandTestBa
         Assert.Contains($"\"status\":\"{run}\"", outcome.Output);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Put_AcceptsWhatShowPrints()
     {
         (await Api.PutAsync(Routes.Workflow("cli-shown"), """{"steps":[{"name":"a"},{"name":"b","after":["a"]}]}""")).Ok();

@@ -17,7 +17,7 @@ public sealed class ReleasedConsortiumTests
         from release in ReleasedData.ReleasesWith(name)
         select new object[] { release, name };
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [MemberData(nameof(Chains))]
     public async Task Members_FromASnapshotOrTheGenesis_HaveTheReleasedState_AndContinueInTheNewestFormat(string release, string name)
     {
@@ -69,8 +69,11 @@ public sealed class ReleasedConsortiumTests
         var directory = data.Unpack(name);
         var file = Path.Combine(directory, "receipt.json");
         await File.WriteAllTextAsync(file, data.Facts.GetProperty("log").GetProperty("receipt").GetRawText());
+        var genesis = Path.Combine(directory, "genesis.json");
 
-        Assert.Contains("log.proven", await ReleasedData.RunCliAsync(directory, "verify", file, "--genesis", Path.Combine(directory, "genesis.json")));
+        var verified = await CliCommands.InProcess.OfflineAsync($"verify '{file}' --genesis '{genesis}'");
+
+        Assert.Contains("log.proven", verified.Succeeded());
     }
 
     /// <summary>Finishes the work that the release left open.</summary>

@@ -18,7 +18,7 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
 
     private ApiClient Api => members.Api;
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Retry_ReturnsTheOutcomeOfItsMotion()
     {
         await members.SetPolicyAsync("*", "release", required: 3);
@@ -35,7 +35,7 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
         Task<Answer> PutAsync(string value) => Api.PutAsync(Routes.Key("release"), ProcedureApi.Json(new { value }), (Headers.IdempotencyKey, value));
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("m1")]
     [InlineData("m4")]
     public async Task Retry_OfAMotionThatHasPassed_ReturnsItsResult(string member)
@@ -59,7 +59,7 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
             (Headers.IdempotencyKey, key));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Policy_ThatOmitsThreeMembers_IsOverriddenOnlyOnRequest()
     {
         await members.SetPolicyAsync("keys", "theirs", required: 1, "m4");
@@ -80,7 +80,7 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
         await GuardedFixture.RefusedAsync(ErrorCodes.AgreementRequired, client.WithOverride().DeleteKeyAsync("theirs"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task LeaderAndPrivateKey_OfAnotherMember_YieldToThreeVotes()
     {
         var key = ConsortiumTable.PrivatePrefix("m4") + "k";
@@ -93,7 +93,7 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
         Assert.True(await members.Member("m1").ReadAsync(state => state.Kv.Get(key) is null && state.Elections.Get("boss")!.Leader is null, default));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Changes_ThatWouldLoseTheQuorum_NeedForce_AndARemovedMemberSaysSo()
     {
         await using var gateway = await ClusterFixture.StartAsync("--Deployment:Mode=P2P", "--FaultInjection:Enabled=true", "--Auth:Mode=Tokens");

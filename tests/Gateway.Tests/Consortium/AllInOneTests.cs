@@ -17,7 +17,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
 
     private QuorateClient Client => cluster.Client;
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Cluster_ListsTheMembers_AndHasNoRaftOperations()
     {
         await HealthyAsync();
@@ -34,7 +34,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
             answer => Assert.Contains("Byzantine mode", answer.Problem(HttpStatusCode.Conflict, ErrorCodes.NeedsNodes).Text));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Stake_WithFixedWeights_IsRejectedAndNotShown()
     {
         await HealthyAsync();
@@ -45,7 +45,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         Assert.DoesNotContain("\"stake\"", (await Api.GetAsync(Routes.Cluster)).Ok().Text);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Writes_SurviveOneStoppedMember_AndWaitForTheSecond()
     {
         await HealthyAsync();
@@ -67,7 +67,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         await Eventually.HoldsAsync(async () => (await Api.GetAsync(Routes.Ready)).Status == HttpStatusCode.OK);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Member_ThatSignsTwice_IsShownUntilItIsHealed()
     {
         await HealthyAsync();
@@ -80,7 +80,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         await HealthyAsync();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Motions_AdmitRekeyAndRemoveAMember_WithOverTwoThirds()
     {
         using var replacement = PeerKey.Generate();
@@ -104,7 +104,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
             is { HasQuorum: true, Voters: 4 });
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Motions_SetTheQuotaAndPolicies_UnlessOverAThirdRefuses()
     {
         await PassAsync(Client, new(QuotaBytes: 100 << 20), "m1", "m2", "m3");
@@ -120,7 +120,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         Assert.Empty((await Client.ListPoliciesAsync()).Items);
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("{}", 400, "body")]
     [InlineData("""{"remove":"m2","format":7}""", 400, "body")]
     [InlineData("""{"remove":"m9"}""", 409, "remove")]
@@ -140,7 +140,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
     public async Task Motion_ThatIsNotValid_NamesTheField(string body, int status, string field) => (await Api.PostAsync(Routes.Motions, body))
         .Problem((HttpStatusCode)status, status == 400 ? ErrorCodes.InvalidArgument : ErrorCodes.MotionConflict, field);
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("m2", "dance", 400, ErrorCodes.InvalidArgument, "behavior")]
     [InlineData("m1", Misbehaviors.Diverge, 400, ErrorCodes.InvalidArgument, "id")]
     [InlineData("m9", Misbehaviors.Silent, 404, ErrorCodes.NodeNotFound, "id")]
@@ -159,7 +159,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
 
     private Task HealthyAsync() => Eventually.HoldsAsync(async () => await Client.GetClusterAsync() is { HealthyVoters: 4, FaultTolerance: 1, Leader: "m1" });
 
-    public sealed class Cluster : IAsyncLifetime
+    public sealed class Cluster : LinuxFixture
     {
         private readonly HttpClient _http = new();
 
@@ -167,13 +167,13 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
 
         internal QuorateClient Client => new(_http);
 
-        public async Task InitializeAsync()
+        public override async Task InitializeAsync()
         {
             Gateway = await ClusterFixture.StartAsync("--Deployment:Mode=P2P", "--Consensus:Algorithm=Byzantine");
             _http.BaseAddress = Gateway.Address;
         }
 
-        public async Task DisposeAsync()
+        public override async Task DisposeAsync()
         {
             _http.Dispose();
             await Gateway.DisposeAsync();

@@ -11,7 +11,7 @@ public sealed class BackupRecoveryTests : IDisposable
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Backup_OfARunningCluster_StartsANewGenesis_AndNoRaftNode()
     {
         await WithGatewayAsync(["--Deployment:Mode=P2P", "--Cluster:Embedded:Nodes=1"], async (client, run) =>

@@ -12,7 +12,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
     private readonly QuorateClient _trade = clusters.Trade.Client;
     private readonly QuorateClient _port = clusters.Port.Client;
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Relay_WithNarrowTokens_DeliversABacklogOnceAndInOrder_AndThenWritesNothing()
     {
         await clusters.OpenAsync("mail");
@@ -35,7 +35,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         Assert.Equal(ends, (await _trade.GetClusterLinkAsync("mail"), await _port.GetClusterLinkAsync("mail")));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Relay_ReturnsALateMessageAsADeadLetter_AndExitsWhenBothEndsAreClosed()
     {
         await clusters.OpenAsync("late", timeoutMs: 1000);
@@ -52,7 +52,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         await GuardedFixture.RefusedAsync(ErrorCodes.MotionConflict, _trade.ProposeMotionAsync(new(OpenLink: new("late", clusters.Port.Genesis))));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Relay_ThatKeepsRunning_OutlastsAnError_AndCarriesLaterMessages()
     {
         await clusters.OpenAsync("steady");
@@ -75,7 +75,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
             Eventually.HoldsAsync(async () => (await relay.ReadLineAsync()).Contains(text, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Relay_WithAWrongArgument_ExitsAndNamesTheCluster()
     {
         await clusters.OpenAsync("wrong");
@@ -89,7 +89,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         (await clusters.RunAsync("unset QUORATE_PEER_TOKEN; quorate relay wrong --peer $QUORATE_URL")).Failed(77, "The peer: ", "QUORATE_PEER_TOKEN");
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Statement_ThatIsRepeatedCorruptOrMisdirected_ChangesNothing()
     {
         await clusters.OpenAsync("big");
@@ -111,7 +111,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         Assert.Equal(1, (await _port.GetQueueAsync("big")).Ready);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Transfer_HappensOncePerId_AndARelayCannotMakeOne()
     {
         await clusters.OpenAsync("pay", creditLimit: 50);
@@ -133,7 +133,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         Assert.Equal((40, -40), (Assert.Single((await relay.ListClusterLinksAsync()).Items).Escrow, (await _port.GetClusterLinkAsync("pay")).Escrow));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task ConflictingReceipts_FreezeTheLinkAndRaiseACriticalAlert_UntilAMotionResumesIt()
     {
         await clusters.OpenAsync("fork");
@@ -156,7 +156,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         await Eventually.HoldsAsync(async () => (await _trade.GetProblemsAsync()).Items.All(problem => problem.Kind != ProblemKinds.LinkFrozen));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Link_WithoutProofs_ExpiresAndAlerts()
     {
         await clusters.Trade.PassAsync(new(OpenLink: new("brief", clusters.Port.Genesis, TrustMs: 1000)));
@@ -167,7 +167,7 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         Assert.Equal((ClusterLinkStates.Expired, JsonValueKind.Null), (link["state"].GetString(), link["lagMs"].ValueKind));
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("name", """ "name":"a/b","genesis":PEER """)]
     [InlineData("genesis", """ "name":"new","genesis":{"name":"port"} """)]
     [InlineData("genesis", """ "name":"new","genesis":"port.json" """)]

@@ -13,7 +13,7 @@ public sealed class FormatVoteTests : IDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-format-").FullName;
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task ClusterOfFormat7_ReachesFormat8_OnceItsMembersSupportIt()
     {
         var (file, address) = (PathOf("genesis.json"), $"127.0.0.1:{FreePort.Next()}");

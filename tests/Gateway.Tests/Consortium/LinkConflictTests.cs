@@ -4,7 +4,7 @@ namespace Quorate.Gateway.Tests.Consortium;
 
 public sealed class LinkConflictTests(TwoClusters clusters) : IClassFixture<TwoClusters>
 {
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Conflict_ThatTheClientReports_FreezesTheLink()
     {
         await clusters.OpenAsync("fork");

@@ -31,7 +31,7 @@ public sealed class OtherModeTests(ClusterFixture cluster)
         Task<Answer> PutAsync(string receipt) => cluster.Api.PutAsync(Routes.Key("no-receipt"), """{"value":1}""", (Headers.Receipt, receipt));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task Raft_LoadsNothingOfByzantineMode()
     {
@@ -63,7 +63,7 @@ public sealed class OtherModeTests(ClusterFixture cluster)
     public async Task Settings_ThatContradictEachOther_StopTheStart(string message, params string[] settings) =>
         Assert.Contains(message, (await Assert.ThrowsAsync<StartupException>(() => ClusterFixture.StartAsync(settings))).Message);
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("founders", "holds a Raft cluster", P2P)]
     [InlineData("genesis.json", "holds a cluster in Byzantine mode", "--Deployment:Mode=Cluster")]
     [InlineData("member.key", "Set Consensus:Genesis", P2P)]

@@ -24,7 +24,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
     private readonly QuorateClient _alpha = members.At(members.Alpha);
     private readonly QuorateClient _beta = members.At(members.Beta);
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task Primitives_WorkAcrossMembers()
     {
@@ -50,7 +50,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         await Eventually.HoldsAsync(async () => await _beta.CheckConsistencyAsync() is { Consistent: true, Nodes: [{ Node: "alpha" }, { Node: "beta" }] });
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Gateway_ActsAsItsOwnMemberOnly()
     {
         await Eventually.HoldsAsync(async () => (await _beta.GetClusterAsync()).HealthyVoters == 2);
@@ -64,7 +64,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         (await members.Beta.Api.PostAsync(Routes.NodeFault("alpha", FaultActions.Stop))).Problem(HttpStatusCode.NotFound, ErrorCodes.NotFound);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Accounts_AreEachMembersOwn_AndTheAuditLogNamesTheMember()
     {
         var token = await TokenAsync("shop", "operator");
@@ -79,7 +79,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
             .Select(entry => entry.Member).SequenceEqual(["beta", "alpha"]));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task AuditExport_HasTheMemberColumn_AndEventsNameNoLeader()
     {
         using var http = new HttpClient { BaseAddress = members.Alpha.Address };
@@ -89,7 +89,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         Assert.DoesNotContain("system.leader.elected", await http.GetStringAsync(Routes.Timeline));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Audit_BoundsTheTimesAndNames_ThatAnotherMemberChooses()
     {
         var (by, huge) = (new AuditContext("forger", "", "", "", AccessLevels.Write, "runBatch", "batch"), new string('x', 20_000));
@@ -114,7 +114,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         Task SignAsync(Command command, WriteOptions options) => members.Beta.Cluster.ExecuteAsync(command, options, CancellationToken.None);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Secrets_NeverReachTheLog_AndATokenOpensTheConsole()
     {
         var sent = new List<Command>();
@@ -151,7 +151,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task Write_UnderAPolicy_IsAppliedWhenTheOtherMemberSendsItToo()
     {
@@ -176,7 +176,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         Assert.Equal(2, (await _beta.ListMotionsAsync()).Items.Count(each => each.Summary.Contains("release/")));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Write_ThatThePolicyExcludes_IsDenied()
     {
         await PassAsync(new(SetPolicy: new(AccessAreas.Keys, ["alpha"], "alpha/")));
@@ -189,7 +189,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         Assert.Equal((1, 1), ((await _beta.GetKeyAsync("alpha/a")).Version, (await _alpha.GetKeyAsync("free")).Version));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Lock_OfAnotherMember_IsReleasedOnlyByAMotion()
     {
         var held = await _alpha.AcquireLockAsync("door", new("a", TtlMs: 600_000));
@@ -202,7 +202,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         await _beta.AcquireLockAsync("door", new("b"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Proposal_CountsTheVoteOfTheNamedMembersAccountOnly()
     {
         var id = (await _alpha.ProposeAsync(new("limit", ["beta::admin"]))).Id;
@@ -214,7 +214,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         Assert.Equal(ProposalStatuses.Committed, (await _beta.VoteAsync(id, new(true))).Status);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Lists_SurviveContentThatNoGatewayWrites()
     {
         var deep = System.Text.Encoding.UTF8.GetBytes(new string('[', 49) + new string(']', 49));
@@ -240,7 +240,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         Assert.Contains("isFromElsewhere", (await members.Alpha.Api.GetAsync(Routes.Proposals)).Ok().Text);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Receipt_ProvesTheWrite_AndIsShownToItsWriter()
     {
         var ids = new List<string>();

@@ -26,7 +26,7 @@ public sealed class StakeTests : IDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Bonds_SetTheWeights_AndBadRequestsNameTheirField()
     {
         await using var gateway = await StartAsync("--Deployment:Mode=P2P", "--Consensus:Algorithm=PoS");
@@ -62,7 +62,7 @@ public sealed class StakeTests : IDisposable
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Evidence_SlashesOnce_RaisesAnAlert_AndBansTheKey()
     {
         await using var gateway = await StartAsync("--Consensus:Algorithm=PoS");
@@ -97,7 +97,7 @@ public sealed class StakeTests : IDisposable
                 .Problem(HttpStatusCode.Conflict, ErrorCodes.EvidenceRejected, "proof")["reason"].GetString());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task GenesisFile_DecidesTheAlgorithm_AndItsPeriodEndsTheUnbonding()
     {
         var file = Path.Combine(_directory, "cluster.json");
@@ -117,7 +117,7 @@ public sealed class StakeTests : IDisposable
         Assert.InRange(limited["retryAfterMs"].GetInt64(), StakeBook.ChangeIntervalMs / 2, StakeBook.ChangeIntervalMs);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Permissions_OfMembersAndOfTheLedger_BothApply()
     {
         await using var gateway = await StartAsync("--Consensus:Algorithm=PoS", "--Cluster:Embedded:Nodes=1", "--Auth:Mode=Tokens");

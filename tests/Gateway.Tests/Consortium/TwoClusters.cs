@@ -9,15 +9,15 @@ using Quorate.Tendermint.Chain;
 namespace Quorate.Gateway.Tests.Consortium;
 
 /// <summary>Two Byzantine clusters. Each has one member, so a motion passes when it is proposed.</summary>
-public sealed class TwoClusters : IAsyncLifetime
+public sealed class TwoClusters : LinuxFixture
 {
     public End Trade { get; } = new();
 
     public End Port { get; } = new();
 
-    public Task InitializeAsync() => Task.WhenAll(Trade.StartAsync(), Port.StartAsync());
+    public override Task InitializeAsync() => Task.WhenAll(Trade.StartAsync(), Port.StartAsync());
 
-    public Task DisposeAsync() => Task.WhenAll(Trade.StopAsync(), Port.StopAsync());
+    public override Task DisposeAsync() => Task.WhenAll(Trade.StopAsync(), Port.StopAsync());
 
     /// <summary>Opens a link from Trade to Port. Both queues have the link's name, and only the source is created.</summary>
     public async Task OpenAsync(string name, long? timeoutMs = null, long? creditLimit = null)

@@ -6,7 +6,7 @@ using Quorate.Tendermint;
 namespace Quorate.Gateway.Tests.Consortium;
 
 /// <summary>Two gateways that start from a genesis file and one bootstrap address, each with its own sign-in. Every block needs both.</summary>
-public sealed class TwoMembers : IAsyncLifetime
+public sealed class TwoMembers : LinuxFixture
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-members-").FullName;
     private readonly List<HttpClient> _clients = [];
@@ -17,7 +17,7 @@ public sealed class TwoMembers : IAsyncLifetime
 
     public ClusterFixture Beta { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
         var (file, first) = (Path.Combine(_directory, "genesis.json"), $"127.0.0.1:{FreePort.Next()}");
         Genesis = new Genesis("test", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), [Member("alpha", 3), Member("beta", 2)], format: FormatTable.Newest);
@@ -42,7 +42,7 @@ public sealed class TwoMembers : IAsyncLifetime
         return new QuorateClient(_clients[^1], token ?? gateway.Token);
     }
 
-    public async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
         _clients.ForEach(client => client.Dispose());
         await Task.WhenAll(Alpha.DisposeAsync(), Beta.DisposeAsync());

@@ -75,10 +75,10 @@ public sealed class IncidentStorageTests : IAsyncLifetime
         Assert.Equal("orders/", Assert.Single(views.Get("shop").Definition.Prefixes));
         Assert.Single(channels.Refresh().All);
         Assert.Equal([3387, 3388], viewLog.Events.Concat(channelLog.Events));
-        Assert.Contains("orders/", await File.ReadAllTextAsync(viewFile));
+        Assert.Contains("orders/", SharedFile.ReadAllText(viewFile));
 
         // Version 0.2.0 reads the channels with the default options.
-        Assert.Equal("webhook", JsonSerializer.Deserialize<Dictionary<string, StoredChannel>>(await File.ReadAllTextAsync(channelFile))!["hook"].Kind);
+        Assert.Equal("webhook", JsonSerializer.Deserialize<Dictionary<string, StoredChannel>>(SharedFile.ReadAllText(channelFile))!["hook"].Kind);
 
         string FileOf(string name) => Path.Combine(regions.First.Options.DataDirectory, name);
     }

@@ -19,7 +19,7 @@ public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourM
 
     private string Theirs => _at + "theirs";
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Credit_IsIssuedOnlyByVote_AndARepeatedRequestOpensNoSecondMotion()
     {
         await FundAsync();
@@ -34,7 +34,7 @@ public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourM
         Assert.Equal(200, await BalanceAsync(Ours));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Issuer_BelongsToNoMember()
     {
         await FundAsync();
@@ -51,7 +51,7 @@ public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourM
         Assert.False((await Api.GetAsync(Routes.LedgerAccount(Bank))).Ok().Json.TryGetProperty("owner", out _));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Member_SpendsOnlyItsOwnAccounts()
     {
         await FundAsync();
@@ -67,7 +67,7 @@ public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourM
         Assert.Equal(["m1 0", "m2 100"], accounts.Select(account => $"{account.GetProperty("owner")} {account.GetProperty("balance")}"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Meter_NeedsAVote_AndChargesOnlyTheWritesOfItsAccountsOwner()
     {
         await FundAsync();
@@ -83,7 +83,7 @@ public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourM
         (await Api.DeleteAsync(Routes.LedgerMeter(_at + "paid/"))).Problem(HttpStatusCode.Conflict, ErrorCodes.AgreementRequired);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Meter_OnAnIssuer_CreatesNoCreditWithoutAVote()
     {
         await FundAsync();
@@ -94,7 +94,7 @@ public sealed class MemberLedgerTests(FourMembers members) : IClassFixture<FourM
         Assert.Equal(100, await BalanceAsync(Ours));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     [Trait("Category", "Slow")]
     public async Task Procedure_SpendsOnlyWhatItIsGranted_AndNeverIssues()
     {

@@ -96,7 +96,7 @@ public sealed class WatchTests(ClusterFixture cluster)
     public async Task Watch_OfNothingThatCanBe_IsRefused(string path, string field) =>
         (await cluster.Api.GetAsync(path)).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
 
-    [Fact]
+    [ServerFact("curl")]
     public async Task Curl_Follows()
     {
         using var curl = Process.Start(new ProcessStartInfo("curl", ["-sN", new Uri(cluster.Address, $"{Routes.WatchKeys}?prefix={_prefix}").ToString()]) { RedirectStandardOutput = true })!;

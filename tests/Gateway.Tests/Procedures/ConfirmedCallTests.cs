@@ -32,7 +32,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
 
     private ApiClient Api => members.Api;
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Procedure_IsStoredChangedAndDeleted_OnlyByVote()
     {
         var opened = await Api.StoreAsync("voted", "return 1;");
@@ -51,7 +51,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
         (await Api.DeleteAsync(Routes.Procedure("voted"))).Problem(HttpStatusCode.NotFound, ErrorCodes.ProcedureNotFound);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Call_CommitsWithItsGrants_WhereItsMemberMayNotWrite()
     {
         const string body = """
@@ -78,7 +78,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
             .Any(entry => entry.GetProperty("revision").GetInt64() == key.Revision && entry.GetRawText().Contains("closed%2Fa")));
     }
 
-    [Theory]
+    [LinuxTheory(Needs.Tls13)]
     [InlineData("value")]
     [InlineData("extra write")]
     [InlineData("no read")]
@@ -107,7 +107,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
         Assert.IsType<ProcedureResult.Called>(await members.SignAsync("m4", honest));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Commit_WithAFalseOrOutdatedRead_Conflicts()
     {
         var twice = await TakeAsync("once");
@@ -119,7 +119,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
         Assert.IsType<ProcedureResult.Conflict>(await members.SignAsync("m4", outdated));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Calls_OfTwoMembersOnOneKey_AreEachAppliedOnce()
     {
         await members.AdmitAsync("count", ProcedureApi.Increment);
@@ -141,7 +141,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
         Assert.Equal(Enumerable.Range(1, 40), results.Select(int.Parse).Order());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Call_WithAnIdempotencyKey_ReturnsTheFirstResult_HoweverItsArgumentsAreFormatted()
     {
         await members.AdmitAsync("once", ProcedureApi.Increment);
@@ -154,7 +154,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
         Assert.Equal("2", (await Api.CallAsync("once", new { key = "once" })).Result());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Call_ThatOnlyReads_IsConfirmedWhenItNeedsAReceipt()
     {
         await members.AdmitAsync("look", "return tx.get('unset') ?? 'nothing';");
@@ -165,7 +165,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
         (await Api.GetAsync(Routes.Receipt(answer.Headers.GetValues(Headers.Receipt).Single()))).Ok();
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task InventedConflicts_DoNotBlockACall()
     {
         await members.AdmitAsync("claimed", ProcedureApi.Increment);
@@ -183,7 +183,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
         Assert.Equal("1", (await call).Result());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Calls_AreChecked_WhileAMemberIsStopped_AndByOneThatWasRestarted()
     {
         var honest = await TakeAsync("stopped");
@@ -209,7 +209,7 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public void CpuBudget_AllowsABurst_AndThenAQuarterOfACore()
     {
         var (budget, second, now) = (new CpuBudget(), TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));

@@ -6,16 +6,16 @@ using IConsortium = Quorate.Gateway.Api.IConsortium;
 namespace Quorate.Gateway.Tests.Procedures;
 
 /// <summary>Four members in one process. The API acts as m1.</summary>
-public sealed class FourMembers : IAsyncLifetime
+public sealed class FourMembers : LinuxFixture
 {
     public ClusterFixture Gateway { get; private set; } = null!;
 
     public ApiClient Api => Gateway.Api;
 
-    public async Task InitializeAsync() =>
+    public override async Task InitializeAsync() =>
         Gateway = await ClusterFixture.StartAsync("--Deployment:Mode=P2P", "--FaultInjection:Enabled=true", "--Auth:Mode=Tokens");
 
-    public Task DisposeAsync() => Gateway.DisposeAsync();
+    public override Task DisposeAsync() => Gateway.DisposeAsync();
 
     /// <summary>Expects a request to have opened a motion, and completes it with the votes of m2 and m3.</summary>
     public Task PassAsync(Answer request) => PassAsync(request.Problem(HttpStatusCode.Conflict, ErrorCodes.AgreementRequired)["motion"].GetInt64());

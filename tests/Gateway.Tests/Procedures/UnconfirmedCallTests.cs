@@ -10,7 +10,7 @@ namespace Quorate.Gateway.Tests.Procedures;
 [Trait("Category", "Slow")]
 public sealed class UnconfirmedCallTests(FourMembers members) : IClassFixture<FourMembers>
 {
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Call_ThatNoMemberChecks_FailsAndChangesNothing_AndNoPersonCanConfirmIt()
     {
         await members.AdmitAsync("count", ProcedureApi.Increment);

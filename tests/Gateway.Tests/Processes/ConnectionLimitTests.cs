@@ -16,7 +16,7 @@ public sealed class ConnectionLimitTests
     /// <summary>More than a segment of the log has, so that each node must open files.</summary>
     private const int Writes = 80;
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Extended")]
     public async Task Connections_InBurstsOfMoreThanThereMayBeFiles_LeaveTheNodesTheirsAndLetOthersIn()
     {
@@ -58,7 +58,7 @@ public sealed class ConnectionLimitTests
     }
 
     /// <summary>What the runtime cannot open any more ends a process in the middle of whatever it does, so that it must not begin.</summary>
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData("Quorate.Gateway.dll", 100)]
     [InlineData("Quorate.Gateway.dll", 300)]
     [InlineData("quorate-node.dll", 100)]

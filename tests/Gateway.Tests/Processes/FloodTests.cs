@@ -25,7 +25,7 @@ public sealed class FloodTests
     private readonly TaskCompletionSource _accepted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    [Theory]
+    [LinuxTheory(Needs.Shell)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Put_LargeBodiesFasterThanTheyCanBeCarried_IsRefusedWithMemoryInBounds(bool chunked)

@@ -12,7 +12,7 @@ public sealed class PausedHolderTests(ClusterFixture cluster) : IClassFixture<Cl
     private readonly string _lock = $"paused/{Guid.NewGuid():N}";
     private readonly string _key = $"resource/{Guid.NewGuid():N}";
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     public async Task Holder_StoppedLongerThanTheTtl_SeesTheLossBeforeItWritesAndIsRefusedWithItsToken()
     {
         using var holder = Start();
@@ -32,7 +32,7 @@ public sealed class PausedHolderTests(ClusterFixture cluster) : IClassFixture<Cl
         Assert.Equal("successor", (await cluster.Api.GetAsync(Routes.Key(_key))).Ok()["value"].GetString());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     public async Task HolderOfSeveral_StoppedLongerThanTheTtl_SeesTheLossOfAllAndIsRefused()
     {
         using var holder = Start(",", "also-" + _lock);

@@ -98,14 +98,14 @@ public sealed class SharedKeysTests : IAsyncLifetime
         Assert.False(await IsSignedInAsync(browser, after));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     public async Task Gateway_ThatStartsWithoutAQuorum_ShowsTheClusterToThoseItKnew_UntilItHearsTheState()
     {
         const string Password = "correct horse battery";
         var (data, tokens, kept) = (Path.Combine(_directory, "late"), new Dictionary<string, string>(), "");
         await using (var before = await StartAsync("late"))
         {
-            var admin = new QuorateClient(before.Http, (await File.ReadAllTextAsync(Path.Combine(data, "admin-token"))).Trim());
+            var admin = new QuorateClient(before.Http, SharedFile.ReadAllText(Path.Combine(data, "admin-token")).Trim());
             await admin.PutAccountAsync("idle", []);
             await admin.PutAccountAsync("ada", ["admin"]);
             (tokens["idle"], tokens["ada"]) = ((await admin.IssueTokenAsync("idle")).Token, (await admin.IssueTokenAsync("ada")).Token);
@@ -121,7 +121,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
             }
 
             await admin.PutRoleAsync("last", []);
-            await Eventually.HoldsAsync(() => File.Exists(Path.Combine(data, "access.json")) && (kept = File.ReadAllText(Path.Combine(data, "access.json"))).Contains("\"last\"", StringComparison.Ordinal));
+            await Eventually.HoldsAsync(() => File.Exists(Path.Combine(data, "access.json")) && (kept = SharedFile.ReadAllText(Path.Combine(data, "access.json"))).Contains("\"last\"", StringComparison.Ordinal));
             await admin.DeleteAccountAsync("ada");
         }
 

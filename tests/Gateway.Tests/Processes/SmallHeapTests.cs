@@ -11,7 +11,7 @@ public sealed class SmallHeapTests
     private const long Heap = 400 << 20;
     private const int Large = 1_000_000;
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Cluster_FilledUntilItRefuses_StartsAgainWithEverythingAndTakesWritesOnceSomethingIsDeleted()
     {
         var gateway = await AllInOneProcess.StartAsync(heapBytes: Heap);

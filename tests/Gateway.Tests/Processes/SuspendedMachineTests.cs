@@ -42,7 +42,7 @@ public sealed class SuspendedMachineTests : IAsyncLifetime
         Directory.Delete(_directory, recursive: true);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     public async Task Holder_OfALockThatEndsMeanwhile_KnowsSoBeforeAnybodyElseHasIt()
     {
         await StartAsync();
@@ -56,7 +56,7 @@ public sealed class SuspendedMachineTests : IAsyncLifetime
         Assert.Equal("stale_token", await holder.AskAsync("fenced"));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     public async Task Holder_OfALockThatLastsLonger_KeepsIt()
     {
         await StartAsync();

@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Tests.Processes;
 [Trait("Category", "Slow")]
 public sealed class TimelineRestartTests
 {
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Timeline_OfAKilledGateway_IsThereAgain_EachEntryOnce()
     {
         var gateway = await AllInOneProcess.StartAsync();

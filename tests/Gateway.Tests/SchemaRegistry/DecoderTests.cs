@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -168,7 +167,7 @@ public sealed class DecoderTests : RegistryTestBase
     {
         var folder = Directory.CreateTempSubdirectory("quorate-ca-").FullName;
         MailServer.WriteCertificates(folder);
-        using var certificate = X509Certificate2.CreateFromPemFile($"{folder}/tls.crt", $"{folder}/tls.key");
+        using var certificate = Node.Transport.Certificates.LoadFiles($"{folder}/tls.crt", $"{folder}/tls.key");
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, port => port.UseHttps(certificate, tls =>
         {

@@ -33,7 +33,7 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         }
     });
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public Task CommandLine_EncodesKeysAndValues_AndNamesAnInvalidField() => WithRegistryAsync(async registry =>
     {
         registry.Register($"{Topic}-key", 1, 4, "\"string\"");
@@ -56,7 +56,7 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         (await shell.RunAsync($"{produce} word --schema")).Failed(64, "must be JSON");
     });
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public Task CommandLine_WarnsAboutAnyLine_OrRejectsItsWholeInput() => WithRegistryAsync(async registry =>
     {
         registry.Register($"{Topic}-value", 1, 5, """{"maximum":5}""", "JSON");

@@ -100,7 +100,7 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task CommandLine_ListsProducesConsumesAndTails()
     {
@@ -119,7 +119,7 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
         Assert.Equal(2, Committed(0));
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task CommandLine_AtAnInvalidRecord_StopsAndCountsWhatItWrote()
     {
         using var shell = new Shell(Gateways.First);
@@ -144,7 +144,7 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
         Assert.Contains("Skipped from 0:50 to 0:0 (truncated).", outcome.Errors);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     [Trait("Category", "Slow")]
     public async Task CommandLine_RejectsWrappedBase64_BeforeItWritesARecord()
     {

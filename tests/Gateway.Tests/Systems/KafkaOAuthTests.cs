@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Web;
 using Microsoft.AspNetCore.Builder;
@@ -70,7 +69,7 @@ public sealed class KafkaOAuthTests : IDisposable
     {
         var folder = Directory.CreateTempSubdirectory("quorate-ca-").FullName;
         MailServer.WriteCertificates(folder);
-        using var certificate = X509Certificate2.CreateFromPemFile($"{folder}/tls.crt", $"{folder}/tls.key");
+        using var certificate = Node.Transport.Certificates.LoadFiles($"{folder}/tls.crt", $"{folder}/tls.key");
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, port => port.UseHttps(certificate)));
         await using var server = builder.Build();

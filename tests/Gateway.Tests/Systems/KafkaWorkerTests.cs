@@ -20,7 +20,7 @@ public sealed class KafkaWorkerTests : IDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     [Trait("Category", "Slow")]
     public async Task Worker_KilledAndFrozenWhileLocksAreTaken_IsRestarted_AndNeverOutlivesTheGateway()
     {

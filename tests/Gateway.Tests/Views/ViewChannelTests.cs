@@ -51,7 +51,7 @@ public sealed class ViewChannelTests : IDisposable
         using var olga = new ApiClient(cluster.Address, token: (await client.IssueTokenAsync("olga")).Token);
         (await olga.PutAsync(Routes.SavedView("team"), "{}")).Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden);
         (await cluster.Api.DeleteAsync(Routes.SavedView("team"))).Problem(HttpStatusCode.Conflict, ErrorCodes.ViewInUse);
-        Assert.Contains("orders/", await File.ReadAllTextAsync(Path.Combine(cluster.Service<ClusterOptions>().DataDirectory, "views.json")));
+        Assert.Contains("orders/", SharedFile.ReadAllText(Path.Combine(cluster.Service<ClusterOptions>().DataDirectory, "views.json")));
 
         await client.PutSavedViewAsync("late", new(Prefixes: ["orders/"]));
 

@@ -41,7 +41,8 @@ internal sealed class RawClient : IDisposable
         {
             return _frames.Read() is { } frame ? ClientReplyCodec.Read(frame) : null;
         }
-        catch (IOException e) when (e.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionReset })
+        catch (IOException e) when (e.InnerException is SocketException
+            { SocketErrorCode: SocketError.ConnectionReset or SocketError.ConnectionAborted })
         {
             return null;
         }

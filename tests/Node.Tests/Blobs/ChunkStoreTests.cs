@@ -112,7 +112,7 @@ public sealed class ChunkStoreTests : IDisposable
         Assert.Equal((1, 1), (_store.Corrupt, _store.Repaired));
     }
 
-    [Fact]
+    [LinuxFact(Needs.UnixFiles)]
     public async Task Store_ThatFails_KeepsTheCopyThatAnotherThreadStored()
     {
         await Eventually.HoldsAsync(async () =>

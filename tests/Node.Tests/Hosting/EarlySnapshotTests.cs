@@ -76,7 +76,7 @@ public sealed class EarlySnapshotTests : IDisposable
         Eventually.True(() => node.Host?.ReadState(state => state.Kv.Count) == 2, "all keys");
     }
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     [Trait("Category", "Slow")]
     public async Task A_terminated_leader_leaves_a_snapshot_of_its_keys()
     {

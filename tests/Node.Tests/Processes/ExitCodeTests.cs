@@ -105,7 +105,7 @@ public sealed class ExitCodeTests : IDisposable
     public void Verify_of_no_data_directory_exits_with_2() =>
         AssertOneLine(2, "no node data", "verify", "--data", _data.Path);
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     [Trait("Category", "Slow")]
     public void Restore_makes_a_directory_that_a_node_starts_on()
     {

@@ -39,7 +39,7 @@ public sealed class FailoverTests
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     public async Task Terminated_nodes_exit_with_0_and_find_their_data_again()
     {
         using var cluster = new ProcessCluster();
@@ -86,7 +86,7 @@ public sealed class FailoverTests
         await client.PutAsync("a", "2");
     }
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     [Trait("Category", "Extended")]
     public async Task Certificates_authority_and_secret_are_exchanged_under_load_without_a_failed_write()
     {

@@ -95,7 +95,7 @@ internal sealed class NodeProcess : IDisposable
     {
         lock (text)
         {
-            text.AppendLine(line);
+            text.Append(line).Append('\n');
         }
     }
 

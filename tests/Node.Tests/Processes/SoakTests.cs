@@ -19,17 +19,17 @@ public sealed class SoakTests(ITestOutputHelper output)
 
     private static readonly TimeSpan Farewell = TimeSpan.FromMinutes(1);
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     public Task Two_rounds_of_faults_lose_no_acknowledged_write_and_stay_linearizable() => RunAsync(2);
 
-    [LinuxFact]
+    [LinuxFact(Needs.Signals)]
     public Task Byzantine_members_stay_linearizable_when_one_is_killed() => RunAsync(1, "--byzantine", "--no-final-rounds");
 
-    [Fact]
+    [LinuxFact(Needs.Signals)]
     [Trait("Category", "Extended")]
     public Task Ten_rounds_of_faults_lose_no_acknowledged_write_and_stay_linearizable() => RunAsync(Rounds);
 
-    [LinuxFact]
+    [LinuxFact(Needs.Signals)]
     [Trait("Category", "Extended")]
     public Task Byzantine_members_stay_linearizable_under_faults_an_address_change_and_a_join()
     {
@@ -80,10 +80,5 @@ public sealed class SoakTests(ITestOutputHelper output)
         }
 
         throw new InvalidOperationException($"no Admin.sln above {below.FullName}");
-    }
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "the relays between members need Linux's /proc";
     }
 }

@@ -59,11 +59,12 @@ public sealed class DirectoryIdentityTests : IDisposable
 
     /// <summary>Needs a disk of its own.</summary>
     [AttributeUsage(AttributeTargets.Method)]
-    private sealed class MountFactAttribute : FactAttribute
+    private sealed class MountFactAttribute : ServerFactAttribute
     {
         private const int SysAdmin = 21;
 
-        public MountFactAttribute() => Skip = OperatingSystem.IsLinux() && MayMount() ? null : "mounting a disk needs root with CAP_SYS_ADMIN";
+        public MountFactAttribute()
+            : base("mount", "umount") => Skip ??= MayMount() ? null : "mounting a disk needs root with CAP_SYS_ADMIN";
 
         // Root in a container usually lacks the capability.
         private static bool MayMount() => File.ReadLines("/proc/self/status")

@@ -22,15 +22,9 @@ public sealed class DiskFilesTests : IDisposable
         Assert.Equal(-1, content.AsSpan().IndexOfAnyExcept((byte)0));
     }
 
-    [Fact]
+    [LinuxFact(Needs.SpecialFiles)]
     public void Write_OnAFullDevice_IsDiskFull()
     {
-        if (!File.Exists("/dev/full"))
-        {
-            Assert.False(OperatingSystem.IsLinux(), "Linux has /dev/full");
-            return;
-        }
-
         using var handle = File.OpenHandle("/dev/full", FileMode.Open, FileAccess.Write);
         var error = Assert.ThrowsAny<IOException>(() =>
         {

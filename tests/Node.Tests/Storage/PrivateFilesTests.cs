@@ -14,7 +14,7 @@ public sealed class PrivateFilesTests : IDisposable
 
     public void Dispose() => _parent.Dispose();
 
-    [Theory]
+    [LinuxTheory(Needs.UnixFiles)]
     [InlineData(0)]
     [InlineData(1)]
     public void Start_NewOrOpenDirectory_NobodyElseMayLookAtAnything(int closedByTheOperator)
@@ -33,7 +33,7 @@ public sealed class PrivateFilesTests : IDisposable
         Assert.Empty(OpenToOthers(data));
     }
 
-    [Fact]
+    [LinuxFact(Needs.UnixFiles)]
     public void Claim_DirectoryThatOthersUseToo_ClosesOnlyOurParts()
     {
         var shared = Directory.CreateDirectory(_parent.Sub("shared"));

@@ -38,7 +38,7 @@ internal static class WalFixture
         [.. Directory.GetFiles(directory, "*.wal").Order(StringComparer.Ordinal)];
 
     /// <summary>The offset after the last byte of a file that is not zero.</summary>
-    public static int EndOfContent(string path) => File.ReadAllBytes(path).AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
+    public static int EndOfContent(string path) => SharedFile.ReadAllBytes(path).AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
 
     public static void AssertSame(IReadOnlyList<Entry> expected, IReadOnlyList<Entry> actual)
     {

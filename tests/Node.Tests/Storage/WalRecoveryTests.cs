@@ -340,7 +340,7 @@ public sealed class WalRecoveryTests : IDisposable
 
         AssertSame(Entries(1, 1), found.Entries);
         Assert.Equal(path, found.Torn?.File);
-        Assert.Equal(bytes, File.ReadAllBytes(path));
+        Assert.Equal(bytes, SharedFile.ReadAllBytes(path));
         Assert.Single(SegmentFiles(Directory));
     }
 

@@ -340,7 +340,8 @@ public sealed class HandshakeTests
         }
         catch (SocketException e)
         {
-            Assert.Equal(SocketError.ConnectionReset, e.SocketErrorCode);
+            // Windows reports an abort if this side wrote after the close.
+            Assert.True(e.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted, e.Message);
         }
     }
 }

@@ -293,7 +293,8 @@ public sealed class StrangerTests
             }
             catch (IOException e)
             {
-                return e.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionReset };
+                return e.InnerException is SocketException
+                { SocketErrorCode: SocketError.ConnectionReset or SocketError.ConnectionAborted };
             }
         }
 

@@ -26,7 +26,9 @@ public sealed partial class ResponseTests
         ["chunk"] = new('0', 64),
     };
 
+    /// <summary>The demo starts a Redis server if one is installed.</summary>
     [Fact]
+    [Trait("Category", "Server")]
     public async Task EveryGet_WithItsRequiredParameters_RespondsAsDescribed()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Demo:Enabled=true", "--Auth:Mode=Tokens", "--Regions:NodesPerRegion=1");

@@ -161,7 +161,7 @@ public sealed class ConfigCommandTests
             """;
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Apply_WithErrorsThatOnlyTheGatewayFinds_ReportsAllAndWritesNothing()
     {
         await using var site = await Site.StartAsync();
@@ -278,7 +278,7 @@ public sealed class ConfigCommandTests
         }
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Apply_ThatIsInterrupted_ReportsWhatItChanged()
     {
         await using var site = await Site.StartAsync();

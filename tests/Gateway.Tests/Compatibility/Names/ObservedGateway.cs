@@ -17,7 +17,7 @@ public sealed class ObservedGateway : IAsyncLifetime
     private RedisServer? _redis;
     private RedisServer? _replica;
     private CompatibilityGateway _gateway = null!;
-    private CompatibilityGateway _byzantine = null!;
+    private CompatibilityGateway? _byzantine;
 
     public IServiceProvider Services => _gateway.Services;
 
@@ -65,6 +65,12 @@ public sealed class ObservedGateway : IAsyncLifetime
         Http.DefaultRequestHeaders.Authorization = new("Bearer", _gateway.Token);
         await UseAsync(_gateway.Api(_gateway.Token));
         await FailRunAsync(new Quorate.Client.QuorateClient(Http));
+        if (!Needs.IsLinux)
+        {
+            // The tests that need Byzantine mode are skipped.
+            return;
+        }
+
         var keyFile = Path.Combine(DataDirectory, "anchor.key");
         await File.WriteAllTextAsync(keyFile, new string('1', 64));
         _byzantine = await CompatibilityGateway.StartAsync(
@@ -95,7 +101,7 @@ public sealed class ObservedGateway : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await _byzantine.DisposeAsync();
+        await (_byzantine?.DisposeAsync() ?? default);
         await _gateway.DisposeAsync();
         await _provider.DisposeAsync();
         await (_replica?.DisposeAsync() ?? default);

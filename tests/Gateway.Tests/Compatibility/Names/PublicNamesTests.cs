@@ -18,7 +18,7 @@ public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<Ob
         Assert.Equal(Kinds.Order(), NameList.All.Select(line => line.Split(' ')[0]).Distinct().Order());
     }
 
-    [Fact]
+    [LinuxFact(Needs.Tls13)]
     public async Task Settings() => NameList.AssertMatches("setting", await SettingNames.ReadAsync(gateway));
 
     [Fact]

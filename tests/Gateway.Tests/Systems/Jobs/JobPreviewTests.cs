@@ -189,7 +189,7 @@ public sealed class JobPreviewTests(GuardedFixture gateways)
         Assert.Empty(library.Runs);
     }
 
-    [Theory]
+    [ServerTheory("python3")]
     [InlineData("raise ExceptionGroup('tasks', [caught(KeyError('a'))])", "ExceptionGroup: KeyError: 'a'")]
     [InlineData("asyncio.run(group(TimeoutError()))", "ExceptionGroup: TimeoutError")]
     [InlineData(
