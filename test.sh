@@ -7,11 +7,13 @@ usage() {
   cat <<'TEXT'
 Usage: ./test.sh [--quick | --slow] [--no-build] [AREA]
        ./test.sh --extended [AREA]
+       ./test.sh --dotnet-test [--no-build]
        ./test.sh --analyze
 
 Builds, and runs the fast tests and a few whole scenarios with real servers and a browser.
-It needs Linux, the .NET 10 SDK, curl and openssl. A test that lacks an optional program is skipped,
-and the report says how to install that program.
+It needs the .NET 10 SDK. A test that lacks a program is skipped, and the report says how to install that program.
+With CI=true on Linux, a skipped test fails the run, except with --quick.
+Outside Linux, it installs nothing and runs only the portable tests: those of a plain `dotnet test`.
 
 tests/install.sh installs the missing servers and tools first. It installs system packages only as root,
 or through sudo with CI=true, and it starts no system service.
@@ -19,7 +21,10 @@ or through sudo with CI=true, and it starts no system service.
   --quick     Leave out the whole scenarios, e2e/ and external servers. Installs no servers or tools.
   --slow      Run the other tests marked [Trait("Category", "Slow")]. Then check that the tests executed every client
               method, CLI command, HTTP operation and console action. That check needs the records of ./test.sh, so this
-              command also runs the fast tests unless ./test.sh has run since the last change of the code.
+              command also runs the fast tests that have not run since the last change of the code.
+  --dotnet-test
+              Run `dotnet test` without a filter, as CI does. A following --slow runs all other fast and slow tests.
+              A theory that has a case for each backend also runs its cases for Redis and PostgreSQL.
   --extended  The release check. Build as --analyze does, and run the tests marked [Trait("Category", "Extended")]:
               packaging, images, the oldest SDK, Kubernetes, upgrades, load and the longest scenarios.
   --analyze   Build everything with the analyzers and with warnings as errors, and run ./lint.sh. Runs no test.
@@ -41,6 +46,7 @@ TEXT
 }
 
 export DOTNET_CLI_UI_LANGUAGE=en DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
+# tests/portable.runsettings gives `dotnet test` the same runtime settings.
 # Most processes here are too short-lived to gain from profiling or early recompilation, and no core is free to spin on.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=800 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 # Remapping each page of generated code takes about 8% of a gateway's start.
@@ -53,7 +59,11 @@ configuration=Release
 results=artifacts/test-results
 built=artifacts/built # Contains the options of that build.
 reach=artifacts/reach
+# The tests that remain for --slow. The second filter complements the one in tests/DotnetTest.targets.
+after_fast_tests='Category=Slow&Category!=Smoke'
+after_dotnet_test='(Category=Slow|Category=Server)'
 quick='' slow='' extended='' analyze='' no_build='' has_all_servers='' area='' filter='' projects=() runs=()
+dotnet_test='' portable=''
 # Other builds than that of the analyzers skip the flow analysis for nullable warnings. The compiled code is the same.
 build_options=(-p:Nullable=annotations)
 
@@ -103,6 +113,7 @@ parse_arguments() {
       --slow) slow=true results=artifacts/slow-results ;;
       --analyze) analyze=true results=artifacts/analyze-results ;;
       --extended) extended=true results=artifacts/extended-results ;;
+      --dotnet-test) dotnet_test=true ;;
       --no-build) no_build=true ;;
       -*) give_up "Unknown option '$argument'. See ./test.sh --help." 2 ;;
       '' | *[!A-Za-z0-9_./+]*) give_up "'$argument' is not an area: use letters, digits, '_' and '.'. See ./test.sh --help." 2 ;;
@@ -113,11 +124,23 @@ parse_arguments() {
     esac
   done
   [[ $quick$slow$extended$analyze != truetrue* ]] || give_up "Use only one of --quick, --slow, --extended and --analyze." 2
+  [ -z "$dotnet_test" ] || [ -z "$area$quick$slow$extended$analyze" ] || give_up "--dotnet-test takes only --no-build." 2
   [ -z "$analyze" ] || [ -z "$area$no_build" ] || give_up "--analyze takes no other argument." 2
   [ -z "$no_build" ] || [ -z "$extended" ] || give_up "--extended must build, because the build runs the analyzers." 2
   [ -z "$no_build" ] || [ -f $built ] || give_up "--no-build needs the build of ./test.sh, --analyze or --extended." 2
   [ -z "$extended$analyze" ] || build_options=(-p:RunAnalyzers=true -p:TreatWarningsAsErrors=true)
   [ -z "$no_build" ] || read -ra build_options <$built
+}
+
+# The code that runs outside Linux must work with bash 3.2 and BSD tools.
+check_platform() {
+  local system
+  system=$(uname -s)
+  [ "$system" != Linux ] && [ -z "$analyze" ] || return 0
+  [ -z "$slow$extended" ] || give_up "--slow and --extended need Linux. On $system, ./test.sh runs the portable tests." 2
+  portable=true
+  quick=true
+  say "This is $system, not Linux: running only the portable tests"
 }
 
 is_named() { # project file: whether the area is its name or its directory
@@ -131,7 +154,7 @@ mentions() { # project file, text
 }
 
 has_current_records() {
-  [ -f $reach/complete ] || return
+  [ -f $reach/remaining ] || return
   [ -z "$(find src tests e2e -name obj -prune -o \( -name '*.cs' -o -name '*.razor' \) -newer $reach/started -print -quit)" ]
 }
 
@@ -142,9 +165,14 @@ select_categories() {
     filter='Category=Extended'
   elif [ -n "$quick" ]; then
     filter+='&Category!=Extended&Category!=Slow'
+    [ -z "$portable" ] || filter+='&Category!=Server'
   elif [ -n "$slow" ]; then
     filter+='&Category!=Extended'
-    if [ -n "$area" ] || has_current_records; then filter+='&Category=Slow&Category!=Smoke'; fi
+    if [ -n "$area" ]; then
+      filter+="&$after_fast_tests"
+    elif has_current_records; then
+      filter+="&$(cat $reach/remaining)"
+    fi
   elif [ -z "$area" ]; then
     filter+='&Category!=Extended&(Category!=Slow|Category=Smoke)'
   fi
@@ -157,6 +185,7 @@ select_projects() {
     case $filter in
       Category=Extended) mentions "$project" '"Category", "Extended"' || continue ;;
       *'&Category=Slow'*) mentions "$project" '"Category", "Slow"' || continue ;;
+      *"$after_dotnet_test") mentions "$project" '"Category", "Slow"' || grep -q Quorate.Testing "$project" || continue ;;
     esac
     all+=("$project")
   done
@@ -188,7 +217,7 @@ plan_runs() {
   for project in "${projects[@]}"; do
     name=$(basename "$project" .csproj)
     if [[ $project = e2e/* && $filter != *FullyQualifiedName* ]]; then
-      browser=$(grep -rl --include='*Tests.cs' 'Chromium browser' e2e | sed -E 's|.*/(\w+)\.cs|FullyQualifiedName~.\1.|' | paste -sd'|')
+      browser=$(grep -rl --include='*Tests.cs' 'Chromium browser' e2e | sed -E 's|.*/(\w+)\.cs|FullyQualifiedName~.\1.|' | paste -sd'|' -)
       others="$name $project $filter&$(sed 's/~/!~/g; s/|/\&/g' <<<"$browser")"
       first+=("$name.Browser $project $filter&($browser)")
       if [ -n "$extended" ]; then first+=("$others"); else second+=("$others"); fi
@@ -200,10 +229,15 @@ plan_runs() {
       rest+=("$name $project $filter")
     fi
   done
-  runs=("${first[@]}" "${second[@]}" "${rest[@]}")
+  # Before version 4.4, bash treats an empty array as unset.
+  runs=(${first[@]+"${first[@]}"} ${second[@]+"${second[@]}"} ${rest[@]+"${rest[@]}"})
+  [ -z "$dotnet_test" ] || runs=(dotnet-test)
 }
 
-no_match() { give_up "No test matches '$area'${quick:+ with --quick}${slow:+ with --slow}${extended:+ with --extended}. See ./test.sh --help." 2; }
+no_match() {
+  [ -z "$portable" ] || give_up "No portable test matches '$area'. Try: dotnet test --filter $area" 2
+  give_up "No test matches '$area'${quick:+ with --quick}${slow:+ with --slow}${extended:+ with --extended}. See ./test.sh --help." 2
+}
 
 # Execution
 
@@ -212,6 +246,7 @@ install_programs() {
   if [[ ${projects[0]} = e2e/* && -n $extended$area ]]; then options=(); fi
   tests/install.sh "${options[@]}" >>"$results/notes"
   code=$?
+  export QUORATE_TEST_SERVERS=${QUORATE_TEST_SERVERS:-on}
   if [ $code -eq 0 ] && [ "${CI:-}" = true ]; then export QUORATE_TEST_SERVERS=required; fi
   [ $code -ne 0 ] || has_all_servers=true
   [ $code -eq 0 ] || [ $code -eq 3 ]
@@ -221,7 +256,7 @@ install_programs() {
 # projects and their references.
 build_projects() {
   local line target=artifacts/tests.slnf
-  printf '{"solution": {"path": "../Admin.sln", "projects": [%s]}}\n' "$(printf '"%s"\n' "${projects[@]}" | paste -sd,)" >$target
+  printf '{"solution": {"path": "../Admin.sln", "projects": [%s]}}\n' "$(printf '"%s"\n' "${projects[@]}" | paste -sd, -)" >$target
   if [[ -n $extended$analyze || (-n $area && ${projects[0]} = e2e/*) ]]; then target=Admin.sln; fi
   limited dotnet build "$target" -c $configuration "${build_options[@]}" --nologo -v minimal -tl:off | while IFS= read -r line; do
     case $line in
@@ -246,10 +281,14 @@ publish_programs() {
 }
 
 run_tests() { # name, project file, filter
-  phase "$1" limited dotnet test "$(dirname "$2")/bin/$configuration/net10.0/$(basename "$2" .csproj).dll" \
-    --nologo --filter "$3" --blame-hang-timeout "${QUORATE_TEST_HANG:-15m}" --blame-hang-dump-type none \
-    --results-directory "$results" --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=normal" >"$results/$1/output" 2>&1
-  printf '\n== %s\n%s\n\n' "$1" "$(grep -v "^  Passed \|^  Skipped \|^\[xUnit.net \|^$gateway_error\|^$" "$results/$1/output")"
+  local selection=(-c "$configuration" --no-build -tl:off)
+  [ -n "$dotnet_test" ] || selection=("$(dirname "$2")/bin/$configuration/net10.0/$(basename "$2" .csproj).dll" --filter "$3")
+  local logger="trx;LogFileName=$1.trx"
+  [ -z "$dotnet_test" ] || logger="trx;LogFilePrefix=$1"
+  phase "$1" limited dotnet test "${selection[@]}" \
+    --nologo --blame-hang-timeout "${QUORATE_TEST_HANG:-15m}" --blame-hang-dump-type none \
+    --results-directory "$results" --logger "$logger" --logger "console;verbosity=normal" >"$results/$1/output" 2>&1
+  printf '\n== %s\n%s\n\n' "$1" "$(grep -v -e '^  Passed ' -e '^  Skipped ' -e '^\[xUnit.net ' -e "^$gateway_error" -e '^$' "$results/$1/output")"
 }
 
 # Many tests wait more than they compute, so two lanes share the runs: each takes the next one that is unclaimed.
@@ -274,7 +313,7 @@ record_reach() {
   if [ -n "$slow" ]; then
     export QUORATE_TEST_REACH=$PWD/$results/reach
     mkdir "$QUORATE_TEST_REACH"
-    [[ $filter != *'&Category=Slow'* ]] || cp $reach/* "$QUORATE_TEST_REACH"
+    [[ $filter != *Category=Slow* ]] || cp $reach/* "$QUORATE_TEST_REACH"
   else
     export QUORATE_TEST_REACH=$PWD/$reach
     rm -rf $reach && mkdir $reach && touch $reach/started
@@ -338,13 +377,16 @@ prepare() {
     say "Building"
     start_build
   fi
-  if [ -n "$quick" ]; then
+  if [ -n "$portable" ]; then
+    export QUORATE_TEST_SERVERS=off
+    note "Outside Linux, only the portable tests run. The tests with real servers or a browser need Linux."
+  elif [ -n "$quick" ]; then
     export QUORATE_TEST_SERVERS=off
     note "--quick leaves out e2e/, external servers and the whole scenarios."
   else
     phase install install_programs || give_up "$(cat "$results/notes")"
   fi
-  [ -n "$area$slow$extended" ] || note "./test.sh --slow runs the slow tests, and ./test.sh --analyze runs the analyzers and linters."
+  [ -n "$area$slow$extended$portable" ] || note "./test.sh --slow runs the slow tests, and ./test.sh --analyze runs the analyzers and linters."
   [ -n "$no_build" ] || await_build
 
   # The few processes of the fast tests start from the build output in less time than a publish takes.
@@ -369,11 +411,14 @@ run_all() {
     evaluate_project "${run%% *}"
   done
   [ $((passed + failed + skipped)) -gt 0 ] || no_match
-  [ "${QUORATE_TEST_REACH:-}" != "$PWD/$reach" ] || touch $reach/complete
+  if [ "${CI:-}" = true ] && [ -z "$quick" ]; then forbid_skips; fi
+  [ "${QUORATE_TEST_REACH:-}" = "$PWD/$reach" ] || return 0
+  if [ -n "$dotnet_test" ]; then echo "$after_dotnet_test"; else echo "$after_fast_tests"; fi >$reach/remaining
 }
 
 main() {
   parse_arguments "$@"
+  check_platform
   select_categories
   select_projects
   plan_runs

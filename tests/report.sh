@@ -11,29 +11,37 @@ fail() { # what failed
 
 unescape() { sed "s/&quot;/\"/g; s/&lt;/</g; s/&gt;/>/g; s/&amp;/\\&/g"; }
 
-counter() { # attribute, trx file
-  sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "$2" | head -n 1
+counter() { # attribute, trx files
+  sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "${@:2}" | awk '{ sum += $1 } END { print sum }'
 }
 
 evaluate_project() { # project name
-  local trx=$results/$1.trx code total executed succeeded
+  local trx=("$results/$1.trx") code total executed succeeded
+  [ -z "$dotnet_test" ] || trx=("$results"/*.trx)
   code=$(cat "$results/$1.code" 2>/dev/null)
-  [ -f "$trx" ] && total=$(counter total "$trx") executed=$(counter executed "$trx") succeeded=$(counter passed "$trx")
+  [ -f "${trx[0]}" ] && total=$(counter total "${trx[@]}") executed=$(counter executed "${trx[@]}") succeeded=$(counter passed "${trx[@]}")
   if [ -z "${total:-}" ] || [ -z "${executed:-}" ] || [ -z "${succeeded:-}" ]; then
     fail "$1 left no result (exit code ${code:-unknown})"
     return
   fi
   passed=$((passed + succeeded)) failed=$((failed + executed - succeeded)) skipped=$((skipped + total - executed))
-  sed -n '/<UnitTestResult .* outcome="Failed"/s/.* testName="\([^"]*\)".*/\1/p' "$trx" | unescape >"$results/$1/failed"
+  sed -n '/<UnitTestResult .* outcome="Failed"/s/.* testName="\([^"]*\)".*/\1/p' "${trx[@]}" | unescape >"$results/$1/failed"
   cat "$results/$1/failed" >>"$results/failures"
-  awk '/<UnitTestResult / { skip = /outcome="NotExecuted"/ } skip && sub(/.*<Message>/, "") { sub(/<\/Message>.*/, ""); print; skip = 0 }' "$trx" |
+  awk '/<UnitTestResult / { skip = /outcome="NotExecuted"/ } skip && sub(/.*<Message>/, "") { sub(/<\/Message>.*/, ""); print; skip = 0 }' "${trx[@]}" |
     unescape >>"$results/skips"
-  if grep -q 'Test Run Aborted\|test run was aborted' "$results/$1/output"; then
+  if grep -qE 'Test Run Aborted|test run was aborted' "$results/$1/output"; then
     fail "$1 crashed or hung: see $results/$1/output"
-  elif [ "$executed" -eq "$succeeded" ] && { [ "$code" != 0 ] || grep -q '<RunInfo [^>]*outcome="Error"' "$trx"; }; then
+  elif [ "$executed" -eq "$succeeded" ] && { [ "$code" != 0 ] || grep -q '<RunInfo [^>]*outcome="Error"' "${trx[@]}"; }; then
     fail "$1 failed outside of a test (exit code ${code:-unknown}): see $results/$1/output"
   elif [ "$total" -eq 0 ] && [ -z "$area" ]; then
     fail "$1 ran no test"
+  fi
+}
+
+# A measurement runs only on request, so it is not a missing check.
+forbid_skips() {
+  if grep -qsv QUORATE_MEASURE "$results/skips"; then
+    fail "With CI=true, no test may be skipped: $(sort -u "$results/skips" | paste -sd';' -)"
   fi
 }
 
