@@ -205,7 +205,7 @@ select_projects() {
 
   filter+="&FullyQualifiedName~.$stem"
   for project in "${all[@]}"; do
-    if mentions "$project" "${stem##*.}"; then projects+=("$project"); fi
+    if mentions "$project" "${stem%%.*}" && mentions "$project" "${stem##*.}"; then projects+=("$project"); fi
   done
   if [ -z "$stem" ] || [ ${#projects[@]} -eq 0 ]; then no_match; fi
 }
