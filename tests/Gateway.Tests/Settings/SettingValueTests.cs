@@ -145,5 +145,5 @@ public sealed class SettingValueTests
         .Build();
 
     private static string[] Errors(IConfiguration configuration) =>
-        Assert.Throws<StartupException>(() => SettingsCheck.Process(configuration)).Message.Split('\n');
+        Assert.Throws<StartupException>(() => SettingsCheck.Process(configuration)).Message.Split(Environment.NewLine);
 }
