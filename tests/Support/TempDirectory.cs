@@ -5,7 +5,8 @@ public sealed class TempDirectory : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("quorate-test-").FullName;
 
-    public string Sub(string name) => System.IO.Path.Combine(Path, name);
+    public string Sub(string name) =>
+        System.IO.Path.Combine(Path, name.Replace('/', System.IO.Path.DirectorySeparatorChar));
 
     public static void Copy(string from, string to)
     {
