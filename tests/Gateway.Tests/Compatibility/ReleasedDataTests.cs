@@ -1,13 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Microsoft.AspNetCore.DataProtection;
-using Microsoft.Extensions.DependencyInjection;
-using Quorate.Gateway.Systems;
-using Quorate.Gateway.Tests.Access;
-using Quorate.Node.Tests.Golden;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
@@ -78,27 +72,6 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
         Assert.Equal("invited", await SignInAsync(gateway, Routes.Credentials, ("code", Text(facts, "invitation")!), ("password", Text(facts, "password")!)));
     }
 
-    /// <summary>These never expire, so this gateway runs with the real clock.</summary>
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task PasswordAndPasskey_SignIn(string release)
-    {
-        var (facts, passkey) = (releases[release].Facts, releases[release].Facts.GetProperty("passkey"));
-        await using var gateway = await CompatibilityGateway.StartAsync(releases[release].Unpack("cluster"), TimeProvider.System);
-        await gateway.AwaitQuorumAsync();
-
-        Assert.Equal("with-password", await SignInAsync(gateway, Routes.SignInPassword, ("name", "with-password"), ("password", Text(facts, "password")!)));
-
-        var key = new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = Bytes("d"), Q = new() { X = Bytes("x"), Y = Bytes("y") } };
-        using var device = new Authenticator(gateway.Address.GetLeftPart(UriPartial.Authority), key, Bytes("id"), Text(passkey, "user")!);
-        using var options = await gateway.Browser().PostAsync(Routes.SignInPasskey + Routes.PasskeyOptions, null);
-        var challenge = await options.Content.ReadFromJsonAsync<JsonElement>();
-        var assertion = device.Get(challenge.GetProperty("options"));
-        Assert.Equal("with-passkey", await SignInAsync(gateway, Routes.SignInPasskey, ("state", Text(challenge, "state")!), ("credential", assertion)));
-
-        byte[] Bytes(string name) => Convert.FromHexString(Text(passkey, name)!);
-    }
-
     [Theory]
     [MemberData(nameof(Releases))]
     public async Task OpenRunsAndProposals_Continue(string release)
@@ -161,46 +134,9 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
         Assert.Equal(2, JsonElement.Parse(value).GetProperty("limit").GetInt32());
     }
 
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task BackupWithBlobs_IsRestoredWhole(string release)
-    {
-        var data = releases[release];
-        var (cli, restored) = (data.Unpack("cli"), data.NewDirectory());
+    internal static string? Text(JsonElement item, string member) => item.GetProperty(member).GetString();
 
-        await ReleasedData.RunCliAsync(data.NewDirectory(), "restore", Path.Combine(cli, "backups"), "--data", Path.Combine(restored, "n1"), "--offline");
-        await File.WriteAllTextAsync(Path.Combine(restored, "admin-token"), data.Token("admin"));
-        var gateway = await data.StartAsync(restored, "--Cluster:Embedded:Nodes=1", "--Archive:Enabled=false");
-        await gateway.AwaitQuorumAsync();
-
-        data.AssertSame("cluster-responses.json", await data.ReplayAsync("cluster-responses.json", gateway.Api(data.Token("admin"))));
-        await AssertBlobsAsync(data, gateway);
-    }
-
-    [Theory]
-    [MemberData(nameof(Releases))]
-    public async Task GatewayWithoutAQuorum_ReadsCachedAccountsAndEncryptionKeys(string release)
-    {
-        var data = releases[release];
-        var directory = data.NewDirectory();
-        File.Copy(Path.Combine(data.Unpack("cluster"), "access.json"), Path.Combine(directory, "access.json"));
-        Directory.Move(Path.Combine(data.Unpack("regions"), "keys"), Path.Combine(directory, "keys"));
-        using var silentNode = new TcpListener(IPAddress.Loopback, 0);
-        silentNode.Start();
-
-        await using var gateway = await CompatibilityGateway.StartAsync(
-            directory, TimeProvider.System, $"--Cluster:Members=n1={silentNode.LocalEndpoint}", "--Archive:Enabled=false");
-
-        Assert.Equal("shop", (await gateway.Api(data.Token("shop")).GetAsync(Routes.Identity)).Ok()["account"].GetString());
-        var (state, _) = GoldenData.Open(Path.Combine(data.Unpack("regions"), "eu", "n1"));
-        var system = state.GatewayRecords.Get("system/cache")!;
-        var connection = gateway.Services.GetRequiredService<SystemSet>().Protector.Unprotect(JsonElement.Parse(system.Value.Span).GetString()!);
-        Assert.StartsWith("redis://127.0.0.1:", connection, StringComparison.Ordinal);
-    }
-
-    private static string? Text(JsonElement item, string member) => item.GetProperty(member).GetString();
-
-    private static async Task AssertBlobsAsync(ReleasedData data, CompatibilityGateway gateway)
+    internal static async Task AssertBlobsAsync(ReleasedData data, CompatibilityGateway gateway)
     {
         var http = gateway.Browser();
         http.DefaultRequestHeaders.Authorization = new("Bearer", data.Token("admin"));
@@ -212,7 +148,7 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
     }
 
     /// <returns>The account that the new cookie belongs to.</returns>
-    private static async Task<string?> SignInAsync(CompatibilityGateway gateway, string path, params (string Name, string Value)[] fields)
+    internal static async Task<string?> SignInAsync(CompatibilityGateway gateway, string path, params (string Name, string Value)[] fields)
     {
         using var form = new FormUrlEncodedContent(fields.ToDictionary());
         using var response = await gateway.Browser().PostAsync(path, form);
