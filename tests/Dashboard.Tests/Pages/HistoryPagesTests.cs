@@ -22,6 +22,18 @@ public class HistoryPagesTests : ConsoleContext
     }
 
     [Fact]
+    public void Chart_OfBufferedSamples_SaysThatHistoryIsDelayed()
+    {
+        var view = new SeriesView(Noon, Noon.AddHours(1), 10, [], 0) { Absence = SeriesAbsences.NotYetRecorded };
+        Gateway.Answer("GET", Routes.Series, view with { DelayedSince = Noon });
+
+        var chart = Render<Components.Controls.ArchiveChart>(
+            given => given.Add(each => each.Query, "quorate_keys").Add(each => each.Span, (view.From, view.To)));
+
+        Assert.Matches("delayed.*12:00:00", Find(chart, "chart-absence").TextContent);
+    }
+
+    [Fact]
     public void Channel_ThatFails_SaysWhy_AndCanBeTested()
     {
         var channel = new AlertChannelView("ops", "chat", "example.org", "warning", Failure: "No answer");

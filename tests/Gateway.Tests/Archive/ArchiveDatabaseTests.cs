@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Quorate.Gateway.Api;
 using Quorate.Gateway.Api.Binding;
 using Quorate.Gateway.Archive;
@@ -41,6 +42,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Task<List<int>> PruneAsync(DateTimeOffset now) => store.ReadAsync(
             async (database, cancel) =>
             {
+                await database.RollUpAsync(10, cancel);
                 await database.PruneAsync(now, days: 30, cancel);
                 return (await AllPointsAsync(database, cancel)).Select(point => point.Step).Distinct().ToList();
             },
@@ -89,7 +91,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Assert.Equal([9], await PeaksAsync("eu", 0, 3600));
         Assert.Empty(await PeaksAsync("eu", 7200, 9000));
         Assert.Empty(await PeaksAsync("us", 0, 3600));
-        Assert.Empty(await store.ReadAsync((database, cancel) => database.PointsAsync(1, [], 0, long.MaxValue, cancel), default));
+        Assert.Empty(await store.ReadAsync((database, cancel) => database.PointsAsync(1, "depth", "eu", [], 0, long.MaxValue, cancel), default));
 
         async Task<List<string>> KeysAsync(RecordQuery each) =>
             (await store.ReadAsync((database, cancel) => database.RecordsAsync(each, cancel), default)).ConvertAll(row => row.Key);
@@ -136,7 +138,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         for (var number = 1; number <= 30; number++)
         {
             var rows = Enumerable.Range(0, 100)
-                .Select(i => RecordRow.Of(i == 0 ? RecordKinds.Audit : kind, "eu", Noon.AddSeconds(number), RecordRow.KeyOf(i), new string('x', 1000)));
+                .Select(i => RecordRow.Of(i == 0 ? RecordKinds.Audit : kind, "eu", Noon.AddSeconds(number), RecordRow.KeyOf(i), RandomNumberGenerator.GetBytes(1000)));
             await AppendAsync(store, "a", token: 1, Batch(number) with { Records = [.. rows] });
         }
 
@@ -193,33 +195,6 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         }
     }
 
-    [Fact]
-    public async Task DeferredSamples_AreReadAsIfTheyWereWritten_AndCountOnceWhenTheyAre()
-    {
-        using var store = Open("");
-        ArchiveBatch[] batches = [Batch(1, (0, 4), (1, 10)), Batch(2, (2, 1), (30, 50))];
-        store.Deferred = DeferredSamples.None.With("a", batches);
-        List<string> answers = [await ReadAsync()];
-        foreach (var batch in batches)
-        {
-            await AppendAsync(store, "a", token: 1, batch);
-            answers.Add(await ReadAsync());
-        }
-
-        store.Deferred = DeferredSamples.None;
-        Assert.Equal(Enumerable.Repeat(await ReadAsync(), 3), answers);
-        Assert.Contains("Peak = 50", answers[0]);
-
-        Task<string> ReadAsync() => store.ReadAsync(
-            async (database, cancel) =>
-            {
-                var peaks = await database.SeriesAsync("depth", "eu", 0, Noon.ToUnixTimeSeconds(), cancel);
-                Assert.Empty(await database.SeriesAsync("dep", "eu", 0, Noon.ToUnixTimeSeconds(), cancel));
-                return string.Join('\n', await AllPointsAsync(database, cancel)) + peaks.Single();
-            },
-            default);
-    }
-
     [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
     public async Task Readings_KeepTheirValuesAndTimes_ForAsLongAsTheFinestTier(string kind)
     {
@@ -236,6 +211,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Task<List<PointRow>> FinestAsync(DateTimeOffset now) => store.ReadAsync(
             async (database, cancel) =>
             {
+                await database.RollUpAsync(10, cancel);
                 await database.PruneAsync(now, days: 30, cancel);
                 return (await AllPointsAsync(database, cancel)).FindAll(point => point.Step == 1);
             },
@@ -247,7 +223,8 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         var points = new List<PointRow>();
         foreach (var (step, _) in PointRow.Tiers)
         {
-            points.AddRange(await database.PointsAsync(step, [RecordRow.HashOf("eu depth")], 0, long.MaxValue, cancel));
+            var series = SeriesPeak.Of("eu", "depth", 0);
+            points.AddRange(await database.PointsAsync(step, "depth", "eu", [series], 0, long.MaxValue, cancel));
         }
 
         return points;

@@ -79,7 +79,7 @@ public sealed class HistoryTests(Databases databases)
         await using var second = await ClusterFixture.JoinAsync(cluster, Quickly, $"--ConnectionStrings:ArchiveFile={file}");
         await second.Api.PostAsync(Routes.Annotations, """{"text":"at the other gateway"}""");
         await AwaitAsync(cluster, Routes.Annotations, "at the other gateway");
-        string[] tables = ["positions", "series", "points", "records"];
+        string[] tables = ["positions", "blocks", "records"];
         await SqlAsync($"BEGIN ISOLATION LEVEL REPEATABLE READ; {string.Concat(tables.Select(table => $"CREATE TABLE saved_{table} AS TABLE {table};"))} COMMIT");
 
         await postgres.StopAsync();
@@ -110,18 +110,25 @@ public sealed class HistoryTests(Databases databases)
         await second.Api.PostAsync(Routes.Annotations, """{"text":"caught up"}""");
         await AwaitAsync(cluster, Routes.Annotations, "first is current");
         await AwaitAsync(cluster, Routes.Annotations, "caught up");
-        var samples = $"SELECT sum(count) FROM points WHERE step = 1 AND at < {cutoff}";
-        var before = await SqlAsync(samples);
+        var before = await CountSamplesAsync();
         await SqlAsync(string.Concat(tables.Select(table => $"TRUNCATE {table}; INSERT INTO {table} TABLE saved_{table};")));
         await AwaitAsync(cluster, Routes.Annotations, "caught up");
         await AwaitAsync(cluster, Routes.Annotations, "first is current");
         await AwaitAsync(cluster, Routes.Annotations, "slow");
 
-        Assert.Equal(before, await SqlAsync(samples));
+        Assert.Equal(before, await CountSamplesAsync());
         Assert.Equal(["slow", "password", "full", "stopped"], (await cluster.Api.GetAsync($"{Routes.Changes}?kind=key"))["items"].EnumerateArray().Select(change => change.GetProperty("subject").GetString()));
         File.Delete(file);
 
         Task<object?> SqlAsync(string sql) => postgres.QueryAsync(sql, "outages");
+
+        async Task<int> CountSamplesAsync()
+        {
+            await using var archive = new PostgresArchive(postgres.Connection("outages"));
+            var series = await archive.SeriesAsync("quorate_keys", "local", 0, cutoff, default);
+            var points = await archive.PointsAsync(1, "quorate_keys", "local", series, 0, cutoff, default);
+            return points.Sum(point => point.Count);
+        }
 
         async Task OutlastAsync(string outage, string shown, Func<Task> mend)
         {

@@ -53,6 +53,8 @@ public sealed class PostgresAccessTests(Databases databases)
         var at = Noon.AddDays(day);
         var batch = new ArchiveBatch(1, 0, [new("eu", "depth", [at.ToUnixTimeSeconds()], [1])], [RecordRow.Of("numbers", "eu", at, "key", day)]);
         await store.UseAsync((database, cancel) => database.AppendAsync($"gateway {day}", new("fence", 1), _ => [batch], cancel), Eventually.Deadline, default);
+        await using var archive = new PostgresArchive(connection);
+        await archive.RollUpAsync(10, default);
         Assert.NotEmpty(await store.ReadAsync((database, cancel) => database.SeriesAsync("depth", "eu", 0, at.ToUnixTimeSeconds(), cancel), default));
     }
 }

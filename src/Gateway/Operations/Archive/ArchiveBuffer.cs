@@ -16,7 +16,7 @@ internal sealed class ArchiveBuffer
     private const long BlockBytes = 4096;
 
     /// <summary>Of the files that are read at once.</summary>
-    private const long MaxReadBytes = 32 * BlockBytes;
+    private const long MaxReadBytes = 64 * BlockBytes;
 
     private readonly Lock _gate = new();
     private readonly Queue<(long Number, long Bytes)> _files = [];
@@ -47,9 +47,12 @@ internal sealed class ArchiveBuffer
     /// <summary>One caller at a time.</summary>
     public void Append(DateTimeOffset now, List<BatchSeries> series, List<RecordRow> records)
     {
-        var batch = new ArchiveBatch(Math.Max(Last + 1, now.ToUnixTimeMilliseconds()), Last, series, records);
+        var batch = new ArchiveBatch(Math.Max(Last + 1, now.ToUnixTimeMilliseconds()), Last, [], records)
+        {
+            Samples = series.Count == 0 ? null : SeriesCodec.PackBatch(series),
+        };
         using var bytes = new MemoryStream();
-        using (var packed = new GZipStream(bytes, CompressionLevel.Fastest, leaveOpen: true))
+        using (var packed = new GZipStream(bytes, CompressionLevel.Optimal, leaveOpen: true))
         {
             JsonSerializer.Serialize(packed, batch);
         }
@@ -60,7 +63,7 @@ internal sealed class ArchiveBuffer
     }
 
     /// <summary>The next batches behind a number. What is lost or damaged shows in the <see cref="ArchiveBatch.Previous"/> of the next.</summary>
-    public List<ArchiveBatch> After(long position)
+    public List<ArchiveBatch> After(long position, int limit = int.MaxValue)
     {
         var newest = Interlocked.Exchange(ref _unread, null);
         if (newest?.Previous == position)
@@ -69,11 +72,14 @@ internal sealed class ArchiveBuffer
         }
 
         var (batches, bytes) = (new List<ArchiveBatch>(), 0L);
-        foreach (var file in Behind(position).TakeWhile(_ => bytes < MaxReadBytes))
+        foreach (var file in Behind(position).TakeWhile(_ => bytes < MaxReadBytes && batches.Count < limit))
         {
             try
             {
-                using var packed = new GZipStream(File.OpenRead(PathOf(file.Number)), CompressionMode.Decompress);
+                // A full buffer can delete the file during the read, which Windows allows only with this share mode.
+                const FileShare Share = FileShare.Read | FileShare.Delete;
+                using var stream = new FileStream(PathOf(file.Number), FileMode.Open, FileAccess.Read, Share);
+                using var packed = new GZipStream(stream, CompressionMode.Decompress);
                 batches.Add(JsonSerializer.Deserialize<ArchiveBatch>(packed)!);
                 bytes += file.Bytes;
             }
@@ -93,9 +99,17 @@ internal sealed class ArchiveBuffer
         {
             while (_files.Count > 1 && (Bytes > _maxBytes || _files.Peek().Number < before))
             {
-                var oldest = _files.Dequeue();
-                Bytes -= oldest.Bytes;
-                File.Delete(PathOf(oldest.Number));
+                try
+                {
+                    File.Delete(PathOf(_files.Peek().Number));
+                }
+                catch (IOException)
+                {
+                    // On Windows, a backup can hold the file open. Failing would append the newest batch twice.
+                    return;
+                }
+
+                Bytes -= _files.Dequeue().Bytes;
             }
         }
     }

@@ -6,11 +6,12 @@ namespace Quorate.Gateway.Archive;
 /// <param name="Text">The name with its labels.</param>
 internal sealed record SeriesRow(long Id, string Region, string Name, string Text);
 
-/// <summary>The samples of one series in several batches.</summary>
-internal sealed record SeriesParts(SeriesRow Row, IEnumerable<BatchSeries> Parts);
-
 /// <param name="Peak">The highest value in the requested period.</param>
-internal sealed record SeriesPeak(long Id, string Text, double Peak);
+internal sealed record SeriesPeak(long Id, string Text, double Peak)
+{
+    public static SeriesPeak Of(string region, string text, double peak) =>
+        new(RecordRow.HashOf($"{region} {text}"), text, peak);
+}
 
 /// <summary>The samples of a series within one step.</summary>
 /// <param name="Step">Seconds.</param>
@@ -23,18 +24,31 @@ internal sealed record PointRow(int Step, long Series, long At, double Min, doub
 
     public const long Day = 86_400;
 
+    /// <summary>The name of a tier in <see cref="ArchiveReach"/>.</summary>
+    public static string NameOf(int step) => $"points-{step}s";
+
     /// <summary>Merges the samples of one series into points.</summary>
     public static IEnumerable<PointRow> Of(int step, long series, IEnumerable<BatchSeries> parts)
     {
-        var byTime = new Dictionary<long, PointRow>();
+        List<PointRow> runs = [];
         foreach (var part in parts)
         {
-            for (var next = 0; next < part.Length;)
+            for (var next = 0; next < part.Length; next += runs[^1].Count)
             {
-                var point = RunOf(step, series, part, next);
-                next += point.Count;
-                byTime[point.At] = byTime.TryGetValue(point.At, out var earlier) ? earlier.Merge(point) : point;
+                runs.Add(RunOf(step, series, part, next));
             }
+        }
+
+        return MergeByTime(runs);
+    }
+
+    /// <param name="points">Of one series and tier.</param>
+    public static IEnumerable<PointRow> MergeByTime(IEnumerable<PointRow> points)
+    {
+        var byTime = new Dictionary<long, PointRow>();
+        foreach (var point in points)
+        {
+            byTime[point.At] = byTime.TryGetValue(point.At, out var earlier) ? earlier.Merge(point) : point;
         }
 
         return byTime.Values;
@@ -42,7 +56,7 @@ internal sealed record PointRow(int Step, long Series, long At, double Min, doub
 
     /// <summary>
     /// A gateway repeats its last reading of an attached system until the next poll. A reading from before the step
-    /// counts only while no gateway has a newer one. <see cref="ArchiveDatabase"/> has the same rule in SQL.
+    /// counts only while no gateway has a newer one.
     /// </summary>
     public PointRow Merge(PointRow other)
     {
@@ -88,7 +102,11 @@ internal sealed record PositionRow(string Name, long Value);
 /// <summary>What a gateway measured and saw within one interval.</summary>
 /// <param name="Number">Milliseconds since 1970, and higher than that of the batch before.</param>
 /// <param name="Previous">The number of the batch before; 0: there is none.</param>
-internal sealed record ArchiveBatch(long Number, long Previous, List<BatchSeries> Series, List<RecordRow> Records);
+internal sealed record ArchiveBatch(long Number, long Previous, List<BatchSeries> Series, List<RecordRow> Records)
+{
+    /// <summary>The packed form of the series. Releases up to 0.7.0 buffered them in <see cref="Series"/>.</summary>
+    public byte[]? Samples { get; init; }
+}
 
 /// <param name="Times">Seconds since 1970, one for each value.</param>
 internal sealed record BatchSeries(string Region, string Text, List<long> Times, List<double> Values)
@@ -98,8 +116,5 @@ internal sealed record BatchSeries(string Region, string Text, List<long> Times,
 
     internal int Length => Math.Min(Times.Count, Values.Count);
 
-    public SeriesRow ToRow() => new(RecordRow.HashOf($"{Region} {Text}"), Region, Text.Split('{')[0], Text);
-
-    public bool IsOf(string metric) =>
-        Text.StartsWith(metric, StringComparison.Ordinal) && Text.AsSpan(metric.Length) is [] or ['{', ..];
+    internal int NameLength => Text.Contains('{') ? Text.IndexOf('{') : Text.Length;
 }

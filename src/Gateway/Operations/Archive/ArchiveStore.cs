@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Archive;
 internal sealed class ArchiveException(string message, Exception? cause = null) : Exception(message, cause);
 
 /// <summary>The way to the database: migrated before its first use and after each failure, since it may be another one then.</summary>
-internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisposable
+internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = null) : RecordReader, IDisposable
 {
     private const int Chunk = 250;
 
@@ -18,9 +18,6 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
     private volatile bool _isMigrated;
 
     public override bool IsEnabled => options.Enabled;
-
-    /// <summary>The writer replaces it after each transaction.</summary>
-    public DeferredSamples Deferred { get; set; } = DeferredSamples.None;
 
     /// <exception cref="ArchiveException">It failed, or took longer than the limit.</exception>
     public async Task<T> UseAsync<T>(Func<ArchiveDatabase, CancellationToken, Task<T>> use, TimeSpan limit, CancellationToken cancel)
@@ -35,7 +32,7 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
         try
         {
             await using ArchiveDatabase database = options.Connection is null
-                ? new SqliteArchive(options.Directory, options.MaxBytes) { Deferred = Deferred }
+                ? new SqliteArchive(options.Directory, options.MaxBytes, time ?? TimeProvider.System)
                 : new PostgresArchive(options.Connection());
             await MigrateAsync(database, deadline.Token);
             return await use(database, deadline.Token);
@@ -97,6 +94,10 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
     {
         _migrating.Dispose();
         _readers.Dispose();
+        if (options is { Enabled: true, Connection: null })
+        {
+            SqliteArchive.ClosePool(options.Directory);
+        }
     }
 
     private async Task MigrateAsync(ArchiveDatabase database, CancellationToken cancel)

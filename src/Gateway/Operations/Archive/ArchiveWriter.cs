@@ -17,7 +17,11 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
 
     private const string AwaitsQuorum = "The cluster has no quorum, so it cannot elect an archive writer.";
 
+    /// <summary>More than a turn appends, so that rollups catch up.</summary>
+    private const int MaxBatches = 2 * ArchiveDatabase.RollupBatches;
+
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan UsualDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LastTurn = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(10);
@@ -31,8 +35,19 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     private string? _failure;
     private long _recoveredAt;
 
-    /// <summary>The database's position. The samples from there to <see cref="_written"/> are deferred.</summary>
-    private long _stored;
+    /// <summary>The number of batches that one transaction takes.</summary>
+    private int _limit = MaxBatches;
+    private List<ArchiveReach> _reach = [];
+
+    /// <summary>The time from which this gateway's samples are overdue in the database; null if none are.</summary>
+    public DateTimeOffset? DelayedSince
+    {
+        get
+        {
+            var written = DateTimeOffset.FromUnixTimeMilliseconds(_written);
+            return time.GetUtcNow() - written > options.Interval + UsualDelay ? written : null;
+        }
+    }
 
     /// <summary>Whether the quorum has just returned, or the backlog has just shrunk, and nothing has failed.</summary>
     public bool IsRecovering => (_diskFailure ?? _failure) is null or AwaitsQuorum
@@ -44,7 +59,10 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         {
             var (failure, written) = (_diskFailure ?? _failure, DateTimeOffset.FromUnixTimeMilliseconds(_written));
             var isBehind = options.Enabled && (failure is not null || time.GetUtcNow() - written > options.Interval + Turn);
-            return new(!options.Enabled ? "none" : options.Connection is null ? "sqlite" : "postgresql", isBehind ? written : null, failure, _buffer?.Bytes ?? 0, options.BufferBytes);
+            return new(!options.Enabled ? "none" : options.Connection is null ? "sqlite" : "postgresql", isBehind ? written : null, failure, _buffer?.Bytes ?? 0, options.BufferBytes)
+            {
+                Reach = _reach,
+            };
         }
     }
 
@@ -66,7 +84,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         {
             await Task.WhenAll(BufferAsync(stoppingToken), WriteAsync(stoppingToken));
         }
-        catch (OperationCanceledException) when (store.Deferred.Batches.Any())
+        catch (OperationCanceledException) when (options.Connection is null && _buffer is not null)
         {
             // If this fails, the next start writes the samples from the buffer.
             Task storing = store.UseAsync((database, cancel) => StoreAsync(database, null, cancel), LastTurn, default);
@@ -90,7 +108,13 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 _buffer.Append(time.GetUtcNow(), series, records);
                 (_unbuffered, _diskFailure) = (null, null);
                 _buffered.Writer.TryWrite(_buffer);
-                if (_failure is not null)
+
+                // Only this loop uses the file, because Windows cannot delete it while it is open.
+                if (_failure is null && DelayedSince is null)
+                {
+                    File.Delete(BehindFile(options));
+                }
+                else
                 {
                     using var mark = File.OpenHandle(BehindFile(options), FileMode.OpenOrCreate, FileAccess.Write);
                     File.SetLastWriteTimeUtc(mark, DateTime.UnixEpoch.AddMilliseconds(_written));
@@ -115,7 +139,10 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 {
                     before = _written;
                     var began = time.GetTimestamp();
-                    await TakeTurnAsync(buffer, stop);
+                    await TakeTurnAsync(stop);
+                    await MaintainAsync(stop);
+                    var wasFast = time.GetElapsedTime(began) < Turn / 2;
+                    _limit = Math.Min(wasFast ? 2 * _limit : _limit + 1, MaxBatches);
                     if (_written - before > time.GetElapsedTime(began).TotalMilliseconds)
                     {
                         _recoveredAt = time.GetTimestamp();
@@ -125,10 +152,8 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 }
                 while (_written != before && _written < buffer.Last);
 
-                File.Delete(BehindFile(options));
-
                 // Nobody restores the file beside the buffer without the buffer.
-                buffer.Trim(options.Connection is null ? _stored : 0);
+                buffer.Trim(options.Connection is null ? _written : 0);
             }
             catch (NoQuorumException)
             {
@@ -140,6 +165,9 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
             {
                 stop.ThrowIfCancellationRequested();
                 Fail(ref _failure, error);
+
+                // An equally large transaction could time out forever.
+                _limit = 1;
                 await Task.Delay(pause, time, stop);
                 pause = Backoff.Next(pause, LongestRetry);
             }
@@ -149,7 +177,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     /// <summary>In Byzantine mode each member has an archive of its own.</summary>
     private string OwnElection() => region.Cluster.Peek(state => state.LocalMember) is { } member ? ConsortiumTable.PrivatePrefix(member) + Election : Election;
 
-    private async Task TakeTurnAsync(ArchiveBuffer buffer, CancellationToken stop)
+    private async Task TakeTurnAsync(CancellationToken stop)
     {
         // Who cannot reach the database finds out here, and does not keep the others waiting.
         await store.UseAsync((_, _) => Task.FromResult(true), Turn, stop);
@@ -163,14 +191,6 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                     if (time.GetUtcNow() - _prunedAt >= PruneInterval)
                     {
                         await database.PruneAsync(_prunedAt = time.GetUtcNow(), options.Days, cancel);
-                    }
-
-                    // The count matters after the clock was set back, when the numbers of batches rise by one.
-                    var isRecent = buffer.Last - _stored < options.SnapshotInterval.TotalMilliseconds
-                        && store.Deferred.Batches.Count() < options.SnapshotInterval / options.Interval;
-                    if (options.Connection is null && _failure is null && isRecent)
-                    {
-                        return await DeferSamplesAsync(database, cancel);
                     }
 
                     return await StoreAsync(database, fence, cancel);
@@ -188,30 +208,22 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         }
     }
 
-    /// <returns>The newest batch that queries include.</returns>
-    private async Task<long> DeferSamplesAsync(ArchiveDatabase database, CancellationToken cancel)
-    {
-        var batches = WithGaps(_buffer!.After(_written), _written);
-        await database.AddRecordsAsync(batches, cancel);
-        store.Deferred = store.Deferred.With(gateway.Value, batches);
-        return batches.LastOrDefault()?.Number ?? _written;
-    }
+    private Task<long> StoreAsync(ArchiveDatabase database, PositionRow? fence, CancellationToken cancel) =>
+        database.AppendAsync(gateway.Value, fence, after => WithGaps(_buffer!.After(after, _limit), after), cancel);
 
-    /// <summary>Writes the deferred samples, and the next batches of the buffer.</summary>
-    private async Task<long> StoreAsync(ArchiveDatabase database, PositionRow? fence, CancellationToken cancel)
-    {
-        _stored = await database.AppendAsync(gateway.Value, fence, After, cancel);
-        store.Deferred = DeferredSamples.None;
-        return _stored;
-
-        List<ArchiveBatch> After(long position)
+    /// <summary>It follows the turn, so that other gateways can append during a rollup.</summary>
+    private async Task MaintainAsync(CancellationToken stop) => _reach = await store.UseAsync(
+        async (database, cancel) =>
         {
-            // A database at another position was replaced, and also lacks the records of the deferred batches.
-            List<ArchiveBatch> deferred = position == _stored ? [.. store.Deferred.Batches] : [];
-            var last = deferred.LastOrDefault()?.Number ?? position;
-            return [.. deferred, .. WithGaps(_buffer!.After(last), last)];
-        }
-    }
+            if (await database.IsRollupDueAsync(cancel))
+            {
+                await database.RollUpAsync(_limit, cancel);
+            }
+
+            return await database.ReachAsync(cancel);
+        },
+        Turn,
+        stop);
 
     /// <summary>Candidates lead in the order in which they came, each for a turn at most.</summary>
     private async Task<PositionRow> CampaignAsync(CancellationToken stop)

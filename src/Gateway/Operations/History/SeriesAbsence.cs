@@ -9,12 +9,28 @@ internal static class SeriesAbsence
     /// <summary>The ends of a range, and the time until the archive has a batch, do not count as missing data.</summary>
     private const int SlackSeconds = 30;
 
+    /// <summary>Time whose samples are still in this gateway's buffer is no gap.</summary>
+    public static SeriesView WithDelay(SeriesView view, DateTimeOffset? delayedSince)
+    {
+        // Without a gap, another gateway has recorded that time.
+        if (delayedSince is not { } since || !view.Gaps.Any(gap => gap.To > since))
+        {
+            return view;
+        }
+
+        // The last sample of a batch is a little older than the batch.
+        var earlier = view.Gaps.Where(gap => gap.From < since.AddSeconds(-2));
+        var gaps = earlier.Select(gap => gap.To > since ? gap with { To = since } : gap);
+        return view with { DelayedSince = since, Gaps = [.. gaps] };
+    }
+
     public static SeriesView Explain(SeriesView view, SeriesSelector selector, SeriesSampler sampler, Rights rights)
     {
         var recorded = (view.To - view.From).TotalSeconds - view.Gaps.Sum(gap => (gap.To - gap.From).TotalSeconds);
         var covered = view.Lines.SelectMany(line => line.Points).DistinctBy(point => point.At).Count() * view.StepSeconds;
         if (covered > 0)
         {
+            recorded -= (view.To - view.DelayedSince)?.TotalSeconds ?? 0;
             var isPartial = sampler.IsPerObject(selector.Name) && covered + SlackSeconds + (2 * view.StepSeconds) < recorded;
             return view with { Absence = isPartial ? SeriesAbsences.Partial : null };
         }

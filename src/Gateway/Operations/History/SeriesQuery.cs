@@ -63,15 +63,19 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
     {
         var (services, rights) = (context.RequestServices, context.Rights());
         var (region, now) = (services.GetRequiredService<Region>().Id, services.GetRequiredService<TimeProvider>().GetUtcNow());
+        var delayedSince = services.GetRequiredService<ArchiveWriter>().DelayedSince;
         var view = await services.GetRequiredService<ArchiveStore>()
             .ReadAsync((database, cancel) => ReadAsync(database, region, rights, now, cancel), context.RequestAborted);
+        view = SeriesAbsence.WithDelay(view, delayedSince);
         return SeriesAbsence.Explain(view, Selector, services.GetRequiredService<SeriesSampler>(), rights);
     }
 
     public async Task<SeriesView> ReadAsync(ArchiveDatabase database, string region, Rights rights, DateTimeOffset now, CancellationToken cancel)
     {
         var (name, seconds) = (Selector.Name, (To - From).TotalSeconds);
-        var tier = PointRow.Tiers.FirstOrDefault(tier => (now - From).TotalSeconds <= tier.Kept && seconds / tier.Step <= RowsPerPoint * Width, PointRow.Tiers[^1]).Step;
+        var evicted = (await database.ReachAsync(cancel)).FindAll(reach => reach.Since > From);
+        var whole = PointRow.Tiers.Where(tier => !evicted.Exists(reach => reach.Data == PointRow.NameOf(tier.Step)));
+        var tier = whole.FirstOrDefault(tier => (now - From).TotalSeconds <= tier.Kept && seconds / tier.Step <= RowsPerPoint * Width, PointRow.Tiers[^1]).Step;
         var step = tier * (long)Math.Ceiling(seconds / tier / Width);
         var (from, to) = (From.ToUnixTimeSeconds() / step * step, To.ToUnixTimeSeconds());
 
@@ -80,9 +84,12 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
             .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
         var ids = found.OrderByDescending(each => each.Peak).Take(MaxLines).Select(each => each.Id).ToList();
-        var points = (await database.PointsAsync(tier, ids, from, to, cancel)).ToLookup(row => row.Series);
-        var beatIds = (await database.SeriesAsync(Heartbeat, region, from, to, cancel)).ConvertAll(row => row.Id);
-        var beats = (await database.PointsAsync(tier, beatIds, from, to, cancel)).ConvertAll(row => row.At);
+        var shown = known.FindAll(row => ids.Contains(row.Id));
+        var points = (await database.PointsAsync(tier, name, region, shown, from, to, cancel))
+            .ToLookup(row => row.Series);
+        var hearts = await database.SeriesAsync(Heartbeat, region, from, to, cancel);
+        var beats = (await database.PointsAsync(tier, Heartbeat, region, hearts, from, to, cancel))
+            .ConvertAll(row => row.At);
         var lines = found.Where(each => ids.Contains(each.Id))
             .Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]));
         return new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = Gaps(beats, tier, now) };

@@ -18,7 +18,16 @@ public static partial class Routes
 /// <param name="MissingSince">Since when the gateway has been buffering its data; null if the database is up to date.</param>
 /// <param name="Failure">The error that prevents writing to the database.</param>
 /// <param name="BufferedBytes">The buffer's size on disk, including data retained in case the database is restored from a backup.</param>
-public sealed record ArchiveStatus(string Database, DateTimeOffset? MissingSince, string? Failure, long BufferedBytes, long MaxBufferedBytes);
+public sealed record ArchiveStatus(string Database, DateTimeOffset? MissingSince, string? Failure, long BufferedBytes, long MaxBufferedBytes)
+{
+    /// <summary>How far back the data reaches that <c>Archive:MaxBytes</c> has shortened. Other data has its full retention.</summary>
+    public IReadOnlyList<ArchiveReach> Reach { get => field ?? []; init; }
+}
+
+/// <summary>Data whose oldest part was evicted at the archive's size limit.</summary>
+/// <param name="Data">A resolution of metrics, such as <c>points-60s</c>, or a kind of record, such as <c>overview</c>.</param>
+/// <param name="Since">Nothing from this time on was evicted.</param>
+public sealed record ArchiveReach(string Data, DateTimeOffset Since);
 
 /// <param name="StepSeconds">The interval that each point covers, in seconds.</param>
 /// <param name="Lines">The matching series, ordered by name. If more than 50 match, the 50 with the highest peaks.</param>
@@ -30,6 +39,10 @@ public sealed record SeriesView(DateTimeOffset From, DateTimeOffset To, long Ste
 
     /// <summary>One of <see cref="SeriesAbsences"/>: why there are no data points, or too few. Null if the data is complete apart from the gaps.</summary>
     public string? Absence { get; init; }
+
+    /// <summary>Points from this time on are missing because the gateway has not written its buffer yet; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? DelayedSince { get; init; }
 }
 
 /// <summary>A period that was not recorded.</summary>

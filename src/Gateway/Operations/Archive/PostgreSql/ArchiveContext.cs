@@ -7,6 +7,8 @@ namespace Quorate.Gateway.Archive;
 /// <summary>The EF Core model of the PostgreSQL archive. A change needs a migration and an updated <see cref="ArchiveContextModelSnapshot"/>.</summary>
 internal sealed class ArchiveContext(string connection) : DbContext
 {
+    public DbSet<BlockRow> Blocks => Set<BlockRow>();
+
     public DbSet<SeriesRow> Series => Set<SeriesRow>();
 
     public DbSet<PointRow> Points => Set<PointRow>();
@@ -35,6 +37,8 @@ internal sealed class ArchiveContext(string connection) : DbContext
             // The order of keys must not depend on the database's locale.
             records.Property(row => row.Key).UseCollation("C");
         });
+        modelBuilder.Entity<BlockRow>().ToTable("blocks")
+            .HasKey(row => new { row.Step, row.At, row.Metric, row.Part }).HasName("blocks_pkey");
         modelBuilder.Entity<PointRow>().ToTable("points").HasKey(row => new { row.Step, row.Series, row.At }).HasName("points_pkey");
         modelBuilder.Entity<PositionRow>().ToTable("positions").HasKey(row => row.Name).HasName("positions_pkey");
 

@@ -24,7 +24,23 @@ internal sealed partial class PostgresArchive
         return rows.Take(query.Limit).ToListAsync(cancel);
     }
 
-    public override Task<List<SeriesPeak>> SeriesAsync(string name, string region, long from, long to, CancellationToken cancel)
+    protected override Task<List<BlockRow>> BlocksAsync(
+        int step, long metric, long from, long to, CancellationToken cancel)
+    {
+        var start = BlockRow.StartOf(step, from);
+        return _context.Blocks.Where(row => row.Step == step && row.At >= start && row.At < to && row.Metric == metric)
+            .Concat(_context.Blocks.Where(row => row.Step == BlockRow.Pending)).ToListAsync(cancel);
+    }
+
+    protected override Task<List<BlockRow>> WindowsAsync(int step, long first, long last, CancellationToken cancel) =>
+        _context.Blocks.Where(row => row.Step == step && row.At >= first && row.At <= last).ToListAsync(cancel);
+
+    protected override Task<List<long>> PendingAsync(int limit, CancellationToken cancel) => _context.Blocks
+        .Where(row => row.Step == BlockRow.Pending)
+            .Select(row => row.At).OrderBy(at => at).Take(limit).ToListAsync(cancel);
+
+    protected override Task<List<SeriesPeak>> LegacySeriesAsync(
+        string name, string region, long from, long to, CancellationToken cancel)
     {
         var hour = PointRow.Tiers[^1].Step;
         var hours = _context.Points.Where(point => point.Step == hour && point.At > from - hour && point.At <= to);
@@ -36,7 +52,8 @@ internal sealed partial class PostgresArchive
             .ToListAsync(cancel);
     }
 
-    public override Task<List<PointRow>> PointsAsync(int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel)
+    protected override Task<List<PointRow>> LegacyPointsAsync(
+        int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel)
     {
         var ids = series.ToList();
         return _context.Points.Where(point => point.Step == step && ids.Contains(point.Series) && point.At >= from && point.At < to).ToListAsync(cancel);

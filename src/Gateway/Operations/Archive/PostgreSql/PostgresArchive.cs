@@ -3,10 +3,14 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
 using Npgsql;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
 
-/// <summary>The archive that gateways share. A partition holds a day, of the finest points an hour; its name ends in the second at which it ends.</summary>
+/// <summary>
+/// The archive that gateways share. Records and legacy points are partitioned. A partition's name ends in the second at
+/// which it ends.
+/// </summary>
 internal sealed partial class PostgresArchive : ArchiveDatabase
 {
     /// <summary>"quorate" in ASCII.</summary>
@@ -45,6 +49,7 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
         // One gateway whose clock is far ahead must not drop the history of all.
         var clock = _context.Database.SqlQuery<long>($"SELECT extract(epoch FROM now())::bigint AS \"Value\"");
         var second = Math.Min(now.ToUnixTimeSeconds(), await clock.SingleAsync(cancel));
+        var hasDropped = false;
         foreach (var (table, kept) in PointRow.Tiers.Select(tier => (TableOf(tier.Step), tier.Kept)).Append((TableOf(null), days * PointRow.Day)))
         {
             var partitions = _context.Database.SqlQuery<string>($"SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhparent = {table}::regclass");
@@ -53,8 +58,18 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
                 if (long.TryParse(partition.Split('_')[^1], CultureInfo.InvariantCulture, out var end) && end <= second - kept)
                 {
                     await ExecuteAsync(Sql($"DROP TABLE IF EXISTS {partition}"), cancel);
+                    hasDropped = true;
                 }
             }
+        }
+
+        await base.PruneAsync(DateTimeOffset.FromUnixTimeSeconds(second), days, cancel);
+        if (hasDropped)
+        {
+            // A 0.7.0 gateway inserts its series again with each batch. NOT EXISTS could scan all points.
+            await ExecuteAsync(
+                $"DELETE FROM series WHERE (SELECT 1 FROM points_3600 WHERE step = 3600 AND series = id LIMIT 1) IS NULL",
+                cancel);
         }
     }
 
@@ -62,14 +77,13 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
 
     protected override Task CommitAsync(CancellationToken cancel) => _context.Database.CommitTransactionAsync(cancel);
 
-    protected override async Task PartitionAsync(IEnumerable<(int? Step, long At)> rows, CancellationToken cancel)
+    protected override async Task PartitionAsync(List<RecordRow> records, CancellationToken cancel)
     {
-        foreach (var (step, start) in rows.Select(row => (row.Step, row.At / SpanOf(row.Step) * SpanOf(row.Step))).Distinct())
+        foreach (var start in records.Select(row => row.At / 1000 / PointRow.Day * PointRow.Day).Distinct())
         {
-            var (end, unit) = (start + SpanOf(step), step is null ? 1000 : 1);
-            var table = TableOf(step);
-            await ExecuteAsync(
-                Sql($"CREATE TABLE IF NOT EXISTS {table}_{end} PARTITION OF {table} FOR VALUES FROM ({start * unit}) TO ({end * unit})"), cancel);
+            var end = start + PointRow.Day;
+            var range = $"FOR VALUES FROM ({start * 1000}) TO ({end * 1000})";
+            await ExecuteAsync(Sql($"CREATE TABLE IF NOT EXISTS records_{end} PARTITION OF records {range}"), cancel);
         }
     }
 
@@ -114,6 +128,4 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
     }
 
     private static string TableOf(int? step) => step is null ? "records" : $"points_{step}";
-
-    private static long SpanOf(int? step) => step == 1 ? 3600 : PointRow.Day;
 }

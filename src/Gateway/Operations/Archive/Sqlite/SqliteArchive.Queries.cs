@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
@@ -7,23 +8,41 @@ internal sealed partial class SqliteArchive
     public override Task<List<RecordRow>> RecordsAsync(RecordQuery query, CancellationToken cancel)
     {
         var (follows, order) = query.NewestFirst ? ("<", "DESC") : (">", "ASC");
+        var kinds = IsPackable(query.Kind) ? $"{{0}}, {{0}} || '{Packed}'" : "{0}";
         var text = $$"""
-            SELECT kind, region, at, key, body FROM records WHERE kind = {0} AND region = {1} AND at BETWEEN {2} AND {3}
+            SELECT kind, region, at, key, body FROM records WHERE kind IN ({{kinds}}) AND region = {1} AND at BETWEEN {2} AND {3}
                 AND ({4} IS NULL OR key IN (SELECT value FROM json_each({4}))) AND ({5} IS NULL OR (at, key) {{follows}} ({5}, {6}))
             ORDER BY at {{order}}, key {{order}} LIMIT {7}
             """;
         var keys = query.Keys is null ? null : JsonSerializer.Serialize(query.Keys);
         return QueryAsync(
             Sql(text, query.Kind, query.Region, query.From, query.To, keys, query.After?.At, query.After?.Key, query.Limit),
-            row => new RecordRow(row.GetString(0), row.GetString(1), row.GetInt64(2), row.GetString(3), row.GetString(4)),
+            row => new RecordRow(query.Kind, row.GetString(1), row.GetInt64(2), row.GetString(3), BodyOf(row)),
             cancel);
     }
 
-    public override async Task<List<SeriesPeak>> SeriesAsync(
+    protected override Task<List<BlockRow>> BlocksAsync(
+        int step, long metric, long from, long to, CancellationToken cancel) => QueryAsync(
+        $"""
+        SELECT * FROM blocks WHERE step = {step} AND at >= {BlockRow.StartOf(step, from)} AND at < {to}
+            AND metric = {metric}
+        UNION ALL SELECT * FROM blocks WHERE step = {BlockRow.Pending}
+        """,
+        BlockOf,
+        cancel);
+
+    protected override Task<List<BlockRow>> WindowsAsync(int step, long first, long last, CancellationToken cancel) =>
+        QueryAsync($"SELECT * FROM blocks WHERE step = {step} AND at BETWEEN {first} AND {last}", BlockOf, cancel);
+
+    protected override Task<List<long>> PendingAsync(int limit, CancellationToken cancel) => QueryAsync(
+        $"SELECT at FROM blocks WHERE step = {BlockRow.Pending} ORDER BY at LIMIT {limit}",
+            row => row.GetInt64(0), cancel);
+
+    protected override Task<List<SeriesPeak>> LegacySeriesAsync(
         string name, string region, long from, long to, CancellationToken cancel)
     {
         var hour = PointRow.Tiers[^1].Step;
-        var stored = await QueryAsync(
+        return QueryAsync(
             $"""
             SELECT id, text, peak FROM (
                 SELECT s.id, s.text,
@@ -33,18 +52,12 @@ internal sealed partial class SqliteArchive
             """,
             row => new SeriesPeak(row.GetInt64(0), row.GetString(1), row.GetDouble(2)),
             cancel);
-        var all = stored.Concat(Deferred.PeaksOf(name, region, from / hour * hour, (to / hour * hour) + hour));
-        return [.. all.OrderByDescending(series => series.Peak).DistinctBy(series => series.Id)];
     }
 
-    public override async Task<List<PointRow>> PointsAsync(int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel)
+    protected override async Task<List<PointRow>> LegacyPointsAsync(
+        int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel)
     {
         var ids = string.Join(", ", series.Select(id => id.ToString(CultureInfo.InvariantCulture)));
-
-        // The position must belong to the same snapshot as the points. Otherwise a batch could count twice.
-        await OpenAsync(cancel);
-        await using var snapshot = _connection.BeginTransaction(deferred: true);
-        var position = await PositionAsync(Deferred.Gateway, cancel);
         var points = await QueryAsync(
             Sql($$"""SELECT series, at, min, max, sum, count, last, last_at FROM points WHERE step = {0} AND series IN ({{ids}}) AND at >= {1} AND at < {2}""",
                 step, from, to),
@@ -53,12 +66,12 @@ internal sealed partial class SqliteArchive
                 row.GetInt32(5), row.GetDouble(6), row.GetInt64(7)),
             cancel);
         var packed = step == PointRow.Tiers[0].Step ? await ReadingsAsync(ids, from, cancel) : [];
-        var deferred = series.SelectMany(id => Deferred.PointsOf(step, id, position));
-        points.AddRange(packed.Concat(deferred).Where(point => point.At >= from && point.At < to));
-        var byKey = points.GroupBy(point => (point.Series, point.At));
-        return [.. byKey.Select(same => same.Aggregate((one, other) => one.Merge(other)))];
+        return [.. points, .. packed];
     }
 
     protected override Task<long> PositionAsync(string name, CancellationToken cancel) =>
         QueryNumberAsync($"SELECT value FROM positions WHERE name = {name}", cancel);
+
+    private static BlockRow BlockOf(DbDataReader row) =>
+        new(row.GetInt32(0), row.GetInt64(1), row.GetInt64(2), row.GetInt32(3), row.GetFieldValue<byte[]>(4));
 }

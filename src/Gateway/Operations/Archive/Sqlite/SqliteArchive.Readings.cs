@@ -1,7 +1,7 @@
 namespace Quorate.Gateway.Archive;
 
 /// <summary>
-/// The finest tier of attached systems. Their series are many and mostly repeat a reading, so a row of
+/// Reads the finest tier of attached systems as version 0.7.0 wrote it. A row of
 /// <c>readings</c> holds all samples of one series in one write. A sample is its time as a difference from the last
 /// one and its reading's age, both as 7-bit encoded integers, and a flag that says whether a new value follows.
 /// </summary>
@@ -11,39 +11,6 @@ internal sealed partial class SqliteArchive
         CREATE TABLE IF NOT EXISTS readings (series INTEGER NOT NULL, until INTEGER NOT NULL, samples BLOB NOT NULL);
         CREATE INDEX IF NOT EXISTS readings_by_series ON readings (series, until);
         """;
-
-    protected override async Task<List<SeriesParts>> PackFinestAsync(List<SeriesParts> series, CancellationToken cancel)
-    {
-        var isPolled = series.ToLookup(each => each.Parts.All(part => part.ReadTimes is [_, ..]));
-        await InsertAsync("readings", [.. isPolled[true].Select(Pack)], "", cancel);
-        return [.. isPolled[false]];
-    }
-
-    private static object[] Pack(SeriesParts series)
-    {
-        using var bytes = new MemoryStream();
-        using var writer = new BinaryWriter(bytes);
-        var at = 0L;
-        var value = 0.0;
-        foreach (var part in series.Parts)
-        {
-            for (var i = 0; i < part.Times.Count; i++)
-            {
-                writer.Write7BitEncodedInt64(part.Times[i] - at);
-                at = part.Times[i];
-                writer.Write7BitEncodedInt64(at - part.ReadTimes![i]);
-                var isNew = part.Values[i] != value;
-                value = part.Values[i];
-                writer.Write(isNew);
-                if (isNew)
-                {
-                    writer.Write(value);
-                }
-            }
-        }
-
-        return [series.Row.Id, series.Parts.Max(part => part.Times.Max()), bytes.ToArray()];
-    }
 
     private static IEnumerable<PointRow> Unpack(long series, byte[] samples)
     {

@@ -29,7 +29,6 @@ internal sealed partial class SqliteArchive
 
     private static int Bind(sqlite3_stmt statement, int position, object value) => value switch
     {
-        double number => raw.sqlite3_bind_double(statement, position, number),
         long number => raw.sqlite3_bind_int64(statement, position, number),
         int number => raw.sqlite3_bind_int(statement, position, number),
         byte[] bytes => raw.sqlite3_bind_blob(statement, position, bytes),

@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Quorate.Gateway.Records;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Archive;
@@ -25,17 +24,29 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
         CREATE INDEX records_by_time ON records (at);
         """;
 
+    private const string BlocksTable = """
+        CREATE TABLE IF NOT EXISTS blocks (
+            step INTEGER, at INTEGER, metric INTEGER, part INTEGER, data BLOB NOT NULL,
+                PRIMARY KEY (step, at, metric, part));
+        """;
+
     private readonly string _directory;
     private readonly long _maxBytes;
+    private readonly TimeProvider _time;
 
-    public SqliteArchive(string directory, long maxBytes)
+    public SqliteArchive(string directory, long maxBytes, TimeProvider time)
     {
         (_directory, _maxBytes) = (directory, maxBytes);
-        _connection = new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(directory, "archive.db") }.ToString());
+        _time = time;
+        _connection = ConnectionTo(directory);
     }
 
-    /// <summary>Read before the first query, so that a batch is in this value, in the database, or in both.</summary>
-    public DeferredSamples Deferred { get; init; } = DeferredSamples.None;
+    /// <summary>Pooled connections keep the file open, and Windows cannot move or delete an open file.</summary>
+    public static void ClosePool(string directory)
+    {
+        using var connection = ConnectionTo(directory);
+        SqliteConnection.ClearPool(connection);
+    }
 
     public override async Task MigrateAsync(CancellationToken cancel)
     {
@@ -48,38 +59,27 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
             await ExecuteAsync(Sql(Tables), cancel);
         }
 
-        await ExecuteAsync(Sql(ReadingsTable), cancel);
+        await ExecuteAsync(Sql(ReadingsTable + BlocksTable), cancel);
         await CommitAsync(cancel);
     }
 
     public override async Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel)
     {
-        foreach (var (step, kept) in PointRow.Tiers)
-        {
-            var oldest = now.ToUnixTimeSeconds() - kept;
-            await ExecuteAsync($"DELETE FROM points WHERE step = {step} AND series IN (SELECT id FROM series) AND at < {oldest}", cancel);
-        }
-
-        var finest = now.ToUnixTimeSeconds() - PointRow.Tiers[0].Kept;
-        await ExecuteAsync($"DELETE FROM readings WHERE until < {finest}", cancel);
+        await base.PruneAsync(now, days, cancel);
         await ExecuteAsync($"DELETE FROM records WHERE at < {((now.ToUnixTimeSeconds() / PointRow.Day) - days) * PointRow.Day * 1000}", cancel);
     }
 
-    /// <summary>From three quarters of its bound on, the oldest events give way: applications can publish any number of them. At the bound the database is full.</summary>
-    protected override async Task BoundTransactionAsync(CancellationToken cancel)
+    protected override async Task DeletePointsAsync(int step, long before, CancellationToken cancel)
     {
-        await ExecuteAsync(Sql($"PRAGMA max_page_count = {_maxBytes / PageBytes}"), cancel);
-        var usedPages = Sql("SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count");
-        for (var deleted = 1; deleted > 0 && await QueryNumberAsync(usedPages, cancel) * PageBytes > _maxBytes / 4 * 3;)
-        {
-            // Rows and overview snapshots grow with the number of regions and systems, and could fill the file within the retention period.
-            deleted = await EvictAsync(RecordKinds.Event, 100) is > 0 and var events ? events
-                : await EvictAsync(RecordKinds.Rows, 30) is > 0 and var rows ? rows
-                : await EvictAsync(RecordKinds.Overview, 10);
-        }
-
-        Task<int> EvictAsync(string kind, int count) => ExecuteAsync(
-            $"DELETE FROM records WHERE rowid IN (SELECT rowid FROM records WHERE kind = {kind} ORDER BY region, at LIMIT {count})", cancel);
+        await base.DeletePointsAsync(step, before, cancel);
+        await ExecuteAsync(
+            $"""
+            DELETE FROM points WHERE step = {step} AND series IN (SELECT id FROM series) AND at < {before};
+            DELETE FROM readings WHERE {step} = 1 AND until < {before};
+            DELETE FROM series WHERE {step} = 3600
+                AND NOT EXISTS (SELECT 1 FROM points WHERE step IN (1, 10, 60, 3600) AND series = id);
+            """,
+            cancel);
     }
 
     protected override async Task<int> InsertAsync(string table, List<object[]> rows, string onConflict, CancellationToken cancel)
@@ -92,6 +92,28 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
         await OpenAsync(cancel);
         cancel.ThrowIfCancellationRequested();
         var values = string.Join(", ", rows[0].Select(_ => "?"));
-        return ExecuteForEach($"INSERT INTO {table} VALUES ({values}) {onConflict}", rows);
+        var changed = 0;
+        for (var next = 0; next < rows.Count;)
+        {
+            // One batch can be larger than the free space.
+            var first = next;
+            if (first > 0)
+            {
+                await BoundTransactionAsync(cancel);
+            }
+
+            for (var bytes = 0L; next < rows.Count && bytes < SliceBytes; next++)
+            {
+                bytes += rows[next].Sum(
+                    value => (value as string)?.Length ?? (value as byte[])?.Length ?? sizeof(long));
+            }
+
+            changed += ExecuteForEach($"INSERT INTO {table} VALUES ({values}) {onConflict}", rows[first..next]);
+        }
+
+        return changed;
     }
+
+    private static SqliteConnection ConnectionTo(string directory) =>
+        new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(directory, "archive.db") }.ToString());
 }

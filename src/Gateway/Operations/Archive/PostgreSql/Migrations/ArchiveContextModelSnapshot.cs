@@ -11,6 +11,17 @@ internal sealed class ArchiveContextModelSnapshot : ModelSnapshot
     {
         modelBuilder.HasAnnotation("ProductVersion", "10.0.15").HasAnnotation("Relational:MaxIdentifierLength", 63).UseIdentityByDefaultColumns();
 
+        modelBuilder.Entity("Quorate.Gateway.Archive.BlockRow", entity =>
+        {
+            entity.Property<int>("Step").HasColumnType("integer").HasColumnName("step");
+            entity.Property<long>("At").HasColumnType("bigint").HasColumnName("at");
+            entity.Property<long>("Metric").HasColumnType("bigint").HasColumnName("metric");
+            entity.Property<int>("Part").HasColumnType("integer").HasColumnName("part");
+            entity.Property<byte[]>("Data").IsRequired().HasColumnType("bytea").HasColumnName("data");
+            entity.HasKey("Step", "At", "Metric", "Part").HasName("blocks_pkey");
+            entity.ToTable("blocks");
+        });
+
         modelBuilder.Entity("Quorate.Gateway.Archive.PointRow", entity =>
         {
             entity.Property<int>("Step").HasColumnType("integer").HasColumnName("step");

@@ -260,7 +260,8 @@ internal static class GatewaySettings
         "Archive:IntervalMs", Milliseconds, 5000, 100, 60_000, "Interval between writes to the database.");
 
     public static readonly NumberSetting ArchiveMaxBytes = new(
-        "Archive:MaxBytes", Bytes, 2 * GiB, 16 * MiB, 1024 * GiB, "Maximum size of the SQLite file. From 75%, the oldest published events are evicted.");
+        "Archive:MaxBytes", Bytes, 2 * GiB, 16 * MiB, 1024 * GiB,
+        "Maximum size of the SQLite file. Near it, the oldest history is evicted.");
 
     public static readonly FlagSetting ArchiveAuditWrites = new("Archive:AuditWrites", false, "Also archive one audit record per ordinary write.");
 

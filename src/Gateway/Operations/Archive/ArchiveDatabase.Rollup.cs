@@ -1,0 +1,108 @@
+using Quorate.Gateway.Records;
+
+namespace Quorate.Gateway.Archive;
+
+/// <summary>Merges pending batches into the blocks of every tier.</summary>
+internal abstract partial class ArchiveDatabase
+{
+    /// <summary>Every query decodes all pending batches, and every rollup rewrites the open blocks.</summary>
+    public const int RollupBatches = 60;
+
+    private const long RollupMs = 300_000;
+
+    public async Task<bool> IsRollupDueAsync(CancellationToken cancel)
+    {
+        var pending = await PendingAsync(RollupBatches, cancel);
+        return pending.Count == RollupBatches || (pending is [var first, .., var last] && last - first >= RollupMs);
+    }
+
+    /// <param name="limit">The number of batches, which are taken oldest first.</param>
+    public async Task RollUpAsync(int limit, CancellationToken cancel)
+    {
+        await using var transaction = await BeginTransactionAsync(cancel);
+        await BoundTransactionAsync(cancel);
+
+        // The election does not exclude the gateways of other regions.
+        await AdvanceAsync(new("rollup", long.MaxValue), cancel);
+        var numbers = await PendingAsync(limit, cancel);
+        if (numbers.Count == 0)
+        {
+            return;
+        }
+
+        var batches = await WindowsAsync(BlockRow.Pending, numbers[0], numbers[^1], cancel);
+        var stored = new Dictionary<(int Step, long At), List<BlockRow>>();
+        List<object[]> rows = [];
+        foreach (var bundles in PendingIn(batches))
+        {
+            var metric = RecordRow.HashOf(bundles.Key);
+            foreach (var added in EncodeTiers(bundles, cancel).GroupBy(each => (each.Step, each.At)))
+            {
+                var (step, at) = added.Key;
+                if (!stored.ContainsKey(added.Key))
+                {
+                    stored[added.Key] = await WindowsAsync(step, at, at, cancel);
+                }
+
+                var open = stored[added.Key].Where(block => block.Metric == metric).MaxBy(block => block.Part);
+                rows.Add(Extend(open ?? new(step, at, metric, 0, Bundle.Pack([])), added).ToValues());
+            }
+        }
+
+        // By key, because another gateway can have added an older batch meanwhile.
+        var keys = string.Join(", ", batches.Select(row => FormattableString.Invariant($"({row.At}, {row.Metric})")));
+        await ExecuteAsync(Sql($"DELETE FROM blocks WHERE step = 0 AND (at, metric) IN (VALUES {keys})"), cancel);
+        const string Replace = "ON CONFLICT (step, at, metric, part) DO UPDATE SET data = excluded.data";
+
+        // The blocks of a tier expire together, so they should share pages.
+        await InsertAsync("blocks", [.. rows.OrderBy(row => row[0])], Replace, cancel);
+        await CommitAsync(cancel);
+    }
+
+    /// <summary>The numbers of the oldest pending batches, in order.</summary>
+    protected abstract Task<List<long>> PendingAsync(int limit, CancellationToken cancel);
+
+    /// <summary>The rows of all metrics whose <see cref="BlockRow.At"/> is in an inclusive range.</summary>
+    protected abstract Task<List<BlockRow>> WindowsAsync(int step, long first, long last, CancellationToken cancel);
+
+    /// <summary>Only one series is decoded at a time, which keeps the heap small.</summary>
+    private static IEnumerable<Addition> EncodeTiers(IEnumerable<byte[]> bundles, CancellationToken cancel)
+    {
+        foreach (var series in SamplesIn(bundles))
+        {
+            cancel.ThrowIfCancellationRequested();
+            var samples = SeriesCodec.DecodeSamples(series);
+            foreach (var (step, _) in PointRow.Tiers)
+            {
+                foreach (var window in PointRow.Of(step, 0, [samples]).GroupBy(each => BlockRow.StartOf(step, each.At)))
+                {
+                    yield return new(step, window.Key, series.Key, SeriesCodec.EncodePoints(step, [.. window]));
+                }
+            }
+        }
+    }
+
+    private static BlockRow Extend(BlockRow block, IEnumerable<Addition> additions)
+    {
+        if (block.Data.Length >= BlockRow.FullBytes)
+        {
+            block = block with { Part = block.Part + 1, Data = Bundle.Pack([]) };
+        }
+
+        var series = Bundle.Unpack(block.Data).ToDictionary();
+        foreach (var (step, _, labels, added) in additions)
+        {
+            var earlier = series.GetValueOrDefault(labels);
+            series[labels] = added;
+            if (earlier is not null)
+            {
+                var both = SeriesCodec.DecodePoints(step, 0, earlier).Concat(SeriesCodec.DecodePoints(step, 0, added));
+                series[labels] = SeriesCodec.EncodePoints(step, [.. PointRow.MergeByTime(both)]);
+            }
+        }
+
+        return block with { Data = Bundle.Pack(series) };
+    }
+
+    private sealed record Addition(int Step, long At, string Labels, byte[] Points);
+}

@@ -1,0 +1,90 @@
+namespace Quorate.Gateway.Archive;
+
+/// <summary>
+/// Reads series from blocks, from pending batches, and from the legacy tables of releases up to 0.7.0.
+/// </summary>
+internal abstract partial class ArchiveDatabase
+{
+    /// <summary>
+    /// The series of a metric that have samples between two Unix seconds, rounded outwards to hours, each with its
+    /// highest value.
+    /// </summary>
+    public async Task<List<SeriesPeak>> SeriesAsync(
+        string name, string region, long from, long to, CancellationToken cancel)
+    {
+        var hour = PointRow.Tiers[^1].Step;
+        var start = from / hour * hour;
+        var end = (to / hour * hour) + hour;
+        var legacy = await LegacySeriesAsync(name, region, from, to, cancel);
+        var peaks = legacy.ToDictionary(series => series.Text[name.Length..], series => series.Peak);
+        var blocks = await BlocksAsync(hour, BlockRow.MetricOf(region, name), start, end, cancel);
+        foreach (var (labels, bytes) in PointsIn(blocks))
+        {
+            Raise(labels, SeriesCodec.DecodeMaxima(hour, bytes, start, end));
+        }
+
+        foreach (var series in SamplesIn(PendingIn(blocks)[BlockRow.NameOf(region, name)]))
+        {
+            var points = PointRow.Of(hour, 0, [SeriesCodec.DecodeSamples(series)]);
+            Raise(series.Key, points.Where(point => point.At >= start && point.At < end).Select(point => point.Max));
+        }
+
+        return [.. peaks.Select(peak => SeriesPeak.Of(region, name + peak.Key, peak.Value))];
+
+        void Raise(string labels, IEnumerable<double> values)
+        {
+            if (values.Any())
+            {
+                peaks[labels] = Math.Max(values.Max(), peaks.GetValueOrDefault(labels, double.MinValue));
+            }
+        }
+    }
+
+    /// <param name="series">Of the named metric.</param>
+    /// <param name="from">In Unix seconds, inclusive.</param>
+    /// <param name="to">In Unix seconds, exclusive.</param>
+    public async Task<List<PointRow>> PointsAsync(
+        int step, string name, string region, List<SeriesPeak> series, long from, long to, CancellationToken cancel)
+    {
+        var ids = series.ToDictionary(each => each.Text[name.Length..], each => each.Id);
+        var points = await LegacyPointsAsync(step, [.. ids.Values], from, to, cancel);
+        var blocks = await BlocksAsync(step, BlockRow.MetricOf(region, name), from, to, cancel);
+        foreach (var (labels, bytes) in PointsIn(blocks).Where(each => ids.ContainsKey(each.Key)))
+        {
+            points.AddRange(SeriesCodec.DecodePoints(step, ids[labels], bytes));
+        }
+
+        var pending = SamplesIn(PendingIn(blocks)[BlockRow.NameOf(region, name)]);
+        foreach (var (labels, id) in ids)
+        {
+            points.AddRange(PointRow.Of(step, id, [SeriesCodec.DecodeSamples(pending[labels])]));
+        }
+
+        var bySeries = points.Where(point => point.At >= from && point.At < to).GroupBy(point => point.Series);
+        return [.. bySeries.SelectMany(PointRow.MergeByTime)];
+    }
+
+    /// <summary>
+    /// Reads the blocks of a metric that overlap a period, and all pending rows. It must be one statement, because a
+    /// rollup between two would hide samples or count them twice.
+    /// </summary>
+    protected abstract Task<List<BlockRow>> BlocksAsync(
+        int step, long metric, long from, long to, CancellationToken cancel);
+
+    protected abstract Task<List<SeriesPeak>> LegacySeriesAsync(
+        string name, string region, long from, long to, CancellationToken cancel);
+
+    protected abstract Task<List<PointRow>> LegacyPointsAsync(
+        int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel);
+
+    private static IEnumerable<KeyValuePair<string, byte[]>> PointsIn(List<BlockRow> blocks) => blocks
+        .Where(block => block.Step != BlockRow.Pending).OrderBy(block => block.Part)
+        .SelectMany(block => Bundle.Unpack(block.Data));
+
+    /// <summary>The bundles of each metric, oldest first: of two samples with one time, the later one wins.</summary>
+    private static ILookup<string, byte[]> PendingIn(List<BlockRow> blocks) => SamplesIn(
+        blocks.Where(block => block.Step == BlockRow.Pending).OrderBy(block => block.At).Select(block => block.Data));
+
+    private static ILookup<string, byte[]> SamplesIn(IEnumerable<byte[]> bundles) =>
+        bundles.SelectMany(Bundle.Unpack).ToLookup(entry => entry.Key, entry => entry.Value);
+}

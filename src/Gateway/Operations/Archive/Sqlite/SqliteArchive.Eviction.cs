@@ -1,0 +1,158 @@
+using Quorate.Gateway.Records;
+
+namespace Quorate.Gateway.Archive;
+
+/// <summary>
+/// Keeps the file within its limit. A row of <c>positions</c> says how far back evicted data reaches.
+/// </summary>
+internal sealed partial class SqliteArchive
+{
+    private const long Minute = 60;
+    private const long Hour = 3600;
+    private const long Day = PointRow.Day;
+    private const int RecordsPerEviction = 20;
+    private const int SparedEvents = 1000;
+    private const string Rows = RecordKinds.Rows + Packed;
+    private const string Overview = RecordKinds.Overview + Packed;
+
+    /// <summary>A file far above its limit shrinks over several transactions, so that none of them times out.</summary>
+    private const long MaxEvictedBytes = 16 << 20;
+
+    private static readonly string[] Snapshots = [Overview, RecordKinds.OverviewSamples, RecordKinds.Picture + Packed];
+    private static readonly string[] Changes =
+        [RecordKinds.Change, RecordKinds.Notice, RecordKinds.KeyWriter, RecordKinds.Activity];
+
+    /// <summary>What is evicted first comes first. Audit records are never evicted.</summary>
+    private static readonly Stage[] Stages =
+    [
+        new(Day, Kinds: [Rows]),
+        new(Day, Kinds: Snapshots),
+        new(Day, Step: 60),
+        new(Hour, Step: 10),
+        new(15 * Minute, Step: 1),
+        new(Day, Kinds: Changes),
+        new(Hour, Step: 60),
+        new(Hour, Kinds: [Rows, .. Snapshots]),
+        new(-Day, Step: 1),
+        new(-Day, Step: 10),
+        new(5 * Minute, Kinds: [Rows, Overview, .. Changes]),
+        new(Day, Step: 3600),
+        new(Hour, Kinds: [RecordKinds.Alert, RecordKinds.Incident,
+            RecordKinds.Mark, RecordKinds.Term, RecordKinds.Claim]),
+        new(-Day, Step: 60),
+        new(-Day, Kinds: [Rows, .. Snapshots, .. Changes]),
+    ];
+
+    /// <summary>The bytes that may be inserted between two evictions.</summary>
+    private long SliceBytes => Math.Min(_maxBytes / 64, MaxEvictedBytes / 4);
+
+    public override Task<List<ArchiveReach>> ReachAsync(CancellationToken cancel) => QueryAsync(
+        $"SELECT substr(name, 7), value FROM positions WHERE name GLOB 'reach *' ORDER BY name",
+        row => new ArchiveReach(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))),
+        cancel);
+
+    protected override async Task BoundTransactionAsync(CancellationToken cancel)
+    {
+        var floor = await UsedBytesAsync(cancel) - MaxEvictedBytes;
+        await EvictDownToAsync(_maxBytes / 4 * 3, () => PackSnapshotsAsync(cancel));
+        await EvictDownToAsync(_maxBytes / 4 * 3, () => EvictEventsAsync(cancel));
+        foreach (var stage in await UsedBytesAsync(cancel) > _maxBytes / 10 * 9 ? Stages : [])
+        {
+            var before = _time.GetUtcNow().ToUnixTimeSeconds() - stage.SparedSeconds;
+            await EvictDownToAsync(_maxBytes / 10 * 9, () => stage.Kinds is null
+                ? EvictPointsAsync(stage.Step, before, cancel)
+                : EvictRecordsAsync(stage.Kinds, before * 1000, cancel));
+        }
+
+        await ExecuteAsync(Sql($"PRAGMA max_page_count = {_maxBytes / PageBytes}"), cancel);
+
+        async Task EvictDownToAsync(long bytes, Func<Task<bool>> evict)
+        {
+            var hasMore = true;
+            while (hasMore && await UsedBytesAsync(cancel) > Math.Max(bytes, floor))
+            {
+                hasMore = await evict();
+            }
+        }
+    }
+
+    private Task<long> UsedBytesAsync(CancellationToken cancel) => QueryNumberAsync(
+        $"SELECT (page_count - freelist_count) * {PageBytes} FROM pragma_page_count, pragma_freelist_count", cancel);
+
+    /// <summary>
+    /// Applications can publish any number of events. A few stay, so that a full archive has the newest.
+    /// </summary>
+    private async Task<bool> EvictEventsAsync(CancellationToken cancel)
+    {
+        var isExcess = await QueryNumberAsync(
+            $"""
+            SELECT count(*) > {SparedEvents} OR total(bytes) > {_maxBytes / 16}
+            FROM (SELECT octet_length(body) AS bytes FROM records WHERE kind = {RecordKinds.Event}
+                LIMIT {SparedEvents + 1})
+            """,
+            cancel);
+        return isExcess == 1 && await EvictRecordsAsync([RecordKinds.Event], long.MaxValue, cancel);
+    }
+
+    /// <summary>Deletes the oldest records of the kind and region that reach back furthest.</summary>
+    private async Task<bool> EvictRecordsAsync(string[] kinds, long before, CancellationToken cancel)
+    {
+        // The recursion seeks each region in the primary key. GROUP BY would scan all records.
+        var deleted = await QueryAsync(
+            $"""
+            WITH RECURSIVE lists (k, r) AS (
+                SELECT value, (SELECT min(region) FROM records WHERE kind = value)
+                    FROM json_each({JsonSerializer.Serialize(kinds)})
+                UNION ALL SELECT k, (SELECT min(region) FROM records WHERE kind = k AND region > r)
+                    FROM lists WHERE r NOTNULL)
+            DELETE FROM records WHERE rowid IN (
+                SELECT rowid FROM records WHERE at < {before} AND (kind, region) = (
+                    SELECT k, r FROM lists WHERE r NOTNULL
+                    ORDER BY (SELECT min(at) FROM records WHERE kind = k AND region = r) LIMIT 1)
+                ORDER BY at LIMIT {RecordsPerEviction})
+            RETURNING replace(kind, {Packed}, ''), at
+            """,
+            row => new PositionRow($"reach {row.GetString(0)}", row.GetInt64(1) + 1),
+            cancel);
+        if (deleted.MaxBy(reach => reach.Value) is not { } newest)
+        {
+            return false;
+        }
+
+        if (newest.Name == $"reach {RecordKinds.Incident}")
+        {
+            await ExecuteAsync(
+                $"DELETE FROM records WHERE kind = {RecordKinds.IncidentId} AND at < {newest.Value}", cancel);
+        }
+
+        await AdvanceAsync(newest, cancel);
+        return true;
+    }
+
+    /// <summary>Deletes the oldest window of a tier, if it ends before a Unix second.</summary>
+    private async Task<bool> EvictPointsAsync(int step, long before, CancellationToken cancel)
+    {
+        var oldest = await QueryNumberAsync(
+            $"""
+            SELECT coalesce(min(at), {before}) FROM (
+                SELECT min(at) AS at FROM blocks WHERE step = {step}
+                UNION ALL SELECT (SELECT min(at) FROM points WHERE step = {step} AND series = id) FROM series
+                UNION ALL SELECT min(until) FROM readings WHERE {step} = 1)
+            """,
+            cancel);
+        var end = BlockRow.StartOf(step, oldest) + BlockRow.WindowOf(step);
+        if (end > before)
+        {
+            return false;
+        }
+
+        await DeletePointsAsync(step, end, cancel);
+        var since = Math.Min(end, _time.GetUtcNow().ToUnixTimeSeconds());
+        await AdvanceAsync(new($"reach {PointRow.NameOf(step)}", since * 1000), cancel);
+        return true;
+    }
+
+    /// <summary>A tier, or kinds of records.</summary>
+    /// <param name="SparedSeconds">Newer data stays. A negative age includes the window that is still open.</param>
+    private sealed record Stage(long SparedSeconds, int Step = 0, string[]? Kinds = null);
+}

@@ -1,0 +1,94 @@
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Records;
+
+namespace Quorate.Gateway.Tests.Archive;
+
+/// <summary>A SQLite archive keeps recording at <c>Archive:MaxBytes</c>.</summary>
+public sealed class SizeLimitTests : IDisposable
+{
+    private const long MaxBytes = 1 << 20;
+
+    private readonly TestArchive _archive = new(maxBytes: MaxBytes);
+
+    public void Dispose() => _archive.Dispose();
+
+    [Fact]
+    public async Task FinePoints_GoBeforeTodaysSnapshots_AndChartsUseTheNextTier()
+    {
+        var random = new Random(3);
+        var start = _archive.Clock.Now;
+        for (var round = 0; round < 48; round++)
+        {
+            var times = Enumerable.Range(0, 300).Select(i => _archive.Second + i).ToList();
+            var series = Enumerable.Range(0, 10).Select(
+                i => new BatchSeries("eu", $"depth{{q=\"{i}\"}}", times, times.ConvertAll(_ => random.NextDouble())));
+            _archive.Clock.Now += TimeSpan.FromMinutes(5);
+            await _archive.AppendAsync([.. series], [Record(RecordKinds.Overview), Record(RecordKinds.Event)]);
+            await _archive.RollUpAsync();
+        }
+
+        var reach = await _archive.ReadAsync(database => database.ReachAsync(default));
+        Assert.Equal(["points-10s", "points-1s"], reach.Select(each => each.Data));
+        Assert.Equal(reach[0].Since.ToUnixTimeSeconds(), (await _archive.PointsAsync(10)).Min(point => point.At));
+        Assert.Equal(2 * 48, await _archive.SqlAsync("SELECT count(*) FROM records"));
+        Assert.Equal(10, (await _archive.ChartAsync(start, start.AddMinutes(10))).Lines[0].Points.Count);
+        Assert.InRange(await _archive.SqlAsync("PRAGMA page_count") * 4096, MaxBytes / 2, MaxBytes);
+    }
+
+    [Fact]
+    public async Task File_ThatLegacyPointsHaveFilled_Recovers()
+    {
+        await _archive.AppendAsync([], [Record(RecordKinds.Overview), Record(RecordKinds.Audit)]);
+        await _archive.SqlAsync($"""
+            INSERT INTO series VALUES (1, 'eu', 'old', 'old');
+            WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000)
+            INSERT INTO points SELECT 60, 1, {_archive.Second} - 60 * i, 0.5, 0.5, 0.5, 1, 0.5, 0 FROM n
+            """);
+        Assert.True(await _archive.SqlAsync("PRAGMA page_count") * 4096 >= MaxBytes);
+
+        await _archive.AppendAsync([new("eu", "depth", [_archive.Second], [1])], [Record(RecordKinds.Rows)]);
+        await _archive.RollUpAsync();
+
+        Assert.Single(await _archive.PointsAsync(1));
+        Assert.Equal(3, await _archive.SqlAsync("SELECT count(*) FROM records"));
+        Assert.InRange(await _archive.SqlAsync("SELECT count(*) FROM points"), 5000, 19_999);
+    }
+
+    [Fact]
+    public async Task Snapshots_AreCompressedBeforeAnythingIsEvicted()
+    {
+        var row = Record(RecordKinds.Overview);
+        List<RecordRow> rows =
+            [.. Enumerable.Range(0, 1500).Select(i => row with { At = i, Body = $"队{i}{row.Body}" })];
+
+        await _archive.AppendAsync([], rows);
+
+        Assert.Equal(rows, await _archive.ReadAsync(
+            database => database.RecordsAsync(new(row.Kind, "eu", 0, 1500), default)));
+    }
+
+    [Theory]
+    [InlineData(RecordKinds.Event)]
+    [InlineData(RecordKinds.Change)]
+    public async Task Batch_LargerThanTheFile_KeepsItsNewestRecords(string kind)
+    {
+        var row = Record(kind);
+
+        await _archive.AppendAsync([], [.. Enumerable.Range(-999, 1000).Select(i => row with { At = row.At + i })]);
+
+        Assert.Equal(row.At, await _archive.SqlAsync("SELECT max(at) FROM records"));
+    }
+
+    [Fact]
+    public async Task DisposedStore_HasClosedItsFile()
+    {
+        await _archive.AppendAsync([]);
+
+        _archive.Store.Dispose();
+
+        // The last connection deletes the write-ahead log.
+        Assert.Single(Directory.GetFiles(_archive.Options.Directory));
+    }
+
+    private RecordRow Record(string kind) => RecordRow.Of(kind, "eu", _archive.Clock.Now, "key", new string('x', 1200));
+}
