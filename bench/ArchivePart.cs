@@ -14,7 +14,10 @@ internal static class ArchivePart
 
     private const int Requests = 40;
 
-    /// <summary>192 series in 64 charts, in every tier as far back as it is kept or for 30 days, in the order of their time as a gateway writes them.</summary>
+    /// <summary>
+    /// 192 series in 64 charts, in every tier as far back as it is kept or for 30 days, in the tables of releases up to
+    /// 0.7.0.
+    /// </summary>
     private const string Month = """
         INSERT INTO series SELECT i, 'local', 'made_' || i / 3, format('made_%s{node="n%s"}', i / 3, i % 3) FROM generate_series(0, 191) i;
         DO $$

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net.Sockets;
 
 namespace Quorate.Bench.Peers;
@@ -20,6 +21,12 @@ internal readonly record struct Usage(double CpuSeconds, double AllocatedBytes, 
         using var process = Process.GetProcessById(each.Id);
         return process.TotalProcessorTime.TotalSeconds;
     });
+
+    /// <summary>The bytes that the processes have sent to the storage layer.</summary>
+    public static double WrittenBytesOf(IEnumerable<PeerProcess> processes) => processes
+        .SelectMany(each => File.ReadLines($"/proc/{each.Id}/io"))
+        .Where(line => line.StartsWith("write_bytes:", StringComparison.Ordinal))
+        .Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
 
     /// <summary>Of processes that were started with <see cref="Reporting"/>.</summary>
     public static async Task<Usage> OfDotNetAsync(IReadOnlyList<PeerProcess> processes, CancellationToken cancel)
