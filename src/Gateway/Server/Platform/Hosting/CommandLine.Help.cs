@@ -159,8 +159,8 @@ public static partial class CommandLine
           Archive:Days                    Retention of everything except metric series, in days. 1 to 3650. Default: 30
           Archive:BufferBytes             Size of the on-disk buffer for database outages. 1MiB to 64GiB. Default: 256MiB
           Archive:IntervalMs              Interval between writes to the database. 100ms to 60s. Default: 5s
-          Archive:MaxBytes                Maximum size of the SQLite file. Near it, the oldest history is evicted.
-                                          16MiB to 1TiB. Default: 2GiB
+          Archive:MaxBytes                Maximum size of the SQLite file. Near it, the oldest history is evicted. 16MiB to
+                                          1TiB. Default: 2GiB
           Archive:AuditWrites             Also archive one audit record per ordinary write. Default: false
           Alerts:Channels                 Notification channels. List (lines). Alerts:ChannelsFile names a file with the value.
           Alerts:ConsoleUrl               Address of the console in the links of notifications. Default: The first allowed
