@@ -25,7 +25,8 @@ public class HistoryPagesTests : ConsoleContext
     public void Chart_OfBufferedSamples_SaysThatHistoryIsDelayed()
     {
         var view = new SeriesView(Noon, Noon.AddHours(1), 10, [], 0) { Absence = SeriesAbsences.NotYetRecorded };
-        Gateway.Answer("GET", Routes.Series, view with { DelayedSince = Noon });
+        const string Range = "from=2026-03-04T12%3A00%3A00.0000000Z&to=2026-03-04T13%3A00%3A00.0000000Z&width=240";
+        Gateway.Answer("GET", $"{Routes.Series}?query=quorate_keys&{Range}", view with { DelayedSince = Noon });
 
         var chart = Render<Components.Controls.ArchiveChart>(
             given => given.Add(each => each.Query, "quorate_keys").Add(each => each.Span, (view.From, view.To)));
