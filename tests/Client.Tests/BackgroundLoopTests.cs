@@ -102,7 +102,7 @@ public sealed class BackgroundLoopTests(MethodGateway shared) : MethodTestBase(s
         await using var held = await new LockClient(gateway.Client.WithErrorHandler(RecordAndThrow), clock)
             .AcquireAsync("door", new() { Ttl = Hour });
 
-        await Eventually.HoldsAsync(() => clock.IsAwaited(left => left <= Hour / 3));
+        await Eventually.HoldsAsync(() => clock.IsAwaited(left => left > Hour / 6 && left <= Hour / 3));
         clock.Advance(Hour / 3);
         await Eventually.HoldsAsync(() => clock.IsAwaited(left => left == Hour / 15));
         clock.Advance(Hour / 15);

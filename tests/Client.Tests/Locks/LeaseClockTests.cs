@@ -15,6 +15,27 @@ public sealed class LeaseClockTests
         Assert.Equal(TimeSpan.Zero, handle.Remaining);
     }
 
+    [Fact]
+    public async Task LostToken_AfterASleepThatTimersDidNotCount_IsCancelled()
+    {
+        var clock = new SleepingClock();
+        await using var handle = await new LockClient(new LockGateway().Client, clock)
+            .AcquireAsync("door", new() { Ttl = TimeSpan.FromHours(1) });
+
+        clock.Slept = TimeSpan.FromHours(1);
+
+        await Eventually.HoldsAsync(() => handle.LostToken.IsCancellationRequested);
+    }
+
+    private sealed class SleepingClock : TimeProvider
+    {
+        public TimeSpan Slept { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Slept.Ticks;
+    }
+
     /// <summary>Stands at zero, except for the times that the calling flow has queued.</summary>
     private sealed class SteppingClock : TimeProvider
     {

@@ -11,8 +11,8 @@ public abstract partial class Lease
 
     private TimeSpan RenewalPause => _timing.Ttl / RenewalsPerTtl;
 
-    /// <summary>Timers stop while the machine sleeps, so the timer reads the clock at least once a second.</summary>
-    private TimeSpan NextCheck => TimeSpan.FromTicks(Math.Min(Remaining.Ticks, TimeSpan.TicksPerSecond));
+    /// <summary>Timers stop while the machine sleeps, so the timer reads the clock twice a second.</summary>
+    private TimeSpan NextCheck => TimeSpan.FromTicks(Math.Min(Remaining.Ticks, TimeSpan.TicksPerSecond / 2));
 
     /// <summary>
     /// Begins to renew. Waiting in the queue counts against the deadline, because nobody here knows when the wait ended; where it
