@@ -37,7 +37,7 @@ public static class GatewayServiceCollectionExtensions
     public static WebApplication MapLive(this WebApplication app)
     {
         app.MapHub<LiveHub>(Contracts.Routes.Hub).AnswersForRegions().WithMetadata(new Need("", Contracts.AccessLevels.Read));
-        app.MapPrometheusScrapingEndpoint(Contracts.Routes.Metrics).WithMetadata(HeadRequests.GetAndHead, new ExcludeFromDescriptionAttribute())
+        app.MapPrometheus().WithMetadata(HeadRequests.GetAndHead, new ExcludeFromDescriptionAttribute())
             .Needs(Contracts.AccessAreas.Cluster).Add(ReadableSeries.Narrow);
         return app;
     }

@@ -1,6 +1,4 @@
-using System.Diagnostics.Metrics;
 using System.Text.Json;
-using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Tests.Metrics;
 
 namespace Quorate.Gateway.Tests.Compatibility;
@@ -36,30 +34,5 @@ public sealed class DeprecatedNamesTests(ClusterFixture cluster)
 
         var compressed = await cluster.Api.SendAsync(HttpMethod.Get, Routes.Metrics, null, ("Accept", format), ("Accept-Encoding", "gzip"));
         Assert.Equal(["gzip"], compressed.ContentHeaders.ContentEncoding);
-    }
-
-    [Fact]
-    public void MetricsDropped_CountsTheSeriesBeyondTheLimit_InEachCollection()
-    {
-        using var meter = new Meter(nameof(DeprecatedNamesTests));
-        meter.CreateObservableGauge(
-            "many", () => Enumerable.Range(0, SeriesOverflow.MaxSeries + 3).Select(n => new Measurement<int>(1, KeyValuePair.Create("n", (object?)n))));
-        using var overflow = new SeriesOverflow(meter);
-        var totals = new List<long>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, self) =>
-        {
-            if (instrument.Meter == meter)
-            {
-                self.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<long>((_, total, _, _) => totals.Add(total));
-        listener.Start();
-
-        listener.RecordObservableInstruments();
-        listener.RecordObservableInstruments();
-
-        Assert.Equal([3L, 6L], totals);
     }
 }

@@ -64,5 +64,5 @@ internal sealed class ProblemSeries(HealthMonitor monitor, AlertOrigin origin) :
     private static string Labels(params (string Name, string? Value)[] labels) => string.Concat(
         from label in labels
         where !string.IsNullOrEmpty(label.Value)
-        select $"{label.Name}=\"{label.Value!.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", @"\n")}\",");
+        select Prometheus.Label(label.Name, label.Value!) + ",");
 }

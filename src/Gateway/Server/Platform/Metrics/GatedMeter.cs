@@ -4,7 +4,8 @@ using Quorate.Gateway.Hosting;
 namespace Quorate.Gateway.Metrics;
 
 /// <summary>Creates instruments that follow the <see cref="ReplayGate"/>: a metric of the replicated state has no series while its region replays.</summary>
-internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet regions)
+/// <param name="export">If set, it owns the gauges and counters.</param>
+internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet regions, QuorateMeter? export = null)
 {
     public string Name => meter.Name;
 
@@ -12,13 +13,13 @@ internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet r
         where T : struct => CreateObservableGauge(name, One(observe), unit, description);
 
     public void CreateObservableGauge<T>(string name, Func<IEnumerable<Measurement<T>>> observe, string? unit = null, string? description = null)
-        where T : struct => meter.CreateObservableGauge(name, Gated(name, observe), unit, description);
+        where T : struct => Add<T>(new(name, Gated(name, observe), unit, description));
 
     public void CreateObservableCounter<T>(string name, Func<T> observe, string? unit = null, string? description = null)
         where T : struct => CreateObservableCounter(name, One(observe), unit, description);
 
     public void CreateObservableCounter<T>(string name, Func<IEnumerable<Measurement<T>>> observe, string? unit = null, string? description = null)
-        where T : struct => meter.CreateObservableCounter(name, Gated(name, observe), unit, description);
+        where T : struct => Add<T>(new(name, Gated(name, observe), unit, description) { IsCounter = true });
 
     public Histogram<double> CreateHistogram(string name, string unit, string description, InstrumentAdvice<double> advice) =>
         meter.CreateHistogram(name, unit, description, tags: null, advice);
@@ -28,6 +29,19 @@ internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet r
 
     private static bool IsOf<T>(Measurement<T> measurement, List<string> regionIds)
         where T : struct => measurement.Tags.ToArray().Any(tag => tag is { Key: "region" or "from" or "to", Value: string id } && regionIds.Contains(id));
+
+    private void Add<T>(ObservedMetric<T> metric)
+        where T : struct
+    {
+        if (export is null)
+        {
+            metric.AddTo(meter);
+        }
+        else
+        {
+            export.Add(metric);
+        }
+    }
 
     private Func<IEnumerable<Measurement<T>>> Gated<T>(string name, Func<IEnumerable<Measurement<T>>> observe)
         where T : struct
