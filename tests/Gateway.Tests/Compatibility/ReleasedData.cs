@@ -70,8 +70,7 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
         var responses = new JsonObject();
         foreach (var (path, recorded) in Read(recording))
         {
-            // The message of a firing alert is current, and since 0.7.0 it gives the age of old failures.
-            var text = Regex.Replace((await api.GetAsync(path)).Ok().Text, @", the last [\d,]+ \w+ ago\.", ".");
+            var text = WithoutAges((await api.GetAsync(path)).Ok().Text);
             var response = responses[path] = JsonNode.Parse(text)!;
 
             // An alert that fires after the start is dated back to its cause, which can be within the recorded period.
@@ -155,7 +154,11 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
         return node;
     }
 
-    private JsonObject Read(string recording) => JsonNode.Parse(File.ReadAllText(GoldenData.PathOf(release, recording)))!.AsObject();
+    /// <summary>The message of a firing alert is current, and since 0.7.0 it gives the age of old failures.</summary>
+    private static string WithoutAges(string text) => Regex.Replace(text, @", the last [\d,]+ \w+ ago\.", ".");
+
+    private JsonObject Read(string recording) =>
+        JsonNode.Parse(WithoutAges(File.ReadAllText(GoldenData.PathOf(release, recording))))!.AsObject();
 
     private sealed class ContinuedClock(DateTimeOffset start) : TimeProvider
     {

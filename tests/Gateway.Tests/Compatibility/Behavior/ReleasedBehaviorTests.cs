@@ -33,6 +33,26 @@ public sealed class ReleasedBehaviorTests
     [RedisFact]
     public Task Version060() => AssertSameBehaviorAsync("0.6-e8fe9002");
 
+    [RedisFact]
+    public Task Version070() => AssertSameBehaviorAsync("0.7-58568ef5");
+
+    [Fact]
+    public async Task Version070_ReadingsInTheArchiveAndItsBuffer_AreCharted()
+    {
+        const string Recording = "readings-history.json";
+        await using var data = new ReleasedData("0.7-58568ef5", "readings");
+        var gateway = await data.StartAsync(
+            data.Unpack("readings"), "--Cluster:Embedded:Nodes=1", "--Archive:IntervalMs=200");
+        await gateway.AwaitQuorumAsync();
+        var api = gateway.Api(data.Token("admin"));
+
+        // The buffer is written in order, so its earlier batches precede this annotation.
+        await api.PostAsync(Routes.Annotations, """{"text": "reopened"}""");
+        await Eventually.HoldsAsync(async () => (await api.GetAsync(Routes.Annotations)).Text.Contains("reopened"));
+
+        data.AssertSame(Recording, await data.ReplayAsync(Recording, api));
+    }
+
     /// <summary>No response shows these members, and a gateway that cannot read them notifies again.</summary>
     [Fact]
     public async Task Version060_GradesAndLearnedInterval_AreRead()

@@ -1,6 +1,6 @@
 """Writes the golden data of a release with the binaries of that release. README.md has the procedure.
 
-Usage: python3 write.py RELEASE_CHECKOUT OUTPUT_FOLDER [cluster] [regions] [postgresql] [byzantine] [behavior]
+Usage: python3 write.py RELEASE_CHECKOUT OUTPUT_FOLDER [cluster] [regions] [postgresql] [byzantine] [behavior] [readings]
 """
 
 import io
@@ -13,8 +13,9 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import time
 from contextlib import ExitStack
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -211,7 +212,35 @@ def write_behavior(release: Release, scratch: Path, output: Path) -> None:
     pack(scratch / "data", output / "behavior.tar.br")
 
 
-WRITERS = {"cluster": write_cluster, "regions": write_regions, "postgresql": write_postgresql, "byzantine": write_byzantine, "behavior": write_behavior}
+def write_readings(release: Release, scratch: Path, output: Path) -> None:
+    """Archives the readings of an attached Redis. The earlier ones are in SQLite, and the later ones in the buffer."""
+    settings = ["--Cluster:Embedded:Nodes=1"]
+    token = issue_tokens(release, scratch, *settings)["admin"]
+    with redis_server(scratch) as redis:
+        behavior.fill(redis, behavior.REDIS)
+        settings.append(f"--Systems:cache={redis}?dormant=1d")
+        with release.start(scratch, *settings, token=token) as gateway:
+            since = datetime.now(UTC)
+            while datetime.now(UTC) < since + timedelta(seconds=90):
+                behavior.fill(redis, [["LPUSH", "queue:default", "{}"]])
+                gateway.call("GET", "systems:queues")
+                time.sleep(2)
+            written_at = workload.flush_history(gateway)
+            path = f"/api/v1/series?query=quorate_system_jobs&from={since:%Y-%m-%dT%H:%M:%SZ}&to={written_at}"
+            save(output / "readings-history.json", record(gateway, [path]))
+            save(output / "readings-facts.json", {"writtenAt": written_at, "tokens": {"admin": token}})
+
+    pack(scratch / "data", output / "readings.tar.br")
+
+
+WRITERS = {
+    "cluster": write_cluster,
+    "regions": write_regions,
+    "postgresql": write_postgresql,
+    "byzantine": write_byzantine,
+    "behavior": write_behavior,
+    "readings": write_readings,
+}
 
 
 def main(checkout: str, folder: str, *parts: str) -> None:
