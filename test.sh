@@ -26,7 +26,7 @@ or through sudo with CI=true, and it starts no system service.
               Run `dotnet test` without a filter, as CI does. A following --slow runs all other fast and slow tests.
               A theory that has a case for each backend also runs its cases for Redis and PostgreSQL.
   --extended  The release check. Build as --analyze does, and run the tests marked [Trait("Category", "Extended")]:
-              packaging, images, the oldest SDK, Kubernetes, upgrades, load and the longest scenarios.
+              packaging, images, the oldest SDK, Kubernetes, upgrades, Wine, load and the longest scenarios.
   --analyze   Build everything with the analyzers and with warnings as errors, and run ./lint.sh. Runs no test.
   --no-build  Use the build of the last run that built every test project.
   AREA        Run one project (Gateway, Core, e2e), or the tests of all projects whose folder, class or
@@ -243,7 +243,8 @@ no_match() {
 
 install_programs() {
   local options=(--without-sdk) code
-  if [[ ${projects[0]} = e2e/* && -n $extended$area ]]; then options=(); fi
+  # The upgrade test of CI needs none of the release check's large downloads.
+  if [[ ${projects[0]} = e2e/* && -n $extended$area && $area != UpgradeTests* ]]; then options=(); fi
   tests/install.sh "${options[@]}" >>"$results/notes"
   code=$?
   export QUORATE_TEST_SERVERS=${QUORATE_TEST_SERVERS:-on}

@@ -4,7 +4,7 @@
 # On Debian and Ubuntu it installs packages when it runs as root, or through sudo with CI=true. It starts no system service.
 # It installs anvil, Bull and BullMQ into the cache with npm.
 # With micromamba, it also installs helm, Kubernetes, rclone, Traefik, Valkey and the oldest supported .NET SDK there.
-# --without-sdk leaves out that SDK and Kubernetes, which only the release check needs.
+# --without-sdk leaves out that SDK, Kubernetes and Wine, which only the release check needs.
 # Standard output lists what is still missing.
 # Exit code: 0 if every Debian package is present; 1 if apt-get failed; 2 for a usage error; 3 if a package is missing.
 set -uo pipefail
@@ -48,6 +48,7 @@ find_missing() {
   need redis-server redis-server
   need ruby-sidekiq sidekiq
   need systemd systemd-analyze
+  if [ -n "$for_release" ] && [ "$(uname -m)" = x86_64 ]; then need wine64 /usr/lib/wine/wine64; fi
 }
 
 # Tests start their own servers. Debian would start each package's service, unless policy-rc.d forbids it, and would enable it for the next boot.
@@ -111,7 +112,8 @@ install_job_libraries() {
 }
 
 case "$*" in
-  "" | --without-sdk) ;;
+  "") for_release=true ;;
+  --without-sdk) for_release='' ;;
   *) echo "Usage: tests/install.sh [--without-sdk]" >&2; exit 2 ;;
 esac
 

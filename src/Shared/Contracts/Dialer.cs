@@ -87,7 +87,9 @@ internal static class Dialer
             second.Result.Dispose();
         }
 
-        return await first.ConfigureAwait(false);
+        // If both have failed, IPv4 has the relevant error, because IPv6 may be disabled.
+        var reportsFirst = first.IsCompletedSuccessfully || loopbacks[0].Equals(IPAddress.Loopback);
+        return await (reportsFirst ? first : second).ConfigureAwait(false);
     }
 
     private static ConfiguredTaskAwaitable EndOf(Task task) =>

@@ -48,6 +48,19 @@ public sealed class PrivateFilesTests : IDisposable
         Assert.Equal([shared.FullName, theirs.FullName], OpenToOthers(shared.FullName));
     }
 
+    /// <summary>Other tests have started nodes already, so the parent process has the original mask.</summary>
+    [LinuxFact(Needs.SpecialFiles)]
+    public void Start_InAnApplication_LeavesItsProcessAlone()
+    {
+        RunNode(_parent.Sub("n1"));
+
+        Assert.Equal(StatusOf(StatusOf("self", "PPid:"), "Umask:"), StatusOf("self", "Umask:"));
+        Assert.False(Node.Hosting.ServerProgram.OwnsProcess);
+
+        static string StatusOf(string process, string field) => File.ReadLines($"/proc/{process}/status")
+            .Single(line => line.StartsWith(field, StringComparison.Ordinal))[field.Length..].Trim();
+    }
+
     private static void RunNode(string data)
     {
         using var node = new QuorateNode(

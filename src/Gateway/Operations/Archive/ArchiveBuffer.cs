@@ -76,9 +76,7 @@ internal sealed class ArchiveBuffer
         {
             try
             {
-                // A full buffer can delete the file during the read, which Windows allows only with this share mode.
-                const FileShare Share = FileShare.Read | FileShare.Delete;
-                using var stream = new FileStream(PathOf(file.Number), FileMode.Open, FileAccess.Read, Share);
+                using var stream = Disk.OpenRead(PathOf(file.Number));
                 using var packed = new GZipStream(stream, CompressionMode.Decompress);
                 batches.Add(JsonSerializer.Deserialize<ArchiveBatch>(packed)!);
                 bytes += file.Bytes;
@@ -101,7 +99,7 @@ internal sealed class ArchiveBuffer
             {
                 try
                 {
-                    File.Delete(PathOf(_files.Peek().Number));
+                    Disk.Delete(PathOf(_files.Peek().Number));
                 }
                 catch (IOException)
                 {

@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Records;
+using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Archive;
 
@@ -112,11 +113,11 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 // Only this loop uses the file, because Windows cannot delete it while it is open.
                 if (_failure is null && DelayedSince is null)
                 {
-                    File.Delete(BehindFile(options));
+                    Disk.Delete(BehindFile(options));
                 }
                 else
                 {
-                    using var mark = File.OpenHandle(BehindFile(options), FileMode.OpenOrCreate, FileAccess.Write);
+                    using var mark = Disk.OpenHandle(BehindFile(options), FileMode.OpenOrCreate, FileAccess.Write);
                     File.SetLastWriteTimeUtc(mark, DateTime.UnixEpoch.AddMilliseconds(_written));
                 }
             }
