@@ -67,6 +67,9 @@ public sealed class UpgradeTests : IAsyncLifetime
         await gateway.RestartAsync(released);
         await WriteAndVerifyAsync("after-downgrade");
 
+        await gateway.RestartAsync(Paths.GatewayAssembly);
+        await WriteAndVerifyAsync("after-second-upgrade");
+
         async Task WriteAndVerifyAsync(string step)
         {
             await AgreeAsync(gateway);
@@ -85,7 +88,12 @@ public sealed class UpgradeTests : IAsyncLifetime
 
             foreach (var (name, token, measured) in steps)
             {
-                Assert.NotEmpty(await PointsAsync(measured, measured.AddSeconds(1)));
+                // 0.7.0 cannot read the table of blocks. It must leave that table intact for the next upgrade.
+                if (step != "after-downgrade" || name != "after-upgrade")
+                {
+                    Assert.NotEmpty(await PointsAsync(measured, measured.AddSeconds(1)));
+                }
+
                 using var http = QuorumWait.ClientFor(gateway.Address);
                 Assert.Equal(name, (await new QuorateClient(http, token).GetKeyAsync(name)).Value?.GetString());
                 Assert.Contains(name, await gateway.Http.GetStringAsync("/api/v1/annotations"));

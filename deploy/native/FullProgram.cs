@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Node.Storage;
 
 namespace Quorate.Cli;
 
@@ -28,7 +29,7 @@ internal static class FullProgram
     /// <summary>Unpacks once for each release, into the directory where the full program unpacks its own content.</summary>
     private static string Unpack()
     {
-        using var self = File.OpenRead(Environment.ProcessPath!);
+        using var self = Disk.OpenRead(Environment.ProcessPath!);
         var trailer = new byte[TrailerBytes];
         self.Seek(-TrailerBytes, SeekOrigin.End);
         self.ReadExactly(trailer);

@@ -38,7 +38,7 @@ for program in quorate quorate-node Quorate.Gateway; do
   printf '%s\0' "$program.dll" | dd of="programs/$program.exe" bs=1 seek="$offset" conv=notrunc status=none
 done
 
-cat >env <<VARIABLES
+cat >./env <<VARIABLES
 export PROGRAMS='$PWD/programs' WINEPREFIX='$PWD/prefix' DOTNET_ROOT='Z:$PWD/dotnet' PATH=\$PATH:/usr/lib/wine
 export WINEDEBUG=-all WINEDLLOVERRIDES=mshtml,winedbg.exe= LC_ALL=C.UTF-8
 # Otherwise the runtime crashes under Wine 8 when it frees the code of a reflection call, also without Quorate.

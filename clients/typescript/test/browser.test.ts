@@ -12,6 +12,7 @@ const { outputFiles } = await build({
 });
 const page = {
   AbortController, Blob, Headers, TextDecoderStream, TextEncoder, URL, clearTimeout, console, fetch, performance, setTimeout,
+  clearInterval, setInterval,
   crypto: { getRandomValues: array => webcrypto.getRandomValues(array) },
 };
 const { Quorate } = runInNewContext(`${outputFiles[0].text}; bundle`, page);
