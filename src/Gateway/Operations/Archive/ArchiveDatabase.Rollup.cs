@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
@@ -65,21 +66,41 @@ internal abstract partial class ArchiveDatabase
     /// <summary>The rows of all metrics whose <see cref="BlockRow.At"/> is in an inclusive range.</summary>
     protected abstract Task<List<BlockRow>> WindowsAsync(int step, long first, long last, CancellationToken cancel);
 
-    /// <summary>Only one series is decoded at a time, which keeps the heap small.</summary>
+    /// <summary>
+    /// Only one series is decoded at a time, which keeps the heap small. Series with equal samples share the result.
+    /// </summary>
     private static IEnumerable<Addition> EncodeTiers(IEnumerable<byte[]> bundles, CancellationToken cancel)
     {
+        var encoded = new ConcurrentDictionary<string, List<Addition>>();
         foreach (var series in SamplesIn(bundles))
         {
             cancel.ThrowIfCancellationRequested();
-            var samples = SeriesCodec.DecodeSamples(series);
-            foreach (var (step, _) in PointRow.Tiers)
+            foreach (var addition in encoded.GetOrAdd(KeyOf(series), _ => [.. EncodeTiers(series)]))
             {
-                foreach (var window in PointRow.Of(step, 0, [samples]).GroupBy(each => BlockRow.StartOf(step, each.At)))
-                {
-                    yield return new(step, window.Key, series.Key, SeriesCodec.EncodePoints(step, [.. window]));
-                }
+                yield return addition with { Labels = series.Key };
             }
         }
+    }
+
+    private static IEnumerable<Addition> EncodeTiers(IGrouping<string, byte[]> series)
+    {
+        var samples = SeriesCodec.DecodeSamples(series);
+        foreach (var (step, _) in PointRow.Tiers)
+        {
+            foreach (var window in PointRow.Of(step, 0, [samples]).GroupBy(each => BlockRow.StartOf(step, each.At)))
+            {
+                yield return new(step, window.Key, series.Key, SeriesCodec.EncodePoints(step, [.. window]));
+            }
+        }
+    }
+
+    private static string KeyOf(params IEnumerable<byte[]> parts) =>
+        string.Join(' ', parts.Select(part => Convert.ToBase64String(part)));
+
+    private static byte[] Merge(int step, byte[] earlier, byte[] added)
+    {
+        var both = SeriesCodec.DecodePoints(step, 0, earlier).Concat(SeriesCodec.DecodePoints(step, 0, added));
+        return SeriesCodec.EncodePoints(step, [.. PointRow.MergeByTime(both)]);
     }
 
     private static BlockRow Extend(BlockRow block, IEnumerable<Addition> additions)
@@ -90,14 +111,14 @@ internal abstract partial class ArchiveDatabase
         }
 
         var series = Bundle.Unpack(block.Data).ToDictionary();
+        var merged = new ConcurrentDictionary<string, byte[]>();
         foreach (var (step, _, labels, added) in additions)
         {
             var earlier = series.GetValueOrDefault(labels);
             series[labels] = added;
             if (earlier is not null)
             {
-                var both = SeriesCodec.DecodePoints(step, 0, earlier).Concat(SeriesCodec.DecodePoints(step, 0, added));
-                series[labels] = SeriesCodec.EncodePoints(step, [.. PointRow.MergeByTime(both)]);
+                series[labels] = merged.GetOrAdd(KeyOf(earlier, added), _ => Merge(step, earlier, added));
             }
         }
 

@@ -1,4 +1,3 @@
-using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
@@ -12,7 +11,8 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
     private const int SampleBytes = 16;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string Region, string Text), BatchSeries> _series = [];
+    private readonly List<IntakeSeries> _series = [];
+    private SampleTrail _noSamples = new();
     private List<RecordRow> _records = [];
     private long _bytes;
     private long _dropped;
@@ -55,8 +55,8 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
         }
     }
 
-    /// <param name="readAt">When the value was read from an attached system.</param>
-    public void Add(string region, DateTimeOffset at, SeriesSample sample, DateTimeOffset? readAt = null)
+    /// <param name="readAt">When the value was measured, or read from an attached system.</param>
+    public void Add(IntakeSeries series, DateTimeOffset at, double value, DateTimeOffset readAt)
     {
         lock (_gate)
         {
@@ -66,16 +66,13 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
                 return;
             }
 
-            var text = sample.Series.Text;
-            if (!_series.TryGetValue((region, text), out var series))
+            if (series.Trail is null)
             {
-                series = new(region, text, [], []) { ReadTimes = readAt is null ? null : [] };
-                _series[(region, text)] = series;
+                series.Trail = _noSamples;
+                _series.Add(series);
             }
 
-            series.ReadTimes?.Add((readAt ?? at).ToUnixTimeSeconds());
-            series.Times.Add(at.ToUnixTimeSeconds());
-            series.Values.Add(sample.Value);
+            series.Trail = series.Trail.Append(at.ToUnixTimeSeconds(), readAt.ToUnixTimeSeconds(), value);
         }
     }
 
@@ -85,8 +82,9 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
         lock (_gate)
         {
             _records.AddRange(_dropped == 0 ? [] : Gap(region, now, CodedMessage.Of("archive.buffer_overflow", ("count", _dropped))));
-            var taken = (_series.Values.ToList(), _records);
+            var taken = (_series.ConvertAll(series => series.Take()), _records);
             _series.Clear();
+            _noSamples = new();
             _records = [];
             _bytes = 0;
             _dropped = 0;

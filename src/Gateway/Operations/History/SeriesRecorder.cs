@@ -40,7 +40,7 @@ internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIn
         var polls = _polls.Where(IsCurrent).ToDictionary(poll => poll.View.Name);
         foreach (var sample in samples)
         {
-            var known = _known.GetValue(sample.Series, series => new(series));
+            var known = _known.GetOrAdd(sample.Series, static (series, id) => new Known(id, series), region);
             if (known.OmitsZeros && sample.Value != 0)
             {
                 _movedAt[sample.Series.Text] = now;
@@ -52,7 +52,7 @@ internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIn
 
             if (known.System is null)
             {
-                archive.Add(region, now, sample);
+                archive.Add(known.Intake, now, sample.Value, now);
             }
             else if (polls.TryGetValue(known.System, out var poll))
             {
@@ -86,18 +86,19 @@ internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIn
             known.ReadAt = ReadAtOf(known, poll, now);
             if (now - known.ReadAt < MaxPollTime)
             {
-                archive.Add(region, known.ReadAt, sample, known.ReadAt);
+                archive.Add(known.Intake, known.ReadAt, sample.Value, known.ReadAt);
             }
         }
 
-        archive.Add(region, now, sample, known.ReadAt);
+        archive.Add(known.Intake, now, sample.Value, known.ReadAt);
     }
 
     /// <summary>What follows from the labels of a series, and its last reading.</summary>
     private sealed class Known
     {
-        public Known(SeriesSelector series)
+        public Known(string region, SeriesSelector series)
         {
+            Intake = new(region, series.Text);
             OmitsZeros = HistoryRecorder.OmitsZeros(series);
             if (IsPolled(series.Name))
             {
@@ -107,6 +108,8 @@ internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIn
                 Row = target.Row;
             }
         }
+
+        public IntakeSeries Intake { get; }
 
         public bool OmitsZeros { get; }
 

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Quorate.Gateway.Archive;
 
 /// <summary>
@@ -18,10 +20,15 @@ internal static class SeriesCodec
     /// </summary>
     public static byte[] PackBatch(List<BatchSeries> series)
     {
+        var encoded = new ConcurrentDictionary<(object, object?, object), byte[]>();
         var metrics = series.GroupBy(
             each => BlockRow.NameOf(each.Region, each.Text[..each.NameLength]),
-            each => KeyValuePair.Create(each.Text[each.NameLength..], EncodeSamples(each)));
+            each => KeyValuePair.Create(each.Text[each.NameLength..], EncodeOnce(each)));
         return Bundle.Pack(metrics.Select(metric => KeyValuePair.Create(metric.Key, Bundle.Pack(metric))));
+
+        // Series with equal samples share their lists.
+        byte[] EncodeOnce(BatchSeries each) =>
+            encoded.GetOrAdd((each.Times, each.ReadTimes, each.Values), _ => EncodeSamples(each));
     }
 
     /// <summary>Joins the samples that one series has in several batches. The result has no name.</summary>

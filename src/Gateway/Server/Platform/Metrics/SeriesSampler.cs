@@ -22,8 +22,9 @@ internal sealed class SeriesSampler : BackgroundService
     private readonly GatewayId _gateway;
     private readonly TimeProvider _time;
     private readonly Lazy<(MetricCatalog Catalog, Dictionary<string, ObjectMetric> PerObject)> _instruments;
-    private Dictionary<string, SeriesSample> _read = [];
-    private Dictionary<string, SeriesSample> _before = [];
+    private readonly Dictionary<string, SampledSeries> _known = [];
+    private SampledSeries? _previous;
+    private long _round;
     private List<SeriesSample> _taken = [];
     private double _seconds;
 
@@ -103,12 +104,8 @@ internal sealed class SeriesSampler : BackgroundService
         pinned.Set(rules.Concat(demand.OfProblems()));
         _seconds = seconds;
         _taken = new(_taken.Count);
-
-        // A new dictionary would be a large object, and those cause full collections.
-        var spare = _before;
-        spare.Clear();
-        _before = _read;
-        _read = spare;
+        _previous = null;
+        _round++;
         try
         {
             _listener.RecordObservableInstruments();
@@ -118,13 +115,23 @@ internal sealed class SeriesSampler : BackgroundService
             // As in a scrape: an instrument that fails leaves a gap, and the others have been read.
         }
 
-        var tracked = _taken.FindAll(sample => !sample.IsAtLeast);
+        var tracked = new List<SeriesSample>(_taken);
+        tracked.RemoveAll(sample => sample.IsAtLeast);
         foreach (var selector in rules.Where(each => perObject.ContainsKey(each.Name) && !IsWithheld(each))
             .DistinctBy(each => each.Text))
         {
             foreach (var measurement in perObject[selector.Name].Select(selector).Where(each => selector.Matches(each.Tags)))
             {
                 Take(selector.Name, measurement.Value, measurement.Tags);
+            }
+        }
+
+        foreach (var (key, series) in _known)
+        {
+            if (series.Round != _round)
+            {
+                series.Next = null;
+                _known.Remove(key);
             }
         }
 
@@ -157,24 +164,48 @@ internal sealed class SeriesSampler : BackgroundService
 
     private void Take(string name, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        // A known series reuses its key, which spares several strings for each sample.
-        _key.ResetWrittenCount();
-        _key.Write(name.AsSpan());
-        foreach (var tag in EstimateMeasurements.LabelsOf(tags))
+        // Instruments list their series in the same order in each round, so most series need no lookup.
+        var labels = EstimateMeasurements.LabelsOf(tags);
+        var series = _previous?.Next;
+        if (series is null || series.Round != _round - 1 || !series.Is(name, labels))
         {
-            _key.Write("\n".AsSpan());
-            _key.Write((tag.Value as string ?? $"{tag.Value}").AsSpan());
+            series = Find(name, labels);
         }
 
-        var known = _before.GetAlternateLookup<ReadOnlySpan<char>>();
-        var isKnown = known.TryGetValue(_key.WrittenSpan, out var key, out var before);
-        key ??= new string(_key.WrittenSpan);
-        var series = isKnown ? before.Series : SeriesOf(name, tags);
-        var sample = !ObjectMetric.IsCounter(name) ? value : isKnown ? Math.Max(0, value - before.Value) / _seconds : double.NaN;
-        if (_read.TryAdd(key, new SeriesSample(series, value)) && double.IsFinite(sample))
+        if (series.Round == _round)
         {
-            _taken.Add(new SeriesSample(series, sample) { IsAtLeast = EstimateMeasurements.IsBound(tags) });
+            return;
         }
+
+        var sample = ObjectMetric.IsCounter(name) ? Math.Max(0, value - series.Value) / _seconds : value;
+        series.Value = value;
+        series.Round = _round;
+        _previous?.Next = series;
+        _previous = series;
+        if (double.IsFinite(sample))
+        {
+            _taken.Add(new SeriesSample(series.Selector, sample) { IsAtLeast = EstimateMeasurements.IsBound(tags) });
+        }
+    }
+
+    private SampledSeries Find(string name, ReadOnlySpan<KeyValuePair<string, object?>> labels)
+    {
+        _key.ResetWrittenCount();
+        _key.Write(name.AsSpan());
+        foreach (var label in labels)
+        {
+            _key.Write("\n".AsSpan());
+            _key.Write((label.Value as string ?? $"{label.Value}").AsSpan());
+        }
+
+        var known = _known.GetAlternateLookup<ReadOnlySpan<char>>();
+        if (!known.TryGetValue(_key.WrittenSpan, out var series))
+        {
+            series = new(SeriesOf(name, labels), [.. labels]);
+            known[_key.WrittenSpan] = series;
+        }
+
+        return series;
     }
 
     private SeriesSelector SeriesOf(string name, ReadOnlySpan<KeyValuePair<string, object?>> measured)
