@@ -29,6 +29,22 @@ public sealed class SignInTests(Chromium browser)
     }
 
     [BrowserFact]
+    public async Task SignOut_sendsEveryTabOfTheSession_toTheSignInPage()
+    {
+        await using var gateway = await Gateway.StartAsDeliveredAsync("--Auth:FailuresPerMinute", "2");
+        await using var first = await browser.OpenAsync(gateway, "/");
+        await using var otherSession = await browser.OpenAsync(gateway, "/kv");
+        var second = new Tab(first.Page.Context, await first.Page.Context.NewPageAsync());
+        await second.GoAsync("/locks");
+
+        await first.TestId("sign-out").ClickAsync();
+
+        await second.ExpectUrlAsync($"{Routes.SignIn}?to=%2Flocks");
+        await gateway.PutAsync("salary", 1);
+        await Expect(otherSession.Page.Locator("main")).ToContainTextAsync("salary");
+    }
+
+    [BrowserFact]
     public async Task Invited_createsAPasskey_signsInWithIt_andDeletesIt()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync();

@@ -1,6 +1,5 @@
 using System.Security.Claims;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Logging;
 using Quorate.Gateway.Access;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
@@ -9,7 +8,7 @@ namespace Quorate.Gateway.Tests.Access;
 
 public sealed class ProviderClaimsTests
 {
-    private readonly FakeLogger _log = new();
+    private readonly CapturedLog _log = new();
 
     [Theory]
     [InlineData("https://example.org/groups", "https://example.org/groups", "shop", 1)]
@@ -38,17 +37,4 @@ public sealed class ProviderClaimsTests
     private SignedIn? Read(string setting, params Claim[] claims) =>
         new ProviderClaims(new ConfigurationBuilder().AddCommandLine([setting, "--Auth:Groups:shop=viewer"]).Build(), ProviderConfiguration.Jwt)
             .Read(new ClaimsPrincipal(new ClaimsIdentity(claims)), "jwt", DateTimeOffset.MaxValue, _log);
-
-    private sealed class FakeLogger : ILogger
-    {
-        public List<string> Lines { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Lines.Add(formatter(state, exception));
-    }
 }

@@ -14,11 +14,13 @@ namespace Quorate.Gateway.Tests.Access;
 public sealed class ProviderTests : IAsyncLifetime
 {
     private readonly OpenIdProvider _provider = new(FreePort.Next());
+    private readonly CapturedLog _log = new();
     private ClusterFixture _cluster = null!;
 
     public async Task InitializeAsync() => _cluster = await StartAsync();
 
     private Task<ClusterFixture> StartAsync(params string[] settings) => ClusterFixture.StartAsync(
+    _log.AddTo,
     [
         "--Auth:Mode=Tokens",
         $"--Auth:Oidc:Authority={_provider.Address}", $"--Auth:Oidc:ClientId={OpenIdProvider.Client}", $"--Auth:Oidc:ClientSecret={OpenIdProvider.Secret}",
@@ -91,6 +93,8 @@ public sealed class ProviderTests : IAsyncLifetime
         Assert.Equal(HttpStatusCode.Unauthorized, (await AskAsync(_provider.Sign("others", claims))).StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await AskAsync(_provider.Sign("api", claims, DateTime.UtcNow.AddMinutes(-10)))).StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await AskAsync(_provider.Sign("api", claims, key: new RsaSecurityKey(own) { KeyId = "1" }))).StatusCode);
+        Assert.Matches("(?s)audience is 'others'.*JWT expired at.*verifies the JWT's signature", _log.Text);
+        Assert.DoesNotContain("eyJ", _log.Text);
     }
 
     [Fact]
@@ -100,7 +104,8 @@ public sealed class ProviderTests : IAsyncLifetime
         var token = _provider.Sign("api", new Dictionary<string, object> { ["sub"] = "deployment" });
 
         Assert.Equal("/sign-in?wrong=provider", (await browser.GetAsync(Routes.SignInProvider)).RequestMessage!.RequestUri!.PathAndQuery);
-        Assert.Equal(HttpStatusCode.Unauthorized, (await AskAsync(token)).StatusCode);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await AskAsync(token)).StatusCode);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await AskAsync("not.a.jwt")).StatusCode);
         await browser.GetAsync(_cluster.Service<ISignInLinks>().MakeLink());
         await Eventually.HoldsAsync(() => _cluster.Service<OwnToken>().Value is not null);
         Assert.Equal(HttpStatusCode.OK, (await AskAsync(_cluster.Service<OwnToken>().Value!)).StatusCode);

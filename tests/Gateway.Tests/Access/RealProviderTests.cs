@@ -6,18 +6,14 @@ namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>Sign-in through the npm package <c>oidc-provider</c>, at a gateway under a sub-path.</summary>
 [Trait("Category", "Slow")]
-public sealed class RealProviderTests
+public sealed partial class RealProviderTests
 {
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Access", "oidc-provider");
 
     [NodeFact]
     public async Task Provider_SignsUsersIn_AndItsFailuresLeadToTheSignInPage()
     {
-        if (!Directory.Exists(Path.Combine(Folder, "node_modules")))
-        {
-            await Npm.RunAsync(Folder, "install", "--no-package-lock", "--no-audit", "--no-fund", "--ignore-scripts", "--silent");
-        }
-
+        await InstallAsync();
         var port = FreePort.Next();
         await using var cluster = await ClusterFixture.StartAsync(
             "--Auth:Mode=Tokens", "--Gateway:PathBase=/q", $"--Auth:Oidc:Authority=http://127.0.0.1:{port}", "--Auth:Oidc:ClientId=quorate",
@@ -47,6 +43,14 @@ public sealed class RealProviderTests
             }
 
             return PageOf(page);
+        }
+    }
+
+    private static async Task InstallAsync()
+    {
+        if (!Directory.Exists(Path.Combine(Folder, "node_modules")))
+        {
+            await Npm.RunAsync(Folder, "install", "--no-package-lock", "--no-audit", "--no-fund", "--ignore-scripts", "--silent");
         }
     }
 

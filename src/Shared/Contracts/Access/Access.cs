@@ -77,6 +77,12 @@ public static class SignInProblems
     /// <summary>The browser's session is encrypted with a key that this gateway does not have.</summary>
     internal const string Keys = "keys";
 
+    /// <summary>The gateway lacks the cluster's current state, so the credential may be valid.</summary>
+    internal const string Unchecked = "unchecked";
+
+    /// <summary>The user has signed out, and the other gateways do not know it yet.</summary>
+    internal const string LocalSignOut = "local_sign_out";
+
     public static string Of(string problem) => $"{Routes.SignIn}?wrong={problem}";
 }
 

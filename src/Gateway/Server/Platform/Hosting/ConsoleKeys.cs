@@ -2,6 +2,7 @@ using System.Xml;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Quorate.Node.Diagnostics;
+using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Hosting;
@@ -15,6 +16,17 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
     private readonly ILogger _logger = loggers.CreateLogger("Quorate.Console");
     private readonly Dictionary<string, XElement> _unwritten = [];
     private readonly FaultNews _news = new();
+
+    /// <summary>Beats when there is another key, here or in the cluster.</summary>
+    public Pulse Changed { get; } = new();
+
+    public bool Contains(Guid id)
+    {
+        lock (_unwritten)
+        {
+            return _unwritten.ContainsKey($"key-{id}") || File.Exists(Path.Combine(Directory.FullName, $"key-{id}.xml"));
+        }
+    }
 
     public override IReadOnlyCollection<XElement> GetAllElements()
     {
@@ -48,6 +60,8 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
                 NotWritten(_logger, Directory.FullName, error.Message);
             }
         }
+
+        Changed.Beat();
     }
 
     private void Write(XElement key, string name)

@@ -48,6 +48,9 @@ internal static class RecordBudget
     public static readonly RecordLimit Gateways = new("gateway-member/", 128 * KiB, Reserve);
     public static readonly RecordLimit Reach = new("reach/", 128 * KiB, Reserve);
 
+    // A lost sign-out would make its session valid again.
+    public static readonly RecordLimit EndedSessions = new("signed-out/", 512 * KiB, Reserve);
+
     // A lost checkpoint could replay a record twice, so old ones stay.
     public static readonly RecordLimit ReplayCheckpoints = new("replay/", Unlimited, Reserve);
 
@@ -60,7 +63,7 @@ internal static class RecordBudget
     public static readonly RecordLimit[] All =
     [
         Systems, Channels, PayloadPolicies, Heartbeats, LastResolved, LastBackup, Silences, Alerts, Rules, Views,
-        Leases, ProblemNotes, Gateways, Observations,
+        Leases, ProblemNotes, Gateways, Observations, EndedSessions,
         Incidents, Schedules, Reach, ReplayCheckpoints, OffsetChanges, KnownKeys, JobPreviews, JobOperations,
     ];
 

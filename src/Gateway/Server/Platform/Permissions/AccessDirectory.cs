@@ -24,6 +24,8 @@ internal sealed class AccessDirectory : IDisposable
 
     private readonly ClusterClient _cluster;
     private readonly TimeProvider _time;
+    private readonly EndedSessions? _ended;
+    private readonly GroupRoles? _groups;
     private ConcurrentDictionary<(AccessKind, string), Known> _known = new();
     private bool _hadCaughtUp;
 
@@ -36,9 +38,13 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>See <see cref="AcceptLocally"/>.</summary>
     private volatile AccessTable? _local;
 
-    public AccessDirectory(ClusterClient cluster, TimeProvider time)
+    public AccessDirectory(
+        ClusterClient cluster, TimeProvider time, EndedSessions? ended = null, GroupRoles? groups = null)
     {
         (_cluster, _time) = (cluster, time);
+        _ended = ended;
+        _groups = groups;
+        ended?.Changed += () => Changed?.Invoke();
         cluster.Changed += OnChanged;
     }
 
@@ -139,7 +145,7 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Somebody who has shown before who he is, with what he may do now; null when he has to show it again.</summary>
     public Caller? Find(SignedIn shown) =>
         IsOver(shown) ? null
-        : shown.Roles is { } roles ? Raised(_cluster.Peek(state => new Caller(shown, Rights.Of(shown.Account, roles, state.Access))))
+        : shown.Roles is { } roles ? Raised(OfProvider(shown, roles))
         : shown.Proof.Split(':') switch
         {
             [SignedIn.Passkey, var id] => Get(AccessKind.Passkey, id)?.Caller,
@@ -162,6 +168,30 @@ internal sealed class AccessDirectory : IDisposable
     public Rights? RightsOf(string person) => person.Contains('/', StringComparison.Ordinal) ? null : _cluster.Peek(state =>
         state.Access.Get(AccessKind.Account, Uri.UnescapeDataString(person)) is { } account ? Rights.Of(account.Name, account.Values, state.Access) : Rights.None);
 
+    /// <summary>Explains for the log why a token was not found. A token's id is not secret.</summary>
+    public string WhyInvalid(string token)
+    {
+        if (IdOf(token) is not { Length: IdDigits } id)
+        {
+            return "The credential does not have the form of a Quorate token.";
+        }
+
+        return Get(AccessKind.Token, id) switch
+        {
+            null => $"Token {id} does not exist. It was revoked, has expired, or belongs to another cluster.",
+            var known when HasExpired(known.Caller.SignedIn) => $"Token {id} has expired.",
+            _ => $"The secret of token {id} is wrong.",
+        };
+    }
+
+    public string WhyInvalid(SignedIn session) => session switch
+    {
+        _ when HasExpired(session) => $"The session of '{session.Account}' has expired.",
+        _ when IsOver(session) => $"The session of '{session.Account}' was signed out.",
+        { Roles: not null } => $"No group of '{session.Account}' has a role with the current Auth settings.",
+        _ => $"The token, password or passkey with which '{session.Account}' signed in no longer exists.",
+    };
+
     public void Dispose() => _cluster.Changed -= OnChanged;
 
     /// <summary>
@@ -176,7 +206,23 @@ internal sealed class AccessDirectory : IDisposable
         return knewAccounts && KnowsAccounts ? found : IsOver(shown) || admitted.BreakGlassUntil <= _time.GetUtcNow() ? null : admitted;
     }
 
-    private bool IsOver(SignedIn shown) => shown.Until is { } until && until <= _time.GetUtcNow();
+    private bool IsOver(SignedIn shown) => HasExpired(shown) || _ended?.Contains(shown) == true;
+
+    private bool HasExpired(SignedIn shown) => shown.Until is { } until && until <= _time.GetUtcNow();
+
+    private Caller? OfProvider(SignedIn shown, IReadOnlyList<string> roles)
+    {
+        if (shown.Proof == SignedIn.Oidc && _groups is not null)
+        {
+            roles = _groups.RolesOf(shown);
+            if (roles.Count == 0)
+            {
+                return null;
+            }
+        }
+
+        return _cluster.Peek(state => new Caller(shown, Rights.Of(shown.Account, roles, state.Access)));
+    }
 
     /// <summary>Whoever has broken the glass is an administrator, as long as he has the role for it.</summary>
     private Caller? Raised(Caller? caller) => caller is { Rights.MayBreakGlass: true } ? InEmergency(caller) : caller;

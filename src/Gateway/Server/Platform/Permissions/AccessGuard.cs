@@ -1,9 +1,5 @@
 using System.Collections.Concurrent;
 using System.Security.Claims;
-using Microsoft.AspNetCore.Authentication;
-using Microsoft.AspNetCore.Authentication.Cookies;
-using Microsoft.AspNetCore.Authentication.JwtBearer;
-using Microsoft.Extensions.Options;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Permissions;
@@ -12,7 +8,9 @@ namespace Quorate.Gateway.Permissions;
 /// Lets a request through when its caller may do what the endpoint needs. Who calls is said by a bearer token or, in browsers, by the cookie that signing in left. An endpoint of the API that
 /// does not say what it needs answers nobody.
 /// </summary>
-internal sealed class AccessGuard(RequestDelegate next, AccessDirectory directory, ConsoleTickets tickets, RequestLimits limits, IAuthenticationSchemeProvider schemes, OwnToken own, OpenRequests open)
+internal sealed class AccessGuard(
+    RequestDelegate next, AccessDirectory directory, CallerLookup callers, RequestLimits limits, OwnToken own,
+    OpenRequests open, RejectionLog rejections)
 {
     private const string Bearer = "Bearer ";
 
@@ -64,23 +62,63 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         var wasEmpty = directory.IsEmpty;
         var lags = !wasEmpty && !await directory.CatchUpForAsync(TokenOf(request).ToString(), context.RequestAborted);
         var hasCredential = request.Headers.Authorization.Count > 0 || request.Headers.Cookie.Count > 0;
-        await (
-            await IdentifyAsync(context) is { } caller ? AdmitAsync(context, route, caller, isApi, isHub)
-            : route.IsPage ? Results.LocalRedirect(SignInAddress(context)).ExecuteAsync(context)
-            : MemberProblem(context) is { } problem ? problem.ExecuteAsync(context)
-            : hasCredential && (wasEmpty || directory.IsEmpty) ? AccessProblems.NotKnownYet.ExecuteAsync(context)
-            : lags ? AccessProblems.Lagging.ExecuteAsync(context)
-            : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
+        var found = await callers.IdentifyAsync(context, TokenOf(request).ToString());
+        if (found.Caller is { } caller)
+        {
+            await AdmitAsync(context, route, caller, isApi, isHub);
+            return;
+        }
+
+        var undecided = MemberProblem(context) ?? (hasCredential ? WhyUnchecked(context, wasEmpty, lags) : null);
+        var limited = undecided is null ? CountFailure(context, found, isApi || route.IsHub) : null;
+        if (found.Cause is not null && limited is null && undecided is null)
+        {
+            rejections.Write(context, found.Cause);
+        }
+
+        if (route.IsPage)
+        {
+            var isUnchecked = undecided is not null && found.Cause is not null;
+            await Results.LocalRedirect(SignInAddress(context, isUnchecked)).ExecuteAsync(context);
+            return;
+        }
+
+        await (undecided ?? limited ?? AccessProblems.SignIn).ExecuteAsync(context);
+    }
+
+    /// <summary>Why a credential that was not found may still be valid; null if it is not.</summary>
+    private ProblemResult? WhyUnchecked(HttpContext context, bool wasEmpty, bool lags)
+    {
+        if (wasEmpty || directory.IsEmpty)
+        {
+            return AccessProblems.NotKnownYet;
+        }
+
+        if (context.Features.Get<UnavailableKey>() is { } key)
+        {
+            return AccessProblems.Unchecked(key.Detail);
+        }
+
+        return lags ? AccessProblems.Lagging : null;
+    }
+
+    /// <summary>After a sign-out, each open tab tries to reconnect. That must not block the next sign-in.</summary>
+    private ProblemResult? CountFailure(HttpContext context, Identification found, bool isApi)
+    {
+        var isOfTab = found.IsAuthentic || (!isApi && context.Request.Headers.Authorization.Count == 0);
+        return isOfTab ? limits.Visits(context) : limits.Failed(context);
     }
 
     /// <summary>If the gateways behind a proxy do not share their keys, signing in again does not help, so the page must name that cause.</summary>
-    private static string SignInAddress(HttpContext context)
+    private string SignInAddress(HttpContext context, bool isUnchecked)
     {
         var address = $"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}";
-        var options = context.RequestServices.GetRequiredService<IOptionsMonitor<CookieAuthenticationOptions>>()
-            .Get(CookieAuthenticationDefaults.AuthenticationScheme);
-        var cookie = options.CookieManager.GetRequestCookie(context, options.Cookie.Name!);
-        if (!string.IsNullOrEmpty(cookie) && options.TicketDataFormat.Unprotect(cookie) is null)
+        if (isUnchecked)
+        {
+            return $"{address}&wrong={SignInProblems.Unchecked}";
+        }
+
+        if (callers.HasUnreadableCookie(context))
         {
             return $"{address}&wrong={SignInProblems.Keys}";
         }
@@ -95,7 +133,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         : own.IsAwaited ? AccessProblems.MemberNotReady
         : null;
 
-    private static ReadOnlySpan<char> TokenOf(HttpRequest request) =>
+    public static ReadOnlySpan<char> TokenOf(HttpRequest request) =>
         request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header.AsSpan(Bearer.Length).Trim() : [];
 
     private Task AdmitAsync(HttpContext context, Guarded route, Caller caller, bool isApi, bool isHub)
@@ -144,30 +182,6 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         response.Headers[Headers.PermissionsAsOf] = heard.ToString("O", CultureInfo.InvariantCulture);
         return Task.CompletedTask;
     });
-
-    private async ValueTask<Caller?> IdentifyAsync(HttpContext context)
-    {
-        if (TokenOf(context.Request).ToString() is { Length: > 0 } token)
-        {
-            if (directory.Find(token) is { } known)
-            {
-                return known;
-            }
-
-            var shown = tickets.Read(token) ?? (await schemes.GetSchemeAsync(JwtBearerDefaults.AuthenticationScheme) is { } jwt ? SignedIn.Of((await context.AuthenticateAsync(jwt.Name)).Principal) : null);
-            return shown is null ? null : directory.Find(shown);
-        }
-
-        var cookie = await context.AuthenticateAsync(CookieAuthenticationDefaults.AuthenticationScheme);
-        if (SignedIn.Of(cookie.Principal) is not { } left || directory.Find(left) is not { } caller)
-        {
-            return null;
-        }
-
-        // The console asks for him from here, and says then where he is.
-        context.User = (left with { Address = context.Connection.RemoteIpAddress?.ToString() }).ToPrincipal();
-        return caller;
-    }
 
     /// <summary>Why the caller may not do this; null when he may. A list of which he may see a part is narrowed to that.</summary>
     private static ProblemResult? Refuse(HttpContext context, Endpoint endpoint, Need? need, string level, Rights rights)

@@ -30,6 +30,13 @@ internal static class AccessProblems
     public static ProblemResult Lagging => new(ApiProblems.NoQuorum, "This gateway lags behind the leader, so it cannot check the token yet.")
     { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
 
+    /// <summary>The error codes are a released set, and clients retry this one at another gateway.</summary>
+    public static ProblemResult Unchecked(string detail) =>
+        new(ApiProblems.NoQuorum with { Title = "The credential cannot be checked now" }, detail)
+        {
+            RetryAfterMs = ApiProblems.NoQuorumRetryMs,
+        };
+
     /// <param name="name">What it is about; null: all of the area.</param>
     public static ProblemResult Forbidden(string area, string level, string? name) => new ProblemResult(
         NotAllowed, $"This requires permission to {level} "

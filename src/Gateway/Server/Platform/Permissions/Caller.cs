@@ -85,12 +85,25 @@ internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<stri
 {
     public const string Passkey = "passkey";
     public const string Password = "password";
+    public const string Oidc = "oidc";
 
+    /// <summary>With more, the response to a sign-in could exceed the 4 KiB of headers that nginx allows.</summary>
+    private const int MaxGroupsAndRolesBytes = 1200;
+
+    private const int BytesPerRoleClaim = 130;
+    private const string SessionClaim = "session";
+    private const string GroupsClaim = "groups";
     private const string ProofClaim = "proof";
     private const string UntilClaim = "until";
     private const string ProviderClaim = "provider";
     private const string AddressClaim = "address";
     private const string SubjectClaim = "subject";
+
+    /// <summary>The id of the browser session; null for a bearer token.</summary>
+    public string? Session { get; init; }
+
+    /// <summary>If set, <see cref="GroupRoles"/> derives the current roles from it.</summary>
+    public string? Groups { get; init; }
 
     /// <summary>What the audit says that he has shown.</summary>
     public string Credential => Subject is null || Subject == Account ? Proof : $"{Proof}:{Subject}";
@@ -102,7 +115,9 @@ internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<stri
             .. Until is { } until ? [new(UntilClaim, until.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture))] : (Claim[])[],
             .. Address is null ? [] : (Claim[])[new(AddressClaim, Address)],
             .. Subject is null ? [] : (Claim[])[new(SubjectClaim, Subject)],
-            .. Roles is null ? [] : (Claim[])[new(ProviderClaim, ""), .. Roles.Select(role => new Claim(ClaimTypes.Role, role))],
+            .. Roles is null ? [] : (Claim[])[new(ProviderClaim, ""), .. RoleClaims(Roles)],
+            .. Session is null ? [] : (Claim[])[new(SessionClaim, Session)],
+            .. Groups is null ? [] : (Claim[])[new(GroupsClaim, Groups)],
         ],
         "quorate"));
 
@@ -116,5 +131,20 @@ internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<stri
                 principal.FindFirst(UntilClaim)?.Value is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(until, CultureInfo.InvariantCulture)) : null,
                 principal.FindFirst(AddressClaim)?.Value,
                 principal.FindFirst(SubjectClaim)?.Value)
+            {
+                Session = principal.FindFirst(SessionClaim)?.Value,
+                Groups = principal.FindFirst(GroupsClaim)?.Value,
+            }
             : null;
+
+    private IEnumerable<Claim> RoleClaims(IEnumerable<string> roles)
+    {
+        // With groups, only a 0.7.0 gateway reads these claims, during a rolling upgrade.
+        if (Groups is not null)
+        {
+            roles = roles.Take((MaxGroupsAndRolesBytes - Groups.Length) / BytesPerRoleClaim);
+        }
+
+        return roles.Select(role => new Claim(ClaimTypes.Role, role));
+    }
 }

@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Permissions;
 /// How much one account may ask of this gateway, and how often somebody at one address may fail to say who he is. Only failures count there: whoever has a good token is not shut out by
 /// others at his address. Passwords can be guessed, and are not looked at any more then.
 /// </summary>
-internal sealed class RequestLimits(IConfiguration configuration)
+internal sealed class RequestLimits(IConfiguration configuration, RejectionLog? rejections = null)
 {
     /// <summary>Whoever has an address of IPv6 has all of its network.</summary>
     private const int NetworkBytes = 8;
@@ -39,7 +39,16 @@ internal sealed class RequestLimits(IConfiguration configuration)
 
     /// <summary>Somebody did not say who he is, or nothing that is true.</summary>
     /// <returns>What to answer when that happened too often; null when it did not.</returns>
-    public ProblemResult? Failed(HttpContext context) => Count(_failures, context);
+    public ProblemResult? Failed(HttpContext context)
+    {
+        var limited = Count(_failures, context);
+        if (limited is not null)
+        {
+            rejections?.Write(context, "The address has exceeded Auth:FailuresPerMinute. Further causes are not logged.");
+        }
+
+        return limited;
+    }
 
     /// <summary>Somebody takes a step of signing in, whatever comes of it.</summary>
     /// <returns>What to answer when his address has taken too many; null when it has not.</returns>

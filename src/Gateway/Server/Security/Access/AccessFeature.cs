@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Components.Authorization;
-using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.HttpOverrides;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
@@ -21,6 +20,9 @@ internal static partial class AccessFeature
         if (GatewayConfiguration.AsksWhoItIs(builder.Configuration))
         {
             services.AddSingleton<RequestLimits>().AddSingleton<OpenRequests>().AddSingleton<IRequestEnd>(provider => provider.GetRequiredService<OpenRequests>());
+            services.AddSingleton<CallerLookup>().AddSingleton<GroupRoles>().AddSingleton<RejectionLog>();
+            services.AddSingleton<EndedSessions>();
+            services.AddHostedService(provider => provider.GetRequiredService<EndedSessions>());
             UserSignIn.Register(services);
             services.AddSingleton<SignIn>().AddHostedService<KeptAccess>().AddHostedService<FirstAccount>();
             if (GatewaySettings.SignInLink.Read(builder.Configuration))
@@ -33,6 +35,8 @@ internal static partial class AccessFeature
                 cookie.Cookie.Name = "quorate";
                 cookie.Cookie.SameSite = SameSiteMode.Lax;
             }).AddProviders(builder.Configuration);
+            services.AddOptions<CookieAuthenticationOptions>(CookieAuthenticationDefaults.AuthenticationScheme)
+                .PostConfigure<EndedSessions>(SessionCookie.Configure);
         }
 
         return builder;
@@ -44,12 +48,13 @@ internal static partial class AccessFeature
     /// </summary>
     public static void AddSharedKeys(this WebApplicationBuilder builder)
     {
+        CurrentKeyRing.AddTo(builder.Services);
+
         // In Byzantine mode, other members could read the encrypted keys and guess the secret offline.
         if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret && !GatewayConfiguration.IsByzantine(builder.Configuration))
         {
-            builder.Services.AddSingleton<RenewableKeys>()
-                .AddSingleton<IKeyManager>(provider => provider.GetRequiredService<RenewableKeys>());
-            builder.Services.AddHostedService(provider => ActivatorUtilities.CreateInstance<SharedKeys>(provider, secret));
+            builder.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<SharedKeys>(provider, secret));
+            builder.Services.AddHostedService(provider => provider.GetRequiredService<SharedKeys>());
         }
     }
 
@@ -89,7 +94,7 @@ internal static partial class AccessFeature
                     SecretNotUsed(app.Logger);
                 }
             }
-            else if (Listeners.ServeOthers(app.Configuration) && app.Services.GetService<RenewableKeys>() is null)
+            else if (Listeners.ServeOthers(app.Configuration) && app.Services.GetService<SharedKeys>() is null)
             {
                 KeysNotShared(app.Logger);
             }
@@ -100,6 +105,11 @@ internal static partial class AccessFeature
             // Who shows a token goes round it: the guard asks for what he needs.
             RequestDelegate guard = null!;
             app.Use(next => context => context.Request.Headers.Authorization.Count > 0 && context.Request.Path.Value!.StartsWith(Routes.Api + "/", StringComparison.Ordinal) ? guard(context) : next(context));
+            if (app.Services.GetService<SharedKeys>() is not null)
+            {
+                app.UseMiddleware<KeyCatchUp>();
+            }
+
             app.UseAuthentication();
             app.UseAuthorization();
             app.Use(next => guard = next);

@@ -50,7 +50,17 @@ internal sealed partial class ProviderClaims(IConfiguration configuration, strin
                 : "The caller has no roles.");
         }
 
+        if (subject is not null && principal.FindFirstValue(Name) is null)
+        {
+            WarnMissing(Name, "NameClaim", "The account is named after its subject.");
+        }
+
         var roles = ProviderConfiguration.RolesOfGroups(configuration);
+        if (groups.Count > 0 && !groups.Exists(roles.ContainsKey) && _warnings.IsNews($"groups of {subject}"))
+        {
+            UnmappedGroups(logger, RejectionLog.AsLine(string.Join(", ", groups)));
+        }
+
         return new SignedIn(
             principal.FindFirstValue(Name) ?? subject ?? "",
             proof,
@@ -65,6 +75,27 @@ internal sealed partial class ProviderClaims(IConfiguration configuration, strin
                 Missing(logger, claim, $"{section}:{setting}", consequence, string.Join(", ", principal.Claims.Select(each => each.Type).Distinct()));
             }
         }
+    }
+
+    /// <returns>The number of the caller's roles that are known not to exist.</returns>
+    public int WarnOfUnknownRoles(SignedIn caller, HttpContext context)
+    {
+        var directory = context.RequestServices.GetRequiredService<AccessDirectory>();
+        if (directory.IsEmpty)
+        {
+            return 0;
+        }
+
+        var unknown = directory.Peek(table => caller.Roles!.Where(role => Rights.RoleOf(role, table) is null).ToList());
+        foreach (var role in unknown)
+        {
+            if (_warnings.IsNews($"role {role}"))
+            {
+                UnknownRole(Providers.LoggerOf(context), role);
+            }
+        }
+
+        return unknown.Count;
     }
 
     private static IEnumerable<string> Nested(string json, string[] path)
@@ -91,11 +122,17 @@ internal sealed partial class ProviderClaims(IConfiguration configuration, strin
     }
 
     /// <summary>A name with dots is a claim of exactly that name, or else a path into an object, as in Keycloak's <c>realm_access.roles</c>.</summary>
-    private List<string> GroupsOf(ClaimsPrincipal principal) => !principal.FindAll(Groups).Any() && Groups.Split('.') is [var outer, .. var path]
+    public List<string> GroupsOf(ClaimsPrincipal principal) => !principal.FindAll(Groups).Any() && Groups.Split('.') is [var outer, .. var path]
         ? [.. principal.FindAll(outer).SelectMany(claim => Nested(claim.Value, path))]
         : [.. principal.FindAll(Groups).Select(claim => claim.Value)];
 
     private string Setting(TextSetting oidc, TextSetting jwt) => (section == ProviderConfiguration.Oidc ? oidc : jwt).Read(configuration);
+
+    [LoggerMessage(3263, LogLevel.Warning, "Auth:Groups names the role '{Role}', which does not exist.")]
+    private static partial void UnknownRole(ILogger logger, string role);
+
+    [LoggerMessage(3264, LogLevel.Warning, "Auth:Groups names none of the groups in a token: {Groups}.")]
+    private static partial void UnmappedGroups(ILogger logger, string groups);
 
     [LoggerMessage(3261, LogLevel.Warning, "A token has no value for the claim '{Claim}' ({Setting}). {Consequence} The token has these claims: {Claims}.")]
     private static partial void Missing(ILogger logger, string claim, string setting, string consequence, string claims);

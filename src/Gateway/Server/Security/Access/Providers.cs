@@ -1,11 +1,8 @@
 using Microsoft.AspNetCore.Authentication;
-using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
-using Microsoft.IdentityModel.Tokens;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
-using Quorate.Node.Diagnostics;
 
 namespace Quorate.Gateway.Access;
 
@@ -26,40 +23,13 @@ internal static partial class Providers
     {
         if (ProviderConfiguration.AuthorityOf(configuration, ProviderConfiguration.Jwt) is { } issuer)
         {
-            var (news, claims) = (new FaultNews(), new ProviderClaims(configuration, ProviderConfiguration.Jwt));
             authentication.AddJwtBearer(jwt =>
             {
                 (jwt.Authority, jwt.Audience, jwt.RequireHttpsMetadata) = (issuer.OriginalString, configuration[$"{ProviderConfiguration.Jwt}:Audience"], !issuer.IsLoopback);
-                (jwt.MapInboundClaims, jwt.BackchannelTimeout) = (false, Patience);
-                jwt.Events = new JwtBearerEvents
-                {
-                    OnTokenValidated = context =>
-                    {
-                        var until = new DateTimeOffset(context.SecurityToken.ValidTo) + context.Options.TokenValidationParameters.ClockSkew;
-                        if (claims.Read(context.Principal!, $"jwt:{context.SecurityToken.Issuer}", until, LoggerOf(context.HttpContext)) is { } caller)
-                        {
-                            context.Principal = caller.ToPrincipal();
-                        }
-                        else
-                        {
-                            context.Fail("The token has no subject claim.");
-                        }
-
-                        return Task.CompletedTask;
-                    },
-                    OnAuthenticationFailed = context =>
-                    {
-                        // By its kind: the text has what the caller sent. An issuer that cannot be asked shows as a key or an issuer that is not known.
-                        if (context.Exception is SecurityTokenInvalidSignatureException or SecurityTokenInvalidIssuerException && news.IsNews(context.Exception.GetType().Name))
-                        {
-                            NotVerified(LoggerOf(context.HttpContext), issuer, context.Exception.GetType().Name);
-                        }
-
-                        // Without a result, the handler rethrows an exception that did not come from validation.
-                        context.Fail(context.Exception);
-                        return Task.CompletedTask;
-                    },
-                };
+                jwt.MapInboundClaims = false;
+                var keys = new ProviderKeys(issuer, Patience);
+                jwt.ConfigurationManager = keys;
+                jwt.Events = new JwtEvents(issuer, keys, new(configuration, ProviderConfiguration.Jwt));
             });
         }
 
@@ -85,7 +55,16 @@ internal static partial class Providers
 
                 var claims = new ProviderClaims(configuration, ProviderConfiguration.Oidc);
                 claims.MapUserInfo(oidc.ClaimActions);
-                oidc.Events = new OpenIdConnectEvents { OnTicketReceived = context => Enter(context, claims), OnRemoteFailure = Fail };
+                var keys = new ProviderKeys(provider, Patience);
+                oidc.ConfigurationManager = keys;
+                oidc.Events = new OpenIdConnectEvents
+                {
+                    OnRedirectToIdentityProvider = AccountChoice.AddPrompt,
+                    OnTokenResponseReceived = context => keys.PrepareForAsync(
+                        new(context.TokenEndpointResponse.IdToken), context.HttpContext.RequestAborted),
+                    OnTicketReceived = context => Enter(context, claims),
+                    OnRemoteFailure = Fail,
+                };
             });
         }
     }
@@ -101,8 +80,8 @@ internal static partial class Providers
         {
             // Discovery and a pushed authorization request fail with many types of exception, timeouts included.
             var request = context.Request;
-            await RefuseAsync(
-                context, $"{error.InnerException?.Message ?? error.Message} Redirect URI: {request.Scheme}://{request.Host}{request.PathBase}{Callback}");
+            var redirect = $"{request.Scheme}://{request.Host}{request.PathBase}{Callback}";
+            await RefuseAsync(context, $"{RejectionLog.CauseOf(error)} Redirect URI: {redirect}");
         }
     }
 
@@ -120,20 +99,47 @@ internal static partial class Providers
     private static Task Enter(TicketReceivedContext context, ProviderClaims claims)
     {
         var until = context.HttpContext.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow() + SignInLasts;
-        var shown = claims.Read(context.Principal!, "oidc", until, LoggerOf(context.HttpContext));
-        context.Principal = shown?.ToPrincipal();
-        if (shown is not { Roles: [_, ..] })
+        var http = context.HttpContext;
+        var shown = claims.Read(context.Principal!, SignedIn.Oidc, until, LoggerOf(http));
+        if (shown is null)
         {
-            context.Response.Redirect(SignInProblems.Of(shown is null ? SignInProblems.Provider : SignInProblems.Roles));
-            context.HandleResponse();
+            return Refuse(SignInProblems.Provider, "The user lacks the claim of Auth:Oidc:SubjectClaim.");
         }
 
+        var groups = claims.GroupsOf(context.Principal!);
+        var unknown = claims.WarnOfUnknownRoles(shown, http);
+        if (unknown == shown.Roles!.Count)
+        {
+            var cause = $"Auth:Groups maps no group of '{shown.Account}' to an existing role.";
+            return Refuse(SignInProblems.Roles, $"{cause} The provider sent these groups: [{string.Join(", ", groups)}].");
+        }
+
+        shown = shown with { Groups = http.RequestServices.GetRequiredService<GroupRoles>().Pack(groups) };
+        context.Principal = shown.ToPrincipal();
+        AccountChoice.End(http);
         return Task.CompletedTask;
+
+        Task Refuse(string problem, string cause)
+        {
+            NotAnswered(LoggerOf(http), RejectionLog.AsLine(cause));
+            AccountChoice.Offer(http);
+            context.Response.Redirect(SignInProblems.Of(problem));
+            context.HandleResponse();
+            return Task.CompletedTask;
+        }
     }
 
     private static async Task Fail(RemoteFailureContext context)
     {
-        await RefuseAsync(context.HttpContext, context.Failure?.Message ?? "");
+        var cause = RejectionLog.CauseOf(context.Failure);
+        if (cause.StartsWith("Correlation failed", StringComparison.Ordinal))
+        {
+            cause = "The browser did not return the cookie of this sign-in. The sign-in took more than 15 minutes, "
+                + "was already completed, or began in another browser or under another host name.";
+        }
+
+        AccountChoice.Offer(context.HttpContext);
+        await RefuseAsync(context.HttpContext, cause);
         context.HandleResponse();
     }
 
@@ -143,20 +149,17 @@ internal static partial class Providers
         var refused = context.RequestServices.GetRequiredService<RequestLimits>().Failed(context);
         if (refused is null)
         {
-            NotAnswered(LoggerOf(context), problem);
+            NotAnswered(LoggerOf(context), RejectionLog.AsLine(problem));
         }
 
         return (refused ?? Results.LocalRedirect(SignInProblems.Of(SignInProblems.Provider))).ExecuteAsync(context);
     }
 
-    private static ILogger LoggerOf(HttpContext context) => context.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(Providers).FullName!);
+    public static ILogger LoggerOf(HttpContext context) =>
+        context.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(Providers).FullName!);
 
     [LoggerMessage(3244, LogLevel.Warning, "A sign-in through the provider of Auth:Oidc failed: {Problem}")]
     private static partial void NotAnswered(ILogger logger, string problem);
-
-    [LoggerMessage(3245, LogLevel.Warning,
-        "A JWT could not be verified with the keys of {Issuer} ({Kind}). If the token is valid, check that the gateway reaches and trusts that address.")]
-    private static partial void NotVerified(ILogger logger, Uri issuer, string kind);
 
     [LoggerMessage(3262, LogLevel.Warning,
         "With Entra ID, one person can count as two for approvals. Set Auth:Oidc:SubjectClaim and Auth:Jwt:SubjectClaim to oid.")]

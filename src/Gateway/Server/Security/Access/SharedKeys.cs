@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
@@ -12,7 +13,8 @@ namespace Quorate.Gateway.Access;
 /// no quorum; what one has there and the others lack passes through the replicated state, encrypted. Of two that start at once each makes a key, and both are good everywhere a moment later.
 /// </summary>
 /// <remarks>While one secret takes the place of another, there is a copy for each.</remarks>
-internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, RenewableKeys keys, ClusterClient cluster, TimeProvider time) : BackgroundService
+internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, ClusterClient cluster, TimeProvider time)
+    : BackgroundService
 {
     private const string Purpose = "Quorate gateway keys";
     private const int NonceBytes = 12;
@@ -30,6 +32,32 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    /// <summary>Copies one key from the mirror to the key directory, if the mirror has it.</summary>
+    public void Import(Guid id)
+    {
+        var entry = cluster.Peek(state => state.Access.Get(AccessKind.GatewayKey, $"{id}"));
+        if (entry is not null && !files.Contains(id))
+        {
+            Import(entry.Name, entry.Values);
+        }
+    }
+
+    /// <summary>Waits until the mirror is current, and exchanges the keys.</summary>
+    /// <returns>False if the mirror may lack a key.</returns>
+    public async Task<bool> CatchUpAsync()
+    {
+        try
+        {
+            await cluster.ReadAsync(_ => true, CancellationToken.None);
+            await ExchangeAsync(CancellationToken.None);
+            return true;
+        }
+        catch (Exception error) when (error is NoQuorumException or OverloadedException)
+        {
+            return false;
+        }
+    }
+
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         cluster.Changed += OnChanged;
@@ -46,7 +74,7 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
     {
         while (!stoppingToken.IsCancellationRequested)
         {
-            var next = keys.Changed.Next;
+            var next = files.Changed.Next;
             var wait = await ExchangeAsync(stoppingToken) ? Round : Pause;
             await next.WaitAsync(wait, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -59,19 +87,9 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
         var stored = files.GetAllElements().Where(key => key.Attribute("id") is not null);
         var own = stored.ToDictionary(key => key.Attribute("id")!.Value, StringComparer.Ordinal);
         var shared = cluster.Peek(state => state.Access.All(AccessKind.GatewayKey).ToDictionary(entry => entry.Name, entry => entry.Values, StringComparer.Ordinal));
-        var isNews = false;
         foreach (var (id, copies) in shared.Where(entry => !own.ContainsKey(entry.Key)))
         {
-            if (secrets.Select(key => Open(key, id, copies)).FirstOrDefault(text => text is not null) is { } text)
-            {
-                files.StoreElement(own[id] = XElement.Parse(text), $"key-{id}");
-                isNews = true;
-            }
-        }
-
-        if (isNews)
-        {
-            keys.Renew();
+            Import(id, copies);
         }
 
         try
@@ -79,6 +97,11 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
             foreach (var (id, key) in own.Where(each => !shared.TryGetValue(each.Key, out var copies) || secrets.Any(secret => Open(secret, each.Key, copies) is null)))
             {
                 var left = (DateTimeOffset)key.Element("expirationDate")! + Grace - time.GetUtcNow();
+                if (left < Grace && ProtectsSettings(id))
+                {
+                    left = Grace;
+                }
+
                 var text = key.ToString(SaveOptions.DisableFormatting);
                 var foreign = shared.GetValueOrDefault(id, []).Where(copy => secrets.All(secret => Open(secret, id, [copy]) is null)).Take(MostForeign);
                 if (left > TimeSpan.Zero
@@ -96,11 +119,36 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
         }
     }
 
+    private void Import(string id, IReadOnlyList<string> copies)
+    {
+        var text = secret.DeriveKeys(Purpose).Select(key => Open(key, id, copies)).OfType<string>().FirstOrDefault();
+        if (text is not null)
+        {
+            files.StoreElement(XElement.Parse(text), $"key-{id}");
+        }
+    }
+
+    /// <summary>
+    /// Connection strings and channel addresses never expire, so a new gateway needs their keys at any age. A payload
+    /// begins with four fixed bytes and the id of its key.
+    /// </summary>
+    private bool ProtectsSettings(string id)
+    {
+        byte[] header = [0x09, 0xF0, 0xC9, 0xF0, .. Guid.Parse(id).ToByteArray()];
+
+        // The last character also encodes bits of the next byte.
+        var prefix = Base64Url.EncodeToUtf8(header)[..^1];
+        RecordLimit[] stores = [RecordBudget.Systems, RecordBudget.Channels];
+        return cluster.Peek(state => stores
+            .SelectMany(store => state.GatewayRecords.Range(store.Prefix))
+            .Any(record => record.Value.Span.IndexOf(prefix) >= 0));
+    }
+
     private void OnChanged(MirrorChange change)
     {
         if (change.Restored || change.Events.Any(each => each is AccessChanged { Kind: AccessKind.GatewayKey }))
         {
-            keys.Changed.Beat();
+            files.Changed.Beat();
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
     /// <summary>A passkey has a thousand or two.</summary>
     private const int MaxFormBytes = 16 << 10;
 
+    private const string InvalidLink = "The sign-in link was used, has expired, or belongs to another gateway. "
+        + "It also needs a valid token in this gateway's admin-token file.";
+
     private readonly Lock _gate = new();
     private string? _code;
     private DateTimeOffset _until;
@@ -34,11 +37,15 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
         var limits = routes.ServiceProvider.GetRequiredService<RequestLimits>();
         var pages = open.MapGroup("").AddEndpointFilter((call, next) => limits.Tries(call.HttpContext) is { } refused ? new(refused) : next(call));
         pages.MapLazily(HttpMethods.Get, Routes.SignIn + "/{code}",
-            (string code, SignIn signIn, HttpContext context) => EnterAsync(context, signIn.Use(code), SignInProblems.Token, "/"));
+            (string code, SignIn signIn, HttpContext context) =>
+                EnterAsync(context, signIn.Use(code), SignInProblems.Token, InvalidLink, "/"));
         pages.MapLazily(HttpMethods.Post, Routes.SignIn, async (HttpContext context, AccessDirectory directory) =>
         {
             var form = await ReadFormAsync(context);
-            return await EnterAsync(context, directory.Find(form["token"].ToString().Trim()), SignInProblems.Token, form["to"]);
+            var token = form["token"].ToString().Trim();
+            var isCurrent = await directory.CatchUpForAsync(token, context.RequestAborted);
+            var problem = isCurrent ? SignInProblems.Token : SignInProblems.Unchecked;
+            return await EnterAsync(context, directory.Find(token), problem, directory.WhyInvalid(token), form["to"]);
         });
         UserSignIn.Map(pages);
         if (hasProvider)
@@ -50,11 +57,8 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
         }
 
         // Not limited: whoever cannot sign out stays signed in.
-        open.MapLazily(HttpMethods.Post, Routes.SignOut, async (HttpContext context) =>
-        {
-            await context.SignOutAsync(CookieAuthenticationDefaults.AuthenticationScheme);
-            return Results.LocalRedirect(Routes.SignIn);
-        });
+        open.MapLazily(HttpMethods.Post, Routes.SignOut,
+            (HttpContext context, EndedSessions ended) => SessionCookie.SignOutAsync(context, ended));
     }
 
     /// <returns>Empty when it cannot be read.</returns>
@@ -73,11 +77,13 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
     /// <summary>Leaves the cookie, and leads on to a page.</summary>
     /// <param name="caller">Null: he has shown nothing that is valid.</param>
     /// <param name="problem">One of <see cref="SignInProblems"/>: what the page says then.</param>
-    public static async Task<IResult> EnterAsync(HttpContext context, Caller? caller, string problem, string? to)
+    /// <param name="cause">What the log says then.</param>
+    public static async Task<IResult> EnterAsync(
+        HttpContext context, Caller? caller, string problem, string cause, string? to)
     {
         if (caller is null)
         {
-            return Refuse(context, problem);
+            return Refuse(context, problem, cause);
         }
 
         await context.SignInAsync(CookieAuthenticationDefaults.AuthenticationScheme, caller.SignedIn.ToPrincipal(), new AuthenticationProperties { IsPersistent = true });
@@ -85,8 +91,24 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
     }
 
     /// <summary>Counts the attempt, and says on the page what was wrong.</summary>
-    public static IResult Refuse(HttpContext context, string problem) =>
-        context.RequestServices.GetRequiredService<RequestLimits>().Failed(context) ?? Results.LocalRedirect(SignInProblems.Of(problem));
+    public static IResult Refuse(HttpContext context, string problem, string cause)
+    {
+        var services = context.RequestServices;
+        var limited = services.GetRequiredService<RequestLimits>().Failed(context);
+        if (limited is not null)
+        {
+            return limited;
+        }
+
+        if (problem == SignInProblems.Unchecked || services.GetRequiredService<AccessDirectory>().IsEmpty)
+        {
+            problem = SignInProblems.Unchecked;
+            cause = $"This gateway has not caught up with a leader. By its own state: {cause}";
+        }
+
+        services.GetRequiredService<RejectionLog>().Write(context, cause);
+        return Results.LocalRedirect(SignInProblems.Of(problem));
+    }
 
     /// <returns>Null when it is not the code of the link, or not any more.</returns>
     public Caller? Use(string code)

@@ -15,7 +15,7 @@ namespace Quorate.Gateway.Access;
 /// </summary>
 internal sealed class UserSignIn(
     AccessDirectory directory, RequestLimits limits, IPasswordHasher<User> hasher, IDataProtectionProvider protection,
-    Deadlines deadlines, TimeProvider time)
+    Deadlines deadlines, RejectionLog rejections, TimeProvider time)
 {
     private const int MinPasswordLength = 12;
     private const int MaxPasswordLength = 256;
@@ -87,6 +87,7 @@ internal sealed class UserSignIn(
         var form = await SignIn.ReadFormAsync(context);
         if (!await _turn.WaitAsync(deadlines.Of(Patience), context.RequestAborted))
         {
+            rejections.Write(context, "Too many password sign-ins are in progress.");
             return Results.LocalRedirect(SignInProblems.Of(SignInProblems.Busy));
         }
 
@@ -107,7 +108,7 @@ internal sealed class UserSignIn(
             if (password.Length > MaxPasswordLength || user?.PasswordHash is null)
             {
                 hasher.VerifyHashedPassword(Nobody, _nobodys, password[..Math.Min(password.Length, MaxPasswordLength)]);
-                return SignIn.Refuse(context, SignInProblems.Password);
+                return SignIn.Refuse(context, SignInProblems.Password, WhyWrong(user));
             }
 
             // Identity may hash it anew.
@@ -115,12 +116,14 @@ internal sealed class UserSignIn(
             var isRight = await manager.CheckPasswordAsync(user, password);
             if (await manager.IsLockedOutAsync(user))
             {
-                return SignIn.Refuse(context, SignInProblems.Password);
+                return SignIn.Refuse(
+                    context, SignInProblems.Password, $"The password of '{user.Name}' is locked after wrong attempts.");
             }
 
             user.Audit = WriteHeaders.AuditOf(context)! with { Operation = "lockOut" };
             await (isRight ? manager.ResetAccessFailedCountAsync(user) : manager.AccessFailedAsync(user));
-            return await SignIn.EnterAsync(context, isRight ? directory.FindByPassword(user.Name, hash, user.PasswordHash) : null, SignInProblems.Password, form["to"]);
+            var caller = isRight ? directory.FindByPassword(user.Name, hash, user.PasswordHash) : null;
+            return await SignIn.EnterAsync(context, caller, SignInProblems.Password, WhyWrong(user), form["to"]);
         }
         finally
         {
@@ -134,7 +137,16 @@ internal sealed class UserSignIn(
         var form = await SignIn.ReadFormAsync(context);
         var (state, made) = StateOf(form);
         var result = await passkeys.PerformAssertionAsync(new PasskeyAssertionContext { HttpContext = context, CredentialJson = form["credential"].ToString(), AssertionState = state });
-        return await SignIn.EnterAsync(context, result.Succeeded && _answered.Takes(state!, made) ? directory.Find(AccessKind.Passkey, UserStore.IdOf(result.Passkey.CredentialId)) : null, SignInProblems.Passkey, form["to"]);
+        if (!result.Succeeded)
+        {
+            var cause = state is null ? "Its challenge has expired, or cannot be decrypted." : result.Failure.Message;
+            return SignIn.Refuse(context, SignInProblems.Passkey, $"A passkey was rejected. {cause}");
+        }
+
+        var isNew = _answered.Takes(state!, made);
+        var caller = isNew ? directory.Find(AccessKind.Passkey, UserStore.IdOf(result.Passkey.CredentialId)) : null;
+        const string Replayed = "The passkey's response was already used, or its challenge is too old.";
+        return await SignIn.EnterAsync(context, caller, SignInProblems.Passkey, Replayed, form["to"]);
     }
 
     /// <summary>Keeps a new passkey or password, and signs in with it.</summary>
@@ -144,7 +156,8 @@ internal sealed class UserSignIn(
         var back = form["code"].ToString() is { Length: > 0 } code ? $"{Routes.Invitation(code)}?" : $"{Routes.OwnAccount}?";
         if (await WhoChoosesAsync(context, form, manager) is not { } user)
         {
-            return SignIn.Refuse(context, SignInProblems.Invitation);
+            return SignIn.Refuse(
+                context, SignInProblems.Invitation, "A new credential came without a valid invitation or session.");
         }
 
         if (form["password"].ToString() is { Length: > 0 } password)
@@ -164,6 +177,7 @@ internal sealed class UserSignIn(
         var made = await passkeys.PerformAttestationAsync(new PasskeyAttestationContext { HttpContext = context, CredentialJson = form["credential"].ToString(), AttestationState = StateOf(form).State });
         if (!made.Succeeded || made.UserEntity.Id != user.Name)
         {
+            rejections.Write(context, $"A new passkey of '{user.Name}' was rejected. {made.Failure?.Message}");
             return Results.LocalRedirect($"{back}wrong={SignInProblems.Passkey}");
         }
 
@@ -171,8 +185,18 @@ internal sealed class UserSignIn(
         var added = await manager.AddOrUpdatePasskeyAsync(user, made.Passkey);
         return added.Succeeded ? await EnterAsync(AccessKind.Passkey, UserStore.IdOf(made.Passkey.CredentialId)) : Results.LocalRedirect($"{back}wrong={ProblemOf(added, SignInProblems.Passkey)}");
 
-        Task<IResult> EnterAsync(AccessKind kind, string name) => SignIn.EnterAsync(context, directory.Find(kind, name), SignInProblems.NotKept, Routes.OwnAccount);
+        Task<IResult> EnterAsync(AccessKind kind, string name) => SignIn.EnterAsync(
+            context, directory.Find(kind, name), SignInProblems.NotKept, "The new credential no longer exists.",
+            Routes.OwnAccount);
     }
+
+    /// <summary>An unknown name is not logged, because it can be a password in the wrong field.</summary>
+    private static string WhyWrong(User? user) => user switch
+    {
+        null => "A password sign-in named an account that does not exist.",
+        { PasswordHash: null } => $"The account '{user.Name}' has no password.",
+        _ => $"The password of '{user.Name}' is wrong.",
+    };
 
     private static string ProblemOf(IdentityResult result, string otherwise) =>
         result.Errors.FirstOrDefault()?.Code is SignInProblems.Invitation or SignInProblems.NotKept ? result.Errors.First().Code : otherwise;
