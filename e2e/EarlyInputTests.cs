@@ -11,8 +11,44 @@ public sealed class EarlyInputTests(Chromium browser)
         WebSocket.prototype.send = function (data) { released.then(() => sendNow.call(this, data)); };
         """;
 
-    [Fact]
-    public async Task Input_beforeTheCircuit_takesEffectOrIsReported()
+    private const string AddLatency = """
+        const sendSoon = WebSocket.prototype.send;
+        WebSocket.prototype.send = function (data) { setTimeout(() => sendSoon.call(this, data), 200); };
+        """;
+
+    [BrowserFact]
+    public async Task FastTyping_withLatency_arrivesWhole()
+    {
+        await using var gateway = await Gateway.StartAsDeliveredAsync();
+        await gateway.Client.AcquireLockAsync("shop/door", new AcquireLockRequest("alice", TtlMs: 600_000));
+        await gateway.Client.AcquireLockAsync("shop/till", new AcquireLockRequest("bob", TtlMs: 600_000));
+        await using var tab = await browser.OpenAsync(gateway, "/");
+        await tab.Page.AddInitScriptAsync(AddLatency);
+        await tab.GoAsync("/");
+        var keyboard = tab.Page.Keyboard;
+
+        // The dialog appears after the first text, and in the middle of the second.
+        foreach (var (name, delayMs) in new[] { ("door", 0), ("till", 100) })
+        {
+            await keyboard.PressAsync("Control+k");
+            await keyboard.TypeAsync($"shop/{name}\n", new() { Delay = delayMs });
+            await tab.ExpectUrlAsync(name);
+            await Expect(tab.Page.Locator(".mud-dialog")).ToHaveCountAsync(0);
+        }
+
+        await tab.TestId("lock-force-release").ClickAsync();
+        await tab.Dialog.WaitForAsync();
+        await keyboard.TypeAsync("the whole reason");
+        await keyboard.PressAsync("Tab");
+        await keyboard.TypeAsync("shop/till\n\n");
+        await Expect(tab.Dialog).ToHaveCountAsync(0);
+        await Deadlines.EventuallyAsync(
+            async () => (await gateway.Http.GetStringAsync(Routes.Audit)).Contains("\"the whole reason\""),
+            "the audit log has the reason");
+    }
+
+    [BrowserFact]
+    public async Task Input_beforeTheCircuit_worksOrVisiblyWaits()
     {
         await using var gateway = await Gateway.StartAsync();
         await gateway.Client.AcquireLockAsync("shop/door", new AcquireLockRequest("alice", TtlMs: 600_000));
@@ -29,13 +65,12 @@ public sealed class EarlyInputTests(Chromium browser)
         await tab.Page.Keyboard.TypeAsync("d");
         await Expect(search).ToHaveValueAsync("shop/d");
 
-        var head = tab.Page.Locator(".first-rows .sortable-column-header").Last;
-        await OpenAsync("/locks", head);
-        await search.FillAsync("shop");
-        await head.ClickAsync();
-        await ReleaseAsync();
-        await tab.ExpectUrlAsync("sort=");
-        await tab.ExpectUrlAsync("filter=shop");
+        var field = tab.TestId("cache-look-up-form").Locator("input");
+        await OpenAsync("/cache", field);
+        await Expect(field).ToBeDisabledAsync();
+        await Task.WhenAll(field.FillAsync("greeting"), ReleaseAsync());
+        await field.PressAsync("Enter");
+        await tab.ExpectUrlAsync("greeting");
 
         await OpenAsync("/locks", search);
         await tab.Page.Keyboard.PressAsync("Control+k");
@@ -49,23 +84,19 @@ public sealed class EarlyInputTests(Chromium browser)
         await tab.TestId("nav-queues").ClickAsync();
         await Expect(tab.Page.Locator("h1")).ToHaveTextAsync("Queues");
         await OpenAsync("/queues", create);
-        await create.DblClickAsync();
-        await Expect(create).ToHaveAttributeAsync("aria-busy", "true");
-        await ReleaseAsync();
+        await Expect(create).ToBeDisabledAsync();
+        await Task.WhenAll(create.ClickAsync(), ReleaseAsync());
         await Expect(tab.Page.Locator(".mud-dialog")).ToHaveCountAsync(1);
         await Expect(notice).ToBeHiddenAsync();
 
+        // A user's click does not wait. The search would not open above a dialog.
         await OpenAsync("/queues", create);
-        await create.ClickAsync();
-        await tab.Page.Keyboard.TypeAsync("mail");
+        await create.ClickAsync(new() { Force = true });
         await Expect(notice).ToBeVisibleAsync();
-
-        // The circuit renders no button with this key, as if its row had gone.
-        await OpenAsync("/queues", create);
-        await create.EvaluateAsync("button => button.dataset.key = 'gone'");
-        await create.ClickAsync();
         await ReleaseAsync();
-        await Expect(notice).ToBeVisibleAsync();
+        await tab.Page.Keyboard.PressAsync("Control+k");
+        await Expect(tab.TestId("palette-input")).ToBeVisibleAsync();
+        await Expect(tab.Dialog).ToHaveCountAsync(0);
 
         // On a busy machine, a document can lack a part whose read was slow.
         Task OpenAsync(string path, ILocator part) => Deadlines.EventuallyAsync(

@@ -17,6 +17,12 @@ public sealed class BrowserTab
     /// <summary>Flips whenever the results of <see cref="MayRead"/> have changed.</summary>
     internal Flag Rights { get; } = new();
 
+    /// <summary>
+    /// Completes when the circuit has run the work that is queued now. The ticker and the feeds wait for it before they
+    /// queue more. Otherwise a slow circuit's queue grows without a bound, and each step of a read waits behind it.
+    /// </summary>
+    internal Func<Task> DrainAsync { get; set; } = () => Task.CompletedTask;
+
     /// <summary>Registers a read whose result the page still lacks.</summary>
     internal void Track(Task read)
     {

@@ -130,6 +130,10 @@ public sealed partial class LiveState : IAsyncDisposable
             Changed?.Invoke(batch);
             _notifying = false;
             await Task.Delay(Coalescing, _time, _stop.Token);
+            if (_feed is TabFeed feed)
+            {
+                await feed.Tab.DrainAsync().WaitAsync(_stop.Token);
+            }
         }
     }
 

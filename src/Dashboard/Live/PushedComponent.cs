@@ -53,6 +53,8 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
     [Inject]
     private Text Text { get; set; } = default!;
 
+    private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
+
     public void Dispose()
     {
         foreach (var live in _followed)
@@ -63,6 +65,7 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
         Ticker.Ticked -= OnTicked;
         User.Changed -= Refresh;
         _reading?.Dispose();
+        ReadAge.Dispose();
         GC.SuppressFinalize(this);
     }
 
@@ -109,9 +112,15 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
 
     private protected async Task RefreshNowAsync()
     {
-        _readAt = Ticker.Now;
+        var began = ReadAge.BeginRead();
+        _readAt = began;
         _systemVersion = SystemVersion();
         Failure = await Failures.OfAsync(LoadAsync, Text);
+        if (Failure is null)
+        {
+            ReadAge.Succeed(began);
+        }
+
         Revision++;
         StateHasChanged();
     }

@@ -21,6 +21,8 @@ internal sealed class TabFeed(ILiveFeed feed, BrowserTab tab, TimeProvider time)
 
     public event Action<FeedStatus>? StatusChanged;
 
+    public BrowserTab Tab => tab;
+
     public void RetryNow() => feed.RetryNow();
 
     public async IAsyncEnumerable<LiveMessage> Subscribe(

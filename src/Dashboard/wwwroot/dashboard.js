@@ -1,5 +1,5 @@
-// What only the browser can do: preferences, keyboard, clipboard, files, modal dialogs. Loaded by the page itself, so that theme
-// and language work before the circuit stands, and imported as a module by the circuit.
+// What only the browser can do: preferences, keyboard, clipboard, files, modal dialogs. The page loads it to
+// start the circuit, and the circuit imports it as a module.
 
 import { redraw, watchCharts } from './charts.js';
 import { connectThroughProxies, retryDelayMs } from './connection.js';
@@ -64,10 +64,7 @@ function onClick(event) {
 }
 
 function onKeyDown(event) {
-  if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'k') {
-    event.preventDefault();
-    if (!document.querySelector('.mud-dialog')) document.querySelector('[data-palette]')?.click();
-  } else if (event.key === 'Escape' && document.querySelector('details.dropdown[open]')) {
+  if (event.key === 'Escape' && document.querySelector('details.dropdown[open]')) {
     document.querySelector('details.dropdown[open] > summary').focus();
     closeDropdowns(document.body);
   } else if (event.key === 'Escape' && !document.querySelector('.mud-dialog, .mud-popover-open, #sidebar:popover-open')) {
@@ -161,12 +158,15 @@ function keepWidths() {
 let lastChange = new Date();
 let revealFrame = 0;
 const revealed = new WeakMap();
+const focusedDialogs = new WeakSet();
+let lastPageFocus;
 
 function onChanges(changes) {
   const modal = document.getElementById('components-reconnect-modal');
   if (changes.some(change => !modal?.contains(change.target) && !change.target.closest?.('.code-view'))) {
     lastChange = new Date();
     revealInNextFrame();
+    focusNewDialog();
     if (changes.some(change => change.target.matches?.('.mud-resizer:not(.mud-resizing)'))) keepWidths();
     redraw();
     if (document.querySelector('#unsent-notice:popover-open')) checkSizes();
@@ -296,16 +296,30 @@ function isUsed(element) {
   return element.contains(document.activeElement) && document.activeElement.matches('input, textarea');
 }
 
+// The library focuses a dialog one round trip after its paint. Text that is typed in between would be lost.
+function focusNewDialog() {
+  const content = [...document.querySelectorAll('.mud-dialog-content')].at(-1);
+  if (!content?.firstElementChild || focusedDialogs.has(content)) return;
+  focusedDialogs.add(content);
+  returnFocusAfter(content, lastPageFocus);
+  globalThis.mudElementRef.focusFirst(content, 0, 0);
+}
+
 function keepFocusOfDialogs() {
+  addEventListener('focusin', ({ target }) => {
+    if (target.closest?.('.frame')) lastPageFocus = target;
+  });
   const { mudElementRef } = globalThis;
   const { focusFirst } = mudElementRef;
-  mudElementRef.focusFirst = (dialog, ...places) => { if (!dialog || !isUsed(dialog)) focusFirst.call(mudElementRef, dialog, ...places); };
+  mudElementRef.focusFirst = (dialog, ...places) => {
+    const hasFocus = dialog?.contains(document.activeElement.closest('.mud-dialog-content'));
+    if (!hasFocus) focusFirst.call(mudElementRef, dialog, ...places);
+  };
 }
 
 // An element leaves the page when its component does; the focus, unless somebody has taken it meanwhile, goes
 // back to where it was.
-function returnFocusAfter(element) {
-  const before = document.activeElement;
+function returnFocusAfter(element, before = document.activeElement) {
   new MutationObserver((_, observer) => {
     if (element.isConnected) return;
     observer.disconnect();

@@ -49,6 +49,18 @@ function onAct(event) {
   }
 }
 
+// A form's button stays disabled until the server has the text, and the browser then ignores Enter. Events arrive in
+// order, so the server can decide with the whole text.
+function onEnter(event) {
+  const field = event.target;
+  const isEnter = event.key === 'Enter' && !event.isComposing && !event.repeat;
+  if (!isEnter || !field.matches('input:read-write') || field.value.trim() === '') return;
+  if (!field.form?.querySelector('[type=submit]:disabled') || checkSizes()) return;
+  event.preventDefault();
+  if (resending) resend();
+  field.form.requestSubmit();
+}
+
 function resend() {
   clearTimeout(resending);
   resending = 0;
@@ -81,5 +93,6 @@ export function watchTyping() {
   addEventListener('input', onType, true);
   addEventListener('change', onType, true);
   addEventListener('click', onAct, true);
+  addEventListener('keydown', onEnter);
   addEventListener('unhandledrejection', onRejected);
 }

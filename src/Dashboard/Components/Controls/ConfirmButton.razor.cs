@@ -26,6 +26,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     private string _typed = "";
     private string _reason = "";
     private bool _working;
+    private bool _isDone;
     private string? _failure;
 
     [Parameter, EditorRequired]
@@ -180,6 +181,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         _guard.Begin(Changes);
         _isFillingForm = OnOpen.HasDelegate;
         Editors?.Add(this);
+        _isDone = false;
         (_open, _typed, _reason, _failure) = (true, "", "", null);
         _errors.Clear();
         snackbar.RemoveByKey(ResultKey);
@@ -212,7 +214,8 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     private async Task SubmitAsync()
     {
-        if (!CanSubmit)
+        // A second Enter or click can arrive before the browser has closed the dialog.
+        if (!CanSubmit || _isDone)
         {
             return;
         }
@@ -228,6 +231,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         _working = false;
         if (_failure is null && _errors.Current is null)
         {
+            _isDone = true;
             browser.DropDrafts(drafts);
             Report(result?.Invoke());
             await CloseAsync();

@@ -2,7 +2,8 @@ namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>
 /// A virtualized grid has no rows until the browser has measured it. A newly loaded page therefore shows the first rows
-/// in a plain grid, which the top row of the virtualized grid replaces in the same render batch.
+/// in a plain grid, which the top row of the virtualized grid replaces in the same render batch. Any other table
+/// shows its skeleton until then, so that it never appears without its top row.
 /// </summary>
 public partial class DataTable<TRow>
 {
@@ -38,7 +39,7 @@ public partial class DataTable<TRow>
 
     private void EndSlowHandover()
     {
-        if (_firstRows is not null && ticker.Now - _handoverSince >= MaxHandover)
+        if (_firstRows is not null && _pendingReads == 0 && ticker.Now - _handoverSince >= MaxHandover)
         {
             _ = InvokeAsync(DropFirstRows);
         }

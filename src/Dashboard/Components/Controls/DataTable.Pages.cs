@@ -16,6 +16,7 @@ public partial class DataTable<TRow>
     {
         (_held, _next, _loaded, _failure) = ([], null, false, null);
         _withheld = null;
+        _age.Clear();
         return ReadPageAsync(null);
     }
 
@@ -27,7 +28,7 @@ public partial class DataTable<TRow>
         var failure = await Failures.OfAsync(
             async () =>
             {
-                var page = await Pages!(cursor);
+                var page = cursor is null ? await ReadTopAsync() : await Pages!(cursor);
                 missing = Failures.Missing(page, Text);
                 if (isBackground && _editors.Any)
                 {
@@ -51,6 +52,15 @@ public partial class DataTable<TRow>
             _failure = failure ?? missing;
             StateHasChanged();
         }
+    }
+
+    /// <summary>The first page is the oldest, so it gives the table its age.</summary>
+    private async Task<Page<TRow>> ReadTopAsync()
+    {
+        var began = _age.BeginRead();
+        var page = await Pages!(null);
+        _age.Succeed(began);
+        return page;
     }
 
     private Task FollowAsync() => Pages is null ? ReloadAsync() : ReadPageAsync(null, isBackground: true);

@@ -177,6 +177,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
         ticker.Ticked -= OnTicked;
         _export?.Cancel();
         _reading?.Dispose();
+        _age.Dispose();
     }
 
     protected override void OnInitialized()
@@ -186,6 +187,10 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
         ticker.Ticked += OnTicked;
         _reading = new Throttle(time, ReadInterval, _ => FollowAsync());
         _wantsFirstRows = Read is not null && Carried.IsActive;
+        if (Read is not null && RendererInfo.IsInteractive)
+        {
+            _firstRows = [];
+        }
     }
 
     protected override Task OnParametersSetAsync()
@@ -298,6 +303,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
     private void OnTicked()
     {
         EndSlowHandover();
+        _ = InvokeAsync(CheckAge);
         if (Topic is null && Version is null && MayFollow && ticker.Now - _readAt >= LongestAge)
         {
             _ = InvokeAsync(_reading!.AskAsync);

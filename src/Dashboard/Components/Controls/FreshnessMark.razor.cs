@@ -22,13 +22,28 @@ public partial class FreshnessMark
 
     private LiveState Live => Scope.Live;
 
-    private string Kind => Live.Freshness(Topic).Kind.ToString().ToLowerInvariant();
+    /// <summary>The page is only as fresh as its oldest part.</summary>
+    private Freshness Shown
+    {
+        get
+        {
+            var topic = Live.Freshness(Topic);
+            if (topic.Kind == FreshnessKind.Live && Ticker.Reads.StaleAge is { } age)
+            {
+                return topic with { Kind = FreshnessKind.Stale, ChangedAt = Ticker.Now - age };
+            }
+
+            return topic;
+        }
+    }
+
+    private string Kind => Shown.Kind.ToString().ToLowerInvariant();
 
     private string Explanation
     {
         get
         {
-            var freshness = Live.Freshness(Topic);
+            var freshness = Shown;
             return freshness.ChangedAt is { } at
                 ? Text["Freshness.Explanation", Topic, freshness.Version, Clock.Absolute(at)]
                 : Text["Freshness.Waiting"];
@@ -45,7 +60,7 @@ public partial class FreshnessMark
 
     protected override string Say(DateTimeOffset now)
     {
-        var freshness = Live.Freshness(Topic);
+        var freshness = Shown;
         _wasLive = freshness.Kind == FreshnessKind.Live;
         if (freshness.ChangedAt is not { } at)
         {

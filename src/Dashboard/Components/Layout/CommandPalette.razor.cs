@@ -16,6 +16,9 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
     private bool _isSlow;
     private bool _isIncomplete;
     private bool _hasMore;
+
+    /// <summary>Whether Enter came before the results of the current text.</summary>
+    private bool _isSubmitted;
     private string _query = "";
     private int _active;
     private IReadOnlyList<PaletteEntry> _results = [];
@@ -43,9 +46,10 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
     }
 
     /// <summary>The field waits for this handler, so it does not wait for the gateway.</summary>
-    private void Search(string? query)
+    private void Search(ChangeEventArgs typed)
     {
-        _query = query ?? "";
+        _query = typed.Value as string ?? "";
+        _isSubmitted = false;
         (_active, _answered, _isSlow) = (0, false, false);
         _results = PaletteSearch.Find(Entries(), _query);
         // At once: while waiting for it, the next keystroke would come in between and both would go on with the newest query.
@@ -77,12 +81,26 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
             cancellation.ThrowIfCancellationRequested();
             (_answered, _isSlow, _isIncomplete, _hasMore) = (isFinal, !isFinal, !found.IsComplete, found.HasMore);
             _results = [.. _results.Union(found.Entries)];
+
+            // A slow list can still bring a better result than any but an exact one.
+            if (_isSubmitted && _open && _results.Count > 0 && (isFinal || IsExact(_results[0])))
+            {
+                Go(_results.FirstOrDefault(IsExact) ?? _results[0]);
+            }
+
             StateHasChanged();
         }
     }
 
+    private bool IsExact(PaletteEntry entry) => PaletteSearch.Rank(entry.Label, _query) == 0;
+
     private async Task OnKeyAsync(KeyboardEventArgs args)
     {
+        if (args.IsComposing)
+        {
+            return;
+        }
+
         switch (args.Key)
         {
             case "ArrowDown" when _results.Count > 0:
@@ -93,6 +111,13 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
                 break;
             case "Enter" when _active < _results.Count:
                 Go(_results[_active]);
+                break;
+            case "Enter":
+                _isSubmitted = true;
+                break;
+            case "Escape":
+                // The dialog handles this key only after another round trip.
+                _open = false;
                 break;
         }
     }

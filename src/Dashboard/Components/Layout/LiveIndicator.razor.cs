@@ -11,6 +11,7 @@ public partial class LiveIndicator
 
     private string State => Live.Feed.State switch
     {
+        FeedState.Connected when IsLive && Ticker.Reads.StaleAge is not null => "stale",
         FeedState.Connected when IsLive => "connected",
         FeedState.Reconnecting => "reconnecting",
         _ => "connecting",
@@ -28,6 +29,8 @@ public partial class LiveIndicator
 
     protected override string Say(DateTimeOffset now) => Live.Feed switch
     {
+        { State: FeedState.Connected } when IsLive && Ticker.Reads.StaleAge is { } age =>
+            Text["Live.Stale", Text.Duration(age)],
         { State: FeedState.Connected } when IsLive => Text["Live.Connected"],
         { State: FeedState.Reconnecting, NextRetryAt: { } next } when next > now => Text["Live.ReconnectingIn", Text.Duration(RoundUp(next - now))],
         { State: FeedState.Reconnecting } => Text["Live.Reconnecting"],

@@ -11,6 +11,9 @@ public partial class MainLayout(
     private bool _ready;
     private IDisposable? _moving;
 
+    [Inject]
+    private BrowserTab Tab { get; set; } = default!;
+
     private string Address => "/" + navigation.ToBaseRelativePath(navigation.Uri);
 
     private PastQuery Past => PastQuery.Of(Address);
@@ -34,6 +37,7 @@ public partial class MainLayout(
         }
 
         user.Changed += OnUserChanged;
+        Tab.DrainAsync = () => InvokeAsync(() => { });
         others.Start();
         live.Start();
         _moving = navigation.RegisterLocationChangingHandler(KeepFilters);

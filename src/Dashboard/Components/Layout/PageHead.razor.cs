@@ -5,6 +5,7 @@ public partial class PageHead(Ticker ticker, TimeProvider time, OtherRegions reg
 {
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(3);
 
+    private readonly ReadAges.Part _age = ticker.Reads.Add();
     private Throttle? _asking;
     private string? _asked;
 
@@ -34,6 +35,7 @@ public partial class PageHead(Ticker ticker, TimeProvider time, OtherRegions reg
     {
         ticker.Ticked -= OnTicked;
         _asking?.Dispose();
+        _age.Dispose();
     }
 
     protected override Task OnInitializedAsync()
@@ -48,16 +50,26 @@ public partial class PageHead(Ticker ticker, TimeProvider time, OtherRegions reg
         return _asking.RunAsync();
     }
 
-    private void OnTicked() => _ = Ask is null ? InvokeAsync(StateHasChanged) : InvokeAsync(_asking!.AskAsync);
+    private void OnTicked() => _ = InvokeAsync(() =>
+    {
+        if (Ask is null || ticker.Reads.StaleAge is not null)
+        {
+            StateHasChanged();
+        }
+
+        return Ask is null ? Task.CompletedTask : _asking!.AskAsync();
+    });
 
     /// <summary>Why it failed is said by the list below, which asks the same.</summary>
     private async Task RefreshAsync()
     {
+        var began = _age.BeginRead();
         if (await Failures.OfAsync(async () => _asked = await Ask!(), Text) is not null)
         {
             _asked = null;
         }
 
+        _age.Succeed(began);
         StateHasChanged();
     }
 }

@@ -8,6 +8,7 @@ public partial class EventStatisticsView(Ticker ticker) : IDisposable
     /// <summary>A rate falls while nothing is heard: it is read again until it has.</summary>
     private static readonly TimeSpan LongestAge = TimeSpan.FromSeconds(10);
 
+    private readonly ReadAges.Part _age = ticker.Reads.Add();
     private EventStatistics? _statistics;
     private DateTimeOffset _readAt = DateTimeOffset.MinValue;
     private string? _failure;
@@ -16,7 +17,11 @@ public partial class EventStatisticsView(Ticker ticker) : IDisposable
     [Parameter, EditorRequired]
     public long Heard { get; set; }
 
-    public void Dispose() => ticker.Ticked -= OnTicked;
+    public void Dispose()
+    {
+        ticker.Ticked -= OnTicked;
+        _age.Dispose();
+    }
 
     protected override void OnInitialized() => ticker.Ticked += OnTicked;
 
@@ -24,7 +29,7 @@ public partial class EventStatisticsView(Ticker ticker) : IDisposable
 
     private void OnTicked() => _ = InvokeAsync(async () =>
     {
-        if (ticker.Now - _readAt >= LongestAge && _statistics is not { PerSecond: 0 })
+        if (ticker.Now - _readAt >= LongestAge && (_failure is not null || _statistics is not { PerSecond: 0 }))
         {
             await ReadAsync();
             StateHasChanged();
@@ -33,7 +38,12 @@ public partial class EventStatisticsView(Ticker ticker) : IDisposable
 
     private async Task ReadAsync()
     {
-        _readAt = ticker.Now;
+        var began = _age.BeginRead();
+        _readAt = began;
         _failure = await Failures.OfAsync(async () => _statistics = await Client.GetEventStatisticsAsync(), Text);
+        if (_failure is null)
+        {
+            _age.Succeed(began);
+        }
     }
 }

@@ -11,6 +11,11 @@ public partial class BeliefsTable(TimeProvider time)
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology];
 
+    [Inject]
+    private Ticker Ticker { get; set; } = default!;
+
+    private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
+
     protected override void OnInitialized()
     {
         base.OnInitialized();
@@ -29,14 +34,20 @@ public partial class BeliefsTable(TimeProvider time)
         return Task.CompletedTask;
     }
 
-    protected override void Disposing() => _reading?.Dispose();
+    protected override void Disposing()
+    {
+        _reading?.Dispose();
+        ReadAge.Dispose();
+    }
 
     private async Task ReadAsync(CancellationToken cancellation)
     {
         try
         {
+            var began = ReadAge.BeginRead();
             _matrix = BeliefMatrix.Of(await Client.GetBeliefsAsync(cancellation));
             _failure = null;
+            ReadAge.Succeed(began);
         }
         catch (Exception exception) when (Failures.IsExpected(exception) && !cancellation.IsCancellationRequested)
         {

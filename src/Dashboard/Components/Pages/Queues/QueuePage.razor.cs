@@ -8,6 +8,7 @@ public partial class QueuePage(Ticker ticker)
     public const string ConsumersView = "consumers";
     public const string ConfigurationView = "configuration";
 
+    private readonly ReadAges.Part _age = ticker.Reads.Add();
     private readonly QueueCharts _charts = new();
     private QueueView? _view;
     private SystemQueue? _row;
@@ -50,7 +51,11 @@ public partial class QueuePage(Ticker ticker)
         }
     }
 
-    protected override void Disposing() => ticker.Ticked -= OnTicked;
+    protected override void Disposing()
+    {
+        ticker.Ticked -= OnTicked;
+        _age.Dispose();
+    }
 
     private async Task SeedAsync(string name)
     {
@@ -91,6 +96,7 @@ public partial class QueuePage(Ticker ticker)
     private async Task ReadAsync()
     {
         _reading = true;
+        var began = _age.BeginRead();
         var name = Name!;
         try
         {
@@ -101,11 +107,13 @@ public partial class QueuePage(Ticker ticker)
             var view = IsUnknown ? _row!.Queue : await Client.GetQueueAsync(name);
             (_view, _known) = name == Name ? (view, true) : (_view, _known);
             _failure = null;
+            _age.Succeed(began);
         }
         catch (QuorateException gone) when (gone.Code == ErrorCodes.QueueNotFound)
         {
             (_view, _known) = (null, true);
             _failure = null;
+            _age.Succeed(began);
         }
         catch (Exception exception) when (Failures.IsExpected(exception))
         {

@@ -56,6 +56,11 @@ public partial class TimelinePage(TimeProvider time, OtherRegions others)
         : _read.Values.Sum(region => region.Found.Worries) is > 0 and var worries ? Text.Count("Timeline.Headline", worries, Clock.Minute(first.At))
         : Text["Timeline.Quiet", Clock.Minute(first.At)];
 
+    [Inject]
+    private Ticker Ticker { get; set; } = default!;
+
+    private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
+
     protected override void OnInitialized()
     {
         base.OnInitialized();
@@ -81,13 +86,18 @@ public partial class TimelinePage(TimeProvider time, OtherRegions others)
         return Task.CompletedTask;
     }
 
-    protected override void Disposing() => _reading?.Dispose();
+    protected override void Disposing()
+    {
+        _reading?.Dispose();
+        ReadAge.Dispose();
+    }
 
     /// <param name="isMore">Whether earlier entries are added; otherwise what is new is put before them, or all begins anew.</param>
     private async Task ReadAsync(bool isMore)
     {
         var asked = _asked = Navigation.Uri;
         var window = TimeWindow.Of(asked);
+        var began = ReadAge.BeginRead();
         var failures = await Task.WhenAll(Regions.Where(region => !isMore || _read.GetValueOrDefault(region)?.Next is not null).Select(region => Failures.OfAsync(
             async () =>
             {
@@ -99,6 +109,11 @@ public partial class TimelinePage(TimeProvider time, OtherRegions others)
                 }
             },
             Text)));
+        if (failures.All(failure => failure is null))
+        {
+            ReadAge.Succeed(began);
+        }
+
         if (asked == _asked)
         {
             _failure = failures.FirstOrDefault(failure => failure is not null);

@@ -1,0 +1,56 @@
+namespace Quorate.Dashboard.Live;
+
+/// <summary>
+/// The ages of the parts of a page that refresh themselves through the API. A connected feed does not show that they
+/// are current. Use it only on the circuit's thread.
+/// </summary>
+internal sealed class ReadAges(TimeProvider time)
+{
+    /// <summary>A part is stale when a refresh has been slow or failing for this long.</summary>
+    public static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(10);
+
+    private readonly List<Part> _parts = [];
+
+    /// <summary>The age of the oldest stale part; null if none is stale.</summary>
+    public TimeSpan? StaleAge => _parts.Max(part => part.StaleAge);
+
+    public Part Add()
+    {
+        var part = new Part(this, time);
+        _parts.Add(part);
+        return part;
+    }
+
+    internal sealed class Part(ReadAges page, TimeProvider time) : IDisposable
+    {
+        private DateTimeOffset? _readAt;
+        private DateTimeOffset? _dueSince;
+        private TimeSpan _lastDuration;
+
+        /// <summary>Null until the first read has succeeded.</summary>
+        public TimeSpan? Age => time.GetUtcNow() - _readAt;
+
+        /// <summary>The data of a slow read can be old when it arrives, so its duration counts as delay.</summary>
+        public TimeSpan? StaleAge => time.GetUtcNow() - _dueSince + _lastDuration >= MaxDelay ? Age : null;
+
+        /// <returns>The argument for <see cref="Succeed"/>.</returns>
+        public DateTimeOffset BeginRead()
+        {
+            var now = time.GetUtcNow();
+            _dueSince ??= now;
+            return now;
+        }
+
+        public void Succeed(DateTimeOffset began)
+        {
+            _readAt = began;
+            _dueSince = null;
+            _lastDuration = time.GetUtcNow() - began;
+        }
+
+        /// <summary>Reports that the part shows no data.</summary>
+        public void Clear() => _readAt = null;
+
+        public void Dispose() => page._parts.Remove(this);
+    }
+}
