@@ -27,10 +27,6 @@ internal sealed class HistoryRecorder(
     private long _term;
     private long _event;
 
-    /// <summary>Whether a series is left out while it stays zero.</summary>
-    public static bool OmitsZeros(SeriesSelector series) =>
-        series.Labels.ContainsKey("queue") || series.Labels.ContainsKey("lock") || series.Labels.ContainsKey("kind");
-
     /// <summary>Whether an entry of the timeline is a copy of an alert or an action, which have records of their own.</summary>
     public static bool IsCopy(EventView entry) => entry.Kind is "alert" or "audit";
 

@@ -9,6 +9,10 @@ internal static class SeriesAbsence
     /// <summary>The ends of a range, and the time until the archive has a batch, do not count as missing data.</summary>
     private const int SlackSeconds = 30;
 
+    /// <summary>Most series of queues, locks and problems stay at zero. A query has no line for those.</summary>
+    public static bool IsIdle(SeriesSelector series, double peak) =>
+        peak == 0 && series.Labels.Keys.Any(label => label is "queue" or "lock" or "kind");
+
     /// <summary>Time whose samples are still in this gateway's buffer is no gap.</summary>
     public static SeriesView WithDelay(SeriesView view, DateTimeOffset? delayedSince)
     {
@@ -40,7 +44,7 @@ internal static class SeriesAbsence
         {
             Absence = sampler.Catalog.WhyImpossible(selector, sampler.Latest) is not null ? SeriesAbsences.UnknownSeries
                 : recorded <= 0 ? SeriesAbsences.NotRecorded
-                : tracked.Count > 0 && tracked.TrueForAll(sample => sample.Value == 0 && HistoryRecorder.OmitsZeros(sample.Series)) ? SeriesAbsences.Idle
+                : tracked.Count > 0 && tracked.TrueForAll(sample => IsIdle(sample.Series, sample.Value)) ? SeriesAbsences.Idle
                 : tracked.Count > 0 ? SeriesAbsences.NotYetRecorded
                 : sampler.Current(selector).Any(sample => !sample.IsAtLeast && rights.Sees(sample.Series))
                     ? SeriesAbsences.NotTracked

@@ -82,6 +82,7 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         // Only series that were measured then: those of gateways and queues that are long gone must not take the places.
         var known = await database.SeriesAsync(name, region, from, to, cancel);
         var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
+            .Where(each => !SeriesAbsence.IsIdle(each.Series, each.Peak))
             .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
         var ids = found.OrderByDescending(each => each.Peak).Take(MaxLines).Select(each => each.Id).ToList();
         var shown = known.FindAll(row => ids.Contains(row.Id));

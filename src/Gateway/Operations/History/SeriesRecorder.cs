@@ -14,13 +14,9 @@ internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIn
     /// <summary>An older reading is a row that an earlier poll has read, and that the archive has.</summary>
     private static readonly TimeSpan MaxPollTime = TimeSpan.FromSeconds(30);
 
-    /// <summary>Most series of queues, locks and problems are zero. They are left out after this time at zero.</summary>
-    private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(2);
-
     /// <summary>The sampler keeps one selector for each series while it exists.</summary>
     private readonly ConditionalWeakTable<SeriesSelector, Known> _known = [];
 
-    private readonly Dictionary<string, DateTimeOffset> _movedAt = [];
     private List<SystemPicture> _polls = [];
 
     public static bool IsPolled(string metric) =>
@@ -32,24 +28,10 @@ internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIn
     public void Add(IReadOnlyList<SeriesSample> samples)
     {
         var now = time.GetUtcNow();
-        foreach (var (series, _) in _movedAt.Where(pair => now - pair.Value > Quiet))
-        {
-            _movedAt.Remove(series);
-        }
-
         var polls = _polls.Where(IsCurrent).ToDictionary(poll => poll.View.Name);
         foreach (var sample in samples)
         {
             var known = _known.GetOrAdd(sample.Series, static (series, id) => new Known(id, series), region);
-            if (known.OmitsZeros && sample.Value != 0)
-            {
-                _movedAt[sample.Series.Text] = now;
-            }
-            else if (known.OmitsZeros && !_movedAt.ContainsKey(sample.Series.Text))
-            {
-                continue;
-            }
-
             if (known.System is null)
             {
                 archive.Add(known.Intake, now, sample.Value, now);
@@ -99,7 +81,6 @@ internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIn
         public Known(string region, SeriesSelector series)
         {
             Intake = new(region, series.Text);
-            OmitsZeros = HistoryRecorder.OmitsZeros(series);
             if (IsPolled(series.Name))
             {
                 var target = ProblemTarget.Of(rule: "", series).For(ProblemKinds.Custom);
@@ -110,8 +91,6 @@ internal sealed class SeriesRecorder(string region, SystemSet systems, ArchiveIn
         }
 
         public IntakeSeries Intake { get; }
-
-        public bool OmitsZeros { get; }
 
         /// <summary>Null unless the values come from polls.</summary>
         public string? System { get; }

@@ -23,6 +23,9 @@ internal sealed record ObjectMetric(
     /// <summary>False if only rules and the archive use the metric.</summary>
     public bool IsExported { get; init; } = true;
 
+    /// <summary>When the object of a series was created, in Unix milliseconds. Its counters were 0 then.</summary>
+    public Func<SeriesSelector, long?>? CreatedAtMs { get; init; }
+
     public static bool IsCounter(string name) => name.EndsWith("_total", StringComparison.Ordinal);
 
     /// <summary>Reads a whole table in steps, so that the mirror can apply entries in between.</summary>

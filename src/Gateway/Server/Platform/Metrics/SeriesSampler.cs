@@ -15,6 +15,8 @@ internal sealed class SeriesSampler : BackgroundService
 {
     public const string MeterName = "Sampled";
 
+    private const int MirrorDelaySeconds = 2;
+
     private readonly Meter _meter = new(MeterName);
     private readonly MeterListener _listener = new();
     private readonly ArrayBufferWriter<char> _key = new();
@@ -203,9 +205,21 @@ internal sealed class SeriesSampler : BackgroundService
         {
             series = new(SeriesOf(name, labels), [.. labels]);
             known[_key.WrittenSpan] = series;
+            if (ObjectMetric.IsCounter(name) && WasJustCreated(series.Selector))
+            {
+                series.Value = 0;
+            }
         }
 
         return series;
+    }
+
+    /// <summary>The first reading of any other counter includes events of an unknown time.</summary>
+    private bool WasJustCreated(SeriesSelector series)
+    {
+        var createdAt = _instruments.Value.PerObject.GetValueOrDefault(series.Name)?.CreatedAtMs?.Invoke(series);
+        var previousRound = _time.GetUtcNow().AddSeconds(-_seconds - MirrorDelaySeconds);
+        return createdAt >= previousRound.ToUnixTimeMilliseconds();
     }
 
     private SeriesSelector SeriesOf(string name, ReadOnlySpan<KeyValuePair<string, object?>> measured)

@@ -33,7 +33,14 @@ internal sealed class ElectionMeter(ClusterClient cluster, TimeProvider time) : 
 
     public IEnumerable<ElectionState> All() => _scan.Read();
 
-    public void Register(GatedMeter meter) => Metrics.Single().Register(meter);
+    public void Register(GatedMeter meter)
+    {
+        Metrics.Single().Register(meter);
+        meter.CreateObservableGauge(
+            "quorate_elections_untracked",
+            () => Math.Max(0, All().Count() - MaxTracked),
+            description: "Elections that have no series in /metrics and no history. Alert rules still cover them.");
+    }
 
     private static Measurement<double> Measure(ElectionState item) => new(item.Leader is null ? 0 : 1, new KeyValuePair<string, object?>(Label, item.Name));
 }

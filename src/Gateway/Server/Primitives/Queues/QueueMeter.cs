@@ -54,7 +54,10 @@ internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, Ti
         Metric(name, description, [Label], queue => [new Measurement<double>(value(queue), new KeyValuePair<string, object?>(Label, queue.Name))]);
 
     private ObjectMetric Metric(string name, string description, string[] labels, Func<Reading, IEnumerable<Measurement<double>>> measure) =>
-        new(name, description, labels, () => Tracked().SelectMany(measure), selector => Select(selector).SelectMany(measure));
+        new(name, description, labels, () => Tracked().SelectMany(measure), selector => Select(selector).SelectMany(measure))
+        {
+            CreatedAtMs = series => cluster.Peek(state => state.Queues.Get(series.Labels[Label])?.CreatedAt.UnixMs),
+        };
 
     private List<Reading> Tracked()
     {
