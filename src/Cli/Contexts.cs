@@ -84,7 +84,7 @@ internal sealed record Contexts(string? Current, Dictionary<string, Context> All
 
     private static async Task<FileStream> LockAsync()
     {
-        Disk.CreateDirectory(Home, isPrivate: false);
+        Disk.CreateDirectory(Home);
         for (var attempt = 1; ; attempt++)
         {
             try

@@ -35,12 +35,29 @@ internal sealed class Doctor(Call call)
         call.Exit = _findings.Exists(each => each.Result == ProblemSeverities.Critical) ? Exit.Failed : Exit.Done;
         if (call.Get(Bundle) is { } path)
         {
-            await using var zip = new ZipArchive(PrivateFile.Create(path), ZipArchiveMode.Create);
-            foreach (var (name, answer) in _read.Append(new("findings", _findings)))
-            {
-                await using var entry = new StreamWriter(zip.CreateEntry($"{name}.json").Open());
-                await entry.WriteAsync(JsonText.Of(answer));
-            }
+            await SaveBundleAsync(path);
+        }
+    }
+
+    private async Task SaveBundleAsync(string path)
+    {
+        if (KeyTransferCommands.FileToReplace(path) is { } file)
+        {
+            await PrivateFile.WriteAsync(file, WriteBundleAsync);
+            return;
+        }
+
+        await using var device = PrivateFile.Create(path);
+        await WriteBundleAsync(device);
+    }
+
+    private async Task WriteBundleAsync(Stream file)
+    {
+        await using var zip = new ZipArchive(file, ZipArchiveMode.Create, leaveOpen: true);
+        foreach (var (name, answer) in _read.Append(new("findings", _findings)))
+        {
+            await using var entry = new StreamWriter(zip.CreateEntry($"{name}.json").Open());
+            await entry.WriteAsync(JsonText.Of(answer));
         }
     }
 

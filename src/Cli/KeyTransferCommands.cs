@@ -69,7 +69,7 @@ internal static class KeyTransferCommands
     }
 
     /// <summary>The file at the end of a path's symbolic links. Null for a device or pipe, which has no length and must be written in place.</summary>
-    private static string? FileToReplace(string path) => new FileInfo(path) switch
+    internal static string? FileToReplace(string path) => new FileInfo(path) switch
     {
         { Exists: false } => path,
         var file => (file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is FileInfo { Exists: true, Length: > 0 } target ? target.FullName : null,

@@ -81,6 +81,33 @@ public sealed class DiskTests : IDisposable
         Assert.Equal("old", File.ReadAllText(_path));
     }
 
+    [Fact]
+    public void Renewal_WhoseKeyCannotBeSynced_KeepsTheOldCertificate()
+    {
+        var own = Path.Combine(_folder.Path, "n1");
+        Renew();
+        var old = File.ReadAllText(Path.Combine(own, "tls.crt"));
+        StrictDisk.FailingSyncs.Enqueue(Path.Combine(own, "tls.key.tmp"));
+
+        Assert.Throws<IOException>(Renew);
+
+        Assert.Equal(old, File.ReadAllText(Path.Combine(own, "tls.crt")));
+
+        void Renew() => Node.Commands.CertsCommand.Run(_folder.Path, 1, [new(Role: "node", Id: "n1")], TextWriter.Null);
+    }
+
+    [Fact]
+    public void ChunkStore_WhoseFirstWriteFailed_RecoversWithTheDisk()
+    {
+        var store = new Node.Blobs.ChunkStore(_path);
+        Assert.ThrowsAny<Exception>(() => store.Store(default, "chunk"u8));
+
+        File.Delete(_path);
+        store.Store(default, "chunk"u8);
+
+        Assert.True(store.Has(default));
+    }
+
     /// <summary>The kernel rejects the sync of a device. The framework's methods return normally.</summary>
     [LinuxFact(Needs.SpecialFiles)]
     public void Sync_ThatTheKernelRejects_Throws()

@@ -11,6 +11,9 @@ public sealed class NoQuorumException(bool mayHaveHappened) : ClusterUnavailable
         : "No quorum is available, and nothing was changed. Retry when enough members of the cluster are up.")
 {
     public bool MayHaveHappened { get; } = mayHaveHappened;
+
+    /// <summary>Replaces the message in a response, if the members may be up.</summary>
+    internal string? Detail { get; init; }
 }
 
 /// <summary>Too much is under way already.</summary>

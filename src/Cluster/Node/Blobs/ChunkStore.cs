@@ -22,12 +22,13 @@ public sealed class ChunkStore
 
     private readonly string _directory;
     private readonly string _temporary;
-    private readonly Lazy<bool> _created;
     private readonly GroupSync _names = new();
     private readonly Lock[] _stripes = [.. Enumerable.Range(0, Stripes).Select(_ => new Lock())];
 
     // Named, but the name is not durable yet.
     private readonly ConcurrentDictionary<Digest, bool> _unsynced = new();
+    private object? _creating;
+    private bool _isCreated;
     private long _lastTemporary;
     private long _chunks;
     private long _bytes;
@@ -40,7 +41,6 @@ public sealed class ChunkStore
     {
         _directory = Path.GetFullPath(directory);
         _temporary = Path.Combine(_directory, "tmp");
-        _created = new Lazy<bool>(Create);
         if (Directory.Exists(_temporary))
         {
             foreach (var file in Directory.EnumerateFiles(_temporary))
@@ -52,6 +52,8 @@ public sealed class ChunkStore
 
     /// <summary>A chunk was found damaged. Called by whoever reads it; must not throw.</summary>
     public event Action<Digest>? FoundDamaged;
+
+    internal event Action<IOException>? WriteFailed;
 
     public long Chunks => Interlocked.Read(ref _chunks);
 
@@ -79,7 +81,22 @@ public sealed class ChunkStore
     /// <exception cref="IOException">The disk failed, or is full. This call then leaves no file.</exception>
     public void Store(Digest chunk, ReadOnlySpan<byte> data)
     {
-        _ = _created.Value;
+        try
+        {
+            // Unlike Lazy, this tries again after an exception.
+            var unused = false;
+            LazyInitializer.EnsureInitialized(ref unused, ref _isCreated, ref _creating, Create);
+            Write(chunk, data);
+        }
+        catch (IOException error)
+        {
+            WriteFailed?.Invoke(error);
+            throw;
+        }
+    }
+
+    private void Write(Digest chunk, ReadOnlySpan<byte> data)
+    {
         var path = PathOf(chunk);
         if (Touch(chunk))
         {

@@ -1,3 +1,4 @@
+using Quorate.Node.Diagnostics;
 using Quorate.Node.Hosting;
 using Quorate.Node.Transport;
 
@@ -17,6 +18,14 @@ public sealed class NodeBlobs : IDisposable
         string node, ChunkStore store, RaftHost host, BlobOptions options, Func<IReadOnlyList<IChunkSource>> peers, Func<string, bool> refuses, ILogger logger)
     {
         Store = store;
+        var warnings = new FaultNews();
+        store.WriteFailed += error =>
+        {
+            if (warnings.IsNews(nameof(store.WriteFailed)))
+            {
+                BlobLog.DiskFailed(logger, node, error.Message);
+            }
+        };
         Threads = new ChunkThreads(node);
         _keeper = new ChunkKeeper(node, store, host, options, peers, logger);
         _server = new ChunkServer(store, Status, refuses);

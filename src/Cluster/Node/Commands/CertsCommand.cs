@@ -27,8 +27,7 @@ internal static class CertsCommand
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
             using var made = MakeAuthority(key);
-            Write(keyPath, key.ExportPkcs8PrivateKeyPem());
-            Write(certificatePath, made.ExportCertificatePem());
+            Write(directory, ("ca.crt", made.ExportCertificatePem()), ("ca.key", key.ExportPkcs8PrivateKeyPem()));
             output.WriteLine($"{keyPath} is the CA's private key: do not copy it to the nodes");
         }
 
@@ -39,9 +38,11 @@ internal static class CertsCommand
             DurableFile.CreateDirectory(own);
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
             using var certificate = Sign(authority, name, key, DateTimeOffset.UtcNow.AddDays(days));
-            Write(Path.Combine(own, "tls.crt"), certificate.ExportCertificatePem());
-            Write(Path.Combine(own, "tls.key"), key.ExportPkcs8PrivateKeyPem());
-            Write(Path.Combine(own, "ca.crt"), File.ReadAllText(certificatePath));
+            Write(
+                own,
+                ("tls.crt", certificate.ExportCertificatePem()),
+                ("tls.key", key.ExportPkcs8PrivateKeyPem()),
+                ("ca.crt", File.ReadAllText(certificatePath)));
             output.WriteLine($"{own} is for {name}, valid until {certificate.NotAfter:yyyy-MM-dd}");
         }
 
@@ -90,5 +91,21 @@ internal static class CertsCommand
         return request.Create(authority, first, last, RandomNumberGenerator.GetBytes(16));
     }
 
-    private static void Write(string path, string text) => DurableFile.Replace(path, Encoding.ASCII.GetBytes(text.TrimEnd() + "\n"));
+    /// <summary>A key and its certificate are useless apart, so all files are durable before any is replaced.</summary>
+    private static void Write(string directory, params (string Name, string Text)[] files)
+    {
+        List<(string From, string To)> staged = [];
+        foreach (var (name, text) in files)
+        {
+            var path = Path.Combine(directory, name);
+            staged.Add((DurableFile.Stage(path, Encoding.ASCII.GetBytes(text.TrimEnd() + "\n")), path));
+        }
+
+        foreach (var (from, to) in staged)
+        {
+            Disk.Move(from, to);
+        }
+
+        DurableFile.SyncDirectory(directory);
+    }
 }

@@ -56,7 +56,8 @@ internal static class Probes
             return NodeCommandLine.Complain(ExitCode.Configuration, $"'{url}' is not of the form http://host:port{Routes.Ready}");
         }
 
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = 3 * Patience };
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = Contracts.Dialer.ConnectAsync };
+        using var http = new HttpClient(handler) { Timeout = 3 * Patience };
         try
         {
             using var answer = await http.GetAsync(address);

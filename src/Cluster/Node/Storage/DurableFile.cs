@@ -22,20 +22,24 @@ public static class DurableFile
     /// <param name="room">Bytes kept beside it for the next time, which then succeeds on a full disk too.</param>
     public static void Replace(string path, ReadOnlySpan<byte> contents, int room = 0)
     {
-        var temporary = path + ".tmp";
-        using (var handle = Disk.OpenHandle(temporary, FileMode.OpenOrCreate, FileAccess.Write))
-        {
-            PrivateFiles.Close(handle);
-            RandomAccess.Write(handle, contents, 0);
-            RandomAccess.SetLength(handle, contents.Length);
-            Sync(handle, temporary);
-        }
-
+        var temporary = Stage(path, contents);
         Rename(temporary, path);
         if (room > 0)
         {
             Reserve(temporary, room);
         }
+    }
+
+    /// <summary>Writes the durable replacement of a file beside it, and returns its path.</summary>
+    internal static string Stage(string path, ReadOnlySpan<byte> contents)
+    {
+        var temporary = path + ".tmp";
+        using var handle = Disk.OpenHandle(temporary, FileMode.OpenOrCreate, FileAccess.Write);
+        PrivateFiles.Close(handle);
+        RandomAccess.Write(handle, contents, 0);
+        RandomAccess.SetLength(handle, contents.Length);
+        Sync(handle, temporary);
+        return temporary;
     }
 
     // What it takes was just given back by the file that was replaced.

@@ -40,7 +40,16 @@ internal sealed class ChunkReplicas(Region region) : IDisposable
         {
             if (underWay.Count == 0)
             {
-                throw failure is { DiskFull: true } ? new DiskFullException() : new NoQuorumException(mayHaveHappened: false);
+                if (failure is { DiskFull: true })
+                {
+                    throw new DiskFullException();
+                }
+
+                throw new NoQuorumException(mayHaveHappened: false)
+                {
+                    Detail = "Too few nodes could store a chunk, and nothing was changed. They are unreachable, "
+                        + "or their disks fail. A node logs a disk error as event 2302.",
+                };
             }
 
             var ended = await Task.WhenAny(underWay);

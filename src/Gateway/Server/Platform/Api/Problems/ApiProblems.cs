@@ -56,7 +56,7 @@ internal static class ApiProblems
     /// <summary>An exception on its way out; null when it is unexpected, which is answered as <see cref="Unexpected"/> and logged.</summary>
     public static ProblemResult? Of(Exception error) => error switch
     {
-        NoQuorumException => new(NoQuorum, error.Message) { RetryAfterMs = NoQuorumRetryMs },
+        NoQuorumException lost => new(NoQuorum, lost.Detail ?? lost.Message) { RetryAfterMs = NoQuorumRetryMs },
         OverloadedException => Overload(error.Message),
         DiskFullException => new(DiskFull, error.Message),
         InvalidArgumentException argument => new(InvalidArgument, argument.Message) { Field = argument.Field },
