@@ -27,6 +27,8 @@ public sealed class GapTests(Databases databases) : IDisposable
         using var store = new ArchiveStore(new(true, _directory, connection.Length == 0 ? null : () => connection, 0, default, Days: 30, AuditWrites: false));
         List<long> up = [.. Enumerable.Range(0, 840).Where(second => second is < 60 or >= 780).Select(second => Noon.ToUnixTimeSeconds() + second)];
         List<BatchSeries> series = [.. Enumerable.Range(10, 60).Select(i => new BatchSeries("eu", $"depth{{queue=\"{i}\"}}", [up[0]], [i]))];
+        series[0] = series[0] with { Times = [up[0], up[^1] + 60], Values = [10, 1000] };
+        series.Add(new("eu", "acked{queue=\"10\"}", [up[^1]], [0]));
         var batch = new ArchiveBatch(1, 0, [new("eu", "quorate_has_quorum", up, up.ConvertAll(_ => 1.0)), .. series], []);
         await store.UseAsync((database, cancel) => database.AppendAsync("a", new("fence", 1), _ => [batch], cancel), Eventually.Deadline, default);
 
@@ -35,6 +37,16 @@ public sealed class GapTests(Databases databases) : IDisposable
 
         Assert.Equal(new TimeGap(Noon.AddMinutes(1), Noon.AddMinutes(13)), Assert.Single(view.Gaps));
         Assert.Equal((60, "20", "69"), (view.Total, view.Lines[0].Labels["queue"], view.Lines[^1].Labels["queue"]));
+        Assert.Equal(SeriesAbsences.Idle, await AbsenceAsync(minutes: 14));
+        Assert.Equal(SeriesAbsences.NotYetRecorded, await AbsenceAsync(minutes: 1));
+
+        async Task<string?> AbsenceAsync(int minutes)
+        {
+            var zeros = query with { Selector = SeriesSelector.Parse("acked")!, To = Noon.AddMinutes(minutes) };
+            var read = await store.ReadAsync(
+                (database, cancel) => zeros.ReadAsync(database, "eu", Rights.All, query.To, cancel), default);
+            return read.Absence;
+        }
     }
 
     [Fact]

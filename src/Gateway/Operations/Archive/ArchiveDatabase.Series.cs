@@ -16,17 +16,25 @@ internal abstract partial class ArchiveDatabase
         var start = from / hour * hour;
         var end = (to / hour * hour) + hour;
         var legacy = await LegacySeriesAsync(name, region, from, to, cancel);
-        var peaks = legacy.ToDictionary(series => series.Text[name.Length..], series => series.Peak);
-        var blocks = await BlocksAsync(hour, BlockRow.MetricOf(region, name), start, end, cancel);
+        var both = legacy.Concat(await PeaksAsync(hour, name, region, start, end, cancel));
+        return [.. both.OrderByDescending(series => series.Peak).DistinctBy(series => series.Text)];
+    }
+
+    /// <summary>The series whose blocks of one tier have points from a Unix second until before another.</summary>
+    public async Task<List<SeriesPeak>> PeaksAsync(
+        int step, string name, string region, long from, long to, CancellationToken cancel)
+    {
+        var peaks = new Dictionary<string, double>();
+        var blocks = await BlocksAsync(step, BlockRow.MetricOf(region, name), from, to, cancel);
         foreach (var (labels, bytes) in PointsIn(blocks))
         {
-            Raise(labels, SeriesCodec.DecodeMaxima(hour, bytes, start, end));
+            Raise(labels, SeriesCodec.DecodeMaxima(step, bytes, from, to));
         }
 
         foreach (var series in SamplesIn(PendingIn(blocks)[BlockRow.NameOf(region, name)]))
         {
-            var points = PointRow.Of(hour, 0, [SeriesCodec.DecodeSamples(series)]);
-            Raise(series.Key, points.Where(point => point.At >= start && point.At < end).Select(point => point.Max));
+            var points = PointRow.Of(step, 0, [SeriesCodec.DecodeSamples(series)]);
+            Raise(series.Key, points.Where(point => point.At >= from && point.At < to).Select(point => point.Max));
         }
 
         return [.. peaks.Select(peak => SeriesPeak.Of(region, name + peak.Key, peak.Value))];

@@ -39,12 +39,20 @@ internal static class SeriesAbsence
             return view with { Absence = isPartial ? SeriesAbsences.Partial : null };
         }
 
+        if (view.Absence == SeriesAbsences.Idle)
+        {
+            return view;
+        }
+
         var tracked = sampler.Tracked.Where(sample => selector.Matches(sample.Series) && rights.Sees(sample.Series)).ToList();
+
+        // Only where the archive cannot tell does the present value stand for the past.
+        var seemsIdle = view.Absence is null && tracked.TrueForAll(sample => IsIdle(sample.Series, sample.Value));
         return view with
         {
             Absence = sampler.Catalog.WhyImpossible(selector, sampler.Latest) is not null ? SeriesAbsences.UnknownSeries
                 : recorded <= 0 ? SeriesAbsences.NotRecorded
-                : tracked.Count > 0 && tracked.TrueForAll(sample => IsIdle(sample.Series, sample.Value)) ? SeriesAbsences.Idle
+                : tracked.Count > 0 && seemsIdle ? SeriesAbsences.Idle
                 : tracked.Count > 0 ? SeriesAbsences.NotYetRecorded
                 : sampler.Current(selector).Any(sample => !sample.IsAtLeast && rights.Sees(sample.Series))
                     ? SeriesAbsences.NotTracked

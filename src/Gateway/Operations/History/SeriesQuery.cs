@@ -78,22 +78,45 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var tier = whole.FirstOrDefault(tier => (now - From).TotalSeconds <= tier.Kept && seconds / tier.Step <= RowsPerPoint * Width, PointRow.Tiers[^1]).Step;
         var step = tier * (long)Math.Ceiling(seconds / tier / Width);
         var (from, to) = (From.ToUnixTimeSeconds() / step * step, To.ToUnixTimeSeconds());
+        var hearts = await database.SeriesAsync(Heartbeat, region, from, to, cancel);
+        var beats = (await database.PointsAsync(tier, Heartbeat, region, hearts, from, to, cancel))
+            .ConvertAll(row => row.At);
 
         // Only series that were measured then: those of gateways and queues that are long gone must not take the places.
         var known = await database.SeriesAsync(name, region, from, to, cancel);
         var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
             .Where(each => !SeriesAbsence.IsIdle(each.Series, each.Peak))
             .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
-        var ids = found.OrderByDescending(each => each.Peak).Take(MaxLines).Select(each => each.Id).ToList();
+        var ranked = found.OrderByDescending(each => each.Peak);
+        if (found.Count > MaxLines && tier < PointRow.Tiers[^1].Step && await HasOnlyBlocksAsync())
+        {
+            // The peaks of whole hours can be outside the range.
+            var peaks = (await PeaksAsync(name, to)).ToDictionary(each => each.Id, each => each.Peak);
+            ranked = ranked.OrderByDescending(each => peaks.GetValueOrDefault(each.Id, double.MinValue));
+        }
+
+        var ids = ranked.Take(MaxLines).Select(each => each.Id).ToList();
         var shown = known.FindAll(row => ids.Contains(row.Id));
         var points = (await database.PointsAsync(tier, name, region, shown, from, to, cancel))
             .ToLookup(row => row.Series);
-        var hearts = await database.SeriesAsync(Heartbeat, region, from, to, cancel);
-        var beats = (await database.PointsAsync(tier, Heartbeat, region, hearts, from, to, cancel))
-            .ConvertAll(row => row.At);
         var lines = found.Where(each => ids.Contains(each.Id))
             .Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]));
-        return new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = Gaps(beats, tier, now) };
+        var view = new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = Gaps(beats, tier, now) };
+        if (points.Count > 0 || !await HasOnlyBlocksAsync())
+        {
+            return view;
+        }
+
+        var zeros = (await PeaksAsync(name, to)).Select(each => SeriesSelector.Parse(each.Text)!);
+        var isIdle = zeros.Any(series => Selector.Matches(series) && rights.Sees(series));
+        return view with { Absence = isIdle ? SeriesAbsences.Idle : SeriesAbsences.NotYetRecorded };
+
+        Task<List<SeriesPeak>> PeaksAsync(string metric, long end) =>
+            database.PeaksAsync(tier, metric, region, from, end, cancel);
+
+        // Releases up to 0.7.0 wrote no blocks, and did not record idle series.
+        async Task<bool> HasOnlyBlocksAsync() =>
+            beats.Count > 0 && await PeaksAsync(Heartbeat, beats.Min() + 1) is [_, ..];
     }
 
     /// <param name="beats">The starts of the recorded intervals, in Unix seconds.</param>

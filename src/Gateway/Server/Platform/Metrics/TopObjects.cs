@@ -2,10 +2,11 @@ namespace Quorate.Gateway.Metrics;
 
 /// <summary>The objects at the top of a ranking. An object stays for a while after it drops out, so that its chart also shows the recovery.</summary>
 /// <param name="rank">Returns the candidates, highest first.</param>
-/// <param name="evicts">
-/// Whether a newcomer displaces a former top object when all slots are taken. Without eviction, the number of new series per day is bounded.
+/// <param name="maxEvictions">
+/// How many newcomers of one ranking displace a former top object when all slots are taken. It bounds the number of
+/// new series per day.
 /// </param>
-internal sealed class TopObjects(Func<IEnumerable<string>> rank, bool evicts, TimeProvider time)
+internal sealed class TopObjects(Func<IEnumerable<string>> rank, int maxEvictions, TimeProvider time)
 {
     public const int Count = 50;
 
@@ -31,7 +32,8 @@ internal sealed class TopObjects(Func<IEnumerable<string>> rank, bool evicts, Ti
                 var top = rank().Take(Count).ToDictionary(name => name, _ => now);
                 var kept = _rankedAt.Select(each => KeyValuePair.Create(each.Key, top.GetValueOrDefault(each.Key, each.Value)))
                     .Where(each => time.GetElapsedTime(each.Value, now) < Retention).OrderByDescending(each => each.Value);
-                _rankedAt = (evicts ? top.Concat(kept) : kept.Concat(top)).DistinctBy(each => each.Key).Take(Slots).ToDictionary();
+                var admitted = top.Where(each => !_rankedAt.ContainsKey(each.Key)).Take(maxEvictions);
+                _rankedAt = admitted.Concat(kept).Concat(top).DistinctBy(each => each.Key).Take(Slots).ToDictionary();
                 _nextRanking = now + Math.Max((long)(Interval.TotalSeconds * time.TimestampFrequency), (time.GetTimestamp() - now) * Share);
             }
 

@@ -27,7 +27,7 @@ internal sealed class ElectionMeter(ClusterClient cluster, TimeProvider time) : 
             HasLeader,
             "1 if a client election has a leader, otherwise 0.",
             [Label],
-            () => All().Take(MaxTracked).Select(Measure),
+            () => Tracked().Select(Measure),
             _ => All().Select(Measure)),
     ];
 
@@ -38,8 +38,16 @@ internal sealed class ElectionMeter(ClusterClient cluster, TimeProvider time) : 
         Metrics.Single().Register(meter);
         meter.CreateObservableGauge(
             "quorate_elections_untracked",
-            () => Math.Max(0, All().Count() - MaxTracked),
+            () => Math.Max(0, All().Count() - Tracked().Count()),
             description: "Elections that have no series in /metrics and no history. Alert rules still cover them.");
+    }
+
+    /// <summary>Ended elections must not use up the places of those that have a leader.</summary>
+    private IEnumerable<ElectionState> Tracked()
+    {
+        var all = All();
+        var led = all.Where(item => item.Leader is not null).Take(MaxTracked);
+        return led.Concat(all.Where(item => item.Leader is null).Take(MaxTracked));
     }
 
     private static Measurement<double> Measure(ElectionState item) => new(item.Leader is null ? 0 : 1, new KeyValuePair<string, object?>(Label, item.Name));

@@ -18,7 +18,7 @@ internal sealed class LockMeter(ClusterClient cluster, PinnedObjects pinned, Tim
               where item.Waits.Count > 0 || HeldSeconds(item, time) >= LongHoldSeconds
               orderby item.Waits.Count descending, HeldSeconds(item, time) descending
               select item.Name,
-        evicts: false,
+        maxEvictions: 1,
         time);
 
     public IEnumerable<ObjectMetric> Metrics =>

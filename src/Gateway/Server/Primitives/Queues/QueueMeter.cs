@@ -11,7 +11,9 @@ internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, Ti
     private const string Label = "queue";
 
     private readonly TopObjects _largest = new(
-        () => All(cluster).Where(queue => queue.Messages > 0).OrderByDescending(queue => queue.Messages).Select(queue => queue.Name), evicts: true, time);
+        () => All(cluster).Where(queue => queue.Messages > 0).OrderByDescending(queue => queue.Messages).Select(queue => queue.Name),
+        maxEvictions: TopObjects.Count,
+        time);
 
     public IEnumerable<ObjectMetric> Metrics =>
     [
