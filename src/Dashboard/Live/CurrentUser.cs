@@ -3,6 +3,8 @@ namespace Quorate.Dashboard.Live;
 /// <summary>Who sits before the console. The gateway ends the live feed of whoever gets other rights, so they are read again whenever it connects.</summary>
 public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text) : IDisposable
 {
+    private static readonly TimeSpan LeaveDelay = TimeSpan.FromSeconds(3);
+
     private Task? _starting;
 
     /// <summary>May be raised off the circuit's thread.</summary>
@@ -58,6 +60,8 @@ public sealed class CurrentUser(QuorateClient client, ILiveFeed feed, Text text)
         }
         catch (QuorateException rejected) when (rejected.Problem.Status == 401 && Identity is not null)
         {
+            // The browser normally leaves by itself. Removing the page of a disconnected circuit logs an error.
+            await Task.Delay(LeaveDelay);
             HasLostAccess = true;
         }
     }

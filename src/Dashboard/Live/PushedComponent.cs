@@ -115,10 +115,13 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
         var began = ReadAge.BeginRead();
         _readAt = began;
         _systemVersion = SystemVersion();
+        var systems = _followed.SelectMany(live => live.Store.Systems).Where(each => each.Name != SystemView.Own);
+        var polledAt = systems.Where(each => each.Name == FollowedSystem).Max(each => each.ReadAt);
         Failure = await Failures.OfAsync(LoadAsync, Text);
         if (Failure is null)
         {
             ReadAge.Succeed(began);
+            ReadAge.PolledAt = polledAt;
         }
 
         Revision++;

@@ -9,10 +9,15 @@ internal sealed class ReadAges(TimeProvider time)
     /// <summary>A part is stale when a refresh has been slow or failing for this long.</summary>
     public static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(10);
 
+    /// <summary>The gateway polls a watched system every few seconds, unless its polls are slow.</summary>
+    private static readonly TimeSpan MaxPollAge = TimeSpan.FromSeconds(20);
+
     private readonly List<Part> _parts = [];
 
     /// <summary>The age of the oldest stale part; null if none is stale.</summary>
-    public TimeSpan? StaleAge => _parts.Max(part => part.StaleAge);
+    public TimeSpan? StaleAge => _parts.SelectMany(part => new[] { part.StaleAge, part.OldPollAge }).Max();
+
+    public bool HasOverdueRead => _parts.Exists(part => part.StaleAge is not null);
 
     public Part Add()
     {
@@ -32,6 +37,11 @@ internal sealed class ReadAges(TimeProvider time)
 
         /// <summary>The data of a slow read can be old when it arrives, so its duration counts as delay.</summary>
         public TimeSpan? StaleAge => time.GetUtcNow() - _dueSince + _lastDuration >= MaxDelay ? Age : null;
+
+        /// <summary>When the gateway polled the attached system that the data is from.</summary>
+        public DateTimeOffset? PolledAt { get; set; }
+
+        public TimeSpan? OldPollAge => time.GetUtcNow() - PolledAt >= MaxPollAge ? time.GetUtcNow() - PolledAt : null;
 
         /// <returns>The argument for <see cref="Succeed"/>.</returns>
         public DateTimeOffset BeginRead()

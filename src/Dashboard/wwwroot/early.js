@@ -142,6 +142,10 @@
     advance();
   }
 
+  // A page or panel takes the focus one round trip after its render. The user can be typing above it by then.
+  addEventListener('focusin', ({ target, relatedTarget }) => {
+    if (target.closest('.frame') && relatedTarget?.closest('#early-search, .mud-dialog')) relatedTarget.focus();
+  });
   addEventListener('keydown', event => {
     if (!(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== 'k') return;
     event.preventDefault();

@@ -58,6 +58,23 @@ public sealed class SlowCircuitTests
         await Eventually.HoldsAsync(() => live.Freshness(Topics.Locks).Version > shown);
     }
 
+    [Fact]
+    public void FreshRead_OfAnOldPoll_IsStale_UntilItsPartIsGone()
+    {
+        var time = new SettableClock();
+        var page = new ReadAges(time);
+        var part = page.Add();
+        part.PolledAt = time.Now.AddSeconds(-5);
+        Assert.Null(page.StaleAge);
+
+        time.Now += TimeSpan.FromSeconds(40);
+        part.Succeed(part.BeginRead());
+        Assert.Equal(TimeSpan.FromSeconds(45), page.StaleAge);
+
+        part.Dispose();
+        Assert.Null(page.StaleAge);
+    }
+
     private sealed class FakeTimers : TimeProvider
     {
         public TimerCallback Fire { get; private set; } = null!;

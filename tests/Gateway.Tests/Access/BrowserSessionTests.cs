@@ -41,6 +41,9 @@ public sealed class BrowserSessionTests : IAsyncLifetime
         Assert.EndsWith("local_sign_out", await browser.PostAsync(_first, Routes.SignOut));
         Assert.Equal(HttpStatusCode.Unauthorized, await copy.StatusAsync(_first));
         Assert.Contains("The session of 'admin' was signed out.", _log.Text);
+        var missed = _first.Service<AccessDirectory>().Issue("admin", "", null).Token;
+        using var unknown = new ApiClient(_first.Address, token: missed);
+        (await unknown.GetAsync(Routes.Identity)).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum);
 
         foreach (var node in _first.Nodes)
         {

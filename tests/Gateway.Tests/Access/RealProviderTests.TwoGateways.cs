@@ -25,7 +25,8 @@ public sealed partial class RealProviderTests
         ];
         await using var first = await ClusterFixture.StartAsync(log.AddTo, [.. settings, "--Auth:Groups:shop=admin"]);
         await using var second = await ClusterFixture.JoinAsync(first, [.. settings, "--Auth:Groups:shop=viewer"]);
-        string[] arguments = [Path.Combine(Folder, "provider.js"), $"{port}", $"{new Uri(first.Address, Providers.Callback)}"];
+        var callback = new Uri(first.Address, Providers.Callback);
+        string[] arguments = [Path.Combine(Folder, "provider.js"), $"{port}", $"{callback}"];
         await using var provider = new LocalServer("node", port, arguments);
         await provider.StartAgainAsync();
         using var http = new HttpClient { BaseAddress = new(issuer) };

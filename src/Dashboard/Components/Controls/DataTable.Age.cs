@@ -8,16 +8,17 @@ public partial class DataTable<TRow>
 
     private string? AgeLabel()
     {
-        if (Read is null && Pages is null)
-        {
-            // The page supplies the rows, from any of its parts.
-            return ticker.Reads.StaleAge is { } oldest ? Text["Table.AgeAtMost", Text.Duration(oldest)] : null;
-        }
-
         // Further pages are not refreshed, because they would move under the reader.
         var isHeld = _pages > 1 && !IsSteady && _age.Age >= ReadAges.MaxDelay;
         var age = isHeld ? _age.Age : _age.StaleAge;
-        return age is null ? null : Text["Table.Age", Text.Duration(age.Value)];
+        var oldest = ticker.Reads.StaleAge;
+        if (age is not null)
+        {
+            return Text["Table.Age", Text.Duration(age.Value)];
+        }
+
+        // The rows can come from another part of the page, or follow its polls.
+        return oldest is null ? null : Text["Table.AgeAtMost", Text.Duration(oldest.Value)];
     }
 
     private void CheckAge()

@@ -46,7 +46,7 @@ public partial class PageHead
 
             var claim = Claim ?? _asked ?? (Answer is not null && regions.Current(Topic!) is { } stores ? Answer(stores, Text) : null);
             return (Trouble ?? TroubleOfPage)() is { } trouble ? (trouble.Sentence, trouble.Severity)
-                : claim is null || ticker.Reads.StaleAge is not null ? (Title, RowSeverities.Unknown)
+                : claim is null || ticker.Reads.HasOverdueRead ? (Title, RowSeverities.Unknown)
                 : (claim, ClaimSeverity);
         }
     }

@@ -52,7 +52,7 @@ public partial class PageHead(Ticker ticker, TimeProvider time, OtherRegions reg
 
     private void OnTicked() => _ = InvokeAsync(() =>
     {
-        if (Ask is null || ticker.Reads.StaleAge is not null)
+        if (Ask is null || ticker.Reads.HasOverdueRead)
         {
             StateHasChanged();
         }

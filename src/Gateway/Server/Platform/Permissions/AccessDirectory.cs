@@ -113,21 +113,21 @@ internal sealed class AccessDirectory : IDisposable
     }
 
     /// <summary>Waits until the mirror is current if the token's id is unknown: another gateway may have issued the token a moment ago.</summary>
-    /// <returns>False if the mirror lags behind a leader, so that the token cannot be rejected yet.</returns>
+    /// <returns>False if no leader confirms that the mirror is current, so that the token cannot be rejected yet.</returns>
     public async Task<bool> CatchUpForAsync(string token, CancellationToken cancel)
     {
-        if (!_cluster.HasLeader || token.Split('_') is not [Token, { Length: IdDigits } id, { Length: SecretLength }] || Get(AccessKind.Token, id) is not null)
+        if (token.Split('_') is not [Token, { Length: IdDigits } id, { Length: SecretLength }] || Get(AccessKind.Token, id) is not null)
         {
             return true;
         }
 
         try
         {
-            return await _cluster.ReadAsync(_ => true, cancel);
+            return _cluster.HasLeader && await _cluster.ReadAsync(_ => true, cancel);
         }
         catch (Exception error) when (error is NoQuorumException or OverloadedException)
         {
-            return !_cluster.HasLeader;
+            return false;
         }
     }
 

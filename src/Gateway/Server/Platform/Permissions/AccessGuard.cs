@@ -41,6 +41,12 @@ internal sealed class AccessGuard(
         var isApi = route.IsApi || Guarded.IsOfApi(context.Request.Path);
         var isHub = route.IsHub || (!isApi && context.Request.Path.StartsWithSegments("/_blazor"));
 
+        // A tab whose session has ended must still release its circuit. The request has the circuit's secret id.
+        if (isHub && context.Request.Path.StartsWithSegments("/_blazor/disconnect"))
+        {
+            return VisitAsync(context);
+        }
+
         // Most requests show a token of the cluster, and need not wait for anything.
         return !(isApi || isHub || route.IsPage) ? VisitAsync(context)
             : !isHub && directory.Find(TokenOf(context.Request)) is { } known ? AdmitAsync(context, route, known, isApi, isHub)
@@ -70,7 +76,7 @@ internal sealed class AccessGuard(
         }
 
         var undecided = MemberProblem(context) ?? (hasCredential ? WhyUnchecked(context, wasEmpty, lags) : null);
-        var limited = undecided is null ? CountFailure(context, found, isApi || route.IsHub) : null;
+        var limited = undecided is null ? CountFailure(context, found, route) : null;
         if (found.Cause is not null && limited is null && undecided is null)
         {
             rejections.Write(context, found.Cause);
@@ -103,9 +109,10 @@ internal sealed class AccessGuard(
     }
 
     /// <summary>After a sign-out, each open tab tries to reconnect. That must not block the next sign-in.</summary>
-    private ProblemResult? CountFailure(HttpContext context, Identification found, bool isApi)
+    private ProblemResult? CountFailure(HttpContext context, Identification found, Guarded route)
     {
-        var isOfTab = found.IsAuthentic || (!isApi && context.Request.Headers.Authorization.Count == 0);
+        var isConsole = route.IsPage || context.Request.Path.StartsWithSegments("/_blazor");
+        var isOfTab = found.IsAuthentic || (isConsole && context.Request.Headers.Authorization.Count == 0);
         return isOfTab ? limits.Visits(context) : limits.Failed(context);
     }
 

@@ -36,8 +36,9 @@ internal sealed class GroupRoles(IConfiguration configuration)
         var mapping = Current();
         if (session.Groups is null)
         {
-            // A session of 0.7.0 has only roles. It keeps those that some group still has.
-            return [.. session.Roles!.Intersect(mapping.ByName.Values.SelectMany(roles => roles))];
+            // A session of 0.7.0 has only roles. It keeps those that some group still has, if any group is mapped.
+            var granted = mapping.ByName.Values.SelectMany(roles => roles).ToHashSet();
+            return [.. session.Roles!.Where(role => granted.Count == 0 || granted.Contains(role))];
         }
 
         var hashes = session.Groups.Split(' ');

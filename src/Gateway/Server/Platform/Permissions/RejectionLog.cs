@@ -1,3 +1,5 @@
+using System.Net;
+using Microsoft.IdentityModel.Protocols;
 using Quorate.Node.Diagnostics;
 
 namespace Quorate.Gateway.Permissions;
@@ -16,6 +18,10 @@ internal sealed partial class RejectionLog(ILogger<RejectionLog> logger)
         for (; error is not null; error = error.InnerException)
         {
             messages.Add(error.Message);
+            if (error.Data[HttpDocumentRetriever.StatusCode] is HttpStatusCode status)
+            {
+                messages.Add($"The server responded with HTTP {(int)status}.");
+            }
         }
 
         return string.Join(' ', messages.Distinct());
