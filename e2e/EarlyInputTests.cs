@@ -48,6 +48,31 @@ public sealed class EarlyInputTests(Chromium browser)
     }
 
     [BrowserFact]
+    public async Task Table_withLatency_neverLacksItsTopRow()
+    {
+        await using var gateway = await Gateway.StartAsync();
+        await Task.WhenAll(Enumerable.Range(100, 80).Select(
+            number => gateway.Client.AcquireLockAsync($"{number}", new AcquireLockRequest("alice", TtlMs: 600_000))));
+        await using var tab = await browser.OpenAsync(gateway, "/");
+        await tab.Page.EvaluateAsync($$"""
+            () => {
+              {{AddLatency}}
+              window.topRows = new Set();
+              const note = () => topRows.add(document.querySelector('.data-table .row')?.dataset.key);
+              new MutationObserver(note).observe(document.body, { childList: true, subtree: true });
+            }
+            """);
+
+        await tab.TestId("nav-locks").ClickAsync();
+        await Expect(tab.Page.Locator(".data-table .row").First).ToBeVisibleAsync();
+
+        // The dialog follows every measurement that the browser has sent.
+        await tab.Page.Keyboard.PressAsync("Control+k");
+        await Expect(tab.TestId("palette-input")).ToBeVisibleAsync();
+        Assert.Single(await tab.Page.EvaluateAsync<string[]>("[...topRows].filter(Boolean)"));
+    }
+
+    [BrowserFact]
     public async Task Input_beforeTheCircuit_worksOrVisiblyWaits()
     {
         await using var gateway = await Gateway.StartAsync();
