@@ -32,7 +32,7 @@ public sealed class EarlyInputTests(Chromium browser)
         {
             await keyboard.PressAsync("Control+k");
             await keyboard.TypeAsync($"shop/{name}\n", new() { Delay = delayMs });
-            await tab.ExpectUrlAsync(name);
+            await Expect(tab.Page.Locator("tr.open .row")).ToHaveAttributeAsync("data-key", $"shop/{name}");
             await Expect(tab.Page.Locator(".mud-dialog")).ToHaveCountAsync(0);
         }
 

@@ -70,6 +70,9 @@ function onKeyDown(event) {
   } else if (event.key === 'Escape' && !document.querySelector('.mud-dialog, .mud-popover-open, #sidebar:popover-open')) {
     const buttons = document.querySelectorAll('[data-dismiss]');
     buttons[buttons.length - 1]?.click();
+  } else if (event.key === 'Escape' && !event.isComposing && !document.querySelector('.mud-popover-open')) {
+    // The library listens for this key only one round trip after the dialog's paint.
+    event.target.closest('.mud-dialog')?.querySelector('[data-escape]')?.click();
   }
 }
 

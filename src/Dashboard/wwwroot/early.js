@@ -13,7 +13,8 @@
 
   // The search fields that the user has entered, by test id.
   const searches = new Map();
-  let focusedSearch, openDrawer, isReady;
+  const edited = new Set();
+  let focusedSearch, openDrawer, isReady, pendingSearch;
 
   const listen = (type, handle) => addEventListener(type, handle, { capture: true, signal: loading.signal });
   const showNotice = () => document.getElementById('early-input-notice')?.togglePopover(true);
@@ -52,7 +53,8 @@
     isReady = true;
     loading.abort();
     for (const control of marked) control.ariaDisabled = null;
-    for (const field of searches.values()) {
+    for (const [id, field] of searches) {
+      if (!edited.has(id)) continue;
       if (field.isConnected) sendText(field);
       else showNotice();
     }
@@ -92,6 +94,7 @@
     focusedSearch = target.matches(searchFields) ? target : undefined;
     if (focusedSearch) searches.set(target.dataset.testid, target);
   });
+  listen('input', ({ target }) => edited.add(target.dataset.testid));
   listen('toggle', ({ target, newState }) => {
     if (target.id === 'sidebar') openDrawer = newState === 'open' ? target : undefined;
   });
@@ -105,6 +108,8 @@
     const previousFocus = document.activeElement;
     const open = new AbortController();
     let isRequested, lastKey;
+    pendingSearch?.abort();
+    pendingSearch = open;
 
     function cancel() {
       lastKey = 'Escape';

@@ -43,7 +43,7 @@ public sealed class BrowserSessionTests : IAsyncLifetime
         Assert.Contains("The session of 'admin' was signed out.", _log.Text);
         var missed = _first.Service<AccessDirectory>().Issue("admin", "", null).Token;
         using var unknown = new ApiClient(_first.Address, token: missed);
-        (await unknown.GetAsync(Routes.Identity)).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum);
+        (await unknown.GetAsync(Routes.Limits)).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum);
 
         foreach (var node in _first.Nodes)
         {

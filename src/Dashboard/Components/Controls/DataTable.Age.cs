@@ -4,7 +4,6 @@ namespace Quorate.Dashboard.Components.Controls;
 public partial class DataTable<TRow>
 {
     private readonly ReadAges.Part _age = ticker.Reads.Add();
-    private string? _ageLabel;
 
     private string? AgeLabel()
     {
@@ -21,16 +20,9 @@ public partial class DataTable<TRow>
         return oldest is null ? null : Text["Table.AgeAtMost", Text.Duration(oldest.Value)];
     }
 
-    private void CheckAge()
+    /// <summary>After a failed read, the topic may not change again.</summary>
+    private void RetryIfStale()
     {
-        var label = AgeLabel();
-        if (label != _ageLabel)
-        {
-            _ageLabel = label;
-            StateHasChanged();
-        }
-
-        // After a failed read, the topic may not change again.
         if (_age.StaleAge is not null && MayFollow && ticker.Now - _readAt >= ReadAges.MaxDelay)
         {
             _ = _reading!.AskAsync();

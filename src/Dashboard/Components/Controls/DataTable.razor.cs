@@ -303,7 +303,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
     private void OnTicked()
     {
         EndSlowHandover();
-        _ = InvokeAsync(CheckAge);
+        _ = InvokeAsync(RetryIfStale);
         if (Topic is null && Version is null && MayFollow && ticker.Now - _readAt >= LongestAge)
         {
             _ = InvokeAsync(_reading!.AskAsync);

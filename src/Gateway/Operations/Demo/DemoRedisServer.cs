@@ -86,14 +86,17 @@ internal sealed class DemoRedisServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _process.StandardInput.Dispose();
+        CloseInput();
         await Exited;
         _process.Dispose();
     }
 
+    /// <summary>Two threads can call this at once. The writer would then flush a closed pipe.</summary>
+    private void CloseInput() => _process.StandardInput.BaseStream.Dispose();
+
     private async Task CloseInputAfterExitAsync()
     {
         await _process.WaitForExitAsync();
-        _process.StandardInput.Dispose();
+        CloseInput();
     }
 }

@@ -80,7 +80,7 @@ internal sealed partial class JwtEvents(Uri issuer, ProviderKeys keys, ProviderC
         {
             return new(AccessGuard.TokenOf(request).ToString());
         }
-        catch (ArgumentException)
+        catch (Exception error) when (error is ArgumentException or FormatException or JsonException)
         {
             return null;
         }

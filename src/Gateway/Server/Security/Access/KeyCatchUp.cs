@@ -12,7 +12,7 @@ internal sealed class KeyCatchUp(RequestDelegate next, SharedKeys keys, CallerLo
     private static readonly UnavailableKey Unavailable =
         new("This gateway lacks the key of your session, and cannot ask a leader for it now.");
 
-    private readonly SharedFetch<bool> _catchUp = new(TimeSpan.FromMilliseconds(100), keys.CatchUpAsync);
+    private readonly SharedFetch<bool> _catchUp = new(TimeSpan.FromMilliseconds(5), keys.CatchUpAsync);
 
     public async Task InvokeAsync(HttpContext context)
     {
