@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 
@@ -26,7 +25,7 @@ internal static class Dialer
         return [IPAddress.Loopback, IPAddress.IPv6Loopback];
     }
 
-    /// <summary>Blocks until the socket is connected.</summary>
+    /// <summary>Tries the addresses in turn, so the caller's deadline must exceed one refusal.</summary>
     public static void Connect(Socket socket, EndPoint address)
     {
         if (address is not DnsEndPoint name || !IsLocalhost(name.Host))
@@ -37,7 +36,7 @@ internal static class Dialer
 
         try
         {
-            socket.Connect(OperatingSystem.IsWindows() ? [ListeningLoopback(name.Port)] : Loopbacks(), name.Port);
+            socket.Connect(Loopbacks(), name.Port);
         }
         catch (SocketException error) when (error.SocketErrorCode == SocketError.AddressNotAvailable)
         {
@@ -91,16 +90,6 @@ internal static class Dialer
         // If both have failed, IPv4 has the relevant error, because IPv6 may be disabled.
         var reportsFirst = first.IsCompletedSuccessfully || loopbacks[0].Equals(IPAddress.Loopback);
         return await (reportsFirst ? first : second).ConfigureAwait(false);
-    }
-
-    /// <summary>On Windows, a refusal is slow, and the socket may not be usable after it.</summary>
-    private static IPAddress ListeningLoopback(int port)
-    {
-        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
-        var bound = listeners.Where(each => each.Port == port).Select(each => each.Address).ToList();
-        var hasIPv4 = bound.Contains(IPAddress.Loopback) || bound.Contains(IPAddress.Any);
-        var hasIPv6 = bound.Contains(IPAddress.IPv6Loopback) || bound.Contains(IPAddress.IPv6Any);
-        return hasIPv6 && !hasIPv4 ? IPAddress.IPv6Loopback : IPAddress.Loopback;
     }
 
     private static ConfiguredTaskAwaitable EndOf(Task task) =>
