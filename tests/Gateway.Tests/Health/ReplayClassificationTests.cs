@@ -18,7 +18,7 @@ public sealed class ReplayClassificationTests
         region_away region_behind runs_failed runs_stuck stake_unweighted tasks_unattended
         """;
 
-    private const string WithheldMetrics = "^(sync_|conflicts_|quorate_(anchoring_|blob|cache_|election_|follower_|keys|link_|lock|messages|procedure_|queue"
+    private const string WithheldMetrics = "^(sync_|conflicts_|quorate_(anchoring_|blob|cache_|election|follower_|keys|link_|lock|messages|procedure_|queue"
         + "|quota_|sessions|state_bytes|sync_|task_|workflow_|member_(double_signed|fees|stake|unbonding|weight)))";
 
     /// <summary>These are not instruments of a region, so the gate does not apply to their export.</summary>
