@@ -58,6 +58,20 @@ internal sealed class ReadAges(TimeProvider time)
             _lastDuration = time.GetUtcNow() - began;
         }
 
+        /// <summary>Runs a read and reports its outcome.</summary>
+        /// <returns>Why the read failed, for the user; null if it succeeded.</returns>
+        public async Task<string?> ReadAsync(Func<Task> read, Text text)
+        {
+            var began = BeginRead();
+            var failure = await Failures.OfAsync(read, text);
+            if (failure is null)
+            {
+                Succeed(began);
+            }
+
+            return failure;
+        }
+
         /// <summary>Reports that the part shows no data.</summary>
         public void Clear() => _readAt = null;
 

@@ -141,6 +141,23 @@ public class SystemKeyPagesTests : ConsoleContext
         Assert.DoesNotContain(id, Find(page, "stream-figures").TextContent + Line(Find(page, "stream-group")).TextContent);
     }
 
+    [Fact]
+    public void Rename_ConfirmedRightAfterAnEdit_RunsWhenItsPreviewArrives()
+    {
+        var path = Routes.OfSystem("shop", "actions", SystemActions.RenameKey, "k");
+        var preview = new SystemPreview("p", []);
+        Gateway.Answer("POST", Routes.OfSystem("shop", "previews", SystemActions.RenameKey, "k"), preview);
+        Gateway.Answer("POST", path, preview);
+        var page = OpenKey("redis", "string", new SystemKeyElement(null, "v7", new("value", "text", 5, false)));
+        Press(page, "act-rename-key");
+        Type(page, "confirm-reason", "a test");
+
+        Type(page, "act-name", "renamed");
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Single(Gateway.Requests, request => request.Asked == $"POST {path}"));
+    }
+
     private void Attach(string kind, bool listsKeys = true, string freshness = SystemFreshness.Live)
     {
         var none = new Dictionary<string, int>();

@@ -62,6 +62,24 @@ public class WaitGraphTests : ConsoleContext
     }
 
     [Fact]
+    public void Waits_WhoseRefreshFails_AreNotLive_UntilARetrySucceeds()
+    {
+        Gateway.Answer("GET", Path, Waiting);
+        var page = Open<LocksPage>("/locks?view=waits");
+        Find(page, "wait-edge");
+        Gateway.Refuse("GET", Path, FakeGateway.Problem(500, ErrorCodes.Internal));
+        Feed.Snapshot(Topics.Locks, new LocksPayload([], [], 0));
+        Find(page, "waits-error");
+
+        Time.Now += TimeSpan.FromMinutes(6);
+
+        Assert.Matches(@"up to 6\smin old", Find(page, "table-age").TextContent);
+        Gateway.Answer("GET", Path, Waiting);
+        Act(page, "waits-error", error => error.QuerySelector("button")!.Click());
+        Eventually(page, () => Assert.Empty(All(page, "table-age")));
+    }
+
+    [Fact]
     public void Waits_NotAnswered_SaysWhy()
     {
         Gateway.Refuse("GET", Path, FakeGateway.Problem(500, ErrorCodes.Internal));

@@ -29,6 +29,12 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     private bool _isDone;
     private string? _failure;
 
+    /// <summary>Whether the user has pressed Enter before the preview arrived.</summary>
+    private bool _isEarly;
+
+    /// <summary>What that Enter confirmed, while it waits for the preview.</summary>
+    private (string? Request, string? Reason)? _deferred;
+
     [Parameter, EditorRequired]
     public required string Heading { get; set; }
 
@@ -85,6 +91,14 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     [Parameter]
     public bool Ready { get; set; } = true;
 
+    /// <summary>Whether the dialog is not <see cref="Ready"/> because its preview has not arrived.</summary>
+    [Parameter]
+    public bool AwaitsPreview { get; set; }
+
+    /// <summary>Identifies a request that can be confirmed before its preview arrives; otherwise null.</summary>
+    [Parameter]
+    public string? DeferrableRequest { get; set; }
+
     /// <summary>Whether it is not done without a reason.</summary>
     [Parameter]
     public bool NeedsReason { get; set; }
@@ -123,7 +137,10 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     private string? Reason => string.IsNullOrWhiteSpace(_reason) ? null : _reason.Trim();
 
-    private bool CanSubmit => !_working && Ready && !(NeedsReason && Reason is null) && (TypeToConfirm is null || _typed == TypeToConfirm || _typed == Format.Name(TypeToConfirm));
+    private bool IsFilledIn => !(NeedsReason && Reason is null)
+        && (TypeToConfirm is null || _typed == TypeToConfirm || _typed == Format.Name(TypeToConfirm));
+
+    private bool CanSubmit => !_working && Ready && IsFilledIn;
 
     /// <summary>The library draws the dialog elsewhere, and leaves it there.</summary>
     public void Dispose()
@@ -154,6 +171,25 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         }
     }
 
+    protected override Task OnAfterRenderAsync(bool firstRender)
+    {
+        var isUnchanged = _open && _deferred == (DeferrableRequest, Reason);
+        if (_deferred is null || (isUnchanged && AwaitsPreview))
+        {
+            return Task.CompletedTask;
+        }
+
+        _deferred = null;
+        if (isUnchanged && Ready)
+        {
+            // As an event, so that the dialog renders its progress and its error.
+            return EventCallback.Factory.Create(this, SubmitAsync).InvokeAsync();
+        }
+
+        StateHasChanged();
+        return Task.CompletedTask;
+    }
+
     private string EquivalentCommand()
     {
         var command = Command(Reason);
@@ -182,13 +218,33 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         _isFillingForm = OnOpen.HasDelegate;
         Editors?.Add(this);
         _isDone = false;
+        ForgetEarlySubmit();
         (_open, _typed, _reason, _failure) = (true, "", "", null);
         _errors.Clear();
         snackbar.RemoveByKey(ResultKey);
         return OnOpen.InvokeAsync();
     }
 
-    private Task CloseAsync() => _dialog?.CloseAsync() ?? Task.CompletedTask;
+    private Task CloseAsync()
+    {
+        ForgetEarlySubmit();
+        return _dialog?.CloseAsync() ?? Task.CompletedTask;
+    }
+
+    private void ForgetEarlySubmit()
+    {
+        _isEarly = false;
+        _deferred = null;
+    }
+
+    private void NoteEarlySubmit()
+    {
+        _isEarly = true;
+        if (DeferrableRequest is not null)
+        {
+            _deferred = (DeferrableRequest, Reason);
+        }
+    }
 
     private async Task ConfirmAsync()
     {
@@ -214,12 +270,19 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     private async Task SubmitAsync()
     {
+        if (AwaitsPreview && IsFilledIn && !_working)
+        {
+            NoteEarlySubmit();
+            return;
+        }
+
         // A second Enter or click can arrive before the browser has closed the dialog.
         if (!CanSubmit || _isDone)
         {
             return;
         }
 
+        ForgetEarlySubmit();
         _working = true;
         _failure = null;
         _errors.Clear();

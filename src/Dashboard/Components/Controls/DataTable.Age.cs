@@ -4,6 +4,7 @@ namespace Quorate.Dashboard.Components.Controls;
 public partial class DataTable<TRow>
 {
     private readonly ReadAges.Part _age = ticker.Reads.Add();
+    private DateTimeOffset _secondPageAt;
 
     private string? AgeLabel()
     {
@@ -11,6 +12,14 @@ public partial class DataTable<TRow>
         var isHeld = _pages > 1 && !IsSteady && _age.Age >= ReadAges.MaxDelay;
         var age = isHeld ? _age.Age : _age.StaleAge;
         var oldest = ticker.Reads.StaleAge;
+
+        // A steady table refreshes only its first page.
+        var laterAge = ticker.Now - _secondPageAt;
+        if (_pages > 1 && IsSteady && laterAge >= ReadAges.MaxDelay && (oldest is null || oldest < laterAge))
+        {
+            return Text["Table.AgeAtMost", Text.Duration(laterAge)];
+        }
+
         if (age is not null)
         {
             return Text["Table.Age", Text.Duration(age.Value)];

@@ -24,6 +24,11 @@ public partial class DataTable<TRow>
     {
         var of = _pagesOf = (Of, true);
         (_version, _readAt) = (Version, ticker.Now);
+        if (cursor is not null && _pages == 1)
+        {
+            _secondPageAt = _readAt;
+        }
+
         string? missing = null;
         var failure = await Failures.OfAsync(
             async () =>

@@ -45,9 +45,12 @@ public partial class IncidentHistory
             select (alert.Problem, query)).DistinctBy(chart => (chart.Problem.Region, chart.query)),
     ];
 
+    private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
+
     public void Dispose()
     {
         _reading?.Dispose();
+        ReadAge.Dispose();
         GC.SuppressFinalize(this);
     }
 
@@ -88,7 +91,8 @@ public partial class IncidentHistory
 
     private async Task ReadAsync(CancellationToken stop)
     {
-        _failure = await Failures.OfAsync(async () => _timeline = await Client.GetIncidentTimelineAsync(Details.Incident.Id, stop), Text);
+        _failure = await ReadAge.ReadAsync(
+            async () => _timeline = await Client.GetIncidentTimelineAsync(Details.Incident.Id, stop), Text);
         if (_timeline?.ArchiveFailure is not null && !_isArchiveOff)
         {
             // A disabled archive is a setting, not an error that a retry could fix.

@@ -48,9 +48,12 @@ public partial class JobErrors
     [Parameter]
     public bool KeepsHeight { get; set; }
 
+    private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
+
     public void Dispose()
     {
         _counting?.Dispose();
+        ReadAge.Dispose();
         GC.SuppressFinalize(this);
     }
 
@@ -73,7 +76,7 @@ public partial class JobErrors
     /// <summary>Each request continues the gateway's count.</summary>
     private async Task CountAsync(CancellationToken stop)
     {
-        _failure = await Failures.OfAsync(async () => _failures = await ReadAsync(stop), Text);
+        _failure = await ReadAge.ReadAsync(async () => _failures = await ReadAsync(stop), Text);
         Arrange();
         StateHasChanged();
         if (_failure is null && _failures is { IsComplete: false })

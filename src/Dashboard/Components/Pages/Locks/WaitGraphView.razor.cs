@@ -19,6 +19,10 @@ public partial class WaitGraphView
 
     private PastDeadlock? Chosen => _graph?.Deadlocks.FirstOrDefault(deadlock => deadlock.Index == Deadlock);
 
+    private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
+
+    protected override void Disposing() => ReadAge.Dispose();
+
     protected override Task OnInitializedAsync() => ReadAsync();
 
     protected override Task OnLiveAsync(LiveBatch batch) => batch.Topics.Contains(Topics.Locks) ? ReadAsync() : Task.CompletedTask;
@@ -41,13 +45,11 @@ public partial class WaitGraphView
             while (_outdated)
             {
                 _outdated = false;
-                _graph = await Client.GetWaitGraphAsync();
-                _failure = null;
+                _failure = await ReadAge.ReadAsync(async () => _graph = await Client.GetWaitGraphAsync(), Text);
+
+                // While locks keep changing, this loop does not end.
+                StateHasChanged();
             }
-        }
-        catch (Exception exception) when (Failures.IsExpected(exception))
-        {
-            _failure = Failures.Describe(exception, Text);
         }
         finally
         {

@@ -25,6 +25,14 @@ public partial class RegionPanel
     [Parameter, EditorRequired]
     public EventCallback OnClose { get; set; }
 
+    private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
+
+    public void Dispose()
+    {
+        ReadAge.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
     protected override async Task OnParametersSetAsync()
     {
         var of = (State, Region.QueueSize, Region.QueueBytes, Region.Failures);
@@ -35,11 +43,21 @@ public partial class RegionPanel
         }
     }
 
-    private Task ReadAsync() => GuardAsync(async () =>
+    private async Task ReadAsync()
+    {
+        _failure = await ReadAge.ReadAsync(ReadFirstPageAsync, Text);
+        if (_failure is not null)
+        {
+            // The next update retries, even if the outbox has not changed.
+            _read = null;
+        }
+    }
+
+    private async Task ReadFirstPageAsync()
     {
         _queue = await Client.GetSyncQueueAsync(Region.Id, State, PageSize);
         (_items, _next) = (_queue.Items, _queue.NextCursor);
-    });
+    }
 
     private Task MoreAsync() => GuardAsync(async () =>
     {

@@ -21,6 +21,10 @@ public partial class RegionQueues
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
+    private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
+
+    protected override void Disposing() => ReadAge.Dispose();
+
     protected override Task OnInitializedAsync() => ReadAsync();
 
     protected override Task OnLiveAsync(LiveBatch batch) => batch.Topics.Contains(Topics.Lag) ? ReadAsync() : Task.CompletedTask;
@@ -33,6 +37,7 @@ public partial class RegionQueues
         }
 
         _reading = true;
+        var began = ReadAge.BeginRead();
         try
         {
             foreach (var region in (Store.Regions ?? View).Regions.Where(each => each.Local))
@@ -45,6 +50,7 @@ public partial class RegionQueues
             }
 
             _failure = null;
+            ReadAge.Succeed(began);
         }
         catch (Exception exception) when (Failures.IsExpected(exception))
         {
