@@ -92,6 +92,52 @@ public sealed class BrowserSessionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task NewCredential_AtALaggingGateway_IsUnchecked_UntilItHasCaughtUp()
+    {
+        var links = new FakeSlowLinks();
+        var log = new CapturedLog();
+        await using var lagging = await ClusterFixture.JoinAsync(
+            _first, services => log.AddTo(services.AddSingleton(links.To(_first))), Settings);
+        using var earlier = await SignInAsync(_first);
+        Assert.Equal(HttpStatusCode.OK, await earlier.StatusAsync(lagging));
+        lagging.UseProductionTimeout();
+        links.StopAfter(lagging.Cluster.AppliedIndex.Value);
+        using var http = new HttpClient { BaseAddress = _first.Address };
+        var admin = new Quorate.Client.QuorateClient(http, _first.Token);
+        var issued = await admin.IssueTokenAsync("admin");
+        using var browser = new TestBrowser();
+        await browser.PostAsync(_first, Routes.SignIn, [new("token", issued.Token)]);
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await browser.StatusAsync(lagging));
+        Assert.Contains("could not be checked. This gateway lags", log.Text);
+        Assert.DoesNotContain("no longer exists", log.Text);
+        foreach (var name in new[] { "admin", "unknown" })
+        {
+            KeyValuePair<string, string>[] form = [new("name", name), new("password", "wrong")];
+            Assert.EndsWith("wrong=unchecked", await earlier.PostAsync(lagging, Routes.SignInPassword, form));
+        }
+
+        lagging.UseLongTimeout();
+        links.Resume(lagging.Cluster);
+        Assert.Equal(HttpStatusCode.OK, await browser.StatusAsync(lagging));
+        await admin.RevokeTokenAsync(issued.Id);
+        await Eventually.HoldsAsync(async () => await browser.StatusAsync(lagging) == HttpStatusCode.Unauthorized);
+    }
+
+    [Fact]
+    public async Task SignOut_WithoutTheKeyOfTheCookie_ReportsThatTheSessionRemains()
+    {
+        using var browser = await SignInAsync(_first);
+        var cookie = System.Buffers.Text.Base64Url.DecodeFromChars(browser.Session);
+        Guid.NewGuid().ToByteArray().CopyTo(cookie, 4);
+        using var ofOtherKey = new TestBrowser { Session = System.Buffers.Text.Base64Url.EncodeToString(cookie) };
+
+        Assert.EndsWith("wrong=session_not_ended", await ofOtherKey.PostAsync(_first, Routes.SignOut));
+        Assert.Contains("A sign-out ended no session", _log.Text);
+        Assert.Equal(Routes.SignIn, await browser.PostAsync(_first, Routes.SignOut));
+    }
+
+    [Fact]
     public async Task ExpiredKey_StaysShared_WhileASettingNeedsIt()
     {
         var longAgo = DateTimeOffset.UtcNow.AddDays(-300);

@@ -15,7 +15,7 @@ internal sealed class OpenIdProvider : IAsyncDisposable
     public const string Client = "quorate";
     public const string Secret = "only-the-two-of-us";
 
-    private readonly RsaSecurityKey _key = new(RSA.Create(2048)) { KeyId = "1" };
+    private RsaSecurityKey _key = new(RSA.Create(2048)) { KeyId = "1" };
     private readonly ConcurrentDictionary<string, (string Nonce, string Challenge, string RedirectUri)> _codes = new();
     private readonly WebApplication _app;
 
@@ -63,6 +63,8 @@ internal sealed class OpenIdProvider : IAsyncDisposable
     public Dictionary<string, object> Claims { get; } = new() { ["sub"] = "1", ["preferred_username"] = "ada", ["groups"] = new[] { "shop", "others" } };
 
     public Task StartAsync() => _app.StartAsync();
+
+    public void RotateKey(string? keyId) => _key = new(RSA.Create(2048)) { KeyId = keyId };
 
     /// <summary>A JWT of this issuer.</summary>
     /// <param name="key">Null: its own.</param>

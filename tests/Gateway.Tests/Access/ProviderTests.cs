@@ -97,6 +97,30 @@ public sealed class ProviderTests : IAsyncLifetime
         Assert.DoesNotContain("eyJ", _log.Text);
     }
 
+    [Theory]
+    [InlineData("1")]
+    [InlineData(null)]
+    public async Task NewKey_WithoutANewId_WorksAtTheFirstRequest(string? keyId)
+    {
+        await _provider.StartAsync();
+        var claims = new Dictionary<string, object> { ["sub"] = "deployment", ["groups"] = "urn:ops" };
+        Assert.Equal(HttpStatusCode.OK, (await AskAsync(_provider.Sign("api", claims))).StatusCode);
+
+        _provider.RotateKey(keyId);
+
+        Assert.Equal(HttpStatusCode.OK, (await AskAsync(_provider.Sign("api", claims))).StatusCode);
+    }
+
+    [Fact]
+    public async Task Callback_WithAStateOfAnotherKey_LogsThatCause()
+    {
+        using var browser = new HttpClient { BaseAddress = _cluster.Address };
+
+        using var page = await browser.GetAsync($"{Providers.Callback}?code=1&state=AAAA");
+
+        Assert.Contains("no key that decrypts the state parameter", _log.Text);
+    }
+
     [Fact]
     public async Task Provider_ThatIsAway_StopsItsOwnCallersAlone()
     {

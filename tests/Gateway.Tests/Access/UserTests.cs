@@ -86,12 +86,12 @@ public sealed class UserTests : IAsyncLifetime
         Assert.Equal("/locks", await ShowAsync(browser, Routes.SignInPasskey, phone.Get, ("to", "/locks")));
         Assert.Equal("ada", await WhoAsync(browser));
 
-        // Another device, and a page elsewhere that passes on what it was asked.
+        // Another device, and a page elsewhere that passes on what it was asked. A passkey could be merely new.
         using var other = new Authenticator(site);
         other.Create((await AskAsync(browser, Routes.Credentials)).GetProperty("options"));
-        Assert.Equal("/sign-in?wrong=passkey", await ShowAsync(Page(), Routes.SignInPasskey, other.Get));
+        Assert.Equal("/sign-in?wrong=unchecked", await ShowAsync(Page(), Routes.SignInPasskey, other.Get));
         var (asked, fresh) = (await AskAsync(browser, Routes.SignInPasskey), await AskAsync(browser, Routes.SignInPasskey));
-        Assert.Equal("/sign-in?wrong=passkey", await SendAsync(
+        Assert.Equal("/sign-in?wrong=unchecked", await SendAsync(
             Page(), Routes.SignInPasskey, ("credential", phone.Get(asked.GetProperty("options"))), ("state", fresh.GetProperty("state").GetString()!)));
 
         // Whoever has seen an answer cannot use it again.
@@ -116,7 +116,7 @@ public sealed class UserTests : IAsyncLifetime
         await ChooseAsync("bob");
         await using (var other = await ClusterFixture.JoinAsync(_cluster, "--Auth:Mode=Tokens"))
         {
-            await LockAsync("ada");
+            await LockAsync("ada", "/sign-in?wrong=password");
             await Eventually.HoldsAsync(async () => (await _admin.ListAuditAsync(resource: "access/accounts/ada")).Items.Select(entry => entry.OperationId).ToHashSet().IsSupersetOf(["signIn", "lockOut"]));
 
             // Told to the other gateways.
@@ -133,16 +133,18 @@ public sealed class UserTests : IAsyncLifetime
         }
 
         Assert.Equal("/", await SendAsync(Browser(), Routes.SignInPassword, ("name", "bob"), ("password", Password)));
-        await LockAsync("bob");
+        await LockAsync("bob", "/sign-in?wrong=unchecked");
 
-        async Task LockAsync(string name)
+        async Task LockAsync(string name, string refusal)
         {
             for (var attempt = 0; attempt < 5; attempt++)
             {
-                Assert.Equal("/sign-in?wrong=password", await SendAsync(Browser(), Routes.SignInPassword, ("name", name), ("password", "wrong")));
+                Assert.Equal(refusal, await SendAsync(
+                    Browser(), Routes.SignInPassword, ("name", name), ("password", "wrong")));
             }
 
-            Assert.Equal("/sign-in?wrong=password", await SendAsync(Browser(), Routes.SignInPassword, ("name", name), ("password", Password)));
+            Assert.Equal(refusal, await SendAsync(
+                Browser(), Routes.SignInPassword, ("name", name), ("password", Password)));
         }
     }
 

@@ -83,6 +83,9 @@ public static class SignInProblems
     /// <summary>The user has signed out, and the other gateways do not know it yet.</summary>
     internal const string LocalSignOut = "local_sign_out";
 
+    /// <summary>A sign-out has deleted the browser's cookie, but could not decrypt it to end its session.</summary>
+    internal const string SessionNotEnded = "session_not_ended";
+
     public static string Of(string problem) => $"{Routes.SignIn}?wrong={problem}";
 }
 

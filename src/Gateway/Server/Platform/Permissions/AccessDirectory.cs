@@ -121,6 +121,24 @@ internal sealed class AccessDirectory : IDisposable
             return true;
         }
 
+        return await CatchUpAsync(cancel);
+    }
+
+    /// <summary>For a session that was not found: waits until the mirror is current, if that can matter.</summary>
+    /// <returns>False if the session cannot be rejected yet.</returns>
+    public async Task<bool> CatchUpForAsync(SignedIn session, CancellationToken cancel)
+    {
+        if (session.Roles is not null || IsOver(session))
+        {
+            return true;
+        }
+
+        return !IsEmpty && await CatchUpAsync(cancel);
+    }
+
+    /// <returns>False if no leader confirms that the mirror is current.</returns>
+    public async Task<bool> CatchUpAsync(CancellationToken cancel)
+    {
         try
         {
             return _cluster.HasLeader && await _cluster.ReadAsync(_ => true, cancel);

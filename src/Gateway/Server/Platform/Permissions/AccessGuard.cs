@@ -75,9 +75,15 @@ internal sealed class AccessGuard(
             return;
         }
 
+        lags |= found.Lags;
         var undecided = MemberProblem(context) ?? (hasCredential ? WhyUnchecked(context, wasEmpty, lags) : null);
         var limited = undecided is null ? CountFailure(context, found, route) : null;
-        if (found.Cause is not null && limited is null && undecided is null)
+        if (found.Cause is not null && undecided is not null)
+        {
+            // This is not counted as a failure, so the line must not vary with the caller's input.
+            rejections.Write(context, $"The credential could not be checked. {undecided.Detail}");
+        }
+        else if (found.Cause is not null && limited is null)
         {
             rejections.Write(context, found.Cause);
         }

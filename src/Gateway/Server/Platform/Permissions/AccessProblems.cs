@@ -28,7 +28,8 @@ internal static class AccessProblems
         ConsortiumRoutes.MemberDenied, "This gateway's member has been removed from the cluster, together with its accounts and tokens.");
 
     public static ProblemResult Lagging => new(
-        ApiProblems.NoQuorum, "This gateway lags behind the leader or reaches none, so it cannot check the token yet.")
+        ApiProblems.NoQuorum,
+        "This gateway lags behind the leader or reaches none, so it cannot check the credential yet.")
     { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
 
     /// <summary>The error codes are a released set, and clients retry this one at another gateway.</summary>

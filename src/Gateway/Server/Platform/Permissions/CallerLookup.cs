@@ -11,6 +11,9 @@ internal sealed record Identification(Caller? Caller, string? Cause = null)
 {
     /// <summary>Whether a gateway issued the credential. Its rejection then does not count as a guess.</summary>
     public bool IsAuthentic { get; init; }
+
+    /// <summary>Whether the mirror may lack the credential only because it is not current.</summary>
+    public bool Lags { get; init; }
 }
 
 /// <summary>The feature of a request whose credential needs a key that cannot be fetched now.</summary>
@@ -46,7 +49,7 @@ internal sealed class CallerLookup(
 
         if (tickets.Read(token) is { } ticket)
         {
-            return Check(ticket);
+            return await CheckSessionAsync(ticket, context.RequestAborted);
         }
 
         if (!token.Contains('.'))
@@ -71,7 +74,7 @@ internal sealed class CallerLookup(
         {
             // The console calls the API from this process, so its ticket carries the browser's address.
             context.User = (session with { Address = context.Connection.RemoteIpAddress?.ToString() }).ToPrincipal();
-            return Check(session);
+            return await CheckSessionAsync(session, context.RequestAborted);
         }
 
         if (context.Request.Headers.Authorization.Count > 0)
@@ -85,6 +88,18 @@ internal sealed class CallerLookup(
         }
 
         return new(null, cookie.Failure is null ? null : "The session's cookie has expired.");
+    }
+
+    /// <summary>The session may have begun at another gateway, with a credential that is new.</summary>
+    private async ValueTask<Identification> CheckSessionAsync(SignedIn session, CancellationToken cancel)
+    {
+        if (directory.Find(session) is { } caller)
+        {
+            return new(caller);
+        }
+
+        var isCurrent = await directory.CatchUpForAsync(session, cancel);
+        return Check(session) with { Lags = !isCurrent };
     }
 
     private Identification Check(SignedIn credential)

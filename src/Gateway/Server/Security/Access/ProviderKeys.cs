@@ -16,6 +16,8 @@ internal sealed class ProviderKeys : BaseConfigurationManager, IConfigurationMan
     /// <summary>A key that the provider has withdrawn stays valid for about this long.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
 
+    private static readonly JsonWebTokenHandler Tokens = new();
+
     private readonly HttpDocumentRetriever _documents;
     private readonly SharedFetch<OpenIdConnectConfiguration> _fetch;
     private volatile OpenIdConnectConfiguration? _current;
@@ -35,7 +37,7 @@ internal sealed class ProviderKeys : BaseConfigurationManager, IConfigurationMan
     public async Task PrepareForAsync(JsonWebToken token, CancellationToken cancel)
     {
         var current = _current;
-        if (current is null || (token.Issuer == current.Issuer && IsNew(token.Kid, current)))
+        if (current is null || (token.Issuer == current.Issuer && !await VerifiesAsync(current, token)))
         {
             await _fetch.NextAsync().WaitAsync(cancel);
         }
@@ -59,11 +61,25 @@ internal sealed class ProviderKeys : BaseConfigurationManager, IConfigurationMan
     public override async Task<BaseConfiguration> GetBaseConfigurationAsync(CancellationToken cancel) =>
         await GetConfigurationAsync(cancel);
 
-    /// <summary>The library calls this for an invalid signature. A provider can have replaced a key under its id.</summary>
+    /// <summary>The library calls this for an invalid signature or issuer.</summary>
     public override void RequestRefresh() => _ = _fetch.NextAsync();
 
-    private static bool IsNew(string keyId, OpenIdConnectConfiguration known) =>
-        keyId.Length > 0 && known.SigningKeys.All(key => key.KeyId != keyId);
+    /// <summary>
+    /// Checks only the signature; the handler validates the token afterwards. The key id does not suffice, because a
+    /// new key can have none, or that of its predecessor.
+    /// </summary>
+    private static async Task<bool> VerifiesAsync(OpenIdConnectConfiguration known, JsonWebToken token)
+    {
+        var signatureOnly = new TokenValidationParameters
+        {
+            IssuerSigningKeys = known.SigningKeys,
+            ValidateIssuer = false,
+            ValidateAudience = false,
+            ValidateLifetime = false,
+        };
+        var result = await Tokens.ValidateTokenAsync(token, signatureOnly);
+        return result.IsValid;
+    }
 
     private async Task<OpenIdConnectConfiguration> FetchAsync()
     {

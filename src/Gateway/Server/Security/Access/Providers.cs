@@ -137,10 +137,26 @@ internal static partial class Providers
             cause = "The browser did not return the cookie of this sign-in. The sign-in took more than 15 minutes, "
                 + "was already completed, or began in another browser or under another host name.";
         }
+        else if (cause.StartsWith("Unable to unprotect the message.State", StringComparison.Ordinal))
+        {
+            cause = WhyStateIsUnreadable(context.HttpContext);
+        }
 
         AccountChoice.Offer(context.HttpContext);
         await RefuseAsync(context.HttpContext, cause);
         context.HandleResponse();
+    }
+
+    private static string WhyStateIsUnreadable(HttpContext context)
+    {
+        const string Cause = "This gateway has no key that decrypts the state parameter of this sign-in.";
+        if (context.Features.Get<UnavailableKey>() is not null)
+        {
+            return $"{Cause} It cannot ask a leader for the keys of other gateways now.";
+        }
+
+        return $"{Cause} The sign-in began at a gateway that does not share its keys (see Cluster:SecretFile), "
+            + "or the parameter was changed.";
     }
 
     /// <summary>Counts the attempt: anybody could fill the log otherwise.</summary>

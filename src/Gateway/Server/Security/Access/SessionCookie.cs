@@ -42,6 +42,13 @@ internal sealed class SessionCookie(ISecureDataFormat<AuthenticationTicket> form
         });
         await context.SignOutAsync(Scheme);
         AccountChoice.Offer(context);
+        if (session is null && context.RequestServices.GetRequiredService<CallerLookup>().HasUnreadableCookie(context))
+        {
+            const string Cause = "A sign-out ended no session, because this gateway lacks the key of its cookie.";
+            context.RequestServices.GetRequiredService<RejectionLog>().Write(context, Cause);
+            return Results.LocalRedirect(SignInProblems.Of(SignInProblems.SessionNotEnded));
+        }
+
         var isLocal = session is not null && !ended.IsShared;
         return Results.LocalRedirect(isLocal ? SignInProblems.Of(SignInProblems.LocalSignOut) : Routes.SignIn);
     }

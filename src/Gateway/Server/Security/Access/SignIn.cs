@@ -61,6 +61,23 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
             (HttpContext context, EndedSessions ended) => SessionCookie.SignOutAsync(context, ended));
     }
 
+    /// <summary>
+    /// Call it before an account is looked up. Neither its result nor its duration then reveals which accounts exist.
+    /// </summary>
+    /// <returns>The problem to report if the sign-in fails. It is the given one if the mirror is current.</returns>
+    public static async Task<string> CatchUpAsync(HttpContext context, string problem)
+    {
+        // KeyCatchUp has already waited for a leader in vain.
+        if (context.Features.Get<UnavailableKey>() is not null)
+        {
+            return SignInProblems.Unchecked;
+        }
+
+        var directory = context.RequestServices.GetRequiredService<AccessDirectory>();
+        var isCurrent = !directory.IsEmpty && await directory.CatchUpAsync(context.RequestAborted);
+        return isCurrent ? problem : SignInProblems.Unchecked;
+    }
+
     /// <returns>Empty when it cannot be read.</returns>
     public static async Task<IFormCollection> ReadFormAsync(HttpContext context)
     {

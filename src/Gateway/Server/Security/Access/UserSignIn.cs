@@ -85,6 +85,7 @@ internal sealed class UserSignIn(
     private async Task<IResult> EnterWithPasswordAsync(HttpContext context, UserManager<User> manager)
     {
         var form = await SignIn.ReadFormAsync(context);
+        var problem = await SignIn.CatchUpAsync(context, SignInProblems.Password);
         if (!await _turn.WaitAsync(deadlines.Of(Patience), context.RequestAborted))
         {
             rejections.Write(context, "Too many password sign-ins are in progress.");
@@ -108,7 +109,7 @@ internal sealed class UserSignIn(
             if (password.Length > MaxPasswordLength || user?.PasswordHash is null)
             {
                 hasher.VerifyHashedPassword(Nobody, _nobodys, password[..Math.Min(password.Length, MaxPasswordLength)]);
-                return SignIn.Refuse(context, SignInProblems.Password, WhyWrong(user));
+                return SignIn.Refuse(context, problem, WhyWrong(user));
             }
 
             // Identity may hash it anew.
@@ -117,13 +118,13 @@ internal sealed class UserSignIn(
             if (await manager.IsLockedOutAsync(user))
             {
                 return SignIn.Refuse(
-                    context, SignInProblems.Password, $"The password of '{user.Name}' is locked after wrong attempts.");
+                    context, problem, $"The password of '{user.Name}' is locked after wrong attempts.");
             }
 
             user.Audit = WriteHeaders.AuditOf(context)! with { Operation = "lockOut" };
             await (isRight ? manager.ResetAccessFailedCountAsync(user) : manager.AccessFailedAsync(user));
             var caller = isRight ? directory.FindByPassword(user.Name, hash, user.PasswordHash) : null;
-            return await SignIn.EnterAsync(context, caller, SignInProblems.Password, WhyWrong(user), form["to"]);
+            return await SignIn.EnterAsync(context, caller, problem, WhyWrong(user), form["to"]);
         }
         finally
         {
@@ -135,12 +136,13 @@ internal sealed class UserSignIn(
     private async Task<IResult> EnterWithPasskeyAsync(HttpContext context, IPasskeyHandler<User> passkeys)
     {
         var form = await SignIn.ReadFormAsync(context);
+        var problem = await SignIn.CatchUpAsync(context, SignInProblems.Passkey);
         var (state, made) = StateOf(form);
         var result = await passkeys.PerformAssertionAsync(new PasskeyAssertionContext { HttpContext = context, CredentialJson = form["credential"].ToString(), AssertionState = state });
         if (!result.Succeeded)
         {
             var cause = state is null ? "Its challenge has expired, or cannot be decrypted." : result.Failure.Message;
-            return SignIn.Refuse(context, SignInProblems.Passkey, $"A passkey was rejected. {cause}");
+            return SignIn.Refuse(context, problem, $"A passkey was rejected. {cause}");
         }
 
         var isNew = _answered.Takes(state!, made);
@@ -154,10 +156,10 @@ internal sealed class UserSignIn(
     {
         var form = await SignIn.ReadFormAsync(context);
         var back = form["code"].ToString() is { Length: > 0 } code ? $"{Routes.Invitation(code)}?" : $"{Routes.OwnAccount}?";
+        var problem = await SignIn.CatchUpAsync(context, SignInProblems.Invitation);
         if (await WhoChoosesAsync(context, form, manager) is not { } user)
         {
-            return SignIn.Refuse(
-                context, SignInProblems.Invitation, "A new credential came without a valid invitation or session.");
+            return SignIn.Refuse(context, problem, "A new credential came without a valid invitation or session.");
         }
 
         if (form["password"].ToString() is { Length: > 0 } password)
