@@ -1,8 +1,14 @@
+using System.Net;
+
 namespace Quorate.Peers.Tests;
 
 public sealed class MultiaddressTests
 {
     private const string Peer = "/p2p/12D3KooWKz2nHY8tmcX7ziGsF3gBoUZVvCXcmkvn86DaBsGktZfc";
+
+    [Fact]
+    public async Task Localhost_ResolvesToBothFamilies() => Assert.Equal(
+        [IPAddress.Loopback, IPAddress.IPv6Loopback], await Multiaddress.Parse("localhost:1").ResolveAsync(default));
 
     [Theory]
     [InlineData("192.0.2.1:4001", "/ip4/192.0.2.1/tcp/4001", "04c0000201060fa1")]

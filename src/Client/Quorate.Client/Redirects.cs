@@ -21,7 +21,8 @@ internal static class Redirects
     /// <summary>For SignalR, which follows a redirect without the token and does not reveal the new address.</summary>
     public static async Task ThrowIfMovedAsync(Uri gateway, CancellationToken cancellation)
     {
-        using var http = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false });
+        var sockets = new SocketsHttpHandler { AllowAutoRedirect = false, ConnectCallback = Dialer.ConnectAsync };
+        using var http = new HttpClient(sockets);
         using var response = await http.GetAsync(Routes.At(gateway, Routes.Live), HttpCompletionOption.ResponseHeadersRead, cancellation);
         if (ErrorOf(response, HttpMethod.Get, hadToken: false) is { } error)
         {

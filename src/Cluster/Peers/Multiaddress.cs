@@ -53,6 +53,9 @@ public sealed record Multiaddress
         "ip4" or "ip6" => Task.FromResult<IPAddress[]>([IPAddress.Parse(Host)]),
         "dns4" => Dns.GetHostAddressesAsync(Host, AddressFamily.InterNetwork, ct),
         "dns6" => Dns.GetHostAddressesAsync(Host, AddressFamily.InterNetworkV6, ct),
+
+        // A resolver may return only the address family on which the peer does not listen.
+        _ when Host == "localhost" => Task.FromResult<IPAddress[]>([IPAddress.Loopback, IPAddress.IPv6Loopback]),
         _ => Dns.GetHostAddressesAsync(Host, ct),
     };
 

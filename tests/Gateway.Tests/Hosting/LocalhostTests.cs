@@ -57,6 +57,38 @@ public sealed class LocalhostTests
         Assert.EndsWith(address, ((IPEndPoint)socket.RemoteEndPoint!).Address.ToString());
     }
 
+    [Theory]
+    [MemberData(nameof(Families))]
+    public async Task SharedState_ReachesAGatewayOnOneFamily(string address)
+    {
+        var request = await FirstRequestAsync(address, async (gateway, cancel) =>
+        {
+            await using var backend = new Client.ClusterSyncBackend(new() { GatewayUrl = gateway });
+            await backend.GetAsync("key", cancel);
+        });
+
+        Assert.StartsWith("GET /api/v1/state", request[0]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Families))]
+    public async Task LiveFeed_ReachesAGatewayOnOneFamily_WithItsToken(string address)
+    {
+        var request = await FirstRequestAsync(address, async (gateway, cancel) =>
+        {
+            var feed = new Client.LiveFeed(new() { GatewayUrl = () => gateway, AccessToken = () => "secret" });
+            await feed.Subscribe([], cancellation: cancel).ToListAsync(cancel);
+        });
+
+        Assert.Contains("Upgrade: websocket", request);
+        Assert.Contains("Authorization: Bearer secret", request);
+    }
+
+    [Theory]
+    [MemberData(nameof(Families))]
+    public async Task RedirectProbe_ReachesAGatewayOnOneFamily(string address) =>
+        Assert.NotEmpty(await FirstRequestAsync(address, Client.Redirects.ThrowIfMovedAsync));
+
     [Fact]
     public async Task Port_WithoutAServer_IsRefused()
     {
@@ -64,6 +96,26 @@ public sealed class LocalhostTests
             () => Dialer.ConnectAsync("localhost", FreePort.Next(), CancellationToken.None));
 
         Assert.Equal(SocketError.ConnectionRefused, error.SocketErrorCode);
+    }
+
+    /// <returns>The request line and the headers.</returns>
+    private static async Task<List<string>> FirstRequestAsync(string address, Func<Uri, CancellationToken, Task> send)
+    {
+        var port = FreePort.Next();
+        using var server = Listen(IPAddress.Parse(address), port);
+        using var stop = new CancellationTokenSource(Eventually.Deadline);
+        var sending = send(new($"http://localhost:{port}"), stop.Token);
+        using var reader = new StreamReader(new NetworkStream(await server.AcceptAsync(stop.Token), ownsSocket: true));
+        List<string> lines = [];
+        while (await reader.ReadLineAsync(stop.Token) is { Length: > 0 } line)
+        {
+            lines.Add(line);
+        }
+
+        await stop.CancelAsync();
+        await sending.ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return lines;
     }
 
     private static Socket Listen(IPAddress address, int port)

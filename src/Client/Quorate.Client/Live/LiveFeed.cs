@@ -187,6 +187,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
             {
                 http.SkipNegotiation = !negotiates;
                 http.AccessTokenProvider = () => Task.FromResult(options.AccessToken());
+                LocalhostTransports.Configure(http, gateway);
             })
             .AddJsonProtocol(json => json.PayloadSerializerOptions = ClientJson.Contract)
             .Build();

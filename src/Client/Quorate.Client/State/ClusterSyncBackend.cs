@@ -19,7 +19,11 @@ public sealed class ClusterSyncBackend : ISyncBackend
     /// <summary>For one gateway. <see cref="Connect"/> fails over between several.</summary>
     public ClusterSyncBackend(ClusterSyncOptions options)
         : this(
-            new HttpClient { BaseAddress = options.GatewayUrl, Timeout = Timeout.InfiniteTimeSpan },
+            new HttpClient(new SocketsHttpHandler { ConnectCallback = Dialer.ConnectAsync })
+            {
+                BaseAddress = options.GatewayUrl,
+                Timeout = Timeout.InfiniteTimeSpan,
+            },
             [options.GatewayUrl], options.AccessToken, options.Timeout)
     {
     }
