@@ -133,6 +133,64 @@ public sealed class ChunkStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Store_AfterAFasterWriter_NeedsNoDirectorySync()
+    {
+        var syncs = 0;
+        var store = new ChunkStore(_directory.Path) { SyncDirectory = _ => FailIf(++syncs > 1) };
+        await Eventually.HoldsAsync(async () =>
+        {
+            syncs = 0;
+            var (digest, data) = Chunks.Random();
+            var slow = Task.Run(() => store.Store(digest, data));
+            Eventually.True(() => slow.IsCompleted || TemporaryFiles().Length > 0, "the slow write has begun");
+            bool overtakes;
+            lock (store.StripeOf(digest))
+            {
+                overtakes = !store.Has(digest);
+                if (overtakes)
+                {
+                    store.Store(digest, data);
+                }
+            }
+
+            await slow;
+            Assert.True(store.Has(digest));
+            return overtakes;
+        });
+    }
+
+    /// <summary>The second writer runs during the first one's sync.</summary>
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, true, false)]
+    public void Store_WithAFailingDirectorySync_KeepsTheChunkOnlyIfAcknowledged(
+        bool firstFails, bool secondFails, bool isKept)
+    {
+        var (digest, data) = Chunks.Random(1000);
+        var syncs = 0;
+        ChunkStore? store = null;
+        store = new ChunkStore(_directory.Path) { SyncDirectory = Sync };
+
+        Assert.Throws<IOException>(() => store.Store(digest, data));
+
+        Assert.Equal(isKept, store.Has(digest));
+
+        void Sync(string directory)
+        {
+            syncs++;
+            if (syncs > 1)
+            {
+                FailIf(secondFails);
+                return;
+            }
+
+            Assert.Equal(secondFails, Record.Exception(() => store!.Store(digest, data)) is IOException);
+            FailIf(firstFails);
+        }
+    }
+
+    [Fact]
     public void Read_AChunkThatIsNotThere_IsNoDamage()
     {
         Assert.Null(_store.Read(Chunks.Random(10).Digest, _buffer));
@@ -170,6 +228,14 @@ public sealed class ChunkStoreTests : IDisposable
     }
 
     public void Dispose() => _directory.Dispose();
+
+    private static void FailIf(bool fails)
+    {
+        if (fails)
+        {
+            throw new IOException("fsync: Input/output error.");
+        }
+    }
 
     /// <summary>Makes the write in progress fail at its rename, and stores the same chunk before it.</summary>
     /// <returns>False if that write has already renamed its file.</returns>

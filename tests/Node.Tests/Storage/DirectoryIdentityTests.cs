@@ -8,6 +8,7 @@ public sealed class DirectoryIdentityTests : IDisposable
     private readonly TempDirectory _parent = new();
 
     [MountFact]
+    [Trait("Category", "Extended")]
     public void Start_OnAFullDisk_LeavesAMark()
     {
         var disk = _parent.Sub("disk");
@@ -57,7 +58,7 @@ public sealed class DirectoryIdentityTests : IDisposable
         Assert.Equal(0, process.ExitCode);
     }
 
-    /// <summary>Needs a disk of its own.</summary>
+    /// <summary>Needs a disk of its own. An ordinary user cannot mount one, so CI must not select the test.</summary>
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class MountFactAttribute : ServerFactAttribute
     {

@@ -22,11 +22,10 @@ public sealed class ChunkStore
 
     private readonly string _directory;
     private readonly string _temporary;
-    private readonly GroupSync _names = new();
     private readonly Lock[] _stripes = [.. Enumerable.Range(0, Stripes).Select(_ => new Lock())];
 
-    // Named, but the name is not durable yet.
-    private readonly ConcurrentDictionary<Digest, bool> _unsynced = new();
+    // Named, but no writer has made the name durable yet. An entry changes only under the lock of its stripe.
+    private readonly ConcurrentDictionary<Digest, UnsyncedName> _unsynced = new();
     private object? _creating;
     private bool _isCreated;
     private long _lastTemporary;
@@ -65,6 +64,9 @@ public sealed class ChunkStore
 
     public long Collected => Interlocked.Read(ref _collected);
 
+    /// <summary>Makes the names in a directory durable. Tests replace it with one that fails.</summary>
+    internal Action<string> SyncDirectory { get; init; } = new GroupSync().Sync;
+
     public bool Has(Digest chunk) => File.Exists(PathOf(chunk));
 
     /// <summary>Whether a chunk is there; if so it counts as needed from now on.</summary>
@@ -78,7 +80,7 @@ public sealed class ChunkStore
 
     /// <summary>Stores a chunk, which is durable when this returns. One that is there already stays.</summary>
     /// <param name="data">Matches <paramref name="chunk"/>; whoever got it from elsewhere has checked it.</param>
-    /// <exception cref="IOException">The disk failed, or is full. This call then leaves no file.</exception>
+    /// <exception cref="IOException">The disk failed, or is full. No unacknowledged file remains.</exception>
     public void Store(Digest chunk, ReadOnlySpan<byte> data)
     {
         try
@@ -98,18 +100,21 @@ public sealed class ChunkStore
     private void Write(Digest chunk, ReadOnlySpan<byte> data)
     {
         var path = PathOf(chunk);
-        if (Touch(chunk))
+        bool exists;
+        UnsyncedName? name;
+        lock (StripeOf(chunk))
         {
-            if (_unsynced.ContainsKey(chunk))
-            {
-                _names.Sync(Path.GetDirectoryName(path)!);
-            }
+            exists = TouchFile(path);
+            name = _unsynced.GetValueOrDefault(chunk);
+        }
 
+        if (exists)
+        {
+            SyncName(chunk, name);
             return;
         }
 
         var temporary = Path.Combine(_temporary, Interlocked.Increment(ref _lastTemporary).ToString(System.Globalization.CultureInfo.InvariantCulture));
-        var isRenamed = false;
         try
         {
             using (var handle = Disk.OpenHandle(temporary, FileMode.CreateNew, FileAccess.Write))
@@ -118,31 +123,29 @@ public sealed class ChunkStore
                 DurableFile.Sync(handle, temporary);
             }
 
-            _unsynced[chunk] = true;
             lock (StripeOf(chunk))
             {
+                // Another writer may have been faster. If its name is durable, either file may survive under it.
+                exists = File.Exists(path);
                 Disk.Move(temporary, path);
-            }
+                if (!exists)
+                {
+                    _unsynced[chunk] = new();
+                }
 
-            isRenamed = true;
-            _names.Sync(Path.GetDirectoryName(path)!);
+                name = _unsynced.GetValueOrDefault(chunk);
+            }
         }
         catch (IOException)
         {
             Disk.Delete(temporary);
-
-            // After a failed fsync, the name must not count as durable. Before the rename, a file of that name is the
-            // copy that another thread has stored.
-            if (isRenamed)
-            {
-                Disk.Delete(path);
-            }
-
             throw;
         }
-        finally
+
+        SyncName(chunk, name);
+        if (exists)
         {
-            _unsynced.TryRemove(chunk, out _);
+            return;
         }
 
         Interlocked.Increment(ref _chunks);
@@ -151,6 +154,46 @@ public sealed class ChunkStore
         {
             Disk.Delete(path + Damaged);
             Interlocked.Increment(ref _repaired);
+        }
+    }
+
+    /// <summary>Of the concurrent writers of a chunk, the first whose sync ends decides if the file stays.</summary>
+    /// <param name="name">Null if the name is durable.</param>
+    private void SyncName(Digest chunk, UnsyncedName? name)
+    {
+        if (name is null)
+        {
+            return;
+        }
+
+        var path = PathOf(chunk);
+        try
+        {
+            SyncDirectory(Path.GetDirectoryName(path)!);
+        }
+        catch (IOException)
+        {
+            // After a failed fsync, the name must not count as durable.
+            lock (StripeOf(chunk))
+            {
+                var isFirst = _unsynced.TryRemove(new(chunk, name));
+                if (isFirst)
+                {
+                    name.IsDeleted = true;
+                    Disk.Delete(path);
+                }
+            }
+
+            throw;
+        }
+
+        lock (StripeOf(chunk))
+        {
+            _unsynced.TryRemove(new(chunk, name));
+            if (name.IsDeleted)
+            {
+                throw new IOException($"A concurrent write could not make {path} durable.");
+            }
         }
     }
 
@@ -311,5 +354,10 @@ public sealed class ChunkStore
     {
         var name = chunk.ToString();
         return Path.Combine(_directory, name[..2], name);
+    }
+
+    private sealed class UnsyncedName
+    {
+        public bool IsDeleted { get; set; }
     }
 }

@@ -66,9 +66,16 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
 
     private void Write(XElement key, string name)
     {
-        // The framework would create the directory with its parent's ACL.
+        if (name.Length == 0 || !name.All(each => char.IsAsciiLetterOrDigit(each) || each is '-' or '_'))
+        {
+            name = Guid.NewGuid().ToString();
+        }
+
+        // The framework would create the directory with its parent's ACL, and would sync nothing.
+        using var contents = new MemoryStream();
+        key.Save(contents);
         Disk.CreateDirectory(Directory.FullName);
-        base.StoreElement(key, name);
+        DurableFile.Replace(Path.Combine(Directory.FullName, $"{name}.xml"), contents.ToArray());
     }
 
     /// <returns>Null when the file is damaged, as after a loss of power: the other keys stay good.</returns>
