@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Components;
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Components.Past;
@@ -95,6 +96,22 @@ public sealed class PastObjectTests : ConsoleContext
 
         Find(page, "not-recorded");
         Assert.Empty(All(page, "past-object"));
+    }
+
+    [Theory]
+    [InlineData(SnapshotAbsences.Delayed, "is delayed")]
+    [InlineData(SnapshotAbsences.Evicted, "was evicted")]
+    [InlineData("a_later_cause", "Nothing was recorded")]
+    public void Time_WithoutASnapshot_ShowsTheCause(string absence, string words)
+    {
+        var problem = FakeGateway.Problem(404, ErrorCodes.NotArchived);
+        problem.Extensions = new Dictionary<string, JsonElement>
+        {
+            [SnapshotAbsences.ProblemMember] = JsonSerializer.SerializeToElement(absence),
+        };
+        Gateway.Refuse("GET", $"{Routes.FacetSummary}?facet=queues&{Recorded}", problem);
+
+        Assert.Contains(words, Find(OpenPast("/queues/detail?queue=mails"), "not-recorded").TextContent);
     }
 
     [Fact]

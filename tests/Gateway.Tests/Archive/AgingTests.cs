@@ -12,7 +12,12 @@ namespace Quorate.Gateway.Tests.Archive;
 public sealed class AgingTests(ITestOutputHelper output)
 {
     private const int Months = 36;
-    private const int Names = 50;
+
+    /// <summary>All months together have more names than a metric can have series.</summary>
+    private const int Names = 64;
+
+    /// <summary>Long names make a leak larger than the heap's noise.</summary>
+    private const int NameLength = 150;
 
     private static readonly TimeSpan Month = TimeSpan.FromDays(31);
 
@@ -55,7 +60,7 @@ public sealed class AgingTests(ITestOutputHelper output)
         List<long> heaps = [];
         for (var month = 0; month < Months; month++)
         {
-            await ReplaceGroupsAsync($"month{month}", Names, lag: 1);
+            await ReplaceGroupsAsync($"month{month}".PadRight(NameLength, 'x'), Names, lag: 1);
             sizes.Add(await TestArchive.SqlAsync(options, sizeQuery));
             heaps.Add(GC.GetTotalMemory(forceFullCollection: true));
             output.WriteLine($"Month {month}: archive {sizes[^1]} bytes, heap {heaps[^1]} bytes");
@@ -70,8 +75,9 @@ public sealed class AgingTests(ITestOutputHelper output)
 
         await ReplaceGroupsAsync("faulty", 1, lag: 9);
         await clock.UntilAsync(() => Task.FromResult(notifications.Any(body => body.Contains("faulty-1"))));
+        Assert.Contains("quorate_metrics_dropped_total{} 0", (await cluster.Api.GetAsync("/metrics")).Text);
 
-        // Returns when the last group is charted.
+        // Returns when the last group is charted, and /metrics has exactly the new groups.
         async Task ReplaceGroupsAsync(string prefix, int count, int lag)
         {
             var script = $"""
@@ -82,6 +88,13 @@ public sealed class AgingTests(ITestOutputHelper output)
             await redis.ExecuteAsync("EVAL", script, 0);
             var chart = $"{Routes.Series}?query=quorate_system_lag{{reader=\"{prefix}-{count}\"}}";
             await clock.UntilAsync(async () => (await cluster.Api.GetAsync(chart)).Text.Contains($"\"max\":{lag}"));
+            await clock.UntilAsync(async () =>
+            {
+                var lines = (await cluster.Api.GetAsync("/metrics")).Text.Split('\n');
+                var lags = Array.FindAll(
+                    lines, line => line.StartsWith("quorate_system_lag{", StringComparison.Ordinal));
+                return lags.Length == count && lags.All(line => line.Contains($"reader=\"{prefix}-"));
+            });
         }
     }
 }

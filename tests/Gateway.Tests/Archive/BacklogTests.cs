@@ -32,6 +32,11 @@ public sealed class BacklogTests(Databases databases)
         Assert.NotNull(delayed.DelayedSince);
         Assert.Empty(delayed.Gaps);
         Assert.NotEqual(SeriesAbsences.NotRecorded, delayed.Absence);
+        foreach (var route in new[] { $"{Routes.Overview}?", $"{Routes.FacetSummary}?facet=locks&" })
+        {
+            var missing = await cluster.Api.GetAsync($"{route}at={from.AddSeconds(60):O}");
+            Assert.Equal(SnapshotAbsences.Delayed, missing[SnapshotAbsences.ProblemMember].GetString());
+        }
 
         await TestArchive.SqlAsync(options, "UPDATE allowed SET batches = 2");
         await clock.UntilAsync(

@@ -1,3 +1,5 @@
+using System.Text;
+using Microsoft.Data.Sqlite;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Records;
 
@@ -77,6 +79,57 @@ public sealed class SizeLimitTests : IDisposable
         await _archive.AppendAsync([], [.. Enumerable.Range(-999, 1000).Select(i => row with { At = row.At + i })]);
 
         Assert.Equal(row.At, await _archive.SqlAsync("SELECT max(at) FROM records"));
+    }
+
+    [Theory]
+    [InlineData(RecordKinds.Change, 'x')]
+    [InlineData(RecordKinds.Change, '队')]
+    [InlineData(RecordKinds.Audit, 'x')]
+    public async Task Record_LargerThanTheFreeSpace_EvictsOlderOnes(string kind, char letter)
+    {
+        var row = Record(RecordKinds.Change);
+        await _archive.AppendAsync([], [.. Enumerable.Range(-1000, 1000).Select(i => row with { At = row.At + i })]);
+        var large = Record(kind) with { Body = new(letter, 300_000 / Encoding.UTF8.GetByteCount([letter])) };
+
+        await _archive.AppendAsync([], [large]);
+
+        Assert.Equal([large], await _archive.ReadAsync(
+            database => database.RecordsAsync(new(kind, "eu", large.At, large.At), default)));
+    }
+
+    [Theory]
+    [InlineData(0, 2_000_000)]
+    [InlineData(500, 400_000)]
+    public async Task Record_ThatCannotFit_LeavesAGap_AndEvictsNothing(int audited, int bytes)
+    {
+        var audit = Record(RecordKinds.Audit);
+        await _archive.AppendAsync(
+            [], [Record(RecordKinds.Change), .. Enumerable.Range(0, audited).Select(i => audit with { At = i })]);
+        var large = Record(RecordKinds.Rows) with { Body = new('x', bytes) };
+
+        await _archive.AppendAsync([], [large, Record(RecordKinds.Alert)]);
+
+        var marks = await _archive.ReadAsync(
+            database => database.RecordsAsync(new(RecordKinds.Mark, "eu", large.At, large.At), default));
+        Assert.Equal("archive.record_too_large", Assert.Single(marks).Read<EventView>().Code);
+        Assert.Equal(audited + 2, await _archive.SqlAsync("SELECT count(*) FROM records WHERE key = 'key'"));
+    }
+
+    [Fact]
+    public async Task Connection_FlushesTheDrivesCache()
+    {
+        await _archive.AppendAsync([]);
+
+        // The same connection string returns the archive's connection from the pool.
+        var settings = new SqliteConnectionStringBuilder
+        {
+            DataSource = Path.Combine(_archive.Options.Directory, "archive.db"),
+        };
+        await using var connection = new SqliteConnection(settings.ToString());
+        await connection.OpenAsync();
+        await using var command = new SqliteCommand("PRAGMA fullfsync", connection);
+
+        Assert.Equal(1L, await command.ExecuteScalarAsync());
     }
 
     [Fact]

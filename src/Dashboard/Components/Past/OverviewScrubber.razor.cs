@@ -14,7 +14,7 @@ public partial class OverviewScrubber
     private DateTimeOffset _at;
     private DateTimeOffset _shownAt;
     private OverviewView? _view;
-    private bool _isUnrecorded;
+    private string? _absence;
     private string? _failure;
 
     [Parameter, EditorRequired]
@@ -83,7 +83,7 @@ public partial class OverviewScrubber
     {
         var (at, region, system) = _requested;
         OverviewView? view = null;
-        (_isUnrecorded, _failure) = await PastReads.TryAsync(
+        (_absence, _failure) = await PastReads.TryAsync(
             async () => view = await Client.AsOf(at).In(region ?? SystemPlaces.All).GetOverviewAsync(system), Text);
         (_view, _shownAt) = (view, at);
         StateHasChanged();

@@ -20,7 +20,7 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
             queue.Measure(queue.Jobs.IsPaused is { } isPaused ? Convert.ToInt32(isPaused) : null)),
     ];
 
-    private TrackedRows<PolledQueue> Chosen => field ??= new(pinned, Tracked);
+    private TrackedRows<PolledQueue> Chosen => field ??= new(pinned, system => Tracked(system, pinned));
 
     public void Register(GatedMeter meter)
     {
@@ -29,6 +29,10 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
             metric.Register(meter);
         }
     }
+
+    /// <summary>The number of job queues that the limit leaves without series.</summary>
+    public static int CountUntracked(SystemPicture system, PinnedObjects pinned) =>
+        QueuesOf(system).Count(queue => queue.Row.State != SystemStates.Unknown) - Tracked(system, pinned).Count();
 
     private static IEnumerable<PolledQueue> QueuesOf(SystemPicture system) =>
         from SystemQueue row in system.Rows[SystemFacets.Queues]
@@ -49,7 +53,7 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
     }
 
     /// <summary>Job queues have their own limit, so that large streams and lists do not displace their history.</summary>
-    private IEnumerable<PolledQueue> Tracked(SystemPicture system)
+    private static IEnumerable<PolledQueue> Tracked(SystemPicture system, PinnedObjects pinned)
     {
         var queues = QueuesOf(system).Where(queue => queue.Row.State != SystemStates.Unknown).ToList();
         return queues.OrderByDescending(queue => (queue.Jobs.Ready ?? 0) + (queue.Jobs.Failed ?? 0)).Take(SystemPicture.Followed)

@@ -32,6 +32,15 @@ internal sealed class ServerMeter(SystemSet systems, PinnedObjects pinned) : IOb
         }
     }
 
+    /// <summary>The number of servers that the limit leaves without series.</summary>
+    public static int CountUntracked(SystemPicture system, PinnedObjects pinned) =>
+        ServersOf(system).Count() - Tracked(system, pinned).Count();
+
+    private static IEnumerable<SystemMember> Tracked(SystemPicture system, PinnedObjects pinned) => ServersOf(system)
+        // Sentinel keeps listing replaced servers. They must not displace those that respond.
+        .OrderBy(row => row.Statistics is null).ThenBy(row => row.Type != "primary")
+        .Where((row, i) => i < MaxTracked || pinned["server"].Contains(row.Name));
+
     private static IEnumerable<SystemMember> ServersOf(SystemPicture system) =>
         system.Rows[SystemFacets.Members].OfType<SystemMember>()
             .Where(row => row.Statistics is not null || row is { Type: "primary" or "replica" });
@@ -66,8 +75,5 @@ internal sealed class ServerMeter(SystemSet systems, PinnedObjects pinned) : IOb
 
     private IEnumerable<SystemMember> Tracked() => systems.Others
         .Where(system => system.View.Freshness is SystemFreshness.Live or SystemFreshness.Partial)
-        .SelectMany(system => ServersOf(system)
-            // Sentinel keeps listing replaced servers. They must not displace those that respond.
-            .OrderBy(row => row.Statistics is null).ThenBy(row => row.Type != "primary")
-            .Where((row, i) => i < MaxTracked || pinned["server"].Contains(row.Name)));
+        .SelectMany(system => Tracked(system, pinned));
 }

@@ -44,6 +44,12 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         meter.CreateObservableGauge("quorate_system_up", () => Each(view => Responds(view) ? 1 : 0), description: "1 while a system responds.");
         meter.CreateObservableCounter(
             "quorate_system_commands_total", () => Each(view => view.Commands), description: "Requests that this gateway sent to a system.");
+        var untracked = new TrackedRows<Measurement<int>>(pinned, MeasureUntracked);
+        meter.CreateObservableGauge(
+            "quorate_system_untracked",
+            () => systems.Others.Where(system => Responds(system.View)).SelectMany(untracked.Of),
+            description: "Objects of a system that have no series in /metrics and no history. "
+                + "Alert rules still cover them.");
         foreach (var metric in Metrics)
         {
             metric.Register(meter);
@@ -51,6 +57,24 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
     }
 
     public static bool Responds(SystemView view) => view.Freshness is SystemFreshness.Live or SystemFreshness.Partial;
+
+    /// <summary>Job queues have a limit of their own. Locks have none: only pinned ones are tracked.</summary>
+    public IEnumerable<Measurement<int>> MeasureUntracked(SystemPicture system)
+    {
+        return
+        [
+            Measure(SystemFacets.Queues, CountUntracked(SystemFacets.Queues)),
+            Measure(SystemFacets.Lag, CountUntracked(SystemFacets.Lag)),
+            Measure(SystemFacets.Members, ServerMeter.CountUntracked(system, pinned)),
+            Measure("jobs", JobMeter.CountUntracked(system, pinned)),
+        ];
+
+        int CountUntracked(string facet) =>
+            RowsOf(system, facet).ExceptBy(Tracked(system, facet).Select(row => row.Id), row => row.Id).Count();
+
+        Measurement<int> Measure(string facet, int count) =>
+            new(count, new("system", system.View.Name), new("facet", facet));
+    }
 
     /// <summary>An unknown row can lack the partitions that are behind.</summary>
     private static Estimate CountOf(SystemLag row)

@@ -34,7 +34,7 @@ internal abstract partial class ArchiveDatabase
         var batches = await WindowsAsync(BlockRow.Pending, numbers[0], numbers[^1], cancel);
         var stored = new Dictionary<(int Step, long At), List<BlockRow>>();
         List<object[]> rows = [];
-        foreach (var bundles in PendingIn(batches))
+        foreach (var bundles in PendingIn(batches, cancel))
         {
             var metric = RecordRow.HashOf(bundles.Key);
             foreach (var added in EncodeTiers(bundles, cancel).GroupBy(each => (each.Step, each.At)))
@@ -72,7 +72,7 @@ internal abstract partial class ArchiveDatabase
     private static IEnumerable<Addition> EncodeTiers(IEnumerable<byte[]> bundles, CancellationToken cancel)
     {
         var encoded = new ConcurrentDictionary<string, List<Addition>>();
-        foreach (var series in SamplesIn(bundles))
+        foreach (var series in SamplesIn(bundles, _ => true, cancel))
         {
             cancel.ThrowIfCancellationRequested();
             foreach (var addition in encoded.GetOrAdd(KeyOf(series), _ => [.. EncodeTiers(series)]))

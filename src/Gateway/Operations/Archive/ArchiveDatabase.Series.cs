@@ -6,33 +6,44 @@ namespace Quorate.Gateway.Archive;
 internal abstract partial class ArchiveDatabase
 {
     /// <summary>
-    /// The series of a metric that have samples between two Unix seconds, rounded outwards to hours, each with its
-    /// highest value.
+    /// The series that have samples between two Unix seconds, rounded outwards to hours, each with its highest value.
+    /// The result can include some that the selector does not match.
     /// </summary>
     public async Task<List<SeriesPeak>> SeriesAsync(
-        string name, string region, long from, long to, CancellationToken cancel)
+        SeriesSelector selector, string region, long from, long to, CancellationToken cancel)
     {
         var hour = PointRow.Tiers[^1].Step;
         var start = from / hour * hour;
         var end = (to / hour * hour) + hour;
-        var legacy = await LegacySeriesAsync(name, region, from, to, cancel);
-        var both = legacy.Concat(await PeaksAsync(hour, name, region, start, end, cancel));
+        var legacy = await LegacySeriesAsync(selector.Name, region, from, to, cancel);
+        var both = legacy.Concat(await PeaksAsync(hour, selector, region, start, end, cancel));
         return [.. both.OrderByDescending(series => series.Peak).DistinctBy(series => series.Text)];
     }
 
-    /// <summary>The series whose blocks of one tier have points from a Unix second until before another.</summary>
+    /// <summary>All series of a metric.</summary>
+    public Task<List<SeriesPeak>> SeriesAsync(
+        string name, string region, long from, long to, CancellationToken cancel) =>
+        SeriesAsync(new SeriesSelector(name, []), region, from, to, cancel);
+
+    /// <summary>
+    /// The series whose blocks of one tier have points from a Unix second until before another. The result can include
+    /// some that the selector does not match.
+    /// </summary>
     public async Task<List<SeriesPeak>> PeaksAsync(
-        int step, string name, string region, long from, long to, CancellationToken cancel)
+        int step, SeriesSelector selector, string region, long from, long to, CancellationToken cancel)
     {
+        var name = selector.Name;
+        var mayMatch = PrefilterOf(selector);
         var peaks = new Dictionary<string, double>();
         var blocks = await BlocksAsync(step, BlockRow.MetricOf(region, name), from, to, cancel);
-        foreach (var (labels, bytes) in PointsIn(blocks))
+        foreach (var (labels, bytes) in PointsIn(blocks, cancel).Where(each => mayMatch(each.Key)))
         {
             Raise(labels, SeriesCodec.DecodeMaxima(step, bytes, from, to));
         }
 
-        foreach (var series in SamplesIn(PendingIn(blocks)[BlockRow.NameOf(region, name)]))
+        foreach (var series in SamplesIn(PendingIn(blocks, cancel)[BlockRow.NameOf(region, name)], mayMatch, cancel))
         {
+            cancel.ThrowIfCancellationRequested();
             var points = PointRow.Of(step, 0, [SeriesCodec.DecodeSamples(series)]);
             Raise(series.Key, points.Where(point => point.At >= from && point.At < to).Select(point => point.Max));
         }
@@ -57,12 +68,12 @@ internal abstract partial class ArchiveDatabase
         var ids = series.ToDictionary(each => each.Text[name.Length..], each => each.Id);
         var points = await LegacyPointsAsync(step, [.. ids.Values], from, to, cancel);
         var blocks = await BlocksAsync(step, BlockRow.MetricOf(region, name), from, to, cancel);
-        foreach (var (labels, bytes) in PointsIn(blocks).Where(each => ids.ContainsKey(each.Key)))
+        foreach (var (labels, bytes) in PointsIn(blocks, cancel).Where(each => ids.ContainsKey(each.Key)))
         {
             points.AddRange(SeriesCodec.DecodePoints(step, ids[labels], bytes));
         }
 
-        var pending = SamplesIn(PendingIn(blocks)[BlockRow.NameOf(region, name)]);
+        var pending = SamplesIn(PendingIn(blocks, cancel)[BlockRow.NameOf(region, name)], ids.ContainsKey, cancel);
         foreach (var (labels, id) in ids)
         {
             points.AddRange(PointRow.Of(step, id, [SeriesCodec.DecodeSamples(pending[labels])]));
@@ -85,14 +96,34 @@ internal abstract partial class ArchiveDatabase
     protected abstract Task<List<PointRow>> LegacyPointsAsync(
         int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel);
 
-    private static IEnumerable<KeyValuePair<string, byte[]>> PointsIn(List<BlockRow> blocks) => blocks
-        .Where(block => block.Step != BlockRow.Pending).OrderBy(block => block.Part)
-        .SelectMany(block => Bundle.Unpack(block.Data));
+    /// <summary>Searches the stored text of the labels, because parsing each would cost more than decoding.</summary>
+    private static Predicate<string> PrefilterOf(SeriesSelector selector)
+    {
+        var wanted = selector.Labels.Select(label => new SeriesSelector("", [label]).Text[1..^1]).ToList();
+        return labels => wanted.TrueForAll(label => labels.Contains(label, StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<KeyValuePair<string, byte[]>> PointsIn(List<BlockRow> blocks, CancellationToken cancel)
+    {
+        var rolledUp = blocks.Where(block => block.Step != BlockRow.Pending).OrderBy(block => block.Part);
+        return EntriesOf(rolledUp.Select(block => block.Data), cancel);
+    }
 
     /// <summary>The bundles of each metric, oldest first: of two samples with one time, the later one wins.</summary>
-    private static ILookup<string, byte[]> PendingIn(List<BlockRow> blocks) => SamplesIn(
-        blocks.Where(block => block.Step == BlockRow.Pending).OrderBy(block => block.At).Select(block => block.Data));
+    private static ILookup<string, byte[]> PendingIn(List<BlockRow> blocks, CancellationToken cancel)
+    {
+        var pending = blocks.Where(block => block.Step == BlockRow.Pending).OrderBy(block => block.At);
+        return SamplesIn(pending.Select(block => block.Data), _ => true, cancel);
+    }
 
-    private static ILookup<string, byte[]> SamplesIn(IEnumerable<byte[]> bundles) =>
-        bundles.SelectMany(Bundle.Unpack).ToLookup(entry => entry.Key, entry => entry.Value);
+    private static ILookup<string, byte[]> SamplesIn(
+        IEnumerable<byte[]> bundles, Predicate<string> keeps, CancellationToken cancel) =>
+        EntriesOf(bundles, cancel).Where(entry => keeps(entry.Key)).ToLookup(entry => entry.Key, entry => entry.Value);
+
+    private static IEnumerable<KeyValuePair<string, byte[]>> EntriesOf(
+        IEnumerable<byte[]> bundles, CancellationToken cancel) => bundles.SelectMany(bundle =>
+    {
+        cancel.ThrowIfCancellationRequested();
+        return Bundle.Unpack(bundle);
+    });
 }

@@ -69,6 +69,8 @@ internal abstract partial class ArchiveDatabase : IAsyncDisposable
     /// <summary>A statement whose text is built at run time, from constants and numbers only. <c>{0}</c> is the first parameter.</summary>
     protected static FormattableString Sql(string text, params object?[] parameters) => FormattableStringFactory.Create(text, parameters);
 
+    protected static object[] ValuesOf(RecordRow row) => [row.Kind, row.Region, row.At, row.Key, row.Body];
+
     /// <returns>Disposing of it before <see cref="CommitAsync"/> rolls the transaction back.</returns>
     protected abstract Task<IAsyncDisposable> BeginTransactionAsync(CancellationToken cancel);
 
@@ -98,7 +100,7 @@ internal abstract partial class ArchiveDatabase : IAsyncDisposable
     private async Task<int> InsertAsync(List<RecordRow> records, CancellationToken cancel)
     {
         await PartitionAsync(records, cancel);
-        return await InsertAsync("records", records.ConvertAll(row => (object[])[row.Kind, row.Region, row.At, row.Key, row.Body]), Keep, cancel);
+        return await InsertAsync("records", records.ConvertAll(ValuesOf), Keep, cancel);
     }
 
     private Task<int> InsertSamplesAsync(string gateway, List<ArchiveBatch> batches, CancellationToken cancel)

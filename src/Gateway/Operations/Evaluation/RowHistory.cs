@@ -8,7 +8,9 @@ using Quorate.Gateway.Records;
 namespace Quorate.Gateway.Evaluation;
 
 /// <summary>Archives the evaluated rows of every region with each snapshot of the overview, and reads them as <see cref="StateEvaluator"/> does.</summary>
-internal sealed class RowHistory(StateEvaluator evaluator, RecordingLog recording, ArchiveStore archive, RegionSet regions, RegionServices services)
+internal sealed class RowHistory(
+    StateEvaluator evaluator, RecordingLog recording, ArchiveStore archive, ArchiveWriter writer, RegionSet regions,
+    RegionServices services)
 {
     /// <summary>The gateway's own region comes first, as in <see cref="StateEvaluator"/>.</summary>
     private IEnumerable<string> AllRegions => regions.Options.All.OrderBy(id => id != regions.First.Id);
@@ -32,7 +34,7 @@ internal sealed class RowHistory(StateEvaluator evaluator, RecordingLog recordin
     /// <exception cref="RefusedRequestException">That time was not recorded, or the archive is unavailable.</exception>
     public async Task<FacetState> ReadAsync(string facet, string? region, DateTimeOffset at, CancellationToken cancel)
     {
-        var snapshot = await recording.FindAsync(at, cancel) ?? throw NotRecorded();
+        var snapshot = await recording.FindAsync(at, cancel) ?? throw Missing(at, RecordKinds.OverviewSamples);
         var parts = new List<(string Region, ArchivedFacet? Facet)>();
         foreach (var id in region is null ? AllRegions : [region])
         {
@@ -41,7 +43,7 @@ internal sealed class RowHistory(StateEvaluator evaluator, RecordingLog recordin
 
         if (parts.TrueForAll(part => part.Facet is null))
         {
-            throw NotRecorded();
+            throw Missing(at, RecordKinds.Rows, RecordKinds.Picture);
         }
 
         var states = parts.ConvertAll(part => part.Facet?.State ?? new FacetState(
@@ -55,7 +57,8 @@ internal sealed class RowHistory(StateEvaluator evaluator, RecordingLog recordin
 
     private static string KeyOf(SnapshotId snapshot, string region, string facet) => RecordRow.KeyOf($"{snapshot.Gateway}\n{region}\n{facet}");
 
-    private static RefusedRequestException NotRecorded() => new(new ProblemResult(HistoryEndpoints.NotArchived, HistoryEndpoints.NotRecorded));
+    private RefusedRequestException Missing(DateTimeOffset at, params string[] kinds) =>
+        new(SnapshotAbsence.Explain(at, writer, kinds));
 
     private string? IdOf(string region) => regions.Options.AreOff ? null : region;
 

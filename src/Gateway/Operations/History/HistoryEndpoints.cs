@@ -14,8 +14,6 @@ namespace Quorate.Gateway.History;
 /// <summary>What the archive answers. None of it needs a quorum.</summary>
 internal static class HistoryEndpoints
 {
-    public const string NotRecorded = "No gateway was recording at that time, or the snapshot has expired.";
-
     /// <summary>The limit of one account, shared as in <see cref="AccountShares"/>. More would push everything else out of the timeline.</summary>
     private const int AnnotationsPerHour = 200;
 
@@ -124,12 +122,13 @@ internal static class HistoryEndpoints
     }
 
     /// <summary>Returns a point-in-time view of the topology, locks, queues and open conflicts at a given minute in the past.</summary>
-    private static async Task<Results<Ok<PastView>, ProblemResult>> GetPast(ArchiveStore archive, Region region, TimeProvider time, HttpContext context)
+    private static async Task<Results<Ok<PastView>, ProblemResult>> GetPast(
+        ArchiveStore archive, ArchiveWriter writer, Region region, TimeProvider time, HttpContext context)
     {
         var at = QueryFilters.Time(context, "at") ?? time.GetUtcNow();
         return await archive.ReadAsync((database, cancel) => Pictures.DrawAsync(database, region.Id, at, context.Rights(), cancel), context.RequestAborted) is { } past
             ? TypedResults.Ok(past)
-            : new ProblemResult(NotArchived, "No gateway recorded a snapshot in the 2 minutes before that time, or it has expired.");
+            : SnapshotAbsence.Explain(at, writer, RecordKinds.Picture);
     }
 
     /// <summary>

@@ -9,7 +9,7 @@ internal static class SeriesAbsence
     /// <summary>The ends of a range, and the time until the archive has a batch, do not count as missing data.</summary>
     private const int SlackSeconds = 30;
 
-    /// <summary>Most series of queues, locks and problems stay at zero. A query has no line for those.</summary>
+    /// <summary>Most series of queues, locks and problems stay at zero.</summary>
     public static bool IsIdle(SeriesSelector series, double peak) =>
         peak == 0 && series.Labels.Keys.Any(label => label is "queue" or "lock" or "kind");
 
@@ -30,6 +30,11 @@ internal static class SeriesAbsence
 
     public static SeriesView Explain(SeriesView view, SeriesSelector selector, SeriesSampler sampler, Rights rights)
     {
+        if (view.Absence == SeriesAbsences.Idle)
+        {
+            return view;
+        }
+
         var recorded = (view.To - view.From).TotalSeconds - view.Gaps.Sum(gap => (gap.To - gap.From).TotalSeconds);
         var covered = view.Lines.SelectMany(line => line.Points).DistinctBy(point => point.At).Count() * view.StepSeconds;
         if (covered > 0)
@@ -37,11 +42,6 @@ internal static class SeriesAbsence
             recorded -= (view.To - view.DelayedSince)?.TotalSeconds ?? 0;
             var isPartial = sampler.IsPerObject(selector.Name) && covered + SlackSeconds + (2 * view.StepSeconds) < recorded;
             return view with { Absence = isPartial ? SeriesAbsences.Partial : null };
-        }
-
-        if (view.Absence == SeriesAbsences.Idle)
-        {
-            return view;
         }
 
         var tracked = sampler.Tracked.Where(sample => selector.Matches(sample.Series) && rights.Sees(sample.Series)).ToList();

@@ -29,6 +29,9 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
     /// <summary>The newest samples are still on their way to the archive.</summary>
     private const int InFlightSeconds = 15;
 
+    /// <summary>Releases up to 0.7.0 recorded a series for this time after it had reached zero.</summary>
+    private const int RecentSeconds = 120;
+
     /// <exception cref="InvalidArgumentException">A parameter is not as <see cref="Describe"/> says.</exception>
     public static ValueTask<SeriesQuery?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
@@ -83,16 +86,22 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
             .ConvertAll(row => row.At);
 
         // Only series that were measured then: those of gateways and queues that are long gone must not take the places.
-        var known = await database.SeriesAsync(name, region, from, to, cancel);
+        var known = await database.SeriesAsync(Selector, region, from, to, cancel);
         var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
-            .Where(each => !SeriesAbsence.IsIdle(each.Series, each.Peak))
             .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
         var ranked = found.OrderByDescending(each => each.Peak);
         if (found.Count > MaxLines && tier < PointRow.Tiers[^1].Step && await HasOnlyBlocksAsync())
         {
             // The peaks of whole hours can be outside the range.
-            var peaks = (await PeaksAsync(name, to)).ToDictionary(each => each.Id, each => each.Peak);
+            var peaks = (await PeaksAsync(Selector, to)).ToDictionary(each => each.Id, each => each.Peak);
             ranked = ranked.OrderByDescending(each => peaks.GetValueOrDefault(each.Id, double.MinValue));
+        }
+
+        if (found.Count > MaxLines && found.Exists(each => SeriesAbsence.IsIdle(each.Series, each.Peak)))
+        {
+            // A series that was zero all along must not displace one that has just reached zero.
+            var recent = await RecentlyActiveAsync(database, region, tier, from, cancel);
+            ranked = ranked.OrderBy(each => SeriesAbsence.IsIdle(each.Series, each.Peak) && !recent.Contains(each.Id));
         }
 
         var ids = ranked.Take(MaxLines).Select(each => each.Id).ToList();
@@ -102,21 +111,37 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var lines = found.Where(each => ids.Contains(each.Id))
             .Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]));
         var view = new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = Gaps(beats, tier, now) };
-        if (points.Count > 0 || !await HasOnlyBlocksAsync())
+        if (points.Count > 0)
         {
-            return view;
+            var isIdle = found.TrueForAll(
+                each => points[each.Id].All(point => SeriesAbsence.IsIdle(each.Series, point.Max)));
+            return view with { Absence = isIdle ? SeriesAbsences.Idle : null };
         }
 
-        var zeros = (await PeaksAsync(name, to)).Select(each => SeriesSelector.Parse(each.Text)!);
-        var isIdle = zeros.Any(series => Selector.Matches(series) && rights.Sees(series));
-        return view with { Absence = isIdle ? SeriesAbsences.Idle : SeriesAbsences.NotYetRecorded };
+        if (await HasOnlyBlocksAsync())
+        {
+            return view with { Absence = SeriesAbsences.NotYetRecorded };
+        }
 
-        Task<List<SeriesPeak>> PeaksAsync(string metric, long end) =>
-            database.PeaksAsync(tier, metric, region, from, end, cancel);
+        return view;
+
+        Task<List<SeriesPeak>> PeaksAsync(SeriesSelector selector, long end) =>
+            database.PeaksAsync(tier, selector, region, from, end, cancel);
 
         // Releases up to 0.7.0 wrote no blocks, and did not record idle series.
         async Task<bool> HasOnlyBlocksAsync() =>
-            beats.Count > 0 && await PeaksAsync(Heartbeat, beats.Min() + 1) is [_, ..];
+            beats.Count > 0 && await PeaksAsync(new(Heartbeat, []), beats.Min() + 1) is [_, ..];
+    }
+
+    /// <summary>The ids of the series that were above zero shortly before the hour in which the range begins.</summary>
+    private async Task<HashSet<long>> RecentlyActiveAsync(
+        ArchiveDatabase database, string region, int tier, long from, CancellationToken cancel)
+    {
+        var hour = PointRow.Tiers[^1].Step;
+        var end = from / hour * hour;
+        var start = end - Math.Max(tier, RecentSeconds);
+        var peaks = await database.PeaksAsync(Math.Max(tier, 60), Selector, region, start, end, cancel);
+        return [.. peaks.Where(each => each.Peak > 0).Select(each => each.Id)];
     }
 
     /// <param name="beats">The starts of the recorded intervals, in Unix seconds.</param>

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Archive;
 using Quorate.Gateway.History;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
@@ -43,7 +44,8 @@ internal static class OverviewFeature
     /// <c>region</c> names one. Works without a quorum.
     /// </summary>
     private static async Task<Results<Ok<OverviewView>, ProblemResult>> GetOverview(
-        OverviewMonitor monitor, OverviewHistory history, ScopedOverviews scoped, HttpContext context)
+        OverviewMonitor monitor, OverviewHistory history, ScopedOverviews scoped, ArchiveWriter writer,
+        HttpContext context)
     {
         var (rights, filter) = (context.Rights(), FilterOf(QueryFilters.Text(context, RegionSet.Parameter), QueryFilters.Text(context, SystemDoc.Name)));
         var saved = ViewParameter.Of(context)?.Definition.Name;
@@ -62,7 +64,7 @@ internal static class OverviewFeature
         }
         else
         {
-            return new ProblemResult(HistoryEndpoints.NotArchived, "No gateway archived the overview in the 2 minutes before that time, or it has expired.");
+            return SnapshotAbsence.Explain(at, writer, RecordKinds.Overview, RecordKinds.OverviewSamples);
         }
 
         return view.Sources.Count == 0 && saved is null && filter.System is { } system

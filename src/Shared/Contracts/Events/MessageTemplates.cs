@@ -15,6 +15,8 @@ internal static class MessageTemplates
         ["archive.buffer_lost"] = "The buffer of {gateway} lost the records from {from} to {to}.",
         ["archive.buffer_lost_before"] = "The buffer of {gateway} lost the records before {to}.",
         ["archive.events_missed"] = "Events {first} to {last} were evicted from the cluster before {gateway} read them.",
+        ["archive.record_too_large"] =
+            "The archive dropped a record of {bytes:b} from the list {kind}, because Archive:MaxBytes is too small.",
         ["break_glass.started"] = "{account} started break-glass access and is an administrator for 30 minutes.",
         ["break_glass.ended"] = "{account} ended break-glass access.",
         ["clock.ahead"] = "The hybrid clock of {region} is {offsetMs:ms} ahead of this gateway.",

@@ -37,7 +37,7 @@ public sealed record SeriesView(DateTimeOffset From, DateTimeOffset To, long Ste
     /// <summary>The parts of the range in which no gateway recorded anything, oldest first.</summary>
     public IReadOnlyList<TimeGap> Gaps { get; init; } = [];
 
-    /// <summary>One of <see cref="SeriesAbsences"/>: why there are no data points, or too few. Null if the data is complete apart from the gaps.</summary>
+    /// <summary>One of <see cref="SeriesAbsences"/>: why there are no data points, too few, or only zeros. Null otherwise.</summary>
     public string? Absence { get; init; }
 
     /// <summary>Points from this time on are missing because the gateway has not written its buffer yet; otherwise absent.</summary>
@@ -62,7 +62,7 @@ public static class SeriesAbsences
     /// <summary>The object exists, but is not among those whose history is kept.</summary>
     public const string NotTracked = "not_tracked";
 
-    /// <summary>The series is zero, and long periods of zeros are not stored.</summary>
+    /// <summary>All selected series are zero. Releases up to 0.7.0 stored no points for such a period.</summary>
     public const string Idle = "idle";
 
     /// <summary>No object matches the query.</summary>

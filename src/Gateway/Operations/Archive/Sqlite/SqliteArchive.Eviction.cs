@@ -51,12 +51,15 @@ internal sealed partial class SqliteArchive
         row => new ArchiveReach(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))),
         cancel);
 
-    protected override async Task BoundTransactionAsync(CancellationToken cancel)
+    protected override Task BoundTransactionAsync(CancellationToken cancel) => EvictAsync(reserved: 0, cancel);
+
+    /// <param name="reserved">The size of a large row that follows. It counts as if it were in the file.</param>
+    private async Task EvictAsync(long reserved, CancellationToken cancel)
     {
         var floor = await UsedBytesAsync(cancel) - MaxEvictedBytes;
         await EvictDownToAsync(_maxBytes / 4 * 3, () => PackSnapshotsAsync(cancel));
         await EvictDownToAsync(_maxBytes / 4 * 3, () => EvictEventsAsync(cancel));
-        foreach (var stage in await UsedBytesAsync(cancel) > _maxBytes / 10 * 9 ? Stages : [])
+        foreach (var stage in await UsedBytesAsync(cancel) + reserved > _maxBytes / 10 * 9 ? Stages : [])
         {
             var before = _time.GetUtcNow().ToUnixTimeSeconds() - stage.SparedSeconds;
             await EvictDownToAsync(_maxBytes / 10 * 9, () => stage.Kinds is null
@@ -69,7 +72,7 @@ internal sealed partial class SqliteArchive
         async Task EvictDownToAsync(long bytes, Func<Task<bool>> evict)
         {
             var hasMore = true;
-            while (hasMore && await UsedBytesAsync(cancel) > Math.Max(bytes, floor))
+            while (hasMore && await UsedBytesAsync(cancel) + reserved > Math.Max(bytes, floor))
             {
                 hasMore = await evict();
             }

@@ -93,5 +93,16 @@ internal sealed partial class SqliteArchive
         return command;
     }
 
-    private Task OpenAsync(CancellationToken cancel) => _connection.State == ConnectionState.Open ? Task.CompletedTask : _connection.OpenAsync(cancel);
+    private async Task OpenAsync(CancellationToken cancel)
+    {
+        if (_connection.State == ConnectionState.Open)
+        {
+            return;
+        }
+
+        await _connection.OpenAsync(cancel);
+
+        // On macOS, a plain fsync leaves the data in the drive's cache. The setting belongs to the connection.
+        await ExecuteAsync($"PRAGMA fullfsync = ON", cancel);
+    }
 }

@@ -92,23 +92,25 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
         await OpenAsync(cancel);
         cancel.ThrowIfCancellationRequested();
         var values = string.Join(", ", rows[0].Select(_ => "?"));
+        var insert = $"INSERT INTO {table} VALUES ({values}) {onConflict}";
         var changed = 0;
-        for (var next = 0; next < rows.Count;)
+        var isFirst = true;
+
+        // One batch can be larger than the free space.
+        foreach (var (slice, bytes) in Slices(rows))
         {
-            // One batch can be larger than the free space.
-            var first = next;
-            if (first > 0)
+            var admitted = slice;
+            if (bytes > SliceBytes)
+            {
+                admitted = await AdmitLargeRowAsync(table, slice[0], bytes, cancel);
+            }
+            else if (!isFirst)
             {
                 await BoundTransactionAsync(cancel);
             }
 
-            for (var bytes = 0L; next < rows.Count && bytes < SliceBytes; next++)
-            {
-                bytes += rows[next].Sum(
-                    value => (value as string)?.Length ?? (value as byte[])?.Length ?? sizeof(long));
-            }
-
-            changed += ExecuteForEach($"INSERT INTO {table} VALUES ({values}) {onConflict}", rows[first..next]);
+            changed += ExecuteForEach(insert, admitted);
+            isFirst = false;
         }
 
         return changed;

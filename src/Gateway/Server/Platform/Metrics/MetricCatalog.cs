@@ -37,6 +37,7 @@ internal sealed class MetricCatalog
         ("quorate_blob_arriving", ["region"]),
         ("quorate_blob_region_", ["region"]),
         ("quorate_follower_", ["follower"]),
+        ("quorate_system_untracked", ["system", "facet"]),
         ("quorate_system_", ["system"]),
         ("sync_events_", ["region", "type"]),
         ("sync_link_", ["from", "to"]),
