@@ -48,11 +48,16 @@ internal static class SeriesAbsence
 
         // Only where the archive cannot tell does the present value stand for the past.
         var seemsIdle = view.Absence is null && tracked.TrueForAll(sample => IsIdle(sample.Series, sample.Value));
+
+        // The object may have been recorded before the range, so "not yet" is only certain to apply to the present.
+        var isPast = view.DelayedSince is null && view.To < sampler.Now.AddSeconds(-SlackSeconds);
+        var wasAbsent = isPast && view.Absence == SeriesAbsences.NotYetRecorded;
         return view with
         {
             Absence = sampler.Catalog.WhyImpossible(selector, sampler.Latest) is not null ? SeriesAbsences.UnknownSeries
                 : recorded <= 0 ? SeriesAbsences.NotRecorded
                 : tracked.Count > 0 && seemsIdle ? SeriesAbsences.Idle
+                : tracked.Count > 0 && wasAbsent ? SeriesAbsences.NoSeries
                 : tracked.Count > 0 ? SeriesAbsences.NotYetRecorded
                 : sampler.Current(selector).Any(sample => !sample.IsAtLeast && rights.Sees(sample.Series))
                     ? SeriesAbsences.NotTracked

@@ -65,7 +65,7 @@ public static class SeriesAbsences
     /// <summary>All selected series are zero. Releases up to 0.7.0 stored no points for such a period.</summary>
     public const string Idle = "idle";
 
-    /// <summary>No object matches the query.</summary>
+    /// <summary>No recorded object matches the query in the range.</summary>
     public const string NoSeries = "no_series";
 
     /// <summary>The objects were idle, untracked or absent in a part of the range.</summary>

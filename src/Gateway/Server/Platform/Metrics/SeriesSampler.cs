@@ -46,6 +46,8 @@ internal sealed class SeriesSampler : BackgroundService
     /// <summary>The tracked series, and every other series that a rule selects. Only these include bounds.</summary>
     public IReadOnlyList<SeriesSample> Latest { get; private set; } = [];
 
+    public DateTimeOffset Now => _time.GetUtcNow();
+
     public MetricCatalog Catalog => _instruments.Value.Catalog;
 
     public IEnumerable<string> Names => Catalog.All.Select(metric => metric.Name);
