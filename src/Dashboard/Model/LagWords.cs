@@ -30,10 +30,25 @@ internal static class LagWords
     public static string Drain(IReadOnlyList<SystemLag> rows, Text text) =>
         DrainOf(rows.All(row => row.IsDormant) ? rows : [.. rows.Where(row => !row.IsDormant)], text);
 
-    private static string DrainOf(IReadOnlyList<SystemLag> rows, Text text) =>
-        rows.Any(row => row is { Behind: > 0, State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow }) ? text["Topic.NotDraining"]
-        : rows.Count == 0 || rows.Any(row => row.State == SystemStates.Unknown || row is { Behind: > 0, CaughtUpInSeconds: null }) ? Format.Unknown
-        : text.Seconds(rows.Max(row => row.CaughtUpInSeconds ?? 0));
+    private static string DrainOf(IReadOnlyList<SystemLag> rows, Text text)
+    {
+        var behind = rows.Where(row => row.Behind > 0).ToList();
+        if (behind.Exists(IsNotDraining))
+        {
+            return text["Topic.NotDraining"];
+        }
+
+        var isUnknown = rows.Count == 0 || rows.Any(row => row.State == SystemStates.Unknown);
+        if (isUnknown || behind.Exists(row => row.CaughtUpInSeconds is null))
+        {
+            return Format.Unknown;
+        }
+
+        return text.Seconds(rows.Max(row => row.CaughtUpInSeconds ?? 0));
+
+        static bool IsNotDraining(SystemLag row) =>
+            row is { State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow, CaughtUpInSeconds: null };
+    }
 
     /// <summary>One sentence about the worst row; null if every row is known to have no lag.</summary>
     public static string? Diagnosis(IEnumerable<SystemLag> rows, Text text) =>

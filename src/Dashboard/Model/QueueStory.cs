@@ -28,12 +28,10 @@ public static class QueueStory
     /// <summary>An occasional consumer has nothing in flight most of the time.</summary>
     private static readonly TimeSpan Recently = TimeSpan.FromSeconds(30);
 
-    /// <summary>Rates differ all the time; growth is what is more than this part of what comes in.</summary>
-    private const double Noise = 0.1;
-
-    /// <param name="growth">Of the ready messages, per second. What is delayed does not count: its time has not come.</param>
-    public static QueueMood MoodOf(QueueView view, QueueRates rates, double growth, DateTimeOffset now)
+    /// <param name="trend">Of the ready messages. What is delayed does not count: its time has not come.</param>
+    public static QueueMood MoodOf(QueueView view, RowTrend? trend, DateTimeOffset now)
     {
+        var rates = view.Rates;
         var limit = view.Configuration.MaxLength;
         if (limit is { } most && view.Ready + view.Delayed >= most)
         {
@@ -45,20 +43,22 @@ public static class QueueStory
             return QueueMood.Stuck;
         }
 
-        if (view.Ready > 0 && growth > rates.Enqueued * Noise)
+        if (trend?.GrowthPerSecond > 0)
         {
             return QueueMood.Growing;
         }
 
-        return rates.Enqueued > 0 || rates.Acked > 0 || rates.Delivered > 0 ? QueueMood.Flowing : QueueMood.Idle;
+        var hasTraffic = rates.Enqueued > 0 || rates.Acked > 0 || rates.Delivered > 0;
+        return hasTraffic || trend?.GrowthPerSecond < 0 ? QueueMood.Flowing : QueueMood.Idle;
     }
 
     /// <summary>Resource key of the sentence; what it says must not contradict the figures in it.</summary>
-    public static string SentenceOf(QueueView view, QueueRates rates, double growth, QueueMood mood) => mood switch
+    public static string SentenceOf(QueueView view, RowTrend? trend, QueueMood mood) => mood switch
     {
         QueueMood.Full => $"Queue.Story.Full.{view.Configuration.Overflow}",
-        QueueMood.Growing when rates.Enqueued <= rates.Delivered => "Queue.Story.Returning",
-        QueueMood.Flowing when view.Ready > 0 && growth < -Noise * rates.Enqueued => "Queue.Story.Shrinking",
+        QueueMood.Growing when trend?.InPerSecond <= trend?.OutPerSecond => "Queue.Story.Returning",
+        QueueMood.Flowing when trend?.GrowthPerSecond < 0 => "Queue.Story.Shrinking",
+        QueueMood.Flowing when trend?.GrowthPerSecond is null => "Queue.Story.Undecided",
         _ => $"Queue.Story.{mood}",
     };
 

@@ -8,6 +8,10 @@ internal static class RowWords
     /// <summary>A depth or backlog, marked if it is an upper bound.</summary>
     public static string Count(SystemQueue row, long? count) => (row.IsAtMost && count > 0 ? "≤ " : "") + Format.Number(count);
 
+    /// <summary>The messages that wait for a consumer, marked if their number is a bound.</summary>
+    public static string Waiting(SystemQueue row, Text text) =>
+        row.IsAtLeast ? text["Lag.MoreThan", Format.Number(row.Waiting)] : Count(row, row.Waiting);
+
     /// <summary>A lag that cannot be computed is not shown as 0.</summary>
     public static string Behind(SystemLag row, Text text) =>
         row is { Behind: 0, Lost: null } and ({ State: SystemStates.Unknown, Caveats: not null } or { IsAtLeast: true })
@@ -51,7 +55,7 @@ internal static class RowWords
     public static string Of(SystemRow row, Text text, DateTimeOffset now) => row switch
     {
         { IsDormant: true, State: not SystemStates.Unknown } => text["Dormant.Word"],
-        _ when TrendWords.State(row, text) is { } word => word,
+        _ when DirectionOf(row, text, now) is { } word => word,
         SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
             when Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted =>
             FailureWords.Brief(counted, queue.Failures, text, now),
@@ -72,9 +76,18 @@ internal static class RowWords
         SystemLag { System: SystemView.Own, State: SystemStates.Stopped } => text["Follower.disconnected"],
         SystemLock { State: SystemStates.Ok } held => held.Holders.Count > 0 ? text["Lock.State.held"] : text["Lock.State.free"],
         SystemQueue { State: SystemStates.Ok, Jobs.IsPaused: true } => text["Jobs.State.Paused"],
-        SystemQueue { Queue: { } queue, Trend: var trend } =>
-            text[$"Queue.Mood.{QueueStory.MoodOf(queue, queue.Rates, trend?.GrowthPerSecond ?? 0, now)}"],
+        SystemQueue { Queue: { } queue } own => text[$"Queue.Mood.{QueueStory.MoodOf(queue, own.Trend, now)}"],
         _ => text.Word("SystemState", row.State),
+    };
+
+    /// <summary>A queue that is paused, full or without consumers has a more specific word than its direction.</summary>
+    private static string? DirectionOf(SystemRow row, Text text, DateTimeOffset now) => row switch
+    {
+        { RejectsWrites: not null } or SystemQueue { Jobs.IsPaused: true } => null,
+        SystemQueue { Queue: { } own } when QueueStory.MoodOf(own, null, now) is QueueMood.Full or QueueMood.Stuck => null,
+        SystemQueue or SystemLag => TrendWords.State(
+            SystemFacets.Of(row.GetType()), row.System, row.State, TrendWords.TrendOf(row)?.GrowthPerSecond, text),
+        _ => null,
     };
 
     private static string Note(long? lost, string? caveat, Text text) =>

@@ -20,27 +20,25 @@ internal static class TrendWords
         _ => Format.Unknown,
     };
 
+    public static string Rate(double? perSecond) => Format.Number(perSecond, perSecond < 0.1 ? 2 : 1);
+
     /// <summary>A value in the unit of the row.</summary>
     public static string Amount(SystemRow row, double? value) =>
         row is SystemLag { Unit: "bytes" } ? Format.Bytes((long?)value) : Format.Number(value);
 
-    /// <summary>
-    /// The word for a state that the trend refines. Verdicts follow a turn only after minutes, so their word gives no
-    /// direction while the trend differs. Null if the usual word applies.
-    /// </summary>
-    public static string? State(SystemRow row, Text text) => row switch
-    {
-        SystemLag { State: SystemStates.Slow, Trend.GrowthPerSecond: <= 0 }
-            or SystemLag { State: SystemStates.CatchingUp, Type: "group", Trend.GrowthPerSecond: 0 }
-            or SystemLag { State: SystemStates.CatchingUp, Trend.GrowthPerSecond: > 0 } =>
-            text["RowProblem.reader_behind"],
-        SystemQueue { Problems: [ProblemKinds.QueueGrowing or ProblemKinds.JobsGrowing, ..] }
-            and SystemQueue { Trend.GrowthPerSecond: <= 0 } => text["RowProblem.queue_behind"],
-        { State: not SystemStates.Ok } or { RejectsWrites: not null } or SystemQueue { Jobs.IsPaused: true } => null,
-        SystemQueue { Queue: null, Trend.GrowthPerSecond: > 0 } => text["Queue.Mood.Growing"],
-        SystemQueue { Trend.GrowthPerSecond: < 0 } => text["Trend.Draining"],
-        _ => null,
-    };
+    /// <summary>The word for a state that has a direction; null for other states. The overview uses it too.</summary>
+    /// <param name="growth">Null if it is unknown. The word then names no direction.</param>
+    public static string? State(string facet, string system, string state, double? growth, Text text) =>
+        (facet, state, growth) switch
+        {
+            (SystemFacets.Lag, SystemStates.Slow, not > 0) => text["RowProblem.reader_behind"],
+            (SystemFacets.Lag, SystemStates.CatchingUp, > 0) => text["RowProblem.reader_behind"],
+            (SystemFacets.Lag, SystemStates.CatchingUp, not < 0) when system != SystemView.Own =>
+                text["RowProblem.reader_behind"],
+            (SystemFacets.Queues, SystemStates.Ok, > 0) => text["Queue.Mood.Growing"],
+            (SystemFacets.Queues, SystemStates.Ok, < 0) => text["Trend.Draining"],
+            _ => null,
+        };
 
     /// <returns>Null unless the row grows.</returns>
     public static string? Growing(SystemRow? row, Text text) => row is not null && TrendOf(row)?.GrowthPerSecond > 0

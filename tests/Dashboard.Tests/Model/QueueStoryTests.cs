@@ -12,7 +12,7 @@ public class QueueStoryTests
 
     [Fact]
     public void Mood_AsMuchGoesAsComes_IsFlowing() =>
-        Assert.Equal(QueueMood.Flowing, Mood(Examples.Queue("q", ready: 5), new QueueRates(10, 10, 10), 0.5));
+        Assert.Equal(QueueMood.Flowing, Mood(Examples.Queue("q", ready: 5), new QueueRates(10, 10, 10), 0));
 
     [Fact]
     public void Mood_ReadyGrows_IsGrowing() => Assert.Equal(QueueMood.Growing, Mood(Examples.Queue("q", ready: 5), new QueueRates(10, 5, 5), 5));
@@ -33,12 +33,16 @@ public class QueueStoryTests
     [InlineData(7, 13, 5, "Queue.Story.Returning")]
     [InlineData(4, 12, -8, "Queue.Story.Shrinking")]
     [InlineData(10, 10, 0, "Queue.Story.Flowing")]
-    public void Sentence_DoesNotContradictItsFigures(double enqueued, double delivered, double growth, string sentence)
+    [InlineData(20, 9, null, "Queue.Story.Undecided")]
+    public void Sentence_DoesNotContradictItsFigures(double enqueued, double delivered, int? growth, string sentence)
     {
         var (view, rates) = (Examples.Queue("q", ready: 50), new QueueRates(enqueued, delivered, delivered));
 
-        Assert.Equal(sentence, QueueStory.SentenceOf(view, rates, growth, Mood(view, rates, growth)));
+        Assert.Equal(sentence, QueueStory.SentenceOf(view, TrendOf(rates, growth), Mood(view, rates, growth)));
     }
 
-    private static QueueMood Mood(QueueView view, QueueRates rates, double growth) => QueueStory.MoodOf(view, rates, growth, Examples.Now);
+    private static QueueMood Mood(QueueView view, QueueRates rates, double? growth) =>
+        QueueStory.MoodOf(view with { Rates = rates }, TrendOf(rates, growth), Examples.Now);
+
+    private static RowTrend TrendOf(QueueRates rates, double? growth) => new(growth, null, rates.Enqueued, rates.Acked);
 }

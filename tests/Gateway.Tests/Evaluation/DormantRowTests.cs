@@ -90,6 +90,9 @@ public sealed class DormantRowTests(GuardedFixture gateways)
         Assert.DoesNotContain(worst.Items, row => row.Id == group.Id);
         await system.UntilAsync(async () => await gateways.Admin.GetOverviewAsync(system.Name) is
             { Severity: RowSeverities.Healthy, Lag: { Readers: 1, WorstSeconds: 0, Rows: [] } });
+        await system.RowAsync<SystemQueue>("feed", row => row is { Backlog: 1, ActiveBacklog: 0, OldestUnreadAt: null });
+        var queues = (await gateways.Admin.GetOverviewAsync(system.Name)).Queues;
+        Assert.Equal((1, 1, 3, 3), (queues.Depth, queues.InactiveDepth, queues.FailedJobs, queues.DormantFailedJobs));
     }
 
     [Fact]

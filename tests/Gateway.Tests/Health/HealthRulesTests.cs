@@ -140,12 +140,12 @@ public sealed class HealthRulesTests
     public void Queue_ThatGrows_IsAProblemAfterTenMinutes_AlsoForAGatewayThatHasJustStarted()
     {
         var (judge, later) = (new HealthJudge(), Now.AddMinutes(10));
-        var queue = new QueueFacts("q", 5, 0, later, later) { Grows = true };
+        var queue = new QueueFacts("q", 5, 0, later, later) { Trend = new(1, null, null, null) };
 
         Assert.Empty(judge.Judge(Of(new QueueRules.Facts(queue))).View.Items);
         Assert.Equal(
             ProblemKinds.QueueGrowing, Assert.Single(judge.Judge(new(later, new QueueRules.Facts(queue))).View.Items).Kind);
-        var restarted = new HealthFacts(later, new QueueRules.Facts(queue with { Grows = null }));
+        var restarted = new HealthFacts(later, new QueueRules.Facts(queue with { Trend = null }));
         Assert.Empty(Judge(restarted));
         Assert.Equal(Now,
             Assert.Single(Judge(restarted with { Open = [UnknownRuleTests.Firing(ProblemKinds.QueueGrowing, "q", Now)] })).Since);

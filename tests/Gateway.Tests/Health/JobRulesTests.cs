@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Systems;
 
@@ -12,7 +13,8 @@ public sealed class JobRulesTests
     private static readonly JobQueueView Idle = new(JobLibraries.BullMq, "mail", Ready: 0, Delayed: 0, Active: 0, Failed: 0, IsPaused: false, Workers: 1);
     private static readonly JobQueueView Celery = new(JobLibraries.Celery, "mail", Ready: 0, Delayed: 0, null, null, null, null);
 
-    private readonly JobTrends _trends = new();
+    private readonly SystemTrends _trends = new();
+    private readonly JobWaits _waits = new();
     private readonly HealthJudge _judge = new();
     private readonly List<AlertView> _open = [];
     private DateTimeOffset _now = Start;
@@ -82,8 +84,8 @@ public sealed class JobRulesTests
         var queue = Idle with { IsPaused = isPaused };
 
         Assert.Empty(Kinds(20, poll => 100 + poll));
-        Assert.Equal(ProblemKinds.JobsGrowing, Assert.Single(Kinds(5, poll => 200 + poll)));
-        Assert.Empty(Kinds(1, _ => 50));
+        Assert.Equal(ProblemKinds.JobsGrowing, Assert.Single(Kinds(5, poll => 120 + poll)));
+        Assert.Empty(Kinds(2, poll => 114 - (10 * poll)));
 
         IEnumerable<string> Kinds(int times, Func<int, int> ready) => Poll(times, poll => queue with { Ready = ready(poll) }, oldest: TimeSpan.FromSeconds(5))
             .Select(problem => problem.Kind).Except([ProblemKinds.JobsPaused]);
@@ -157,9 +159,12 @@ public sealed class JobRulesTests
         for (var poll = 0; poll < times; poll++, _now += PollInterval)
         {
             var (jobs, none) = (read(poll), new Dictionary<string, int>());
-            SystemRow[] rows = [new SystemQueue("bull:a/b", jobs.Library, state, jobs.Ready, _now - oldest) { System = "shop", Jobs = jobs }];
+            var reading = new Reading(_now);
+            var row = new SystemQueue("bull:a/b", jobs.Library, state, jobs.Ready, _now - oldest);
+            reading.Rows.Add(row with { System = "shop", Jobs = jobs });
+            var rows = _trends.Observe(reading, []);
             var view = new SystemView("shop", "redis", "redis://shop", SystemFreshness.Live, _now, [], [], true, none, none, 0);
-            var queues = _trends.Observe([new SystemPicture(view, rows.ToLookup(_ => SystemFacets.Queues))]);
+            var queues = _waits.Observe([new SystemPicture(view, rows.ToLookup(_ => SystemFacets.Queues))]);
             problems = _judge.Judge(new(_now, new JobRules.Facts(queues, new())) { Open = _open }).View.Items;
         }
 

@@ -95,7 +95,7 @@ internal sealed class InjectedFaults
            let unattended = Find(ProblemKinds.QueueUnattended, name)
            let dead = Find(ProblemKinds.DeadLetters, name)
            select new QueueFacts(
-               name, unattended?.Value ?? 0, dead?.Value ?? 0, unattended?.From, LastTakenAt: null) { Grows = false },
+               name, unattended?.Value ?? 0, dead?.Value ?? 0, unattended?.From, LastTakenAt: null) { Trend = new(0, null, null, null) },
     ]);
 
     private SystemFacts SystemsAt(DateTimeOffset now) =>
@@ -128,7 +128,7 @@ internal sealed class InjectedFaults
                let jobs = new JobQueueView(
                    JobLibraries.BullMq, "mail", Ready: 0, Delayed: 0, Active: 0, fault.Value, IsPaused: false, Workers: 1)
                let row = new SystemQueue(fault.Subject!.Split('/')[1], "queue", SystemStates.Ok, 0, null) { System = system }
-               select new JobQueueFacts(row, jobs, now, now) { Earlier = 0 },
+               select new JobQueueFacts(row with { Trend = new(0, null, null, null) }, jobs, now, now),
         ],
         SystemsAt(now));
 

@@ -75,7 +75,7 @@ public abstract class PastTestBase : IAsyncLifetime
 
     private IEnumerable<IRuleArea> Areas()
     {
-        var trends = new JobTrends();
+        var trends = new JobWaits();
         var faults = new FaultStarts();
         SimulatedPoller[] pollers =
         [

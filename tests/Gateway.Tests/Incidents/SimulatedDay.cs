@@ -117,7 +117,7 @@ internal sealed class SimulatedDay
     /// <summary>The facts of a gateway that has just started.</summary>
     public IEnumerable<IRuleArea> Areas()
     {
-        var (nodes, members, trends) = (new Restarts(), new Restarts(), new JobTrends());
+        var (nodes, members, trends) = (new Restarts(), new Restarts(), new JobWaits());
         SimulatedPoller[] pollers =
         [
             new("events", KafkaRows, _schedules) { Dormant = () => Dormant },

@@ -11,6 +11,7 @@ internal sealed class SimulatedPoller(
     string name, Func<IEnumerable<SystemRow>?> read, StrongBox<Dictionary<string, Schedule>> schedules)
 {
     private readonly LagJudge _lag = new() { Stored = reader => ScheduleStore.Find(schedules.Value, name, reader) };
+    private readonly SystemTrends _trends = new();
     private SystemPicture? _picture;
     private DateTimeOffset _dueAt;
     private int _failures;
@@ -47,8 +48,7 @@ internal sealed class SimulatedPoller(
         var reading = new Reading(now);
         reading.ServerIds.Add(name);
         reading.Rows.AddRange(read ?? []);
-        var rows = reading.Rows.Where(row => row is not SystemLag)
-            .Concat(read is null ? [] : _lag.Judge(reading))
+        var rows = (read is null ? [] : _trends.Observe(reading, _lag.Judge(reading)))
             .ToLookup(row => SystemFacets.Of(row.GetType()), row => row with { System = name });
         var troubled = rows.ToDictionary(
             facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity)));

@@ -50,7 +50,7 @@ public sealed class BusyStreamGroupTests
     [Fact]
     public void Consumer_ThatAcknowledgesALongBatch_IsNeverOverdue()
     {
-        var judge = new LagJudge();
+        var judge = new PolledReader();
         var readAt = Start.AddMinutes(-6);
         SystemLag? row = null;
         for (var acknowledged = 0; acknowledged < 90; acknowledged++)
@@ -59,7 +59,7 @@ public sealed class BusyStreamGroupTests
 
             // Acknowledging does not reset a consumer's idle time, so Redis reports no connected consumer.
             row = judge.Judge(
-                [Group(position, members: 0) with { LastReadAt = readAt }], Start.AddSeconds(5 * acknowledged))[0];
+                Group(position, members: 0) with { LastReadAt = readAt }, Start.AddSeconds(5 * acknowledged));
 
             Assert.True(row.IsUndecided || row.State is not (SystemStates.Stopped or SystemStates.Stalled));
         }
@@ -69,17 +69,17 @@ public sealed class BusyStreamGroupTests
     }
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(1, true)]
-    public void OneAcknowledgement_PredictsAnEnd_OnlyWithAConsumer(int members, bool predicts)
+    [InlineData(0)]
+    [InlineData(1)]
+    public void OneAcknowledgement_PredictsNoEnd(int members)
     {
-        var judge = new LagJudge();
-        judge.Judge([After(acknowledged: 0)], Start);
+        var judge = new PolledReader();
+        judge.Judge(After(acknowledged: 0), Start);
 
-        var row = judge.Judge([After(acknowledged: 8)], Start.AddSeconds(5))[0];
+        var row = judge.Judge(After(acknowledged: 8), Start.AddSeconds(5));
 
         Assert.Equal(SystemStates.Ok, row.State);
-        Assert.Equal(predicts, row.CaughtUpInSeconds is not null);
+        Assert.Null(row.CaughtUpInSeconds);
 
         SystemLag After(int acknowledged)
         {

@@ -175,8 +175,8 @@ public sealed class LagJudgeTests
 
     private static List<SystemLag> History(int members, Func<int, SystemPosition[]> at, int seconds = 600)
     {
-        var judge = new LagJudge();
-        return Enumerable.Sequence(0, seconds, 5).Select(second => judge.Judge([new("g", "group", SystemStates.Ok, "t", "records", members, at(second))],
-            DateTimeOffset.UnixEpoch.AddSeconds(second))[0]).ToList();
+        var judge = new PolledReader();
+        return Enumerable.Sequence(0, seconds, 5).Select(second => judge.Judge(new("g", "group", SystemStates.Ok, "t", "records", members, at(second)),
+            DateTimeOffset.UnixEpoch.AddSeconds(second))).ToList();
     }
 }

@@ -28,7 +28,7 @@ public sealed class ScheduleStoreTests(GuardedFixture gateways)
             return Judge(restarted, 61, 2 * Day) == SystemStates.Ok;
         });
 
-        Assert.Equal(SystemStates.Slow, Judge(restarted, 4 * Day, 2 * Day));
+        Assert.Equal(SystemStates.CatchingUp, Judge(restarted, 4 * Day, 2 * Day));
         Assert.Equal(SystemStates.Stopped, Judge(restarted, 5 * Day, 2 * Day));
 
         string Judge(LagJudge judge, int hour, int committed)

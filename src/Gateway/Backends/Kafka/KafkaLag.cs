@@ -28,6 +28,9 @@ internal static class KafkaLag
                 BehindSeconds = 0,
                 IsAtLeast = false,
                 CaughtUpInSeconds = null,
+                Trend = row.Trend is { GrowthPerSecond: not null } trend
+                    ? trend with { GrowthPerSecond = 0, EmptyInSeconds = null }
+                    : row.Trend,
             }
             : current;
 

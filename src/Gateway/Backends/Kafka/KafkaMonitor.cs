@@ -12,9 +12,8 @@ internal sealed class KafkaMonitor(
     private const int NamedGroups = 3;
     private const int MaxIdRequests = 3;
 
-    private readonly OffsetRates _writes = new();
-    private readonly OffsetRates _reads = new();
     private Dictionary<string, (long End, DateTimeOffset? GrewAt)> _ends = [];
+    private Dictionary<string, DateTimeOffset> _readAt = [];
     private string _lastTopic = "";
     private string? _clusterId;
     private int _idRequests;
@@ -35,13 +34,12 @@ internal sealed class KafkaMonitor(
         var shown = all.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
         var due = Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(polled.SelectMany(group => group.Topics)).Where(all.ContainsKey).ToList();
         await logs.ReadRangesAsync(reading, all, due);
-        due.ForEach(topic => _writes.Add(topic, EndsOf(all[topic]), reading.At));
-        _writes.KeepOnly(shown);
+        due.ForEach(topic => _readAt[topic] = reading.At);
+        _readAt = shown.Where(_readAt.ContainsKey).ToDictionary(topic => topic, topic => _readAt[topic]);
         NoteWrites(shown.Select(topic => all[topic]), reading.At);
         var progress = await replays.ResolveAsync(reading, shown);
         await reading.OrGapAsync(logs.ProbeAsync(reading, groups.All.Append(progress)));
-        polled.ForEach(group => group.Rows = Array.ConvertAll(KafkaLag.RowsOf(group, all, logs), row => WithRate(row, group, reading.At)));
-        _reads.KeepOnly(groups.All.SelectMany(group => group.Rows!).Select(row => row.Id));
+        polled.ForEach(group => group.Rows = Array.ConvertAll(KafkaLag.RowsOf(group, all, logs), row => row with { ReadAt = reading.At }));
 
         var readers = Readers = groups.All.SelectMany(group => group.Rows!).ToLookup(row => row.Reads);
         var queues = shown.ConvertAll(topic => QueueOf(all[topic], leaders[topic], readers[topic]));
@@ -95,12 +93,6 @@ internal sealed class KafkaMonitor(
     private List<long> EndsOf(TopicMetadata topic) =>
         KafkaTopics.PartitionsOf(topic).All(logs.IsCurrent) ? [.. KafkaTopics.PartitionsOf(topic).Select(each => logs.Ranges[each].High)] : [];
 
-    private SystemLag WithRate(SystemLag row, PolledGroup group, DateTimeOffset at)
-    {
-        _reads.Add(row.Id, [.. group.Commits.Where(each => each.Key.Topic == row.Reads).Select(each => each.Value)], at);
-        return row with { ReadsPerSecond = _reads.Of(row.Id), ReadAt = at };
-    }
-
     private SystemQueue QueueOf(TopicMetadata topic, IEnumerable<SystemLeader> leaders, IEnumerable<SystemLag> readers)
     {
         var known = (from partition in KafkaTopics.PartitionsOf(topic).Where(logs.Ranges.ContainsKey)
@@ -118,7 +110,7 @@ internal sealed class KafkaMonitor(
             Backlog = known is [] ? null : known.Sum(each => Math.Min(behind[each.Id].Append(0).Max(), each.Depth)),
             Appended = EndsOf(topic) is [_, ..] ends ? ends.Aggregate((sum, end) => unchecked(sum + end)) : null,
             Generation = logs.GenerationOf(topic.Topic),
-            WritesPerSecond = _writes.Of(topic.Topic),
+            AppendedAt = _readAt.TryGetValue(topic.Topic, out var readAt) ? readAt : null,
             Unreplayed = replays.CountOf(topic),
             RejectsWrites = rejecting?.RejectsWrites,
             Caveats = caveats.OfType<string>().ToList() is [_, ..] some ? some : null,

@@ -2,16 +2,18 @@ using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Locks;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Queues;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Own;
 
 /// <summary>Lists a region's own cluster as rows. It reads this gateway's mirror of the state, so it also works without a quorum.</summary>
 internal sealed class OwnCluster(
     ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions, QueueSampler queues,
-    RaftTimeline timeline, TimeProvider time)
+    RaftTimeline timeline, TrendSet trends, TimeProvider time)
     : ISystemMonitor
 {
     /// <summary>The name of the leader row.</summary>
@@ -53,13 +55,14 @@ internal sealed class OwnCluster(
         SystemFacets.Members when topology.Current is { Consortium: { } view } now => ConsortiumRows.Members(now, view),
         SystemFacets.Leaders when topology.Current.Consortium is { } view => [ConsortiumRows.Consensus(view)],
         SystemFacets.Lag when topology.Current is { Consortium: { } view } now =>
-            [.. _consortium.Lag(view, now.At), .. sync.Status().Followers.Select(RowOf)],
+            WithTrends([.. _consortium.Lag(view, now.At), .. sync.Status().Followers.Select(RowOf)]),
         SystemFacets.Members => Members(topology.Current),
         SystemFacets.Leaders => [WithTimeline(topology.Current)],
         not SystemFacets.Lag when cluster.IsReplaying => [],
         SystemFacets.Locks => Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
         SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),
-        SystemFacets.Lag => [.. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)],
+        SystemFacets.Lag =>
+            WithTrends([.. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)]),
         _ => Conflicts(),
     };
 
@@ -84,8 +87,15 @@ internal sealed class OwnCluster(
     private static SystemLock RowOf(LockView view) => SystemLock.Of(
         view.Name, "lock", [.. view.Holders.Select(each => each.Owner)], view.Waiters.Count, view.Holders.Min(each => each.ExpiresAt)) with { Lock = view };
 
-    private static SystemQueue RowOf(QueueView view) =>
-        new(view.Name, "queue", SystemStates.Ok, view.Ready + view.Delayed, view.OldestEnqueuedAt) { Queue = view };
+    private SystemQueue RowOf(QueueView view) =>
+        new(view.Name, "queue", SystemStates.Ok, view.Ready + view.Delayed, view.OldestEnqueuedAt)
+        {
+            Queue = view,
+            Trend = trends.Of(view.Name, null),
+        };
+
+    private IEnumerable<SystemRow> WithTrends(List<SystemRow> readers) =>
+        readers.Cast<SystemLag>().Select(reader => SystemTrends.WithTrend(reader, trends.Of(reader.Name, reader.Reads)));
 
     /// <summary>A disconnected replica without lag may be pulling from another gateway.</summary>
     private SystemLag RowOf(FollowerView view)

@@ -6,15 +6,16 @@ namespace Quorate.Gateway.Systems;
 /// <summary>
 /// Derives a lag in seconds and a state from the positions of readers over time. The lag is the time that the next record has
 /// been in the log. A reader is stuck when it has been behind without progress for twice its usual interval. A reader that is not
-/// behind and has lost nothing is healthy, however quiet its topic.
+/// behind and has lost nothing is healthy, however quiet its topic. <see cref="SystemTrends"/> then decides whether a
+/// reader that is far behind is catching up or slow.
 /// </summary>
 internal sealed class LagJudge
 {
     /// <summary>The shortest time without progress that counts as stuck.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>The shortest time over which a pace is taken.</summary>
-    private static readonly TimeSpan Window = TimeSpan.FromMinutes(2);
+    /// <summary>A reader's patience is twice its usual interval. A pause of up to a quarter more is still usual.</summary>
+    private const double UsualShare = 1.25 / 2;
 
     /// <summary>How long a reader is remembered while incomplete readings lack it.</summary>
     private static readonly TimeSpan MaxAbsence = TimeSpan.FromMinutes(10);
@@ -112,7 +113,6 @@ internal sealed class LagJudge
     private sealed class Track(string key)
     {
         private readonly Dictionary<int, PartitionProgress> _parts = [];
-        private readonly Queue<(DateTimeOffset At, long Behind)> _lately = [];
         private readonly ReaderActivity _activity = new();
         private DateTimeOffset? _movedAt;
         private bool _hadMembers;
@@ -224,13 +224,6 @@ internal sealed class LagJudge
             }
 
             isInDoubt |= hasUnknownAge;
-            var window = waits.Select(wait => wait.Patience).Append(Window).Max();
-            _lately.Enqueue((now, reader.Behind));
-            while (now - _lately.Peek().At > window)
-            {
-                _lately.Dequeue();
-            }
-
             if (waits is [])
             {
                 reader = hasUnknownAge ? reader with { IsAtLeast = true } : reader;
@@ -239,8 +232,7 @@ internal sealed class LagJudge
                     : reader;
             }
 
-            var (oldest, first) = (waits.MinBy(wait => wait.Since)!, _lately.Peek());
-            var gained = first.Behind - reader.Behind;
+            var oldest = waits.MinBy(wait => wait.Since)!;
             var isOverdue = waits.Exists(wait => wait.IsOverdue);
 
             // A short stored interval does not explain a backlog that has waited for longer than the group ever pauses.
@@ -264,15 +256,7 @@ internal sealed class LagJudge
                 : isOverdue ? SystemStates.Stalled
                 : reader.Lost > 0 ? SystemStates.Slow
                 : now - oldest.Since < oldest.Patience && !waits.Exists(wait => wait.IsAtLeast) ? SystemStates.Ok
-                : gained <= 0 && now - first.At >= Patience ? SystemStates.Slow
                 : SystemStates.CatchingUp;
-
-            // The difference of two bounds is no rate.
-            var hasRate = gained > 0 && !reader.IsCountCapped;
-
-            // One move of a group that nobody reads can be an operator's acknowledgement or reset.
-            var mayBeRepair = isUnread && !waits.Exists(wait => wait.Part.HasMovedTwice);
-            var isDraining = hasRate && !mayBeRepair && SystemStates.Rank(state) == 0;
             return reader with
             {
                 State = isInDoubt && state == SystemStates.Ok ? SystemStates.Unknown : state,
@@ -281,11 +265,11 @@ internal sealed class LagJudge
                 UnreadSince = isBound ? null : oldest.Since,
                 FirstSeenAt = oldest.Part.FirstAt,
                 StoppedAt = StopOf(reader, overdue),
-                HasPace = oldest.Part.HasMovedTwice && now - first.At >= Patience,
+                HasPace = oldest.Part.HasMovedTwice && now - oldest.Part.FirstAt >= Patience,
+                UsualPause = isStopped || isOverdue ? TimeSpan.Zero : oldest.Patience * UsualShare,
                 StillFor = now - waits.Min(wait => wait.Part.StillSince),
                 IsUndecided = !isOverdue && (isStopped || waits.Exists(wait => wait.Part.IsUnchanged)),
                 IsAgeUnverified = oldest.IsOlder,
-                CaughtUpInSeconds = isDraining ? reader.Behind * (now - first.At).TotalSeconds / gained : null,
             };
         }
     }

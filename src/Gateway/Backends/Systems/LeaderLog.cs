@@ -5,10 +5,14 @@ namespace Quorate.Gateway.Systems;
 /// <summary>Adds their timeline and last change to the leader rows of one attached system.</summary>
 internal sealed class LeaderLog
 {
+    /// <summary>Bounds what a gateway writes each minute. The rows with the latest changes are saved.</summary>
+    private const int MaxSaved = 2000;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Entry> _entries = [];
-    private List<SystemMember> _members = [];
+    private Dictionary<string, string?> _groups = [];
     private DateTimeOffset _readAt;
+    private DateTimeOffset _restoredAt;
     private long _polls;
 
     /// <param name="wasInterrupted">Whether the time since the last reading is unobserved.</param>
@@ -18,6 +22,7 @@ internal sealed class LeaderLog
         lock (_gate)
         {
             _polls++;
+            wasInterrupted |= _readAt == _restoredAt;
             var members = reading.Rows.OfType<SystemMember>().ToList();
             for (var i = 0; i < reading.Rows.Count; i++)
             {
@@ -32,8 +37,40 @@ internal sealed class LeaderLog
                 _entries.Remove(gone.Key);
             }
 
-            _members = members;
+            _groups = members.DistinctBy(each => each.Name).ToDictionary(each => each.Name, each => each.Group);
             _readAt = reading.At;
+        }
+    }
+
+    public SavedLeaders Save()
+    {
+        lock (_gate)
+        {
+            var latest = _entries.OrderByDescending(each => each.Value.Change?.At).Take(MaxSaved);
+            var rows = latest.Select(each => new SavedLeader(each.Key, each.Value.Leader, each.Value.Change, each.Value.Periods));
+            return new(_readAt, [.. rows], _groups);
+        }
+    }
+
+    /// <summary>Replaces the few polls since the start. The next one compares its leaders with the saved ones.</summary>
+    public void Restore(SavedLeaders? saved)
+    {
+        lock (_gate)
+        {
+            if (saved is null || saved.ReadAt <= _restoredAt)
+            {
+                return;
+            }
+
+            _entries.Clear();
+            foreach (var row in saved.Rows)
+            {
+                _entries[row.Name] = new() { Leader = row.Leader, Change = row.Change, Periods = row.Periods };
+            }
+
+            _groups = saved.Groups;
+            _readAt = saved.ReadAt;
+            _restoredAt = saved.ReadAt;
         }
     }
 
@@ -78,7 +115,7 @@ internal sealed class LeaderLog
     /// <summary>A Redis group is named after its primary or its slots, so a failover can rename it.</summary>
     private Entry Inherit(SystemLeader row)
     {
-        var group = _members.Find(member => member.Name == row.Leader)?.Group;
+        var group = _groups.GetValueOrDefault(row.Leader ?? "");
         return group is not null && _entries.TryGetValue(group, out var former) ? former with { Read = null } : new();
     }
 
@@ -94,7 +131,7 @@ internal sealed class LeaderLog
 
         public LeaderChange? Change { get; set; }
 
-        public LeaderPeriod[] Periods { get; private set; } = [];
+        public LeaderPeriod[] Periods { get; set; } = [];
 
         public void Begin(DateTimeOffset at, string state, string? leader)
         {

@@ -35,8 +35,8 @@ internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, Tre
         foreach (var queue in state.Queues.Range(""))
         {
             var counters = queue.Counters;
-            var generation = queue.CreatedAt.GetHashCode();
-            trends.Add(queue.Name, null, now, new(queue.Ready, counters.Enqueued, counters.Acked, 0, generation));
+            var reading = new TrendReading(queue.Ready, counters.Enqueued, counters.Acked);
+            trends.Add(queue.Name, null, now, reading with { Generation = queue.CreatedAt.GetHashCode() });
         }
 
         return now;

@@ -83,6 +83,9 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         }
     }
 
+    /// <summary>Raised before the first poll of a system.</summary>
+    public event Action<SystemWatch>? Starting;
+
     public IDataProtector Protector { get; }
 
     public AppliedActions Applied { get; } = new();
@@ -268,6 +271,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         _schedules.Connect(watch.View.Name, watch.Lag);
         _stalls.Connect(watch);
         _servers.Connect(watch);
+        Starting?.Invoke(watch);
         watch.Start(Publish, OffsetHistoryOf(watch.View), CheckpointsOf(watch.View.Name));
     }
 

@@ -3,10 +3,11 @@ using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Systems;
 
-/// <summary>Records the queues and readers of each poll of an attached system.</summary>
+/// <summary>Records the queues and readers of each poll of an attached system, and gives them their trends.</summary>
 internal sealed class SystemTrends
 {
-    private string? _server;
+    /// <summary>The <see cref="ServerIdentity"/> of the system that the tracks describe; null if it is unknown.</summary>
+    public string? Server { get; private set; }
 
     public TrendSet Set { get; private set; } = new();
 
@@ -19,65 +20,130 @@ internal sealed class SystemTrends
             return null;
         }
 
-        // The position also moves when records are deleted, and when an operator resets a stuck reader.
-        long? position = appended is null || reader.Lost > 0 ? null : PositionOf(reader);
-        var isStuck = reader is { State: SystemStates.Stopped } or { State: SystemStates.Stalled, Parts.Count: 1 };
-        var basis = HashCode.Combine(reader.Parts.Count, isStuck ? position + 1 : 0);
-        return new(reader.Behind, appended, position, basis, generation);
+        // An operator can reset a stuck reader, which is no consumption.
+        var consumed = ConsumedBy(reader);
+        var isStill = reader is { State: SystemStates.Stopped } or { State: SystemStates.Stalled, Parts.Count: 1 };
+        var hasParts = reader is { Parts.Count: > 1, Behind: > 0 };
+        return new(reader.Behind, appended, consumed)
+        {
+            Basis = isStill ? ~(consumed ?? 0) : reader.Parts.Count,
+            Generation = generation,
+            Parts = hasParts ? [.. reader.Parts.Select(part => (float)Math.Max(part.End - part.Position, 0))] : null,
+            UsualPause = reader.UsualPause.TotalSeconds,
+            IsStuck = reader.State is SystemStates.Stopped or SystemStates.Stalled,
+        };
     }
 
-    /// <param name="readers">The evaluated readers of the poll.</param>
-    public void Observe(Reading reading, IEnumerable<SystemLag> readers)
+    /// <summary>Gives a reader its trend, and everything that follows from it.</summary>
+    public static SystemLag WithTrend(SystemLag reader, RowTrend? trend) =>
+        reader with { Trend = trend, CaughtUpInSeconds = trend?.EmptyInSeconds };
+
+    public void Restore(string? server, IEnumerable<SavedTrack> tracks)
     {
-        var server = ServerIdentity.Of(reading.ServerIds) ?? _server;
-        if (ServerIdentity.AreDifferent(server, _server))
+        if (!ServerIdentity.AreDifferent(server, Server))
+        {
+            Server ??= server;
+            Set.Restore(tracks);
+        }
+    }
+
+    /// <param name="judged">The readers of the poll, as <see cref="LagJudge"/> returns them.</param>
+    /// <returns>All rows of the poll.</returns>
+    public List<SystemRow> Observe(Reading reading, IEnumerable<SystemLag> judged)
+    {
+        var server = ServerIdentity.Of(reading.ServerIds) ?? Server;
+        if (ServerIdentity.AreDifferent(server, Server))
         {
             Set = new();
         }
 
-        _server = server;
+        Server = server;
+        var logs = reading.Rows.OfType<SystemQueue>().Where(queue => queue.IsLog).ToLookup(log => log.Name);
+        var readers = judged.Select(reader => Observe(reader, logs[reader.Reads].FirstOrDefault(), reading.At)).ToList();
         var groups = readers.Where(reader => reader.Type == "group").ToLookup(reader => reader.Reads);
-        foreach (var queue in reading.Rows.OfType<SystemQueue>())
+        List<SystemRow> rows = [];
+        foreach (var row in reading.Rows.Where(row => row is not SystemLag))
         {
-            if (queue.Type is "topic" or "stream")
+            rows.Add(row switch
             {
-                AddLog(queue, groups[queue.Name], queue.ReadAt ?? reading.At);
-                continue;
-            }
-
-            var depth = queue.State == SystemStates.Unknown ? null : queue.Depth;
-            TrendReading? read = depth is null ? null : new(depth.Value, queue.Appended);
-            Set.Add(queue.Name, null, queue.ReadAt ?? reading.At, read);
-        }
-
-        foreach (var replica in readers.Where(reader => reader.Type != "group"))
-        {
-            Set.Add(replica.Name, replica.Reads, reading.At, ReadingOf(replica, replica.Parts.Sum(part => part.End)));
+                SystemQueue { IsLog: true } log => Observe(log, [.. groups[log.Name]], reading.At),
+                SystemQueue queue => Observe(queue, reading.At),
+                _ => row,
+            });
         }
 
         Set.EndRound(reading.At, isComplete: reading.Gaps.Count == 0);
+        return [.. rows, .. readers];
     }
 
-    private static long PositionOf(SystemLag reader) =>
-        reader.Parts.Aggregate(0L, (sum, part) => unchecked(sum + part.Position));
-
-    private void AddLog(SystemQueue log, IEnumerable<SystemLag> groups, DateTimeOffset at)
+    /// <summary>Unlike a Kafka group's commit, a position also moves when unread records are deleted.</summary>
+    private static long? ConsumedBy(SystemLag reader)
     {
-        var consumed = groups.Any() ? long.MaxValue : (long?)null;
-        var basis = 0;
-        foreach (var group in groups)
+        var sum = 0L;
+        foreach (var part in reader.Parts)
         {
-            var read = ReadingOf(group, log.Appended, log.Generation);
-            Set.Add(group.Name, group.Reads, group.ReadAt ?? at, read);
-            basis = unchecked(basis + (read?.Basis ?? 0));
-            if (read?.Out is null || read.Value.Out < consumed)
+            var isCommit = long.TryParse(part.Cursor, CultureInfo.InvariantCulture, out var commit);
+            if (!isCommit && part.Lost > 0)
             {
-                consumed = read?.Out;
+                return null;
             }
+
+            sum = unchecked(sum + (isCommit ? commit : part.Position));
         }
 
-        var backlog = log.State == SystemStates.Unknown ? null : log.Backlog;
-        TrendReading? own = backlog is null ? null : new(backlog.Value, log.Appended, consumed, basis, log.Generation);
-        Set.Add(log.Name, null, at, own);
+        return sum;
+    }
+
+    private SystemQueue Observe(SystemQueue queue, DateTimeOffset at)
+    {
+        TrendReading? read = null;
+        if (queue is { State: not SystemStates.Unknown, Depth: { } depth })
+        {
+            read = new(depth, queue.Appended) { IsStuck = queue.Jobs is { IsPaused: true } or { Workers: 0, Active: 0 } };
+        }
+
+        return queue with { Trend = Set.Add(queue.Name, null, queue.ReadAt ?? at, read) };
+    }
+
+    /// <param name="log">Null for a replica, and if the poll lacks the group's topic or stream.</param>
+    private SystemLag Observe(SystemLag reader, SystemQueue? log, DateTimeOffset at)
+    {
+        var appended = reader.Type == "group" ? log?.Appended : reader.Parts.Sum(part => part.End);
+        var read = ReadingOf(reader, appended, log?.Generation ?? 0);
+        if (reader.Type == "group" && log is { Type: "stream", Appended: null } && read is { } uncounted)
+        {
+            // Before Redis 7, a group's position is no counter.
+            read = uncounted with { Out = null };
+        }
+
+        var trend = Set.Add(reader.Name, reader.Reads, reader.ReadAt ?? log?.ReadAt ?? at, read);
+        reader = WithTrend(reader, trend);
+        if (log?.Type == "topic")
+        {
+            reader = reader with { ReadsPerSecond = trend?.OutPerSecond };
+        }
+
+        // A reader that is far behind gets a warning only when it is known not to catch up.
+        var isNotGaining = trend?.GrowthPerSecond >= 0 || (reader.IsCountCapped && reader.HasPace);
+        if (reader.State == SystemStates.CatchingUp && isNotGaining)
+        {
+            return reader with { State = SystemStates.Slow };
+        }
+
+        return reader;
+    }
+
+    private SystemQueue Observe(SystemQueue log, List<SystemLag> groups, DateTimeOffset at)
+    {
+        // The groups decide the direction. The own track supplies the sparkline and the rate of arrivals.
+        TrendReading? read = null;
+        if (log is { State: not SystemStates.Unknown, Backlog: { } backlog })
+        {
+            read = new(backlog, log.Appended) { Generation = log.Generation };
+        }
+
+        var trend = Set.Add(log.Name, null, log.ReadAt ?? log.AppendedAt ?? at, read);
+        log = LogBacklog.Of(log with { Trend = trend }, groups);
+        return log.Type == "topic" ? log with { WritesPerSecond = log.Trend?.InPerSecond } : log;
     }
 }

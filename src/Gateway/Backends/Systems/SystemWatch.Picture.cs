@@ -11,9 +11,8 @@ internal sealed partial class SystemWatch
 
     private SystemPicture PictureOf(Reading reading)
     {
-        var readers = View.Kind == SystemView.Own ? reading.Rows.OfType<SystemLag>() : Lag.Judge(reading, _resets);
-        var all = BacklogAges.AddTo(reading.Rows.Where(row => row is not SystemLag), readers).Concat(readers)
-            .ToLookup(row => SystemFacets.Of(row.GetType()));
+        var read = View.Kind == SystemView.Own ? reading.Rows : Trends.Observe(reading, Lag.Judge(reading, _resets));
+        var all = read.ToLookup(row => SystemFacets.Of(row.GetType()));
         reading.Gaps.UnionWith(all.Where(facet => facet.Count() > MaxRows).Select(facet => new SystemGap(facet.Key, $"Only the worst {MaxRows} of {facet.Count()} are listed.")));
         var rows = all.SelectMany(facet => SystemPicture.WorstFirst(facet).Take(MaxRows).Select(row => row with { System = View.Name }).DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal));
         rows = View.Payloads is null ? rows : rows.Select(PayloadViews.Hide);
@@ -28,7 +27,6 @@ internal sealed partial class SystemWatch
         };
         if (View.Kind != SystemView.Own)
         {
-            Trends.Observe(reading, readers);
             var objects = all[SystemFacets.Members].Concat(all[SystemFacets.Queues]);
             view = view with
             {

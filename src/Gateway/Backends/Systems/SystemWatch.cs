@@ -3,6 +3,7 @@ using System.Threading.RateLimiting;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Systems;
@@ -168,6 +169,20 @@ internal sealed partial class SystemWatch : IAsyncDisposable
         {
             Lag = former.Lag;
             Trends = former.Trends;
+        }
+    }
+
+    public SavedSystem Save() =>
+        new(View.Name, RecordRow.KeyOf(View.Address), Trends.Server, Trends.Set.Save(), _leaders.Save());
+
+    /// <summary>Continues what an earlier run, or another gateway, has observed at the same address.</summary>
+    public void Restore(SavedSystem saved)
+    {
+        if (saved.Address == RecordRow.KeyOf(View.Address))
+        {
+            Trends.Restore(saved.Server, saved.Tracks);
+            _leaders.Restore(saved.Leaders);
+            Refresh();
         }
     }
 

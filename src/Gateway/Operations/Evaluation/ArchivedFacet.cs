@@ -55,7 +55,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         var capped = rows.Skip(MaxRows).Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at)).Distinct();
         var stored = new Stored<object>(
             State.Facet,
-            [.. rows.Take(MaxRows).Select(RowTrends.Remove).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
+            [.. rows.Take(MaxRows).Select(WithoutTrend).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
             [.. State.Unknown.Concat(capped).DistinctBy(scope => (scope.System, scope.Region))],
             [.. State.Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(MaxProblems)],
             State.Systems,
@@ -68,6 +68,13 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
 
         return packed.ToArray();
     }
+
+    private static SystemRow WithoutTrend(SystemRow row) => row switch
+    {
+        SystemQueue { Trend: not null } queue => queue with { Trend = null },
+        SystemLag { Trend: not null } lag => lag with { Trend = null },
+        _ => row,
+    };
 
     private static ArchivedFacet Unpack<TRow>(byte[] packed)
         where TRow : SystemRow

@@ -56,6 +56,33 @@ internal sealed class Dormancy(HealthEvaluation evaluation)
         return row with { Dormant = dormant, Severity = keepsSeverity ? row.Severity : RowSeverities.Healthy };
     }
 
+    /// <summary>Describes each topic and stream that has a dormant group by its other groups.</summary>
+    public IEnumerable<SystemRow> WithoutDormantGroups(IEnumerable<SystemRow> rows, SystemPicture system)
+    {
+        ILookup<string, SystemLag>? groups = null;
+        foreach (var row in rows)
+        {
+            if (_quiet.Count == 0 || row is not SystemQueue { IsLog: true } log)
+            {
+                yield return row;
+                continue;
+            }
+
+            groups ??= system.Rows[SystemFacets.Lag].OfType<SystemLag>().ToLookup(group => group.Reads);
+            var active = groups[log.Name].Where(group => !Mark(group).IsDormant).ToList();
+            yield return active.Count == groups[log.Name].Count() ? log : LogBacklog.OfActive(log, active);
+        }
+    }
+
+    /// <summary>Whether the rules have seen the system's rows, so that the dormant ones are known.</summary>
+    public bool Covers(SystemView system)
+    {
+        var facts = evaluation.Answers.GetValueOrDefault(ProblemKinds.ReaderStuck)?.Facts as SystemFacts;
+        var seen = facts?.Systems.FirstOrDefault(each => each.View.Name == system.Name)?.View;
+        var isDisabled = facts is null && evaluation.Answers.Count > 0;
+        return system.DormantAfterMs is not > 0 || isDisabled || seen?.ReadAt is not null;
+    }
+
     /// <summary>The view of a system, in which no dormant row counts as unhealthy.</summary>
     public SystemView ViewOf(SystemPicture system)
     {

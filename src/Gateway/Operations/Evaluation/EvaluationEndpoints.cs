@@ -155,18 +155,12 @@ internal static class EvaluationEndpoints
             rows = rows.Where(row => row.IsDormant == (dormant == "true"));
         }
 
-        var trends = context.RequestServices.GetRequiredService<RowTrends>();
-        var hasTrends = state.RecordedAt is null && IsWatched(context);
-        if (hasTrends && query.Sort.TrimStart('-') is "growth" or "enqueued" or "acked")
-        {
-            rows = rows.Select(row => (TRow)trends.Add(row, hasHistory: false));
-        }
-
         var (items, total) = query.Order(query.Read((_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));
         var page = query.Page.Cut(items, complete is not null && state.RecordedAt is null ? complete : row => row, query.CursorOf);
-        if (hasTrends)
+        if (state.RecordedAt is null && IsWatched(context))
         {
-            page = page with { Items = [.. page.Items.Select(row => (TRow)trends.Add(row, hasHistory: true))] };
+            var sparklines = context.RequestServices.GetRequiredService<Sparklines>();
+            page = page with { Items = [.. page.Items.Select(row => (TRow)sparklines.Add(row))] };
         }
 
         return new PageAnswer<TRow>(page with { Total = total, Missing = MissingOf(context, state.Facet, state.Unknown) }, part: null);

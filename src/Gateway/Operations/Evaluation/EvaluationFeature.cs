@@ -1,3 +1,4 @@
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Systems;
 
@@ -8,14 +9,15 @@ internal static class EvaluationFeature
     /// <summary>Registers what the process has once.</summary>
     public static IServiceCollection AddEvaluation(this IServiceCollection services) =>
         services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddSingleton<RowHistory>().AddRoutes(EvaluationEndpoints.Map)
-            .AddSingleton<RowTrends>()
-            .AddRoutes(DormantGroups.ApplyTo);
+            .AddSingleton<Sparklines>()
+            .AddRoutes(EvaluatedGroups.ApplyTo);
 
     /// <summary>Registers what each region has.</summary>
     public static IServiceCollection AddRegionEvaluation(this IServiceCollection services) =>
-        services.AddSingleton<RegionEvaluator>().AddTopic<SystemsTopic>().AddTopicFamily<RowTopics>();
+        services.AddSingleton<RegionEvaluator>().AddTopic<SystemsTopic>().AddTopicFamily<RowTopics>()
+            .AddMonitoringService<TrendStore>();
 
-    private sealed class RowTopics(SystemSet systems, RegionEvaluator evaluator, ChangeFeed feed, RowTrends trends)
+    private sealed class RowTopics(SystemSet systems, RegionEvaluator evaluator, ChangeFeed feed, Sparklines sparklines)
         : ITopicFamily
     {
         public string Prefix => Topics.SystemRows;
@@ -23,11 +25,11 @@ internal static class EvaluationFeature
         public bool Accepts(string parameter) => SystemFacets.All.Contains(parameter);
 
         public ITopic Open(string name, string parameter) =>
-            new RowTopic(name, parameter, systems, evaluator, feed.Find(Topics.Systems)!, trends);
+            new RowTopic(name, parameter, systems, evaluator, feed.Find(Topics.Systems)!, sparklines);
     }
 
     private sealed record RowTopic(
-        string Name, string Facet, SystemSet Systems, RegionEvaluator Evaluator, ITopic Readings, RowTrends Trends)
+        string Name, string Facet, SystemSet Systems, RegionEvaluator Evaluator, ITopic Readings, Sparklines Sparklines)
         : ITopic
     {
         public long Version => Readings.Version;
@@ -35,7 +37,7 @@ internal static class EvaluationFeature
         public TopicRead Snapshot()
         {
             Systems.All.Skip(1).ToList().ForEach(watch => _ = watch.LookAsync());
-            var rows = Evaluator.WorstExternalRows(Facet).Select(row => Trends.Add(row, hasHistory: true));
+            var rows = Evaluator.WorstExternalRows(Facet).Select(Sparklines.Add);
             return new(Version, new Page<object>([.. rows], null), IsDelta: false);
         }
 

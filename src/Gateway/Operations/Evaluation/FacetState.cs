@@ -32,7 +32,7 @@ internal sealed record FacetState(
     /// <summary>Orders rows by severity. Among equals, a wave of failures comes first, and then the largest.</summary>
     public static long Weight(SystemRow row)
     {
-        var size = row switch { SystemQueue queue => queue.Backlog ?? queue.Depth, SystemLock held => held.Waiters, SystemLag lag => lag.Behind, _ => 0 };
+        var size = row switch { SystemQueue queue => queue.Unconsumed, SystemLock held => held.Waiters, SystemLag lag => lag.Behind, _ => 0 };
         var rank = RankOf(row.Severity, (row as SystemQueue)?.Failures);
         return ((long)rank << SizeBits) + Math.Clamp(size ?? 0, 0, (1L << SizeBits) - 1);
     }
@@ -43,10 +43,15 @@ internal sealed record FacetState(
     /// <summary>Keeps a row's values, and withdraws the claim that they are current.</summary>
     public static SystemRow AsLastKnown(SystemRow row)
     {
-        if (row is SystemMember member)
+        row = row switch
         {
-            row = member with { IfStopped = null, FaultTolerance = null };
-        }
+            SystemMember member => member with { IfStopped = null, FaultTolerance = null },
+            SystemQueue { Trend: { } trend } queue =>
+                queue with { Trend = RowTrend.Unknown with { History = trend.History } },
+            SystemLag { Trend: { } trend } lag =>
+                lag with { Trend = RowTrend.Unknown with { History = trend.History }, CaughtUpInSeconds = null },
+            _ => row,
+        };
 
         return row with { State = SystemStates.Unknown, Severity = RowSeverities.Unknown, LastState = row.LastState ?? row.State };
     }

@@ -75,9 +75,15 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     {
         var verdicts = VerdictsOf(facet);
         return systems.All.Skip(1).SelectMany(watch => Evaluate(
-            WithConflicts(Dormancy.WorstOf(watch.Picture, facet), watch.Picture.Rows[SystemFacets.Conflicts]),
-            UnknownOf(watch, facet),
-            verdicts));
+            Complete(Dormancy.WorstOf(watch.Picture, facet), watch.Picture), UnknownOf(watch, facet), verdicts));
+    }
+
+    /// <summary>Evaluates some lag rows of one attached system.</summary>
+    public List<SystemLag> Of(IReadOnlyList<SystemLag> readers)
+    {
+        var watch = readers is [var first, ..] ? systems.Find(first.System) : null;
+        var unknown = watch is null ? null : UnknownOf(watch, SystemFacets.Lag);
+        return [.. Evaluate(readers, unknown, VerdictsOf(SystemFacets.Lag)).Cast<SystemLag>()];
     }
 
     /// <summary>A server with a rival primary or with corrupt data responds normally, so only the conflict shows that it has failed.</summary>
@@ -91,8 +97,14 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             row is SystemLeader { Leader: { } leader } ? parties.Contains(leader) : row is SystemMember && parties.Contains(row.Name);
     }
 
+    /// <summary>A pending alert outlasts a doubt, and the rules see each poll a moment late. The row states neither.</summary>
+    private static bool Contradicts(SystemRow row, Verdict verdict) =>
+        verdict is { Fires: false, Problem.Kind: ProblemKinds.JobsGrowing or ProblemKinds.QueueGrowing }
+        && row is not SystemQueue { Trend.GrowthPerSecond: > 0 };
+
     private static SystemRow Apply(SystemRow row, List<Verdict> verdicts)
     {
+        verdicts.RemoveAll(verdict => Contradicts(row, verdict));
         if (verdicts.Count == 0)
         {
             return row;
@@ -114,6 +126,10 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         };
     }
 
+    /// <summary>Adds what the other rows of a system say about these.</summary>
+    private IEnumerable<SystemRow> Complete(IEnumerable<SystemRow> rows, SystemPicture picture) =>
+        WithConflicts(Dormancy.WithoutDormantGroups(rows, picture), picture.Rows[SystemFacets.Conflicts]);
+
     private FacetState Evaluate(string facet)
     {
         // In this order: if a replay ends in between, its incomplete verdicts are not taken for current ones.
@@ -127,7 +143,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         foreach (var watch in watches.Skip(1))
         {
             scopes.Add(UnknownOf(watch, facet));
-            rows.AddRange(Evaluate(WithConflicts(watch.Picture.Rows[facet], watch.Picture.Rows[SystemFacets.Conflicts]), scopes[^1], verdicts));
+            var picture = watch.Picture;
+            rows.AddRange(Evaluate(Complete(picture.Rows[facet], picture), scopes[^1], verdicts));
         }
 
         return new FacetState(
@@ -203,6 +220,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             SystemFreshness.Connecting => UnknownReasons.Connecting,
             SystemFreshness.Denied => UnknownReasons.Denied,
             SystemFreshness.Down => UnknownReasons.Unreachable,
+            _ when facet is SystemFacets.Lag or SystemFacets.Queues && !Dormancy.Covers(view) => UnknownReasons.Connecting,
             _ when watch.IsStaleAt(time.GetUtcNow()) => UnknownReasons.Stale,
 
             // Kafka has neither locks nor conflicts, so a failed request cannot hide any.

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Metrics;
 using static System.FormattableString;
 
 namespace Quorate.Gateway.Health;
@@ -59,12 +60,20 @@ internal readonly record struct Finding(
     /// <summary>When the object was read, if that can precede the reading of its system.</summary>
     public DateTimeOffset? ReadAt { get; init; }
 
-    /// <summary>The grace of a backlog that will be gone within an hour at its present pace, as after a batch.</summary>
-    public static TimeSpan WhileDraining(double? secondsLeft) => secondsLeft <= MaxGrace.TotalSeconds ? MaxGrace : default;
+    /// <summary>
+    /// The grace of a backlog that will be gone within an hour at its present pace, as after a batch. It also applies
+    /// for the short time in which a trend is undecided.
+    /// </summary>
+    public static TimeSpan WhileDraining(RowTrend? trend) =>
+        trend is { GrowthPerSecond: null } || trend?.EmptyInSeconds <= MaxGrace.TotalSeconds ? MaxGrace : default;
 
-    /// <param name="earlier">The backlog about 90 seconds ago; null shortly after a start, when it may be draining too.</param>
-    public static TimeSpan WhileDraining(long? backlog, long? earlier) =>
-        earlier is null ? MaxGrace : WhileDraining(backlog < earlier ? 90.0 * backlog / (earlier - backlog) : null);
+    /// <summary>Reports a growing backlog, since the rise began. While the trend is undecided, an alert continues.</summary>
+    public static Finding OfGrowth(ProblemTarget target, string message, long? backlog, RowTrend? trend, DateTimeOffset now) =>
+        new(target, message, backlog)
+        {
+            IsUnknown = trend?.GrowthPerSecond is null,
+            SuspectedAt = now.AddSeconds(-TrendJudge.MinRise),
+        };
 
     public static string Many(long count, string thing) => Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 

@@ -16,6 +16,9 @@ internal static class FacetSummarizer
         var active = rows.FindAll(row => !row.IsDormant);
         var worstLag = known.Where(row => !row.IsDormant).Max(ValueOf) ?? 0;
         var worst = Worst(facet, active, facet == SystemFacets.Members ? ListedNodes : ListedRows);
+        var depth = known.OfType<SystemQueue>().Sum(queue => queue.Backlog ?? queue.Depth) ?? 0;
+        var queues = known.OfType<SystemQueue>().Where(queue => !queue.IsDormant).ToList();
+        var growth = queues.Select(queue => queue.Trend?.GrowthPerSecond).OfType<double>().ToList();
         return new FacetTotals(
             unknown,
             RowSeverities.Worst(rows.Select(row => row.Severity).Append(unknown is null ? RowSeverities.Healthy : RowSeverities.Unknown)),
@@ -28,12 +31,16 @@ internal static class FacetSummarizer
                 SystemFacets.Leaders => known.Count(row => row is SystemLeader { Leader: null }),
                 SystemFacets.Conflicts => known.Count,
                 SystemFacets.Lag => worstLag,
+                SystemFacets.Queues => depth,
                 _ => known.Sum(ValueOf) ?? 0,
             },
             [.. worst.Select(RowOf)])
         {
             IsAtLeast = facet == SystemFacets.Lag && IsWorstLagABound(active, worstLag),
+            Growth = growth is [] ? null : growth.Sum(),
+            Inactive = Math.Max(depth - (queues.Sum(queue => queue.Unconsumed) ?? 0), 0),
             DeadLetters = known.Sum(DeadLettersOf) ?? 0,
+            DormantDeadLetters = known.Where(HasDormantFailures).Sum(DeadLettersOf) ?? 0,
             DeadLettersUnavailable = known.Count(row => row is SystemQueue { Jobs.Failed: null }),
             Leadership = known.OfType<SystemLeader>().Aggregate(0, (hash, row) => Hash(hash, row.Leader ?? "")),
         };
@@ -80,7 +87,7 @@ internal static class FacetSummarizer
     private static double? ValueOf(SystemRow row) => row switch
     {
         SystemLock held => held.Waiters,
-        SystemQueue queue => queue.Backlog ?? queue.Depth,
+        SystemQueue queue => queue.Unconsumed,
         SystemLag { IsAtLeast: true, BehindSeconds: <= 0 } => null,
         SystemLag lag => Math.Round(lag.BehindSeconds, 3),
         _ => null,
@@ -114,8 +121,12 @@ internal static class FacetSummarizer
     {
         DeadLetters = DeadLettersOf(row),
         Failures = (row as SystemQueue)?.Failures,
-        IsAtLeast = row is SystemLag { IsAtLeast: true, BehindSeconds: > 0 },
+        IsAtLeast = row is SystemLag { IsAtLeast: true, BehindSeconds: > 0 } or SystemQueue { IsAtLeast: true },
+        GrowthPerSecond = ((row as SystemQueue)?.Trend ?? (row as SystemLag)?.Trend)?.GrowthPerSecond,
     };
+
+    private static bool HasDormantFailures(SystemRow row) =>
+        row.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) == true;
 
     private static long? DeadLettersOf(SystemRow row) => row is SystemQueue queue ? queue.Queue?.Dead ?? queue.Jobs?.Failed : null;
 

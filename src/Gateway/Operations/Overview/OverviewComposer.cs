@@ -58,9 +58,11 @@ internal static class OverviewComposer
                     queues.Sum(each => each.Known),
                     queues.Sum(each => each.Amount),
                     dead == 0 && uncounted > 0 ? null : dead,
-                    queues.IsRestricted ? null : trends.GrowthPerSecond())
+                    queues.IsRestricted ? null : queues.Growth)
                 {
                     DeadLettersUnavailable = uncounted,
+                    InactiveDepth = queues.Sum(each => each.Inactive) ?? 0,
+                    DormantFailedJobs = queues.Sum(each => each.DormantDeadLetters) ?? 0,
                     FailedJobs = sources.Where(source => source.System != SystemView.Own)
                         .Sum(source => source.Facets[SystemFacets.Queues].DeadLetters),
                 },
@@ -143,6 +145,9 @@ internal static class OverviewComposer
         public int Known => _counted.Sum(each => each.Known);
 
         public int Total => Known + _counted.Sum(each => each.UnknownRows);
+
+        public double? Growth =>
+            _counted.Exists(each => each.Growth is not null) ? Math.Round(_counted.Sum(each => each.Growth ?? 0), 1) : null;
 
         public long? Sum(Func<FacetTotals, double> read) => _counted.Exists(each => each.HasFigures()) ? (long)_counted.Sum(read) : null;
 

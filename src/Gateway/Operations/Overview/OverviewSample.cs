@@ -31,7 +31,7 @@ internal sealed record SourceSample(
             source.Region,
             leaders.HasFigures() ? new(leader, leaders.Known, (int)leaders.Amount, leaders.Leadership) : null,
             Amount(SystemFacets.Locks),
-            Amount(SystemFacets.Queues),
+            Amount(SystemFacets.Queues) - source.Facets[SystemFacets.Queues].Inactive,
             lag.IsUnknown ? null : Amount(SystemFacets.Lag),
             source.Facets[SystemFacets.Conflicts].Conflicts)
         {

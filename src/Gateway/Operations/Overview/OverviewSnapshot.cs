@@ -121,7 +121,15 @@ internal sealed record FacetTotals(
     /// <summary>Whether the worst lag is only a lower bound.</summary>
     public bool IsAtLeast { get; init; }
 
+    /// <summary>The sum of the known growth of the queues that are not dormant; null if none is known.</summary>
+    public double? Growth { get; init; }
+
+    /// <inheritdoc cref="OverviewQueues.InactiveDepth"/>
+    public double Inactive { get; init; }
+
     public long DeadLetters { get; init; }
+
+    public long DormantDeadLetters { get; init; }
 
     /// <summary>The job queues whose number of failed jobs is not available.</summary>
     public int DeadLettersUnavailable { get; init; }

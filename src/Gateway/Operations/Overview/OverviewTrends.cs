@@ -9,8 +9,6 @@ internal sealed class OverviewTrends
     private static readonly Window[] Windows =
         [new(60, 5, 5), new(120, 5, 5), new(180, 5, 10), new(300, 5, 15), new(600, 10, 30), new(900, 15, 45), new(1800, 30, 90), new(3600, 60, 180)];
 
-    private static readonly TimeSpan GrowthPeriod = TimeSpan.FromSeconds(30);
-
     private readonly List<OverviewSample> _samples;
     private readonly Window _window;
     private readonly DateTimeOffset _at;
@@ -90,24 +88,6 @@ internal sealed class OverviewTrends
             .Where(pair => pair.First.At >= From || (pair.Second.At > From && pair.Second.IsContinuous))
             .Select(pair => NewConflicts(pair.First, pair.Second, counts => counts.Automatic)).OfType<long>().ToList();
         return recorded.Count == 0 ? null : recorded.Sum();
-    }
-
-    /// <summary>Compares only sources that were known at both times, so that an outage does not appear as a draining queue.</summary>
-    public double? GrowthPerSecond()
-    {
-        var start = _samples.Count - 1;
-        while (start > 0 && _samples[start].IsContinuous && _at - _samples[start].At < GrowthPeriod)
-        {
-            start--;
-        }
-
-        if (start < 0 || (_samples[^1].At - _samples[start].At).TotalSeconds is not (>= 1 and var seconds))
-        {
-            return null;
-        }
-
-        var changes = Pairs(_samples[start], _samples[^1]).Select(pair => pair.After.Depth - pair.Before.Depth).OfType<double>().ToList();
-        return changes.Count == 0 ? null : Math.Round(changes.Sum() / seconds, 1);
     }
 
     /// <summary>Returns a source's leadership over time, and how often a different leader took over.</summary>

@@ -131,9 +131,13 @@ public sealed record OverviewRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RecentFailures? Failures { get; init; }
 
-    /// <summary>Whether a reader's <c>value</c> is only a lower bound.</summary>
+    /// <summary>Whether a reader's or a queue's <c>value</c> is only a lower bound.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }
+
+    /// <summary>The growth in the trend of a queue or a reader; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? GrowthPerSecond { get; init; }
 }
 
 /// <summary>A measurement over time, in equal intervals.</summary>

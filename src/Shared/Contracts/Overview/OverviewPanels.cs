@@ -44,7 +44,7 @@ public sealed record OverviewLeaders(int Partitions, int Led, int Leaderless, in
 public sealed record OverviewLocks(long? Held, long? Waiting) : OverviewPanel;
 
 /// <param name="Depth">The number of messages in all queues, topics, streams and lists.</param>
-/// <param name="GrowthPerSecond">The change in depth per second over about 30 seconds; null if it was not recorded.</param>
+/// <param name="GrowthPerSecond">The sum of the known growth of all queues that are not dormant; null if none is known.</param>
 /// <param name="DeadLetters">The number of dead letters and failed jobs; null if none is known and some are not available.</param>
 public sealed record OverviewQueues(long? Queues, long? Depth, long? DeadLetters, double? GrowthPerSecond) : OverviewPanel
 {
@@ -53,6 +53,14 @@ public sealed record OverviewQueues(long? Queues, long? Depth, long? DeadLetters
 
     /// <summary>The part of <c>deadLetters</c> that is failed jobs.</summary>
     public long FailedJobs { get; init; }
+
+    /// <summary>The part of <c>depth</c> that only dormant objects hold, or whose backlog is unknown. The chart omits it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long InactiveDepth { get; init; }
+
+    /// <summary>The part of <c>failedJobs</c> that is dormant.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long DormantFailedJobs { get; init; }
 }
 
 /// <param name="Open">The number of conflicts that need a decision.</param>

@@ -45,8 +45,11 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// <summary>Null while a group has a consumer, and for a replica.</summary>
     internal ObjectActivity? Activity { get; init; }
 
-    /// <summary>Whether this gateway has seen enough progress to tell whether the reader is catching up.</summary>
+    /// <summary>Whether this gateway has seen the reader advance repeatedly.</summary>
     internal bool HasPace { get; init; }
+
+    /// <summary>For how long a rise of the lag can be the reader's usual pause, as between two commits.</summary>
+    internal TimeSpan UsualPause { get; init; }
 
     /// <summary>How long the reader has been behind without progress in any one partition.</summary>
     internal TimeSpan StillFor { get; init; }
@@ -59,7 +62,7 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// </summary>
     internal bool IsAgeUnverified { get; init; }
 
-    /// <summary>Estimated seconds to catch up at the rate of the last few minutes; null if the reader is not catching up.</summary>
+    /// <summary>Estimated seconds until the slowest partition has caught up; null if one is not catching up.</summary>
     public double? CaughtUpInSeconds { get; init; }
 
     /// <summary>The offsets that a Kafka group committed per second in the last minute; absent if it is unknown.</summary>
@@ -94,7 +97,7 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FollowerView? Follower { get; init; }
 
-    /// <summary>The trend of <c>behind</c>. Only live lists and topics have it.</summary>
+    /// <summary>The trend of <c>behind</c>. Archived rows have none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowTrend? Trend { get; init; }
 }

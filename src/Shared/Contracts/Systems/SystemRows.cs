@@ -230,14 +230,24 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     public long? Backlog { get; init; }
 
     /// <summary>
+    /// The largest lag of a group that is not dormant. Present only if a group is dormant, or <c>backlog</c> is unknown.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ActiveBacklog { get; init; }
+
+    /// <summary>Whether <c>activeBacklog</c> is only a lower bound.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
+
+    /// <summary>
     /// For a topic or stream, the time of the oldest message that one of its groups has not consumed, or of its oldest
-    /// message if it has no group. Absent if there is none, or its time is unknown.
+    /// message if it has no group. Dormant groups do not count. Absent if there is none, or its time is unknown.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? OldestUnreadAt { get; init; }
 
     /// <summary>The time of the oldest message that still waits, for any type of queue.</summary>
-    internal DateTimeOffset? WaitingSince => Type is "topic" or "stream" ? OldestUnreadAt : OldestAt;
+    internal DateTimeOffset? WaitingSince => IsLog ? OldestUnreadAt : OldestAt;
 
     /// <summary>The offsets appended to a Kafka topic per second in the last minute; absent if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -250,24 +260,47 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Unreplayed { get; init; }
 
-    /// <summary>The trend of the ready messages or the backlog. Only live lists and topics have it.</summary>
+    /// <summary>The trend of the ready messages or the backlog. Archived rows have none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowTrend? Trend { get; init; }
 
     /// <summary>The messages that wait for a consumer, for any type of queue.</summary>
-    internal long? Waiting => Queue?.Ready ?? Backlog ?? Depth;
+    internal long? Waiting => Queue?.Ready ?? Unconsumed;
+
+    /// <summary>The size by which the console ranks the row. A topic or stream also retains consumed messages.</summary>
+    internal long? Unconsumed => IsLog ? ActiveBacklog ?? Backlog : Depth;
+
+    /// <summary>Whether consumer groups read it.</summary>
+    internal bool IsLog => Type is "topic" or "stream";
+
+    internal bool HasDormantGroups { get; init; }
+
+    /// <summary>The group whose trend a topic or stream has.</summary>
+    internal string? SlowestGroup { get; init; }
 
     /// <summary>The messages ever added to the queue; null if the system does not count them.</summary>
     internal long? Appended { get; init; }
 
+    /// <summary>When the ends of a Kafka topic were read. Thousands of topics are read in turns.</summary>
+    internal DateTimeOffset? AppendedAt { get; init; }
+
     /// <summary>Changes when the polls find that a topic was recreated.</summary>
     internal int Generation { get; init; }
 
-    /// <summary>The rate that lists show and sort by. A Quorate queue has the same on its own page.</summary>
-    internal double? InPerSecond =>
-        State == SystemStates.Unknown ? null : Queue?.Rates.Enqueued ?? Trend?.InPerSecond ?? WritesPerSecond;
+    /// <summary>The rate that the console shows and sorts by. An archived row has only the rates that were stored.</summary>
+    internal double? InPerSecond => RateOf(Trend?.InPerSecond, Queue?.Rates.Enqueued ?? WritesPerSecond);
 
-    internal double? OutPerSecond => State == SystemStates.Unknown ? null : Queue?.Rates.Acked ?? Trend?.OutPerSecond;
+    internal double? OutPerSecond => RateOf(Trend?.OutPerSecond, Queue?.Rates.Acked);
+
+    private double? RateOf(double? judged, double? stored)
+    {
+        if (State == SystemStates.Unknown)
+        {
+            return null;
+        }
+
+        return Trend is null ? stored : judged;
+    }
 }
 
 /// <summary>Competing claims to something exclusive, such as a lock or the primary role.</summary>

@@ -66,7 +66,7 @@ public partial class BoardPanel
             OverviewLocks { Held: { } held } locks =>
                 Summary(Text["Board.Held", Format.Number(held)], null, Text["Board.Waiting", Format.Number(locks.Waiting)]),
             OverviewQueues { Depth: { } depth } queues => Summary(
-                Format.Number(depth),
+                Format.Number(depth - queues.InactiveDepth),
                 null,
                 Text.Count("Board.InQueues", queues.Queues ?? 0),
                 queues.GrowthPerSecond is { } growth and not 0 ? (growth > 0 ? "+" : "") + Format.PerSecond(growth) : null,
@@ -84,11 +84,11 @@ public partial class BoardPanel
         };
     }
 
-    private string? FailedJobsOf(OverviewQueues queues) => queues switch
+    private string? FailedJobsOf(OverviewQueues queues) => (queues.FailedJobs - queues.DormantFailedJobs, queues) switch
     {
-        { FailedJobs: > 0, DeadLettersUnavailable: > 0 } => Text.Count("Jobs.FailedAtLeast", queues.FailedJobs),
-        { FailedJobs: > 0 } => Text.Count("Board.FailedJobs", queues.FailedJobs),
-        { DeadLettersUnavailable: > 0 } => Text["Jobs.DeadUnavailable"],
+        (> 0 and var failed, { DeadLettersUnavailable: > 0 }) => Text.Count("Jobs.FailedAtLeast", failed),
+        (> 0 and var failed, _) => Text.Count("Board.FailedJobs", failed),
+        (_, { DeadLettersUnavailable: > 0 }) => Text["Jobs.DeadUnavailable"],
         _ => null,
     };
 

@@ -144,26 +144,19 @@ public partial class QueuePage(Ticker ticker)
         _marks = ChartMarks.Of(Store, Text, Addresses.Queues, Name);
     }
 
-    /// <summary>The rates show a burst before it is a trend, but they also count delayed messages.</summary>
-    private double Growth(QueueView view)
-    {
-        var growth = _row?.Trend?.GrowthPerSecond ?? 0;
-        return growth == 0 && view.Delayed == 0 ? view.Rates.Enqueued - view.Rates.Delivered : growth;
-    }
-
-    private QueueMood Mood(QueueView view) => QueueStory.MoodOf(view, view.Rates, Growth(view), ticker.Now);
+    private QueueMood Mood(QueueView view) => QueueStory.MoodOf(view, _row?.Trend, ticker.Now);
 
     private string Story(QueueView view)
     {
-        var (rates, growth, mood) = (view.Rates, Growth(view), Mood(view));
-        var sentence = QueueStory.SentenceOf(view, rates, growth, mood);
+        var mood = Mood(view);
+        var sentence = QueueStory.SentenceOf(view, _row?.Trend, mood);
         return mood switch
         {
             QueueMood.Full => Text[sentence, Format.Number(view.Ready + view.Delayed)],
             QueueMood.Stuck => Text[sentence, Format.Number(view.Ready), Text.Duration(ticker.Now - view.OldestEnqueuedAt)],
             QueueMood.Growing or QueueMood.Flowing => Text[
-                sentence, Format.PerSecond(rates.Enqueued), Format.PerSecond(rates.Delivered), QueueStory.ActiveConsumers(view, ticker.Now),
-                Format.PerSecond(Math.Abs(growth))],
+                sentence, Format.PerSecond(_row?.InPerSecond), Format.PerSecond(_row?.OutPerSecond),
+                QueueStory.ActiveConsumers(view, ticker.Now), Format.PerSecond(Math.Abs(_row?.Trend?.GrowthPerSecond ?? 0))],
             _ when view.Ready > 0 => Text["Queue.Story.Busy", Format.Number(view.Ready), Format.Number(view.InFlight)],
             _ => view.Waiting > 0 ? Text.Count("Queue.Story.Waiting", view.Waiting) : Text[sentence],
         };

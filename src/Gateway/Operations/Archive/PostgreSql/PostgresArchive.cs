@@ -64,6 +64,8 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
         }
 
         await base.PruneAsync(DateTimeOffset.FromUnixTimeSeconds(second), days, cancel);
+        var hourAgo = (second - 3600) * 1000;
+        await ExecuteAsync($"DELETE FROM records WHERE kind = {RecordKinds.Trends} AND at < {hourAgo}", cancel);
         if (hasDropped)
         {
             // A 0.7.0 gateway inserts its series again with each batch. NOT EXISTS could scan all points.

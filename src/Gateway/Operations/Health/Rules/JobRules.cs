@@ -7,12 +7,12 @@ namespace Quorate.Gateway.Health;
 /// <summary>Job queues. A value that is not available raises no problem.</summary>
 internal sealed class JobRules(SystemRules systems) : IRuleArea
 {
-    private readonly JobTrends _trends = new();
+    private readonly JobWaits _waits = new();
 
     public AreaFacts Read(DateTimeOffset now)
     {
         var facts = systems.Read(now);
-        return new Facts(_trends.Observe(facts.Systems), facts);
+        return new Facts(_waits.Observe(facts.Systems), facts);
     }
 
     [Finds(ProblemKinds.JobsUnattended)]
@@ -29,10 +29,10 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     [Finds(ProblemKinds.JobsGrowing)]
     public static IEnumerable<Finding> Growing(Facts facts) =>
         from queue in facts.Queues
-        where queue.Grows != false && !IsUnattended(queue.Jobs)
+        where queue.Row.Trend?.GrowthPerSecond is null or > 0 && !IsUnattended(queue.Jobs)
         let message =
             $"{NameOf(queue)}{(queue.Jobs.IsPaused == true ? " is paused and" : "")} keeps growing: it has {ReadyOf(queue)}."
-        select new Finding(Of(queue.Row), message, queue.Jobs.Ready) { IsUnknown = queue.Grows is null };
+        select OfGrowth(Of(queue.Row), message, queue.Jobs.Ready, queue.Row.Trend, queue.ReadAt);
 
     /// <summary>Without enqueue times, the wait is the time since the ready jobs last decreased.</summary>
     [Finds(ProblemKinds.JobsBehind)]
@@ -50,7 +50,7 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             IsLowerBound = isBound,
             Activity = queue.Activity,
             ReadAt = queue.ReadAt,
-            Grace = WhileDraining(queue.Jobs.Ready, queue.Earlier),
+            Grace = WhileDraining(queue.Row.Trend),
         };
 
     [Finds(ProblemKinds.JobsFailed)]

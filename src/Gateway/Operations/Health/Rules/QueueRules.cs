@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Metrics;
 using static Quorate.Contracts.ProblemTarget;
 using static Quorate.Gateway.Health.Finding;
 using static System.FormattableString;
@@ -12,18 +13,14 @@ namespace Quorate.Gateway.Health;
 internal sealed record QueueFacts(
     string Name, long Ready, long Dead, DateTimeOffset? OldestAt, DateTimeOffset? LastTakenAt, double Fill = 0)
 {
-    /// <summary>Whether more messages are ready than one to two minutes ago; null if that is not known yet.</summary>
-    public bool? Grows { get; init; }
-
-    /// <summary>The ready messages one to two minutes ago; null if that is not known.</summary>
-    public long? Earlier { get; init; }
+    public RowTrend? Trend { get; init; }
 
     /// <summary>When its dead letters died; null without any.</summary>
     public FailureTimes? DeadTimes { get; init; }
 }
 
 /// <summary>The queues of the cluster.</summary>
-internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRuleArea
+internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimeProvider time) : IRuleArea
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
@@ -32,7 +29,7 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
 
     private readonly DeadLetterTimes _deadLetters = new();
 
-    private (Dictionary<string, long>? Earlier, Dictionary<string, long>? Later, DateTimeOffset At) _depths;
+    private DateTimeOffset _evictedAt;
 
     /// <summary>When each queue last had no ready message. One that was delayed or retried has not waited for longer.</summary>
     private Dictionary<string, DateTimeOffset?> _emptyAt = [];
@@ -41,14 +38,13 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
     {
         if (_scan.Read((queue, state) => Of(queue, now, state)) is not { } queues)
         {
-            _depths = default;
             return null;
         }
 
-        if (now - _depths.At >= Minute)
+        if (now - _evictedAt >= Minute)
         {
             _deadLetters.KeepOnly(queues.Where(queue => queue.Dead > 0).Select(queue => queue.Name));
-            _depths = (_depths.Later, queues.ToDictionary(queue => queue.Name, queue => queue.Ready), now);
+            _evictedAt = now;
         }
 
         _emptyAt = queues.ToDictionary(
@@ -56,8 +52,7 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
         return new Facts(queues.ConvertAll(queue => queue with
         {
             OldestAt = _emptyAt[queue.Name] > queue.OldestAt ? _emptyAt[queue.Name] : queue.OldestAt,
-            Earlier = _depths.Earlier?.GetValueOrDefault(queue.Name),
-            Grows = _depths.Earlier is { } earlier ? queue.Ready > earlier.GetValueOrDefault(queue.Name) : null,
+            Trend = trends.Of(queue.Name, null),
         }))
         {
             ScannedAt = _scan.At,
@@ -87,15 +82,15 @@ internal sealed class QueueRules(ClusterClient cluster, TimeProvider time) : IRu
         let message = $"The consumers of queue '{queue.Name}' are behind by {Many(queue.Ready, "message")}."
         select new Finding(Named(queue.Name), message, queue.Ready, Since: queue.OldestAt)
         {
-            Grace = WhileDraining(queue.Ready, queue.Earlier),
+            Grace = WhileDraining(queue.Trend),
         };
 
     [Finds(ProblemKinds.QueueGrowing)]
     public static IEnumerable<Finding> Growing(Facts facts) =>
         from queue in facts.Queues
-        where queue.Grows != false && !IsUnattended(queue, facts.Now)
+        where queue.Trend?.GrowthPerSecond is null or > 0 && !IsUnattended(queue, facts.Now)
         let message = $"Queue '{queue.Name}' keeps growing: {Waits(queue.Ready, "message")}."
-        select new Finding(Named(queue.Name), message, queue.Ready) { IsUnknown = queue.Grows is null };
+        select OfGrowth(Named(queue.Name), message, queue.Ready, queue.Trend, facts.Now);
 
     [Finds(ProblemKinds.DeadLetters)]
     public static IEnumerable<Finding> DeadLetters(Facts facts) =>

@@ -198,7 +198,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         {
             IsLowerBound = reader.IsAtLeast,
             Activity = reader.Activity,
-            Grace = new[] { WhileDraining(reader.CaughtUpInSeconds), GraceOfAge(reader, facts) }.Max(),
+            Grace = new[] { WhileDraining(reader.IsCountCapped ? null : reader.Trend), GraceOfAge(reader, facts) }.Max(),
             GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
         };
 

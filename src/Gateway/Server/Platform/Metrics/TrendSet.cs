@@ -1,35 +1,36 @@
 namespace Quorate.Gateway.Metrics;
 
-/// <summary>The trends of one system's objects. A poll only records; estimates are computed on request.</summary>
+/// <summary>The tracks of one system's objects. Each reading is judged once, when it is added.</summary>
 internal sealed class TrendSet
 {
+    /// <summary>Bounds what a gateway writes each minute. The tracks with the most changes are saved.</summary>
+    private const int MaxSaved = 5000;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Name, string? Source), TrendTrack> _tracks = [];
     private int _round;
 
     /// <param name="source">What a reader reads; null for a queue.</param>
-    /// <param name="reading">Null if the object exists, but its value is unknown.</param>
-    public void Add(string name, string? source, DateTimeOffset at, TrendReading? reading)
+    /// <param name="reading">Null if the object exists, but its backlog is unknown.</param>
+    /// <returns>As <see cref="Of"/>.</returns>
+    public RowTrend? Add(string name, string? source, DateTimeOffset at, TrendReading? reading)
     {
         lock (_gate)
         {
-            if (!_tracks.TryGetValue((name, source), out var track))
+            if (reading is null && !_tracks.ContainsKey((name, source)))
             {
-                if (reading is null)
-                {
-                    return;
-                }
-
-                track = new(at);
-                _tracks[(name, source)] = track;
+                return null;
             }
 
+            var track = TrackOf(name, source);
             track.Round = _round;
             track.IsInterrupted |= reading is null;
             if (reading is { } known)
             {
                 track.Add(at, known);
             }
+
+            return track.Trend;
         }
     }
 
@@ -41,7 +42,7 @@ internal sealed class TrendSet
             foreach (var (key, track) in _tracks.Where(each => each.Value.Round != _round))
             {
                 track.IsInterrupted = true;
-                if (isComplete || track.AgeAt(at) > TrendTrack.MaxInterval)
+                if (isComplete || TrendTrack.SecondsOf(at) - track.Points[^1].At > TrendTrack.KeptSeconds)
                 {
                     _tracks.Remove(key);
                 }
@@ -63,18 +64,52 @@ internal sealed class TrendSet
         }
     }
 
-    /// <param name="historyUntil">Null omits the history.</param>
-    public RowTrend? Of(string name, string? source, long value, DateTimeOffset? historyUntil = null)
+    /// <returns>The result of the last reading, without the history; null if the object has never been read.</returns>
+    public RowTrend? Of(string name, string? source)
     {
         lock (_gate)
         {
-            if (!_tracks.TryGetValue((name, source), out var track))
-            {
-                return null;
-            }
-
-            var trend = track.Measure(value);
-            return historyUntil is { } now ? trend with { History = track.History(now) } : trend;
+            return _tracks.GetValueOrDefault((name, source))?.Trend;
         }
+    }
+
+    public OverviewTrend? HistoryOf(string name, string? source, DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            return _tracks.GetValueOrDefault((name, source))?.History(now);
+        }
+    }
+
+    public List<SavedTrack> Save()
+    {
+        lock (_gate)
+        {
+            var busiest = _tracks.OrderByDescending(each => each.Value.Points.Count).Take(MaxSaved);
+            return [.. busiest.Select(each => SavedTrack.Of(each.Key.Name, each.Key.Source, each.Value.Points))];
+        }
+    }
+
+    /// <summary>The next reading is judged together with the restored points.</summary>
+    public void Restore(IEnumerable<SavedTrack> saved)
+    {
+        lock (_gate)
+        {
+            foreach (var track in saved.Where(track => track.Count > 0))
+            {
+                TrackOf(track.Name, track.Source).Restore(track.Points());
+            }
+        }
+    }
+
+    private TrendTrack TrackOf(string name, string? source)
+    {
+        if (!_tracks.TryGetValue((name, source), out var track))
+        {
+            track = new() { Round = _round - 1 };
+            _tracks[(name, source)] = track;
+        }
+
+        return track;
     }
 }

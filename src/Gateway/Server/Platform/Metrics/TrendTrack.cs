@@ -1,183 +1,207 @@
-using System.Runtime.InteropServices;
-
 namespace Quorate.Gateway.Metrics;
 
+/// <summary>What one poll found out about a backlog.</summary>
 /// <param name="In">A counter of arrivals. If it decreases, the object was recreated.</param>
 /// <param name="Out">A counter of consumed messages.</param>
-/// <param name="Basis">Changes when the counters cannot be compared with earlier ones.</param>
-/// <param name="Generation">Changes when another object takes the name.</param>
-internal readonly record struct TrendReading(
-    long Value, long? In = null, long? Out = null, int Basis = 0, int Generation = 0);
-
-/// <summary>The last 15 minutes of one value. A constant value takes two points. Times are in seconds.</summary>
-internal sealed class TrendTrack(DateTimeOffset origin)
+internal readonly record struct TrendReading(long Value, long? In = null, long? Out = null)
 {
+    /// <summary>Changes when <see cref="Out"/> cannot be compared with its earlier values.</summary>
+    public long Basis { get; init; }
+
+    /// <summary>Changes when another object takes the name.</summary>
+    public int Generation { get; init; }
+
+    /// <summary>The backlog of each partition; null if there is only one, or if all are empty.</summary>
+    public float[]? Parts { get; init; }
+
+    /// <summary>How long the consumer usually shows no progress, in seconds, as between two commits.</summary>
+    public double UsualPause { get; init; }
+
+    /// <summary>Whether the consumer is known to be absent, paused or stalled.</summary>
+    public bool IsStuck { get; init; }
+}
+
+/// <param name="At">Unix time in seconds.</param>
+/// <param name="FollowsGap">Whether a poll failed before this one.</param>
+internal readonly record struct TrendPoint(double At, long Value, long? In, long? Out, bool FollowsGap = false)
+{
+    /// <inheritdoc cref="TrendReading.Parts"/>
+    public float[]? Parts { get; init; }
+
+    public bool IsLike(TrendPoint other) => Value == other.Value && In == other.In && Out == other.Out;
+}
+
+/// <summary>
+/// The last 15 minutes of one backlog: the latest reading, and the lowest and highest of every 10 seconds. The
+/// intervals are aligned to the clock, so that gateways keep alike readings. An idle object takes two points.
+/// </summary>
+internal sealed class TrendTrack
+{
+    public const int KeptSeconds = 900;
+
     /// <summary>Readings further apart have a gap between them, even if no poll failed.</summary>
-    public const int MaxInterval = 300;
+    public const int MaxSpacing = 300;
 
-    private const int MaxPoints = 32;
+    private const int Interval = 10;
     private const int MaxValues = 30;
-    private const int Kept = 900;
-    private const double MinSpacing = 4.5;
-
-    /// <summary>Growth is measured across a shorter outage, so that one failed poll does not erase it.</summary>
-    private const int MaxBridged = 45;
-
-    /// <summary>A backlog that is consumed within this time is work in progress, as between two commits.</summary>
-    private const int InProgress = 6;
-
-    private static readonly int[] Steps = [5, 10, 15, 30];
 
     private readonly List<TrendPoint> _points = [];
-    private TrendReading _last;
-    private CounterRate? _in;
-    private CounterRate? _out;
-    private int _measuredFrom;
+    private TrendReading? _last;
+    private RowTrend _trend = RowTrend.Unknown;
 
-    /// <summary>Whether the last attempt to read the value failed.</summary>
+    public IReadOnlyList<TrendPoint> Points => _points;
+
+    /// <summary>Whether the last attempt to read the backlog failed.</summary>
     public bool IsInterrupted { get; set; }
 
     /// <summary>The last round of its <see cref="TrendSet"/> that listed the object.</summary>
     public int Round { get; set; }
 
-    public double AgeAt(DateTimeOffset now) => (now - origin).TotalSeconds - _points[^1].At;
+    public RowTrend Trend => IsInterrupted ? RowTrend.Unknown : _trend;
+
+    public static double SecondsOf(DateTimeOffset time) => time.ToUnixTimeMilliseconds() / 1000.0;
 
     public void Add(DateTimeOffset at, TrendReading reading)
     {
-        var tenths = (int)Math.Round((at - origin).TotalSeconds * 10);
-        var elapsed = _points.Count == 0 ? double.MaxValue : (tenths - _points[^1].Tenths) / 10.0;
-        if (elapsed is <= 0 and > -MaxBridged)
+        var point = new TrendPoint(SecondsOf(at), reading.Value, reading.In, reading.Out) { Parts = reading.Parts };
+        if (_points is [.., var previous])
         {
-            // The object was not read again. A larger step back is a change of the clock.
+            var elapsed = point.At - previous.At;
+            if (elapsed is <= 0 and > -MaxSpacing)
+            {
+                // The object was not read again. A larger step back is a change of the clock.
+                return;
+            }
+
+            point = point with { FollowsGap = IsInterrupted || elapsed > MaxSpacing };
+            DropIncomparable(previous, point, reading);
+        }
+
+        Append(point);
+        _last = reading;
+        IsInterrupted = false;
+        var trend = TrendJudge.Judge([.. _points], reading);
+        if (trend != _trend)
+        {
+            _trend = trend;
+        }
+    }
+
+    /// <summary>Puts the points of an earlier run, or of another gateway, before the own ones.</summary>
+    public void Restore(IEnumerable<TrendPoint> saved)
+    {
+        if (_points is not [var first, ..])
+        {
+            _points.AddRange(saved);
+            IsInterrupted = true;
             return;
         }
 
-        if (elapsed < 0 || reading.In < _last.In || reading.Generation != _last.Generation)
+        var earlier = saved.Where(point => point.At < first.At).ToList();
+        if (earlier is not [.., var last] || last.In > first.In)
+        {
+            return;
+        }
+
+        _points[0] = first with { FollowsGap = first.FollowsGap || first.At - last.At > 3 * Interval };
+        _points.InsertRange(0, earlier);
+    }
+
+    /// <summary>Returns the highest reading of each interval. A young track has shorter intervals.</summary>
+    public OverviewTrend History(DateTimeOffset now)
+    {
+        var end = IsInterrupted ? Math.Max(SecondsOf(now), _points[^1].At) : _points[^1].At;
+        var step = StepUntil(end);
+        var last = (long)(end / step);
+        var first = Math.Max((long)(_points[0].At / step), last - Math.Min(MaxValues, KeptSeconds / step) + 1);
+        var values = new double?[last - first + 1];
+        for (var i = 0; i < _points.Count; i++)
+        {
+            var point = _points[i];
+            var index = (long)(point.At / step) - first;
+            if (index < 0)
+            {
+                continue;
+            }
+
+            values[index] = Math.Max(values[index] ?? 0, point.Value);
+            if (i == 0 || point.FollowsGap)
+            {
+                continue;
+            }
+
+            // An interval without a point repeats the last reading. No value is interpolated.
+            var before = _points[i - 1];
+            for (var empty = Math.Max((long)(before.At / step) - first + 1, 0); empty < index; empty++)
+            {
+                values[empty] = before.Value;
+            }
+        }
+
+        return new(DateTimeOffset.FromUnixTimeSeconds(first * step), step, values, []);
+    }
+
+    /// <summary>Short intervals need frequent polls. Otherwise most of them would only repeat a reading.</summary>
+    private int StepUntil(double end)
+    {
+        var isYoung = end - _points[0].At < Interval * (MaxValues - 1);
+        var isSparse = _points.Zip(_points.Skip(1), IsSparse).Contains(true);
+        return isYoung && !isSparse ? Interval : KeptSeconds / MaxValues;
+
+        static bool IsSparse(TrendPoint one, TrendPoint next) =>
+            next.At - one.At > 2 * Interval && next.Value != one.Value && !next.FollowsGap;
+    }
+
+    private void DropIncomparable(TrendPoint previous, TrendPoint point, TrendReading reading)
+    {
+        // A restored track has no last reading, so only its counters show that the object was replaced.
+        var last = _last ?? reading;
+        if (point.At < previous.At || point.In < previous.In || reading.Generation != last.Generation)
         {
             _points.Clear();
         }
-
-        var point = new TrendPoint(tenths, reading.Value, IsInterrupted || elapsed > MaxInterval);
-        if (_points.Count == 0 || (point.FollowsGap && elapsed > MaxBridged))
+        else if (point.Out < previous.Out || reading.Basis != last.Basis)
         {
-            _measuredFrom = tenths;
-        }
-
-        Count(point, reading);
-        Append(point);
-        IsInterrupted = false;
-    }
-
-    /// <param name="value">The current value, which can be newer than the last reading.</param>
-    public RowTrend Measure(long value)
-    {
-        if (IsInterrupted)
-        {
-            return RowTrend.Unknown;
-        }
-
-        var first = _points.FindIndex(point => point.Tenths >= _measuredFrom);
-        var growth = TrendSlope.Of(CollectionsMarshal.AsSpan(_points)[first..]);
-        var consumed = _out?.At(_points[^1].At, MinSpacing);
-        var isInProgress = value <= consumed * InProgress && Math.Abs(growth ?? 0) < consumed / 4;
-        if (growth is { } rate)
-        {
-            growth = value == 0 || isInProgress ? 0 : Math.Round(rate, 3);
-        }
-
-        double? emptyIn = growth < 0 ? Math.Ceiling(value / -growth.Value) : null;
-        return new(growth, emptyIn, _in?.At(_points[^1].At, MinSpacing), consumed);
-    }
-
-    /// <summary>Returns the value at the end of each interval. A young track has shorter intervals.</summary>
-    public OverviewTrend History(DateTimeOffset now)
-    {
-        var end = _points[^1].At + (IsInterrupted ? Math.Max(AgeAt(now), 0) : 0);
-        var step = Steps.FirstOrDefault(each => end - _points[0].At < each * (MaxValues - 1), Steps[^1]);
-        var last = (int)Math.Ceiling(end / step);
-        var first = Math.Max((int)Math.Ceiling(_points[0].At / step), last - MaxValues + 1);
-        var values = Enumerable.Range(first, last - first + 1).Select(index => ValueAt(Math.Min(index * step, end)));
-        return new(origin.AddSeconds((first - 1) * step), step, [.. values], []);
-    }
-
-    private double? ValueAt(double at)
-    {
-        var index = _points.FindIndex(point => point.At >= at);
-        if (index < 0)
-        {
-            return null;
-        }
-
-        var after = _points[index];
-        if (index == 0 || after.At == at)
-        {
-            return after.Value;
-        }
-
-        var before = _points[index - 1];
-        var share = (at - before.At) / (after.At - before.At);
-        return after.FollowsGap ? null : Math.Round(double.Lerp(before.Value, after.Value, share));
-    }
-
-    private void Count(TrendPoint point, TrendReading reading)
-    {
-        var isComparable = point.Tenths != _measuredFrom && reading.Basis == _last.Basis && !(reading.Out < _last.Out);
-        _in = Continue(_in, reading.In);
-        _out = Continue(_out, reading.Out);
-        _last = reading;
-
-        CounterRate? Continue(CounterRate? rate, long? count)
-        {
-            if (count is null)
+            for (var i = 0; i < _points.Count; i++)
             {
-                return null;
+                _points[i] = _points[i] with { Out = null };
             }
-
-            if (rate is null || !isComparable)
-            {
-                return new(point.At, count.Value);
-            }
-
-            rate.Add(_points[^1].At, point.At, count.Value);
-            return rate;
         }
     }
 
     private void Append(TrendPoint point)
     {
-        if (_points is [.., var before, { FollowsGap: false } last] && !point.FollowsGap)
+        if (_points is [.., var before, { FollowsGap: false } last] && !point.FollowsGap
+            && before.IsLike(last) && last.IsLike(point))
         {
-            var isConstant = before.Value == last.Value && last.Value == point.Value;
-            if (isConstant || last.At - before.At < MinSpacing)
-            {
-                _points.RemoveAt(_points.Count - 1);
-            }
+            _points[^1] = point;
+        }
+        else
+        {
+            ThinLastInterval();
+            _points.Add(point);
         }
 
-        while (_points.Count > 1 && point.At - _points[1].At >= Kept)
+        while (_points.Count > 1 && point.At - _points[1].At >= KeptSeconds)
         {
             _points.RemoveAt(0);
         }
-
-        if (_points.Count == MaxPoints)
-        {
-            Thin();
-        }
-
-        _points.Add(point);
     }
 
-    /// <summary>Removes a point where they lie closest. Recent points stay closer together than old ones.</summary>
-    private void Thin()
+    /// <summary>Of three points in one interval, removes the one whose value lies between the others.</summary>
+    private void ThinLastInterval()
     {
-        var index = Enumerable.Range(1, _points.Count - 2).MinBy(Loss);
-        if (_points[index].FollowsGap)
+        if (_points is not [.., var first, _, var last] || (long)(first.At / Interval) != (long)(last.At / Interval))
+        {
+            return;
+        }
+
+        var index = Enumerable.Range(_points.Count - 3, 3).OrderBy(i => _points[i].Value).ElementAt(1);
+        if (_points[index].FollowsGap && index + 1 < _points.Count)
         {
             _points[index + 1] = _points[index + 1] with { FollowsGap = true };
         }
 
         _points.RemoveAt(index);
-
-        double Loss(int i) => (_points[i + 1].At - _points[i - 1].At) / (_points[^1].At - _points[i].At + (Kept / 3.0));
     }
 }

@@ -37,6 +37,9 @@ internal static class RecordKinds
     public const string OverviewSamples = "overview-samples";
 
     public const string RecordingEnd = "recording-ends";
+
+    /// <summary>A gateway's tracks and leader changes. Only the newest record is read, so they are kept for an hour.</summary>
+    public const string Trends = "trends";
 }
 
 /// <summary>Something that happened. All but its body is its natural key, so that gateways which saw the same store it once.</summary>

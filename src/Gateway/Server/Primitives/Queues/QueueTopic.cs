@@ -39,5 +39,5 @@ internal sealed class QueueTopic(ClusterClient cluster, QueueSampler sampler, Tr
     };
 
     private QueueView View(MessageQueue queue, bool recent) =>
-        sampler.View(queue, recent) with { Trend = trends.Of(queue.Name, null, queue.Ready) };
+        sampler.View(queue, recent) with { Trend = trends.Of(queue.Name, null) };
 }

@@ -6,12 +6,6 @@ namespace Quorate.Gateway.Health;
 /// <param name="FellAt">When the number of ready jobs last decreased or was 0, or when the queue was first seen.</param>
 internal sealed record JobQueueFacts(SystemQueue Row, JobQueueView Jobs, DateTimeOffset ReadAt, DateTimeOffset FellAt)
 {
-    /// <summary>The ready jobs up to a minute ago.</summary>
-    public (long? Ready, DateTimeOffset At) Recent { get; init; }
-
-    /// <summary>The ready jobs one to two minutes ago; null if unknown.</summary>
-    public long? Earlier { get; init; }
-
     /// <summary>Whether the jobs have waited ever since the queue was first seen, so that the wait may be much longer.</summary>
     public bool IsFirstWait { get; init; }
 
@@ -39,16 +33,11 @@ internal sealed record JobQueueFacts(SystemQueue Row, JobQueueView Jobs, DateTim
     };
 
     public static bool IsServed(JobQueueView jobs) => jobs is { Workers: > 0, IsPaused: not true };
-
-    /// <summary>Null if it is not known yet.</summary>
-    public bool? Grows => Earlier is null ? null : Jobs.Ready > Earlier;
 }
 
 /// <summary>Follows every job queue from poll to poll. Only polls advance its time, so an outage neither raises nor resolves an alert.</summary>
-internal sealed class JobTrends
+internal sealed class JobWaits
 {
-    private static readonly TimeSpan Step = TimeSpan.FromMinutes(1);
-
     private Dictionary<string, JobQueueFacts> _queues = [];
     private IReadOnlyList<SystemPicture> _observed = [];
     private IReadOnlyList<JobQueueFacts> _current = [];
@@ -93,7 +82,7 @@ internal sealed class JobTrends
     {
         if (last is null)
         {
-            return new(row, jobs, at, at) { Recent = (jobs.Ready, at), IsFirstWait = true };
+            return new(row, jobs, at, at) { IsFirstWait = true };
         }
 
         if (at == last.ReadAt || row.State == SystemStates.Unknown)
@@ -105,7 +94,6 @@ internal sealed class JobTrends
         var next = last with { Row = row, Jobs = jobs, ReadAt = at, FellAt = keepsWaiting ? last.FellAt : at, IsFirstWait = last.IsFirstWait && keepsWaiting };
         next = next with { HadTimes = last.Jobs.Ready != 0 && (last.HadTimes || last.Row.OldestAt is not null) };
         next = WasUsed(last.Jobs, jobs) ? next with { UsedAt = at } : next;
-        next = last.Jobs.Ready == 0 ? next with { EmptyAt = last.ReadAt } : next;
-        return (at - last.Recent.At).Duration() < Step ? next : next with { Earlier = last.Recent.Ready, Recent = (jobs.Ready, at) };
+        return last.Jobs.Ready == 0 ? next with { EmptyAt = last.ReadAt } : next;
     }
 }

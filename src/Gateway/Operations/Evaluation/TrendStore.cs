@@ -1,0 +1,145 @@
+using System.IO.Compression;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Records;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>
+/// Keeps a region's tracks and leader changes across a restart. It saves them each minute and at a stop, in a file and
+/// in a shared archive. A gateway with an empty data directory thus takes them from another gateway.
+/// </summary>
+internal sealed partial class TrendStore : BackgroundService
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private readonly Region _region;
+    private readonly SystemSet _systems;
+    private readonly TrendSet _own;
+    private readonly ArchiveIntake _intake;
+    private readonly ArchiveStore _archive;
+    private readonly GatewayId _gateway;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly LocalCopy<byte[]> _file;
+
+    /// <summary>Systems that were added through the API start only when the gateway has loaded the state.</summary>
+    private volatile List<SavedSystem> _saved = [];
+
+    public TrendStore(
+        Region region, SystemSet systems, TrendSet own, ArchiveIntake intake, ArchiveStore archive, GatewayId gateway,
+        IHostApplicationLifetime lifetime, TimeProvider time, ILogger<TrendStore> logger)
+    {
+        _region = region;
+        _systems = systems;
+        _own = own;
+        _intake = intake;
+        _archive = archive;
+        _gateway = gateway;
+        _time = time;
+        _logger = logger;
+        _file = new(Path.Combine(region.Options.DataDirectory, "trends.json"), [], Report);
+        systems.Starting += Restore;
+        Adopt(_file.Value);
+        lifetime.ApplicationStopping.Register(Save);
+    }
+
+    private bool IsShared => _intake.Options is { Enabled: true, Connection: not null };
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (IsShared)
+        {
+            await AdoptArchivedAsync(stoppingToken);
+        }
+
+        using var timer = new PeriodicTimer(Interval, _time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            Save();
+            if (_systems.HasStored)
+            {
+                _saved = [];
+            }
+        }
+    }
+
+    private async Task AdoptArchivedAsync(CancellationToken stop)
+    {
+        var newest = new RecordQuery(RecordKinds.Trends, _region.Id, 0, long.MaxValue) { NewestFirst = true, Limit = 1 };
+        try
+        {
+            foreach (var record in await _archive.ReadAsync((database, limit) => database.RecordsAsync(newest, limit), stop))
+            {
+                Adopt(record.Read<byte[]>());
+            }
+        }
+        catch (Exception error) when (error is RefusedRequestException or JsonException)
+        {
+            Report(error);
+        }
+    }
+
+    private void Adopt(byte[] packed)
+    {
+        if (packed.Length == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            using var json = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
+            _saved = JsonSerializer.Deserialize<List<SavedSystem>>(json, StoredJson.Options) ?? [];
+        }
+        catch (Exception error) when (error is InvalidDataException or JsonException)
+        {
+            Report(error);
+        }
+
+        _own.Restore(_saved.Find(system => system.Name == SystemView.Own)?.Tracks ?? []);
+        foreach (var watch in _systems.All.Skip(1))
+        {
+            Restore(watch);
+        }
+    }
+
+    private void Restore(SystemWatch watch)
+    {
+        if (_saved.Find(system => system.Name == watch.View.Name) is { } saved)
+        {
+            watch.Restore(saved);
+        }
+    }
+
+    private void Save()
+    {
+        List<SavedSystem> systems = [new(SystemView.Own, null, null, _own.Save(), null)];
+        systems.AddRange(_systems.All.Skip(1).Select(watch => watch.Save()));
+        if (!_systems.HasStored)
+        {
+            systems = [.. systems.UnionBy(_saved, system => system.Name)];
+        }
+
+        using var packed = new MemoryStream();
+        using (var compressor = new GZipStream(packed, CompressionLevel.Optimal))
+        {
+            JsonSerializer.Serialize(compressor, systems, StoredJson.Options);
+        }
+
+        var bytes = packed.ToArray();
+        _file.Update(_ => bytes);
+        if (IsShared)
+        {
+            _intake.Add(RecordRow.Of(RecordKinds.Trends, _region.Id, _time.GetUtcNow(), _gateway.Value, bytes));
+        }
+    }
+
+    private void Report(Exception error) => Unusable(_logger, error.Message);
+
+    [LoggerMessage(3382, LogLevel.Warning,
+        "Cannot save or restore the trends and leader changes: {Problem} They begin again after a restart.")]
+    private static partial void Unusable(ILogger logger, string problem);
+}

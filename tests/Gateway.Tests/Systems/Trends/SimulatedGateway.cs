@@ -1,0 +1,73 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>Polls a workload every 2 to 30 seconds. Some polls fail, and the gateway restarts once.</summary>
+internal sealed class SimulatedGateway(GeneratedWorkload workload, Random random)
+{
+    private static readonly DateTimeOffset Start = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
+
+    private readonly int _stopAt = random.Next(400, GeneratedWorkload.Seconds);
+    private LagJudge _lag = new();
+    private SystemTrends _trends = new();
+    private double _dueAt = random.Next(300);
+    private int _spacing = random.GetItems([2, 5, 30], 1)[0];
+    private bool _hasRestarted;
+
+    /// <summary>The rows of the last poll; empty while the gateway is down, or the poll has failed.</summary>
+    public List<SystemRow> Rows { get; private set; } = [];
+
+    public bool IsRunning { get; private set; }
+
+    public int PolledAt { get; private set; }
+
+    public void AdvanceTo(int second)
+    {
+        if (second >= _stopAt && !_hasRestarted)
+        {
+            Restart(second);
+        }
+
+        if (second < (int)_dueAt)
+        {
+            return;
+        }
+
+        IsRunning = true;
+        if (random.Next(40) == 0)
+        {
+            _trends.Set.Interrupt();
+            Rows = [];
+            _dueAt += random.Next(1, 5);
+            return;
+        }
+
+        var reading = new Reading(Start.AddSeconds(_dueAt));
+        reading.Rows.AddRange(workload.RowsAt(second));
+        Rows = _trends.Observe(reading, _lag.Judge(reading));
+        PolledAt = second;
+
+        // A viewer comes or goes about every five minutes.
+        if (random.Next(300) < _spacing)
+        {
+            _spacing = random.GetItems([2, 5, 15, 30], 1)[0];
+        }
+
+        _dueAt += _spacing + (0.2 * random.NextDouble());
+    }
+
+    /// <summary>The cluster keeps the schedules of the readers, and the gateway its tracks.</summary>
+    private void Restart(int second)
+    {
+        var schedules = _lag.Observed;
+        var tracks = _trends.Set.Save();
+        _lag = new() { Stored = reader => schedules.GetValueOrDefault(reader) };
+        _trends = new();
+        _trends.Restore(null, tracks);
+        _hasRestarted = true;
+        _dueAt = second + random.Next(10, 60);
+        IsRunning = false;
+        Rows = [];
+    }
+}
