@@ -19,6 +19,14 @@ internal sealed class ReadAges(TimeProvider time)
 
     public bool HasOverdueRead => _parts.Exists(part => part.StaleAge is not null);
 
+    /// <summary>
+    /// The oldest of the last polls of some systems. A system that does not respond is left out, because it has a
+    /// notice with its age, and its rows are marked as unknown.
+    /// </summary>
+    public static DateTimeOffset? OldestPoll(IEnumerable<SystemView> systems) => systems
+        .Where(each => each is { Name: not SystemView.Own, Freshness: SystemFreshness.Live or SystemFreshness.Partial })
+        .Min(each => each.ReadAt);
+
     public Part Add()
     {
         var part = new Part(this, time);
