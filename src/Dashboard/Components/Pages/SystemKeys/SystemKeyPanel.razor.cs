@@ -9,6 +9,7 @@ public partial class SystemKeyPanel
     private readonly Stack<string> _cursors = [];
 
     private SystemKeyContent? _content;
+    private DateTimeOffset _loadedAt;
     private string? _element;
     private string? _failure;
     private bool _isKnown;
@@ -58,7 +59,9 @@ public partial class SystemKeyPanel
         _failure = await Failures.OfAsync(
             async () =>
             {
+                var began = Clock.Now;
                 _content = await Client.GetSystemKeyContentAsync(SystemName, Name, element, PageElements, cursor).UnlessGoneAsync();
+                _loadedAt = began;
                 (_element, _isKnown) = (element, true);
                 moved?.Invoke();
                 await OnRead.InvokeAsync(_content?.Key);
