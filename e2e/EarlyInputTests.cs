@@ -36,6 +36,17 @@ public sealed class EarlyInputTests(Chromium browser)
             await Expect(tab.Page.Locator(".mud-dialog")).ToHaveCountAsync(0);
         }
 
+        // The second search begins while the first one is still on the page.
+        await keyboard.PressAsync("Control+k");
+        await Expect(tab.TestId("palette-input")).ToBeFocusedAsync();
+        await keyboard.PressAsync("Escape");
+        await keyboard.PressAsync("Control+k");
+        await keyboard.TypeAsync("shop/till");
+        await Expect(tab.Page.Locator("#early-search")).ToHaveCountAsync(0);
+        await Expect(tab.TestId("palette-input")).ToHaveValueAsync("shop/till");
+        await keyboard.PressAsync("Escape");
+        await Expect(tab.Page.Locator(".mud-dialog")).ToHaveCountAsync(0);
+
         await tab.TestId("lock-force-release").ClickAsync();
         await tab.Dialog.WaitForAsync();
         await keyboard.TypeAsync("the whole reason");

@@ -14,7 +14,7 @@
   // The search fields that the user has entered, by test id.
   const searches = new Map();
   const edited = new Set();
-  let focusedSearch, openDrawer, isReady, pendingSearch;
+  let focusedSearch, openDrawer, isReady, pendingSearch, closingDialog;
 
   const listen = (type, handle) => addEventListener(type, handle, { capture: true, signal: loading.signal });
   const showNotice = () => document.getElementById('early-input-notice')?.togglePopover(true);
@@ -102,7 +102,8 @@
   // Users type at once after Ctrl+K. A plain field takes the text and the Enter until the dialog's own field exists.
   function openSearch() {
     const opener = () => document.querySelector('[data-palette]');
-    if (!opener() || document.querySelector('#early-search, .mud-dialog')) return;
+    const obstacles = [...document.querySelectorAll('#early-search, .mud-dialog')];
+    if (!opener() || obstacles.some(each => each !== closingDialog)) return;
     const field = document.createElement('input');
     Object.assign(field, { id: 'early-search', className: 'input', ariaLabel: opener().ariaLabel, ariaBusy: 'true' });
     const previousFocus = document.activeElement;
@@ -119,6 +120,7 @@
     }
 
     function advance() {
+      if (closingDialog?.isConnected) return;
       if (isReady && !isRequested) {
         isRequested = true;
         opener().click();
@@ -150,6 +152,12 @@
   // A page or panel takes the focus one round trip after its render. The user can be typing above it by then.
   addEventListener('focusin', ({ target, relatedTarget }) => {
     if (target.closest('.frame') && relatedTarget?.closest('#early-search, .mud-dialog')) relatedTarget.focus();
+  });
+  // A dialog stays for one round trip after Escape. The next search begins at once, and waits for it to leave.
+  addEventListener('keydown', ({ key, isComposing, target }) => {
+    if (key !== 'Escape' || isComposing || document.querySelector('.mud-popover-open')) return;
+    const dialog = target.closest('.mud-dialog');
+    if (dialog?.querySelector('[data-escape], [data-testid=palette-input]')) closingDialog = dialog;
   });
   addEventListener('keydown', event => {
     if (!(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== 'k') return;
