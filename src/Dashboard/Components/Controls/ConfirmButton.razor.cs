@@ -25,6 +25,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     private bool _isFillingForm;
     private string _typed = "";
     private string _reason = "";
+    private string? _openedSubject;
     private bool _working;
     private bool _isDone;
     private string? _failure;
@@ -37,6 +38,10 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     [Parameter, EditorRequired]
     public required string Heading { get; set; }
+
+    /// <summary>Identifies the object for drafts, if neither the heading nor the page's address does.</summary>
+    [Parameter]
+    public string? DraftSubject { get; set; }
 
     [Parameter, EditorRequired]
     public required Permission Needs { get; set; }
@@ -133,7 +138,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     private bool IsDestructive => TypeToConfirm is not null;
 
-    private string DraftName => $"{Scope.Id}/{Heading}";
+    private string DraftName => $"{Scope.Id}/{Heading}{_openedSubject}";
 
     private string? Reason => string.IsNullOrWhiteSpace(_reason) ? null : _reason.Trim();
 
@@ -217,6 +222,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         _guard.Begin(Changes);
         _isFillingForm = OnOpen.HasDelegate;
         Editors?.Add(this);
+        _openedSubject = DraftSubject;
         _isDone = false;
         ForgetEarlySubmit();
         (_open, _typed, _reason, _failure) = (true, "", "", null);
