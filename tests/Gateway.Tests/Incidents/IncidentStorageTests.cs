@@ -23,6 +23,31 @@ public sealed class IncidentStorageTests : IAsyncLifetime
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    public async Task File_GetsEventsAtOnce_AndMeasurementsLater()
+    {
+        await IncidentTests.StopIncidentWritersAsync(_cluster);
+        var store = _cluster.Service<IncidentStore>();
+        var path = Path.Combine(_cluster.Service<ClusterOptions>().DataDirectory, "incidents.json");
+        var alert = new IncidentAlert(IncidentModelTests.Alert("a1", ProblemKinds.DeadLetters, "mail"));
+
+        Assert.Contains("mail", await MergeAsync(alert));
+        Assert.DoesNotContain("first-errors", await MergeAsync(alert with { Errors = new(1, null, "first-errors") }));
+        var acknowledged = alert with { View = alert.View with { AcknowledgedBy = "operator-ann" } };
+        Assert.Contains("operator-ann", await MergeAsync(acknowledged));
+        Assert.DoesNotContain("later-errors", await MergeAsync(alert with { Errors = new(2, null, "later-errors") }));
+
+        store.Dispose();
+        Assert.Contains("later-errors", await File.ReadAllTextAsync(path));
+
+        Task<string> MergeAsync(IncidentAlert version)
+        {
+            store.Merge(new Incident("a1", [version]));
+            store.SaveIfDue();
+            return File.ReadAllTextAsync(path);
+        }
+    }
+
+    [Fact]
     public async Task UnreadableRecord_IsLoggedOnce_AndNeitherDeletedNorReplaced()
     {
         var (store, log) = (_cluster.Service<IncidentStore>(), new FakeLogger<IncidentReplicator>());

@@ -49,7 +49,7 @@ internal sealed partial class IncidentReplicator(
         if (regions.First.Cluster is { IsReplaying: false } cluster)
         {
             await ExchangeAsync(cluster, cancel);
-            store.Save();
+            store.SaveIfDue();
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed record StoredIncident(Incident Incident, bool IsReplicated);
 /// This gateway's copy of the open and the recently resolved incidents. It is kept in <c>incidents.json</c>, so that it needs neither a quorum nor the
 /// archive. Each version of a resolved incident is also archived.
 /// </summary>
-internal sealed partial class IncidentStore : IIncidentLookup
+internal sealed partial class IncidentStore : IIncidentLookup, IDisposable
 {
     private const int RecentCount = 50;
     private const int RecentBytes = 512 << 10;
@@ -22,15 +22,21 @@ internal sealed partial class IncidentStore : IIncidentLookup
     /// <summary>The time that other gateways and the archive have to receive a change before the incident can be evicted.</summary>
     private static readonly TimeSpan MinStay = TimeSpan.FromMinutes(5);
 
+    /// <summary>Measurements change with every poll, and each write replaces the whole file.</summary>
+    private static readonly TimeSpan MaxSaveDelay = TimeSpan.FromMinutes(1);
+
     /// <summary>Incidents are immutable, so each version is serialized once.</summary>
     private static readonly ConditionalWeakTable<Incident, byte[]> Serialized = new();
 
     private readonly Lock _gate = new();
+    private readonly Lock _saving = new();
     private readonly LocalCopy<List<StoredIncident>> _file;
     private readonly IncidentArchive _archive;
     private readonly TimeProvider _time;
     private volatile List<StoredIncident> _all;
     private volatile IncidentIndex _index;
+    private volatile bool _mustSave;
+    private long _savedAt;
     private long _version;
 
     public IncidentStore(RegionSet regions, IncidentArchive archive, TimeProvider time, ILogger<IncidentStore> logger)
@@ -132,6 +138,11 @@ internal sealed partial class IncidentStore : IIncidentLookup
             _archive.Add(merged);
             _all = Evict([.. _all.Except(same), result]);
             _index = new(_all.Select(stored => stored.Incident));
+            if (same.Count != 1 || !HasSameEvents(same[0].Incident, merged))
+            {
+                _mustSave = true;
+            }
+
             Publish();
             return result;
         }
@@ -149,7 +160,46 @@ internal sealed partial class IncidentStore : IIncidentLookup
     }
 
     /// <summary>Writes the file if it is out of date. After a failure, the incidents stay in memory and are still replicated.</summary>
-    public void Save() => _file.Update(_ => _all);
+    public void Save()
+    {
+        lock (_saving)
+        {
+            _mustSave = false;
+            _savedAt = _time.GetTimestamp();
+            _file.Update(_ => _all);
+        }
+    }
+
+    /// <summary>Like <see cref="Save"/>, but new measurements alone wait for <see cref="MaxSaveDelay"/>.</summary>
+    public void SaveIfDue()
+    {
+        lock (_saving)
+        {
+            if (_mustSave || _time.GetElapsedTime(_savedAt) >= MaxSaveDelay)
+            {
+                Save();
+                return;
+            }
+
+            // Retries a failed write.
+            _file.Update(saved => saved);
+        }
+    }
+
+    public void Dispose() => Save();
+
+    /// <summary>Whether two versions differ only in measurements, such as peaks, evidence and job errors.</summary>
+    private static bool HasSameEvents(Incident before, Incident after) =>
+        before.Ids().SequenceEqual(after.Ids())
+        && before.Nodes.SequenceEqual(after.Nodes)
+        && before.Acknowledgements.SequenceEqual(after.Acknowledgements)
+        && before.Notes.SequenceEqual(after.Notes)
+        && before.Deliveries.SequenceEqual(after.Deliveries)
+        && before.Alerts.Select(EventsOf).SequenceEqual(after.Alerts.Select(EventsOf));
+
+    private static object EventsOf(IncidentAlert alert) => (
+        alert.View.Id, alert.View.State, alert.View.Problem.Severity, alert.View.ResolvedAt, alert.View.Ending?.Code,
+        alert.View.AcknowledgedBy, alert.View.SilencedUntil, alert.RaisedAt, alert.Repairs?.Count);
 
     private List<StoredIncident> Evict(List<StoredIncident> all)
     {

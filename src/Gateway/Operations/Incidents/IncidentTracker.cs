@@ -90,7 +90,7 @@ internal sealed class IncidentTracker(IncidentStore store, IncidentRepairs repai
             store.Publish();
         }
 
-        store.Save();
+        store.SaveIfDue();
         return store.Index;
     }
 
