@@ -140,6 +140,21 @@ public class OverviewBoardTests : ConsoleContext
     }
 
     [Fact]
+    public void Wallboard_ShowsTheAgeOfALatePoll()
+    {
+        var view = Healthy with { Sources = [new("events", null, "kafka", RowSeverities.Healthy, null, 0, [], [])] };
+        var page = Show(view, "/?wallboard=true");
+        Assert.DoesNotContain("Data is 44", page.Markup);
+
+        var late = KafkaExamples.Kafka() with { ReadAt = Time.Now.AddSeconds(-44) };
+        Feed.Snapshot(Topics.Systems, new Page<SystemView>([late], null));
+        Eventually(page, () => Assert.Single(Live.Store.Systems));
+        Bus.Delta(Topics.Overview, view);
+
+        Eventually(page, () => Assert.Contains("Data is 44", page.Markup));
+    }
+
+    [Fact]
     public void EmptyCluster_ShowsFirstSteps()
     {
         var page = Show(Healthy with { IsEmpty = true });
