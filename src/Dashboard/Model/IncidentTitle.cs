@@ -61,7 +61,7 @@ internal static class IncidentTitle
         }
         else if (cause is { Kind: ProblemKinds.ReaderBehind, Value: not null })
         {
-            facts.Add(text["Board.Lag", text.Seconds(cause.Value)]);
+            facts.Add(text["Board.Lag", text.Lag(cause.Value, ProblemValue.IsAtLeast(cause))]);
         }
         else if (cause is { Kind: ProblemKinds.LockAwaited, Detail: { } holder })
         {
@@ -79,7 +79,7 @@ internal static class IncidentTitle
         }
         else if (cause.Value is not null && text.Has($"Measured.{NameOf(cause)}"))
         {
-            var measured = text[$"Measured.{NameOf(cause)}", Format.Number((long)cause.Value)];
+            var measured = text[$"Measured.{NameOf(cause)}", ProblemValue.Of(cause, text)];
             facts.Add(FailureWords.Brief(measured, FailureWords.Of(cause), text));
         }
 

@@ -96,7 +96,7 @@ public sealed class Text(TimeProvider? time = null)
     public string Of(HealthProblem problem) => CustomAlertWords.Of(problem, this) is { } custom ? custom
         : (_words.GetValueOrDefault($"SystemCause.{problem.Cause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
         ? string.Format(
-            CultureInfo.InvariantCulture, words, NameOf(problem.Target), Format.Number((long?)problem.Value), problem.Detail)
+            CultureInfo.InvariantCulture, words, NameOf(problem.Target), ProblemValue.Of(problem, this), problem.Detail)
             + FailureWords.Sentence(problem, this)
         : Format.Name(problem.Message);
 
