@@ -73,6 +73,13 @@ internal static class GroupedNotification
     {
         var noun = alert.Problem.Kind == ProblemKinds.RunsFailed ? "run" : "job";
         var errors = alert.Errors?.Where(_ => alert.PayloadsHidden is null) ?? [];
+
+        // The errors are read after the count in the headline, so their counts can be ahead of it during a wave.
+        if (alert.State == AlertStates.Firing && errors.Sum(each => each.Count) > alert.Problem.Failures?.NewCount)
+        {
+            return errors.Select(each => $"{owner}Error: {each.Error}");
+        }
+
         return errors.Select(each => $"{owner}Error of {Finding.Many(each.Count, noun)}: {each.Error}");
     }
 

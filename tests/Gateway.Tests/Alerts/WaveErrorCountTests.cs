@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Notifications;
+
+namespace Quorate.Gateway.Tests.Alerts;
+
+public sealed class WaveErrorCountTests
+{
+    [Theory]
+    [InlineData(3, "Error: Timeout")]
+    [InlineData(10, "Error of 10 jobs: Timeout")]
+    public void Errors_NeverCountMoreJobsThanTheWave(long newCount, string line)
+    {
+        using var services = new ServiceCollection().BuildServiceProvider();
+        var configuration = new ConfigurationBuilder().Build();
+        var origin = new AlertOrigin(Options.Create(new GatewayOptions()), configuration, services);
+        var at = DateTimeOffset.UnixEpoch;
+        var problem = new HealthProblem(
+            ProblemKinds.JobsFailed, ProblemSeverities.Warning, "jobs/mail", at, 100, null, "Wrong.", "Act.")
+        {
+            Failures = new(at, HasStopped: false) { NewSince = at, NewCount = newCount },
+        };
+        var alert = new AlertView("a", ProblemKinds.JobsFailed, AlertStates.Firing, problem, null)
+        {
+            IncidentId = "1",
+            Errors = [new AlertError("Timeout", 10)],
+        };
+        var due = new DueAlert(null!, alert, null, alert.State);
+
+        var notification = GroupedNotification.Compose(ProblemGrouping.LedByFirst([problem]), [due], origin);
+
+        Assert.Equal(line, Assert.Single(notification.Details));
+    }
+}
