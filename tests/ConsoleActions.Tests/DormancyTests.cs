@@ -53,7 +53,7 @@ public sealed class DormancyTests(OneNode gateway) : SystemTest(gateway), IClass
         SeeExactly("job-error-count", "8");
 
         await OpenAsync(Routes.IncidentPage(wave!.IncidentId!));
-        See("incident-older", "2 older failed jobs");
+        See("incident-older", "does not include older failed jobs");
         See("jobs-retry-jobs", "Retry 6 failed jobs");
         Act("jobs-retry-jobs");
 
@@ -66,7 +66,7 @@ public sealed class DormancyTests(OneNode gateway) : SystemTest(gateway), IClass
             return (await Api.GetProblemsAsync()).Items.Any(each => each.Subject == wave.Subject && each.Value == 2);
         });
         await OpenAsync(Routes.IncidentPage(wave.IncidentId!));
-        See("incident-older", "2 older failed jobs");
+        See("incident-older", "does not include older failed jobs");
         SeeNo("jobs-retry-jobs");
     }
 

@@ -13,8 +13,6 @@ public partial class ObjectRepair
     /// <summary>The count of a wave is also its figure, and reads only the jobs of that wave.</summary>
     private static readonly TimeSpan WaveCountInterval = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan RowDelay = TimeSpan.FromSeconds(10);
-
     /// <summary>A holder that got the lock during the incident counts as healthy for this long.</summary>
     private static readonly TimeSpan NewHolderGrace = TimeSpan.FromMinutes(1);
 
@@ -24,7 +22,6 @@ public partial class ObjectRepair
     private JobFailures? _failures;
     private DateTimeOffset _countedAt;
     private (DateTimeOffset? ActedAt, DateTimeOffset? Wave) _counted;
-    private long _olderJobs;
     private IReadOnlyList<string>? _holders;
     private DateTimeOffset? _holdersChangedAt;
 
@@ -147,12 +144,6 @@ public partial class ObjectRepair
             _countedAt = Clock.Now;
             _counted = (_jobs.ActedAt, wave);
             await Failures.OfAsync(async () => _failures = await CountAsync(row, wave), Text);
-
-            // Just after an action, the row still counts the jobs that the action has moved.
-            if (_olderJobs == 0 || !(Clock.Now - _jobs.ActedAt < RowDelay))
-            {
-                _olderJobs = (jobs.Failed - WaveJobs) ?? 0;
-            }
         }
     }
 
