@@ -18,7 +18,7 @@ internal sealed partial class AlertKeeper
             alert => alert.Id,
             alert => _absent.TryGetValue(alert.Id, out var known)
                 ? known with { Rounds = known.Rounds + 1 }
-                : ProblemAbsence.Begin(alert, evaluation, now, wasSeen: _peaks.ContainsKey(KeyOf(alert))));
+                : ProblemAbsence.Begin(WithPeak(alert), evaluation, now, wasSeen: _peaks.ContainsKey(KeyOf(alert))));
         var peaks = _peaks.IntersectBy(alerts.Where(alert => alert.ResolvedAt is null).Select(KeyOf), each => each.Key)
             .ToDictionary();
         var firing = alerts.Where(alert => alert.State == AlertStates.Firing).Select(KeyOf).ToHashSet();

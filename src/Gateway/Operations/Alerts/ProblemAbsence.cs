@@ -13,14 +13,29 @@ internal readonly record struct ProblemAbsence(int Rounds, DateTimeOffset Since,
     /// <param name="wasSeen">Whether this gateway has found the problem before.</param>
     public static ProblemAbsence Begin(AlertView alert, HealthEvaluation evaluation, DateTimeOffset now, bool wasSeen)
     {
-        var isDrained = evaluation.EvidenceOf(alert)?.Figures.Any(figure => figure is { Name: "behind", Value: 0 });
-        var ending = evaluation.EndingOf(alert);
+        var behind = evaluation.EvidenceOf(alert)?.Figures.FirstOrDefault(figure => figure.Name == "behind")?.Value;
+        var ending = WithinPeak(evaluation.EndingOf(alert), alert, behind);
         if (!wasSeen && ending.Code == AlertEndings.Cleared)
         {
             ending = ending with { Message = $"{ending.Message} It may have ended earlier, while its gateway was down." };
         }
 
-        return new(1, now, ending, isDrained == true);
+        return new(1, now, ending, behind == 0);
+    }
+
+    /// <summary>
+    /// A backlog keeps growing between the last reading of a stall and the reader's return. The ending then omits its
+    /// count, which would contradict the peak.
+    /// </summary>
+    public static AlertEnding WithinPeak(AlertEnding ending, AlertView alert, double? behind)
+    {
+        var exceedsPeak = alert.Problem.Kind == ProblemKinds.ReaderStuck && behind > alert.Peak?.Value;
+        if (exceedsPeak && ending.Code == AlertEndings.Cleared)
+        {
+            return ending with { Message = "It had not caught up yet." };
+        }
+
+        return ending;
     }
 
     /// <summary>

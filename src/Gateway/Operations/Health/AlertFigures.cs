@@ -47,11 +47,14 @@ internal static class AlertFigures
     {
         SystemLag { Type: "group", Behind: 0, Members: 0 } =>
             new(AlertEndings.Skipped, "The group had no backlog any more, but no consumer was connected."),
-        SystemLag reader => new(AlertEndings.Cleared, $"It was then {Many(reader.Behind, reader.Unit[..^1])} behind."),
+        SystemLag reader => new(AlertEndings.Cleared, $"It was then {CountOf(reader)} behind."),
         SystemQueue { Jobs: { Failed: { } failed, Ready: { } ready } } =>
             new(AlertEndings.Cleared, $"The queue then had {Many(failed, "failed job")} and {Many(ready, "ready job")}."),
         _ => null,
     };
+
+    private static string CountOf(SystemLag reader) =>
+        new Estimate(reader.Behind, reader.IsCountCapped).Qualifier + Many(reader.Behind, reader.Unit[..^1]);
 
     private static AlertFigure BehindOf(SystemLag reader) =>
         new("behind", reader.Behind, reader.Unit, null, null) { IsAtLeast = reader.IsCountCapped };
