@@ -60,6 +60,14 @@ internal static class TrendWords
         };
     }
 
+    /// <summary>The table's reading of a row, if it has one. A headline must not contradict the row below it.</summary>
+    public static SystemRow? AsShown(SystemRow? row, IEnumerable<SystemRow> shown) =>
+        shown.FirstOrDefault(each => each.Id == row?.Id && each.Region == row?.Region) ?? row;
+
+    /// <inheritdoc cref="AsShown"/>
+    public static IEnumerable<SystemRow> AllAsShown(IEnumerable<SystemRow> rows, IEnumerable<SystemRow> shown) =>
+        rows.Select(row => AsShown(row, shown) ?? row);
+
     public static string NameOf(SystemRow row) =>
         row is SystemLag { System: SystemView.Own, Type: "region" } link ? $"{link.Reads} → {link.Name}" : row.Name;
 

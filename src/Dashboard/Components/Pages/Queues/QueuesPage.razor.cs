@@ -3,6 +3,10 @@ namespace Quorate.Dashboard.Components.Pages;
 /// <summary>Every queue: how deep, how fast, how old, and whether somebody must look.</summary>
 public partial class QueuesPage(Ticker ticker)
 {
+    private IReadOnlyList<SystemQueue> _rows = [];
+    private NamedRows? _worst;
+    private NamedRows? _deepest;
+
     [SupplyParameterFromQuery(Name = SystemPlaces.SystemField)]
     private string? SystemName { get; set; }
 
@@ -40,35 +44,80 @@ public partial class QueuesPage(Ticker ticker)
         return page.Items;
     }
 
-    private async Task<string?> GrowingAsync() =>
-        TrendWords.Growing((await FirstAsync("-growth")).ElementAtOrDefault(0), Text);
+    private async Task<SystemQueue?> FastestAsync() => (await FirstAsync("-growth")).ElementAtOrDefault(0);
 
-    private async Task<string?> NameTroubledAsync(FacetSummary summary)
+    /// <summary>Only selects the rows. <see cref="Attention"/> words them whenever the table changes.</summary>
+    private async Task<string?> ReadWorstAsync(FacetSummary summary)
     {
-        var worst = summary.Troubled == 0 ? [] : await FirstAsync("-state");
-        if (TrendWords.Attention(worst, summary.Troubled, Text, Client.PointInTime ?? ticker.Now) is not { } attention)
+        if (summary.Troubled == 0)
+        {
+            _worst = null;
+            return null;
+        }
+
+        var system = SystemName;
+        var rows = await FirstAsync("-state");
+        _worst = new NamedRows(system, rows, await FastestAsync());
+        return null;
+    }
+
+    /// <summary>Only selects the rows. <see cref="Headline"/> words them whenever the table changes.</summary>
+    private async Task<string?> ReadDeepestAsync(FacetSummary summary)
+    {
+        var system = SystemName;
+        var rows = await FirstAsync("-ready");
+        SystemQueue? fastest = null;
+        if (rows is [{ Waiting: > 0, Trend: not null }, ..])
+        {
+            fastest = await FastestAsync();
+        }
+
+        _deepest = new NamedRows(system, rows, fastest);
+        return null;
+    }
+
+    private string? Growing(NamedRows selection) =>
+        TrendWords.Growing(TrendWords.AsShown(selection.Fastest, _rows), Text);
+
+    private string? Attention()
+    {
+        if (Summary is null || _worst is null || _worst.SystemName != SystemName)
         {
             return null;
         }
 
-        var growing = await GrowingAsync();
+        var worst = TrendWords.AllAsShown(_worst.Rows, _rows);
+        if (TrendWords.Attention(worst, Summary.Troubled, Text, Client.PointInTime ?? ticker.Now) is not { } attention)
+        {
+            return null;
+        }
+
+        var growing = Growing(_worst);
         return growing is null ? attention : $"{attention} · {growing}";
     }
 
-    private async Task<string?> HeadlineAsync(FacetSummary summary)
+    private string? Headline()
     {
-        var deepestFirst = await FirstAsync("-ready");
-        if (deepestFirst is not [var deepest, ..])
+        if (Summary is null || _deepest is null || _deepest.SystemName != SystemName)
         {
             return null;
         }
 
-        var growing = deepest is { Waiting: > 0, Trend: not null } ? await GrowingAsync() : null;
-        return growing ?? deepest.Waiting switch
+        // The table can have a later reading, in which another queue is the deepest.
+        var candidates = TrendWords.AllAsShown(_deepest.Rows, _rows).Cast<SystemQueue>();
+        if (candidates.Concat(_rows.Where(row => !row.IsDormant)).MaxBy(row => row.Waiting) is not { } deepest)
+        {
+            return null;
+        }
+
+        return Growing(_deepest) ?? deepest.Waiting switch
         {
             null => null,
-            0 => Text.Count("Queues.Headline", summary.Total - (summary.Dormant?.Rows ?? 0)),
+            0 => Text.Count("Queues.Headline", Summary.Total - (Summary.Dormant?.Rows ?? 0)),
             long depth => Text.Count(deepest.Queue is null ? "Scope.Deepest" : "Queues.Deepest", depth, deepest.Name),
         };
     }
+
+    /// <summary>The rows that a headline can name, with the system filter under which they were read.</summary>
+    private sealed record NamedRows(string? SystemName, IReadOnlyList<SystemQueue> Rows, SystemQueue? Fastest);
 }

@@ -18,6 +18,7 @@ public partial class ReplicationPage
     private bool _working;
     private SystemLag? _worst;
     private IReadOnlyList<SystemLag> _rows = [];
+    private IReadOnlyList<SystemLag> _candidates = [];
 
     [SupplyParameterFromQuery(Name = "view")]
     private string? View { get; set; }
@@ -48,12 +49,13 @@ public partial class ReplicationPage
         new(RegionsView, Text["Regions.Title"], Addresses.Regions()),
     ];
 
-    /// <summary>Selects the row of the first chart, whatever the table's order, and names the unhealthy rows.</summary>
+    /// <summary>Selects the row of the first chart, whatever the table's order, and the rows for the headline.</summary>
     private async Task<string?> ReadWorstAsync(FacetSummary summary)
     {
         if (ShowsRegions || summary.Total == 0)
         {
             _worst = null;
+            _candidates = [];
             return null;
         }
 
@@ -67,17 +69,29 @@ public partial class ReplicationPage
         // Healthy rows overtake each other all the time, and the chart must not alternate between them.
         var isClose = summary.Troubled == 0 && worst?.BehindSeconds - charted?.BehindSeconds < CloseSeconds;
         _worst = isClose ? charted : worst;
-        return IsConsortium ? null : TrendWords.Attention(page.Items, summary.Troubled, Text, Clock.Now);
+        _candidates = page.Items;
+        return null;
+    }
+
+    private string? Attention()
+    {
+        if (Summary is null || IsConsortium)
+        {
+            return null;
+        }
+
+        return TrendWords.Attention(TrendWords.AllAsShown(_candidates, _rows), Summary.Troubled, Text, Clock.Now);
     }
 
     private string? Headline(FacetSummary summary)
     {
-        if (TrendWords.Growing(_worst, Text) is { } growing)
+        var shown = TrendWords.AsShown(_worst, _rows);
+        if (TrendWords.Growing(shown, Text) is { } growing)
         {
             return growing;
         }
 
-        if (_worst is { Trend.EmptyInSeconds: not null } worst)
+        if (shown is SystemLag { Trend.EmptyInSeconds: not null } worst)
         {
             return Text["Trend.Recovers", TrendWords.NameOf(worst), TrendWords.Of(worst, Text)];
         }
