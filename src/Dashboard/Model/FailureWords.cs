@@ -3,13 +3,28 @@ namespace Quorate.Dashboard.Model;
 /// <summary>Says when jobs, messages or runs failed, so that old failures never read as new ones.</summary>
 internal static class FailureWords
 {
+    /// <summary>A small wave stays open for up to two hours, but reads as present only for this long.</summary>
+    private static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
+
     /// <summary>Conflicts have such times too, but they are no failures.</summary>
     public static RecentFailures? Of(HealthProblem problem) =>
         problem.Kind == ProblemKinds.DocumentsBlocked ? null : problem.Failures;
 
+    /// <summary>Whether the failures may be described in the present tense.</summary>
+    public static bool AreOngoing(RecentFailures? failures, Text text, DateTimeOffset? now = null) =>
+        failures is { HasStopped: false } && text.Elapsed(failures.LastAt, now) < Recent;
+
     /// <summary>Such as "221 failed in 24 min"; null without a wave.</summary>
-    public static string? Wave(RecentFailures? failures, Text text) =>
-        WaveOf(failures, text) is var (count, length) ? text["Failures.Wave", count, length] : null;
+    public static string? Wave(RecentFailures? failures, Text text)
+    {
+        // A single failure has no duration.
+        if (failures is { NewSince: not null, NewCount: 1, IsAtLeast: false })
+        {
+            return text["Failures.Single"];
+        }
+
+        return WaveOf(failures, text) is var (count, length) ? text["Failures.Wave", count, length] : null;
+    }
 
     /// <summary>The wave in progress, or else the retained failures with the age of the last.</summary>
     /// <param name="retained">Such as "90 failed jobs".</param>
@@ -20,7 +35,7 @@ internal static class FailureWords
             return retained;
         }
 
-        var wave = failures.IsWave ? Wave(failures, text) : null;
+        var wave = AreOngoing(failures, text, now) ? Wave(failures, text) : null;
         return wave ?? text["Failures.Last", retained, text.Age(failures.LastAt, now)];
     }
 
@@ -33,7 +48,9 @@ internal static class FailureWords
         }
 
         var wave = WaveOf(failures, text) is var (count, length) ? text["Failures.SaidWave", count, length] : null;
-        return failures.IsWave ? wave : wave + text["Failures.SaidLast", text.Age(failures.LastAt)];
+        return failures.IsWave && AreOngoing(failures, text)
+            ? wave
+            : wave + text["Failures.SaidLast", text.Age(failures.LastAt)];
     }
 
     private static (string Count, string Length)? WaveOf(RecentFailures? failures, Text text)

@@ -71,7 +71,8 @@ internal static class IncidentTitle
         {
             facts.Add(Format.Name(server));
         }
-        else if (cause is { Kind: ProblemKinds.JobsFailed, Failures.HasStopped: true })
+        else if (cause is { Kind: ProblemKinds.JobsFailed, Failures: not null }
+            && !FailureWords.AreOngoing(cause.Failures, text))
         {
             // The title has the number and the age.
             var isPart = cause.Failures.NewCount != cause.Value;
@@ -96,7 +97,7 @@ internal static class IncidentTitle
         }
 
         var target = problem.Target;
-        if (!isResolved && problem is { Kind: ProblemKinds.JobsFailed, Failures: null or { HasStopped: true } })
+        if (!isResolved && problem.Kind == ProblemKinds.JobsFailed && !FailureWords.AreOngoing(problem.Failures, text))
         {
             var retained = problem is { Failures: not null, Value: { } count }
                 ? FailureWords.Brief(text.Count("Board.FailedJobs", (long)count), problem.Failures, text)

@@ -45,7 +45,7 @@ public sealed class Text(TimeProvider? time = null)
     /// <param name="now">Null for the present.</param>
     internal string Age(DateTimeOffset at, DateTimeOffset? now = null)
     {
-        var age = (now ?? (time ?? TimeProvider.System).GetUtcNow()) - at;
+        var age = Elapsed(at, now);
         if (age.Days >= 2)
         {
             return this["Failures.Days", age.Days];
@@ -53,6 +53,10 @@ public sealed class Text(TimeProvider? time = null)
 
         return Duration(age > TimeSpan.Zero ? age : TimeSpan.Zero);
     }
+
+    /// <summary>The time from an event until <c>now</c>, or else until the present.</summary>
+    internal TimeSpan Elapsed(DateTimeOffset at, DateTimeOffset? now = null) =>
+        (now ?? (time ?? TimeProvider.System).GetUtcNow()) - at;
 
     /// <inheritdoc cref="TimeFormat.Seconds"/>
     public string Seconds(double? seconds) => Times.Seconds(seconds);

@@ -42,6 +42,17 @@ public class FailureWordsTests
     }
 
     [Fact]
+    public void SingleFailure_LongAgo_HasItsAge_AndNoDuration()
+    {
+        var text = new Text(new SettableClock());
+        var at = Now.AddMinutes(-18);
+        var group = Failed("bull:mail", new(at, HasStopped: false) { NewSince = at, NewCount = 1 }).AsGroup();
+
+        Assert.Equal($"bull:mail has 90 failed jobs, the last 18{Format.Space}min ago", text.Title(group));
+        Assert.EndsWith("1 new failure", text.Facts(group));
+    }
+
+    [Fact]
     public void ChineseEnding_KeepsTheNumberThatRemains()
     {
         var ending = new AlertEnding(AlertEndings.FailuresStopped, "") { Remaining = 1390 };
