@@ -5,7 +5,7 @@ namespace Quorate.Dashboard.Model;
 /// <summary>Words the value of a problem, which can be a lower bound.</summary>
 internal static partial class ProblemValue
 {
-    /// <summary>Only the message records this, and it stays with the value in stored alerts, peaks and events.</summary>
+    /// <summary>Only the message records this. It stays with the value in alerts, peaks and events.</summary>
     public static bool IsAtLeast(HealthProblem problem) =>
         problem.Kind is ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind && Bound().IsMatch(problem.Message);
 

@@ -49,7 +49,7 @@ public partial class ReplicationPage
         new(RegionsView, Text["Regions.Title"], Addresses.Regions()),
     ];
 
-    /// <summary>Selects the row of the first chart, whatever the table's order, and the rows for the headline.</summary>
+    /// <summary>Selects the rows of the first chart and of the headline, whatever the table's order.</summary>
     private async Task<string?> ReadWorstAsync(FacetSummary summary)
     {
         if (ShowsRegions || summary.Total == 0)
