@@ -47,6 +47,8 @@ public class QueuePageTests : ConsoleContext
         Assert.Equal("idle", Find(page, "queue-story").GetAttribute("data-mood"));
 
         var growing = Examples.Queue("orders", ready: 33) with { Rates = new QueueRates(20, 9, 9) };
+        var row = new SystemQueue("orders", "queue", SystemStates.Ok, 33, null) { Trend = new(11, null, 20, 9) };
+        Gateway.Rows<SystemQueue>(() => [row with { System = SystemView.Own, Queue = growing }]);
         Gateway.Answer("GET", Routes.Queue("orders"), growing);
 
         Eventually(page, () => Assert.StartsWith("Growing by 11", Find(page, "queue-story").TextContent));

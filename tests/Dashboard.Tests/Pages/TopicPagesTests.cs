@@ -31,9 +31,17 @@ public class TopicPagesTests : ConsoleContext
         Eventually(page, () => Assert.Equal(["retention.ms", "604800000 (7\u202fd)", "Topic"], Cells(page, "topic-setting", 0)));
     }
 
-    [Fact]
-    public void Group_ThatIsBehindBeforeItCountsAsStalled_IsNotSaidToProgress() =>
-        Assert.Equal("falling behind", Find(ShowGroup(Lag(SystemStates.Slow)), "row-state").TextContent.Trim());
+    [Theory]
+    [InlineData(SystemStates.Slow, 2.0, "falling behind")]
+    [InlineData(SystemStates.Slow, 0.0, "behind")]
+    [InlineData(SystemStates.CatchingUp, null, "behind")]
+    [InlineData(SystemStates.CatchingUp, -2.0, "catching up")]
+    public void Group_ThatIsBehind_HasTheDirectionOfItsTrend(string state, double? growth, string word)
+    {
+        var page = ShowGroup(Lag(state) with { Trend = new(growth, null, null, null) });
+
+        Assert.Equal(word, Find(page, "row-state").TextContent.Trim());
+    }
 
     [Fact]
     public void Topic_ThatCanNoLongerBeRead_IsNotCalledCaughtUp()

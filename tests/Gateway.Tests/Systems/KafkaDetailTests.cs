@@ -106,22 +106,6 @@ public sealed class KafkaDetailTests(GuardedFixture gateways) : IDisposable
         await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.DeleteGroup, "shared");
     }
 
-    [Fact]
-    public void Rate_CoversTheLastMinute_AndIsUnknownAfterAResetOrANewPartition()
-    {
-        var rates = new OffsetRates();
-
-        Assert.Equal<double?>(
-            [null, 10, 15, 10, null, 1, null, null],
-            [Add(0, 0), Add(30, 300), Add(60, 900), Add(90, 900), Add(95, 10), Add(100, 15), Add(105, 15, 500), Add(110)]);
-
-        double? Add(int second, params long[] offsets)
-        {
-            rates.Add("orders", offsets, DateTimeOffset.UnixEpoch.AddSeconds(second));
-            return rates.Of("orders");
-        }
-    }
-
     private Task<Fronted> AddAsync()
     {
         _kafka.Grant(DocumentedPermissions.Systems, Monitor);

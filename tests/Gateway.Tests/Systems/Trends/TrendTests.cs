@@ -46,7 +46,7 @@ public class TrendTests
     public void StoppedConsumer_GrowsWithinTwoMinutes_AndNoLongerAfter30SecondsOfRecovery(int interval, int noise)
     {
         var random = new Random(interval);
-        for (var outage = 0; outage < 3; outage++)
+        for (var outage = 0; outage < 30; outage++)
         {
             List(300, _ => random.Next(noise), interval);
             Assert.Equal(0, Trend.GrowthPerSecond ?? 0);

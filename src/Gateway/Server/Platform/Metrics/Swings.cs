@@ -12,6 +12,9 @@ internal sealed class Swings
     /// <summary>A turn needs this share of the largest rise or the largest fall, whichever is smaller.</summary>
     private const double MinShare = 1.0 / 4;
 
+    /// <summary>A setback that the main direction makes up within this time is no turn.</summary>
+    private const int MaxSetback = 15;
+
     /// <summary>A rise or fall of this many times the usual size is no swing.</summary>
     private const int OutsizedFactor = 3;
 
@@ -53,7 +56,8 @@ internal sealed class Swings
     {
         get
         {
-            var lows = Rises.Select(rise => rise.From).ToList();
+            // The first reading can be in the middle of a rise.
+            var lows = Rises.Where(rise => rise.Start > 0).DefaultIfEmpty(Rises.First()).Select(rise => rise.From).ToList();
             if (_moves[^1].To.Value < lows[^1].Value - Tolerance)
             {
                 lows.Add(_moves[^1].To);
@@ -87,8 +91,11 @@ internal sealed class Swings
                 var alike = earlier.Where(each => each.IsRise == move.IsRise).ToList();
                 var isFirst = alike is [] or [{ Start: 0 }];
                 var longest = isFirst ? MaxCycle : alike.Max(each => each.Seconds);
-                return move.Seconds > (1.25 * longest) + Spacing
-                    || (!isFirst && move.Size > OutsizedFactor * earlier.Max(each => each.Size));
+                var isLong = move.Seconds > (1.25 * longest) + Spacing;
+
+                // Before a first batch, only a part of its predecessor was seen.
+                var isComparable = !isFirst || (move is { IsRise: true, IsSudden: false } && earlier.Count > 0);
+                return isLong || (isComparable && move.Size > OutsizedFactor * earlier.Max(each => each.Size));
             }
         }
     }
@@ -98,14 +105,20 @@ internal sealed class Swings
     /// <summary>The time between the last polls.</summary>
     private double Spacing => Math.Clamp(_points[^1].At - _points[^2].At, 10, 45);
 
-    /// <returns>Null if the backlog has moved in one direction only.</returns>
+    /// <summary>The largest move against the main direction.</summary>
+    public static long JitterOf(TrendPoint[] points) => Math.Min(LargestMove(points, 1), LargestMove(points, -1));
+
+    /// <returns>Null if the backlog has moved in one direction only, apart from its jitter.</returns>
     public static Swings? Of(TrendPoint[] points)
     {
-        var threshold = MinShare * Math.Min(LargestMove(points, 1), LargestMove(points, -1));
-        if (threshold == 0)
+        var jitter = JitterOf(points);
+        var pace = Math.Abs(points[^1].Value - points[0].Value) / Math.Max(points[^1].At - points[0].At, 1);
+        if (jitter <= MaxSetback * pace)
         {
             return null;
         }
+
+        var threshold = MinShare * jitter;
 
         // A level low point ends where the rise begins, and a level peak begins where the rise ends.
         List<int> turns = [];

@@ -13,6 +13,9 @@ internal static class TrendJudge
     /// <summary>Longer than a usual commit interval, and short enough for two minutes with the slowest polls.</summary>
     public const int MinRise = 80;
 
+    /// <summary>A few messages come and go by chance.</summary>
+    private const int MinBacklog = 5;
+
     private const int MinFall = 20;
     private const int MinStep = 10;
     private const int RateSpan = 60;
@@ -42,7 +45,8 @@ internal static class TrendJudge
 
         // A slight change of the work in progress can be an effect of the times of the polls.
         var growth = Math.Round(course.Growth, 3);
-        if (growth != 0 && Math.Abs(growth) < consumed / 10 && to.Value < consumed * RateSpan / 2)
+        var throughput = consumed ?? arrivals - growth;
+        if (growth != 0 && Math.Abs(growth) < throughput / 10 && to.Value < throughput * RateSpan / 2)
         {
             return new(null, null, arrivals, consumed);
         }
@@ -72,6 +76,7 @@ internal static class TrendJudge
             recent = swings.SinceLastTurn;
         }
 
+        tolerance = Math.Max(tolerance, Swings.JitterOf(recent));
         var course = Follow(recent, tolerance, minRise, Steady(points, RateSpan));
         return course?.Growth < 0 && MayBeBatch(points, points.Length - recent.Length) ? null : course;
     }
@@ -111,7 +116,7 @@ internal static class TrendJudge
         if (steps.Count >= 2 && pause <= patience)
         {
             var whole = Course.Between(steps[^1].From, steps[0].To);
-            return whole.Seconds >= minSpan ? whole : null;
+            return whole.Seconds >= minSpan && (whole.Growth < 0 || last.Value >= MinBacklog) ? whole : null;
         }
 
         var isSteady = pause >= (level == 0 ? MinFall : RateSpan);
