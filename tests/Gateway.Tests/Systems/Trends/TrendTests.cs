@@ -128,7 +128,7 @@ public class TrendTests
             Topic(5, second => 20 * second, second => second / 60 * 1200);
 
             Assert.Equal(0, Trend.GrowthPerSecond ?? 0);
-            Assert.True(_second < 125 || Trend is { InPerSecond: 20, OutPerSecond: 20 }, $"{_second}: {Trend}");
+            Assert.True(_second < 140 || Trend is { InPerSecond: 20, OutPerSecond: 20 }, $"{_second}: {Trend}");
         }
     }
 

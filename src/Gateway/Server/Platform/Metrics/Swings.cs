@@ -112,7 +112,10 @@ internal sealed class Swings
     public static Swings? Of(TrendPoint[] points)
     {
         var jitter = JitterOf(points);
-        var pace = Math.Abs(points[^1].Value - points[0].Value) / Math.Max(points[^1].At - points[0].At, 1);
+
+        // A jump, such as a purge, makes up for nothing afterwards.
+        var whole = Move.Of(points, 0, points.Length - 1);
+        var pace = Math.Max(whole.Size - whole.LargestStep, 0) / Math.Max(whole.Seconds, 1);
         if (jitter <= MaxSetback * pace)
         {
             return null;
