@@ -101,7 +101,7 @@ public sealed class PastObjectTests : ConsoleContext
     [Theory]
     [InlineData(SnapshotAbsences.Delayed, "is delayed")]
     [InlineData(SnapshotAbsences.Evicted, "was evicted")]
-    [InlineData("a_later_cause", "Nothing was recorded")]
+    [InlineData("a_later_cause", "No snapshot covers")]
     public void Time_WithoutASnapshot_ShowsTheCause(string absence, string words)
     {
         var problem = FakeGateway.Problem(404, ErrorCodes.NotArchived);

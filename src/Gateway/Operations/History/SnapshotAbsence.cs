@@ -29,7 +29,9 @@ internal static class SnapshotAbsence
         }
 
         return ProblemOf(
-            SnapshotAbsences.NotRecorded, "No gateway was recording at that time, or the snapshot has expired.");
+            SnapshotAbsences.NotRecorded,
+            "No gateway was recording at that time, the gateway crashed before its next snapshot, "
+            + "or the snapshot has expired.");
     }
 
     private static ProblemResult ProblemOf(string absence, string detail) =>
