@@ -188,8 +188,17 @@ public sealed partial class QuorateNode
     /// Whoever refuses may be behind, but a member whom a leader looks for is found within this time. That a directory has run on elsewhere nobody can know
     /// too early.
     /// </summary>
-    private bool IsForsaken(NodeStatus status) =>
-        status.Leader.IsNone && Environment.TickCount64 - _enteredMs > LeaderLooks.TotalMilliseconds && (status.SinceLeader is not { } heard || heard > LeaderLooks);
+    private bool IsForsaken(NodeStatus status)
+    {
+        // Only an election clears the leader. A learner starts none, so it still names a leader that is silent.
+        if (!status.Leader.IsNone && status.Membership.IsVoter(status.Id))
+        {
+            return false;
+        }
+
+        return Environment.TickCount64 - _enteredMs > LeaderLooks.TotalMilliseconds
+            && (status.SinceLeader is not { } heard || heard > LeaderLooks);
+    }
 
     /// <summary>The next start does not even ask.</summary>
     private void MarkOutdated(string reason)
