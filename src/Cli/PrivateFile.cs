@@ -27,12 +27,25 @@ internal static class PrivateFile
             }
 
             verify?.Invoke(partial);
-            Disk.Move(partial, path);
+            Rename(partial, path);
             Disk.SyncName(path);
         }
         finally
         {
             Disk.Delete(partial);
+        }
+    }
+
+    private static void Rename(string partial, string path)
+    {
+        try
+        {
+            Disk.Move(partial, path);
+        }
+        catch (Exception error) when (ExitException.CodeOf(error) is { } code)
+        {
+            // On Windows, the error of a rename names no file.
+            throw new ExitException(code, $"Cannot write {path}: {error.Message}");
         }
     }
 

@@ -108,12 +108,29 @@ internal static partial class BackupCommands
         name ??= BackupStore.NewName();
         await store.WriteAsync(name, file => call.Client.BackUpUnconfirmedAsync(file, call.Stop), call.Stop);
         await ConfirmAsync(call, name);
-        foreach (var old in call.Get(Keep) is { } keep ? (await store.BackupsAsync(call.Stop)).Where(each => each != name).Skip(keep - 1) : [])
+        if (call.Get(Keep) is { } keep)
         {
-            await store.DeleteAsync(old, call.Stop);
+            await PruneAsync(store, name, keep, call.Stop);
         }
 
         call.Print(new { Name = name }, name);
+    }
+
+    private static async Task PruneAsync(BackupStore store, string name, int keep, CancellationToken stop)
+    {
+        try
+        {
+            var backups = await store.BackupsAsync(stop);
+            foreach (var old in backups.Where(each => each != name).Skip(keep - 1))
+            {
+                await store.DeleteAsync(old, stop);
+            }
+        }
+        catch (Exception error) when (ExitException.CodeOf(error) is { } code)
+        {
+            throw new ExitException(
+                code, $"{name} is stored and verified, but older backups could not be deleted: {error.Message}");
+        }
     }
 
     private static async Task ConfirmAsync(Call call, string name)

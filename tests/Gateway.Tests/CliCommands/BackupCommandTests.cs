@@ -34,6 +34,14 @@ public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase
     }
 
     [Fact]
+    public async Task Backup_ThatCannotReplaceItsTarget_NamesIt()
+    {
+        Directory.CreateDirectory(Path.Combine(Shell.Home, "held.tar"));
+
+        (await RunAsync($"backup '{Shell.Home}/held.tar'")).Failed(1, "Cannot write ", "held.tar: ");
+    }
+
+    [Fact]
     public async Task Restore_FromADirectoryWithoutBackups_CreatesNothing()
     {
         (await RunAsync($"restore '{Shell.Home}' --data '{Shell.Home}/n1'")).Failed(66, "There is no backup");
