@@ -125,6 +125,8 @@ internal static partial class BackupCommands
             {
                 await store.DeleteAsync(old, stop);
             }
+
+            store.DeleteAbandoned();
         }
         catch (Exception error) when (ExitException.CodeOf(error) is { } code)
         {

@@ -24,19 +24,43 @@ internal abstract partial class BackupStore
 
     public abstract Task DeleteAsync(string name, CancellationToken stop);
 
+    /// <summary>Deletes the unfinished files that killed backups have left.</summary>
+    public virtual void DeleteAbandoned()
+    {
+    }
+
     protected abstract Task<List<string>> NamesAsync(CancellationToken stop);
 
     [GeneratedRegex(@"^quorate-\d{8}T\d{9}Z\.tar$")]
     private static partial Regex OwnName();
 
+    /// <summary>The name under which <see cref="PrivateFile"/> writes a backup.</summary>
+    [GeneratedRegex(@"^quorate-\d{8}T\d{9}Z\.tar\.\d+\.partial$")]
+    private static partial Regex OwnPartialName();
+
     private sealed class Folder(string path) : BackupStore
     {
+        /// <summary>A newer file can belong to a backup that is still running.</summary>
+        private static readonly TimeSpan AbandonedAfter = TimeSpan.FromDays(1);
+
         public override Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken stop) =>
             PrivateFile.WriteAsync(Path.Combine(path, name), write, BackupCheck.Verify);
 
         public override Task ReadAsync(string name, Func<string, Task> read, CancellationToken stop) => read(Path.Combine(path, name));
 
         public override Task DeleteAsync(string name, CancellationToken stop) => Task.Run(() => Disk.Delete(Path.Combine(path, name)), stop);
+
+        public override void DeleteAbandoned()
+        {
+            var cutoff = DateTime.UtcNow - AbandonedAfter;
+            foreach (var file in new DirectoryInfo(path).GetFiles())
+            {
+                if (OwnPartialName().IsMatch(file.Name) && file.LastWriteTimeUtc < cutoff)
+                {
+                    Disk.Delete(file.FullName);
+                }
+            }
+        }
 
         protected override Task<List<string>> NamesAsync(CancellationToken stop) =>
             Task.FromResult(new DirectoryInfo(path).EnumerateFiles().Select(file => file.Name).ToList());

@@ -41,6 +41,21 @@ public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase
         (await RunAsync($"backup '{Shell.Home}/held.tar'")).Failed(1, "Cannot write ", "held.tar: ");
     }
 
+    [Theory]
+    [InlineData("quorate-20200101T000000000Z.tar.42.partial", 25, false)]
+    [InlineData("quorate-20200101T000000000Z.tar.42.partial", 23, true)]
+    [InlineData("other.tar.42.partial", 25, true)]
+    public async Task Keep_DeletesOnlyItsOwnOldPartialFiles(string name, int ageHours, bool remains)
+    {
+        var partial = Path.Combine(Shell.Home, name);
+        await File.WriteAllTextAsync(partial, "unfinished");
+        File.SetLastWriteTimeUtc(partial, DateTime.UtcNow.AddHours(-ageHours));
+
+        await OutputOfAsync($"backup '{Shell.Home}' --keep 1");
+
+        Assert.Equal(remains, File.Exists(partial));
+    }
+
     [Fact]
     public async Task Restore_FromADirectoryWithoutBackups_CreatesNothing()
     {
