@@ -121,7 +121,7 @@ public sealed partial class QuorateNode
             // Waiting does not help, as with another secret.
             if (_refusals.IsNews(e.Message))
             {
-                TransportLog.LinkDown(_logger, Id, name, address, e.Message);
+                TransportLog.LinkDown(_logger, Id, name, Addresses.Show(address), e.Message);
             }
 
             return null;

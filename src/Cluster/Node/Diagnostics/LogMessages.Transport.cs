@@ -7,10 +7,10 @@ internal static partial class TransportLog
     public static partial void Listening(ILogger logger, NodeId node, EndPoint address);
 
     [LoggerMessage(2101, LogLevel.Information, "{Node} is connected to {Peer} at {Address}.")]
-    public static partial void Connected(ILogger logger, NodeId node, NodeId peer, EndPoint address);
+    public static partial void Connected(ILogger logger, NodeId node, NodeId peer, string address);
 
     [LoggerMessage(2102, LogLevel.Warning, "{Node} has no connection to {Peer} at {Address}: {Reason}")]
-    public static partial void LinkDown(ILogger logger, NodeId node, NodeId peer, EndPoint address, string reason);
+    public static partial void LinkDown(ILogger logger, NodeId node, NodeId peer, string address, string reason);
 
     [LoggerMessage(2103, LogLevel.Debug, "{Node} lost the connection from {Peer}: {Reason}")]
     public static partial void PeerLost(ILogger logger, NodeId node, NodeId peer, string reason);

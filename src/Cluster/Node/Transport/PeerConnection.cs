@@ -71,6 +71,8 @@ internal sealed class PeerConnection
         set => _addresses = value;
     }
 
+    private string ShownAddress => Transport.Addresses.Show(Address);
+
     public bool TrySend(Message message)
     {
         var size = MessageCodec.SizeHint(message);
@@ -239,7 +241,7 @@ internal sealed class PeerConnection
             }
 
             _news.Up();
-            TransportLog.Connected(_logger, _options.Node, Peer, Address);
+            TransportLog.Connected(_logger, _options.Node, Peer, ShownAddress);
             _handlers.Told(others);
             return stream;
         }
@@ -337,7 +339,7 @@ internal sealed class PeerConnection
 
         if (isNews)
         {
-            TransportLog.LinkDown(_logger, _options.Node, Peer, Address, reason!);
+            TransportLog.LinkDown(_logger, _options.Node, Peer, ShownAddress, reason!);
         }
     }
 

@@ -104,7 +104,13 @@ internal static class RedisProbe
             socket?.Dispose();
             if (error is SocketException or AuthenticationException)
             {
-                var why = error is SocketException ? $"{Budget.Unreachable} {error.Message}." : rejection;
+                var why = rejection;
+                if (error is SocketException)
+                {
+                    // Windows ends its messages with a period, and Linux does not.
+                    why = $"{Budget.Unreachable} {error.Message.TrimEnd('.')}.";
+                }
+
                 throw new IOException(why ?? "The TLS handshake failed. Check whether the server uses TLS.", error);
             }
 
