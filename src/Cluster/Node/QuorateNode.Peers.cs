@@ -191,7 +191,8 @@ public sealed partial class QuorateNode
     private bool IsForsaken(NodeStatus status)
     {
         // Only an election clears the leader. A learner starts none, so it still names a leader that is silent.
-        if (!status.Leader.IsNone && status.Membership.IsVoter(status.Id))
+        var isLearner = status.Role != RaftRole.Leader && !status.Membership.IsVoter(status.Id);
+        if (!status.Leader.IsNone && !isLearner)
         {
             return false;
         }

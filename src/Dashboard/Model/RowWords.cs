@@ -80,11 +80,14 @@ internal static class RowWords
         _ => text.Word("SystemState", row.State),
     };
 
-    /// <summary>A queue that is paused, full or without consumers has a more specific word than its direction.</summary>
+    /// <summary>
+    /// A queue that is paused, full or without consumers has a more specific word than its direction.
+    /// </summary>
     private static string? DirectionOf(SystemRow row, Text text, DateTimeOffset now) => row switch
     {
         { RejectsWrites: not null } or SystemQueue { Jobs.IsPaused: true } => null,
-        SystemQueue { Queue: { } own } when QueueStory.MoodOf(own, null, now) is QueueMood.Full or QueueMood.Stuck => null,
+        SystemQueue { Queue: { } own }
+            when QueueStory.MoodOf(own, null, now) is QueueMood.Full or QueueMood.Stuck => null,
         SystemQueue or SystemLag => TrendWords.State(
             SystemFacets.Of(row.GetType()), row.System, row.State, TrendWords.TrendOf(row)?.GrowthPerSecond, text),
         _ => null,

@@ -95,7 +95,8 @@ internal sealed class OwnCluster(
         };
 
     private IEnumerable<SystemRow> WithTrends(List<SystemRow> readers) =>
-        readers.Cast<SystemLag>().Select(reader => SystemTrends.WithTrend(reader, trends.Of(reader.Name, reader.Reads)));
+        readers.Cast<SystemLag>()
+            .Select(reader => SystemTrends.WithTrend(reader, trends.Of(reader.Name, reader.Reads)));
 
     /// <summary>A disconnected replica without lag may be pulling from another gateway.</summary>
     private SystemLag RowOf(FollowerView view)

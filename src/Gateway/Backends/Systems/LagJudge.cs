@@ -14,7 +14,9 @@ internal sealed class LagJudge
     /// <summary>The shortest time without progress that counts as stuck.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>A reader's patience is twice its usual interval. A pause of up to a quarter more is still usual.</summary>
+    /// <summary>
+    /// A reader's patience is twice its usual interval. A pause of up to a quarter more is still usual.
+    /// </summary>
     private const double UsualShare = 1.25 / 2;
 
     /// <summary>How long a reader is remembered while incomplete readings lack it.</summary>

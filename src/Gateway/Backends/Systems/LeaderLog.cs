@@ -47,12 +47,15 @@ internal sealed class LeaderLog
         lock (_gate)
         {
             var latest = _entries.OrderByDescending(each => each.Value.Change?.At).Take(MaxSaved);
-            var rows = latest.Select(each => new SavedLeader(each.Key, each.Value.Leader, each.Value.Change, each.Value.Periods));
+            var rows = latest.Select(
+                each => new SavedLeader(each.Key, each.Value.Leader, each.Value.Change, each.Value.Periods));
             return new(_readAt, [.. rows], _groups);
         }
     }
 
-    /// <summary>Replaces the few polls since the start. The next one compares its leaders with the saved ones.</summary>
+    /// <summary>
+    /// Replaces the few polls since the start. The next one compares its leaders with the saved ones.
+    /// </summary>
     public void Restore(SavedLeaders? saved)
     {
         lock (_gate)

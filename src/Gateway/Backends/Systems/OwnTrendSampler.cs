@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Own;
@@ -19,7 +20,14 @@ internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, Tre
                 continue;
             }
 
-            var now = cluster.Peek(AddQueues);
+            // Writes wait while the state is read, so the readings are judged afterwards.
+            var queues = cluster.Peek(state => state.Queues.Range("").Select(ReadingOf).ToList());
+            var now = time.GetUtcNow();
+            foreach (var (name, reading) in queues)
+            {
+                trends.Add(name, null, now, reading);
+            }
+
             foreach (var reader in own.Rows(SystemFacets.Lag).Cast<SystemLag>())
             {
                 trends.Add(reader.Name, reader.Reads, now, SystemTrends.ReadingOf(reader, appended: null));
@@ -29,16 +37,9 @@ internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, Tre
         }
     }
 
-    private DateTimeOffset AddQueues(ClusterState state)
+    private static (string Name, TrendReading Reading) ReadingOf(MessageQueue queue)
     {
-        var now = time.GetUtcNow();
-        foreach (var queue in state.Queues.Range(""))
-        {
-            var counters = queue.Counters;
-            var reading = new TrendReading(queue.Ready, counters.Enqueued, counters.Acked);
-            trends.Add(queue.Name, null, now, reading with { Generation = queue.CreatedAt.GetHashCode() });
-        }
-
-        return now;
+        var reading = new TrendReading(queue.Ready, queue.Counters.Enqueued, queue.Counters.Acked);
+        return (queue.Name, reading with { Generation = queue.CreatedAt.GetHashCode() });
     }
 }

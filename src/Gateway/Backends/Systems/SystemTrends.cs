@@ -6,7 +6,9 @@ namespace Quorate.Gateway.Systems;
 /// <summary>Records the queues and readers of each poll of an attached system, and gives them their trends.</summary>
 internal sealed class SystemTrends
 {
-    /// <summary>The <see cref="ServerIdentity"/> of the system that the tracks describe; null if it is unknown.</summary>
+    /// <summary>
+    /// The <see cref="ServerIdentity"/> of the system that the tracks describe; null if it is unknown.
+    /// </summary>
     public string? Server { get; private set; }
 
     public TrendSet Set { get; private set; } = new();
@@ -59,7 +61,8 @@ internal sealed class SystemTrends
 
         Server = server;
         var logs = reading.Rows.OfType<SystemQueue>().Where(queue => queue.IsLog).ToLookup(log => log.Name);
-        var readers = judged.Select(reader => Observe(reader, logs[reader.Reads].FirstOrDefault(), reading.At)).ToList();
+        var readers = judged
+            .Select(reader => Observe(reader, logs[reader.Reads].FirstOrDefault(), reading.At)).ToList();
         var groups = readers.Where(reader => reader.Type == "group").ToLookup(reader => reader.Reads);
         List<SystemRow> rows = [];
         foreach (var row in reading.Rows.Where(row => row is not SystemLag))
@@ -99,7 +102,8 @@ internal sealed class SystemTrends
         TrendReading? read = null;
         if (queue is { State: not SystemStates.Unknown, Depth: { } depth })
         {
-            read = new(depth, queue.Appended) { IsStuck = queue.Jobs is { IsPaused: true } or { Workers: 0, Active: 0 } };
+            var isStuck = queue.Jobs is { IsPaused: true } or { Workers: 0, Active: 0 };
+            read = new(depth, queue.Appended) { IsStuck = isStuck };
         }
 
         return queue with { Trend = Set.Add(queue.Name, null, queue.ReadAt ?? at, read) };

@@ -97,7 +97,9 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             row is SystemLeader { Leader: { } leader } ? parties.Contains(leader) : row is SystemMember && parties.Contains(row.Name);
     }
 
-    /// <summary>A pending alert outlasts a doubt, and the rules see each poll a moment late. The row states neither.</summary>
+    /// <summary>
+    /// A pending alert outlasts a doubt, and the rules see each poll a moment late. The row states neither.
+    /// </summary>
     private static bool Contradicts(SystemRow row, Verdict verdict) =>
         verdict is { Fires: false, Problem.Kind: ProblemKinds.JobsGrowing or ProblemKinds.QueueGrowing }
         && row is not SystemQueue { Trend.GrowthPerSecond: > 0 };
@@ -220,7 +222,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             SystemFreshness.Connecting => UnknownReasons.Connecting,
             SystemFreshness.Denied => UnknownReasons.Denied,
             SystemFreshness.Down => UnknownReasons.Unreachable,
-            _ when facet is SystemFacets.Lag or SystemFacets.Queues && !Dormancy.Covers(view) => UnknownReasons.Connecting,
+            _ when facet is SystemFacets.Lag or SystemFacets.Queues && !Dormancy.Covers(view) =>
+                UnknownReasons.Connecting,
             _ when watch.IsStaleAt(time.GetUtcNow()) => UnknownReasons.Stale,
 
             // Kafka has neither locks nor conflicts, so a failed request cannot hide any.

@@ -68,10 +68,15 @@ internal sealed partial class TrendStore : BackgroundService
 
     private async Task AdoptArchivedAsync(CancellationToken stop)
     {
-        var newest = new RecordQuery(RecordKinds.Trends, _region.Id, 0, long.MaxValue) { NewestFirst = true, Limit = 1 };
+        var newest = new RecordQuery(RecordKinds.Trends, _region.Id, 0, long.MaxValue)
+        {
+            NewestFirst = true,
+            Limit = 1,
+        };
         try
         {
-            foreach (var record in await _archive.ReadAsync((database, limit) => database.RecordsAsync(newest, limit), stop))
+            var records = await _archive.ReadAsync((database, limit) => database.RecordsAsync(newest, limit), stop);
+            foreach (var record in records)
             {
                 Adopt(record.Read<byte[]>());
             }

@@ -67,8 +67,11 @@ internal readonly record struct Finding(
     public static TimeSpan WhileDraining(RowTrend? trend) =>
         trend is { GrowthPerSecond: null } || trend?.EmptyInSeconds <= MaxGrace.TotalSeconds ? MaxGrace : default;
 
-    /// <summary>Reports a growing backlog, since the rise began. While the trend is undecided, an alert continues.</summary>
-    public static Finding OfGrowth(ProblemTarget target, string message, long? backlog, RowTrend? trend, DateTimeOffset now) =>
+    /// <summary>
+    /// Reports a growing backlog, since the rise began. While the trend is undecided, an alert continues.
+    /// </summary>
+    public static Finding OfGrowth(
+        ProblemTarget target, string message, long? backlog, RowTrend? trend, DateTimeOffset now) =>
         new(target, message, backlog)
         {
             IsUnknown = trend?.GrowthPerSecond is null,

@@ -146,8 +146,9 @@ internal static class OverviewComposer
 
         public int Total => Known + _counted.Sum(each => each.UnknownRows);
 
-        public double? Growth =>
-            _counted.Exists(each => each.Growth is not null) ? Math.Round(_counted.Sum(each => each.Growth ?? 0), 1) : null;
+        public double? Growth => _counted.Exists(each => each.Growth is not null)
+            ? Math.Round(_counted.Sum(each => each.Growth ?? 0), 1)
+            : null;
 
         public long? Sum(Func<FacetTotals, double> read) => _counted.Exists(each => each.HasFigures()) ? (long)_counted.Sum(read) : null;
 

@@ -267,7 +267,9 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// <summary>The messages that wait for a consumer, for any type of queue.</summary>
     internal long? Waiting => Queue?.Ready ?? Unconsumed;
 
-    /// <summary>The size by which the console ranks the row. A topic or stream also retains consumed messages.</summary>
+    /// <summary>
+    /// The size by which the console ranks the row. A topic or stream also retains consumed messages.
+    /// </summary>
     internal long? Unconsumed => IsLog ? ActiveBacklog ?? Backlog : Depth;
 
     /// <summary>Whether consumer groups read it.</summary>
@@ -287,7 +289,9 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// <summary>Changes when the polls find that a topic was recreated.</summary>
     internal int Generation { get; init; }
 
-    /// <summary>The rate that the console shows and sorts by. An archived row has only the rates that were stored.</summary>
+    /// <summary>
+    /// The rate that the console shows and sorts by. An archived row has only the rates that were stored.
+    /// </summary>
     internal double? InPerSecond => RateOf(Trend?.InPerSecond, Queue?.Rates.Enqueued ?? WritesPerSecond);
 
     internal double? OutPerSecond => RateOf(Trend?.OutPerSecond, Queue?.Rates.Acked);

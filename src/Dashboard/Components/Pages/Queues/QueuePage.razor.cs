@@ -156,7 +156,8 @@ public partial class QueuePage(Ticker ticker)
             QueueMood.Stuck => Text[sentence, Format.Number(view.Ready), Text.Duration(ticker.Now - view.OldestEnqueuedAt)],
             QueueMood.Growing or QueueMood.Flowing => Text[
                 sentence, Format.PerSecond(_row?.InPerSecond), Format.PerSecond(_row?.OutPerSecond),
-                QueueStory.ActiveConsumers(view, ticker.Now), Format.PerSecond(Math.Abs(_row?.Trend?.GrowthPerSecond ?? 0))],
+                QueueStory.ActiveConsumers(view, ticker.Now),
+                Format.PerSecond(Math.Abs(_row?.Trend?.GrowthPerSecond ?? 0))],
             _ when view.Ready > 0 => Text["Queue.Story.Busy", Format.Number(view.Ready), Format.Number(view.InFlight)],
             _ => view.Waiting > 0 ? Text.Count("Queue.Story.Waiting", view.Waiting) : Text[sentence],
         };

@@ -194,11 +194,12 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         where reader.State is SystemStates.Slow or SystemStates.CatchingUp
         let lag = reader.TimeLag.Qualifier + Many((long)reader.BehindSeconds, "second")
         let message = $"'{reader.Name}' in {reader.System} is {lag} behind '{reader.Reads}'."
+        let draining = WhileDraining(reader.IsCountCapped ? null : reader.Trend)
         select new Finding(Of(reader), message, Math.Round(reader.BehindSeconds))
         {
             IsLowerBound = reader.IsAtLeast,
             Activity = reader.Activity,
-            Grace = new[] { WhileDraining(reader.IsCountCapped ? null : reader.Trend), GraceOfAge(reader, facts) }.Max(),
+            Grace = new[] { draining, GraceOfAge(reader, facts) }.Max(),
             GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
         };
 

@@ -57,7 +57,8 @@ internal sealed class Swings
         get
         {
             // The first reading can be in the middle of a rise.
-            var lows = Rises.Where(rise => rise.Start > 0).DefaultIfEmpty(Rises.First()).Select(rise => rise.From).ToList();
+            var whole = Rises.Where(rise => rise.Start > 0).DefaultIfEmpty(Rises.First());
+            var lows = whole.Select(rise => rise.From).ToList();
             if (_moves[^1].To.Value < lows[^1].Value - Tolerance)
             {
                 lows.Add(_moves[^1].To);
@@ -152,7 +153,9 @@ internal sealed class Swings
         return new(points, [.. turns.Zip(turns.Skip(1), (from, to) => Move.Of(points, from, to))]);
     }
 
-    /// <summary>Two swings are a pattern. So are a periodic consumer's first commits, and a batch after a fall.</summary>
+    /// <summary>
+    /// Two swings are a pattern. So are a periodic consumer's first commits, and a batch after a fall.
+    /// </summary>
     /// <param name="isStuck">Whether the consumer is known to be stuck, so that a sudden fall was a purge.</param>
     public bool AreRegular(bool isStuck) =>
         Rises.Count() > 2

@@ -81,7 +81,9 @@ internal static class TrendJudge
         return course?.Growth < 0 && MayBeBatch(points, points.Length - recent.Length) ? null : course;
     }
 
-    /// <summary>Batches and commits with different periods make the low points drift a little, without any trend.</summary>
+    /// <summary>
+    /// Batches and commits with different periods make the low points drift a little, without any trend.
+    /// </summary>
     private static Course? FollowLows(Swings swings, long tolerance, double minRise)
     {
         var lows = swings.Lows;
@@ -90,7 +92,9 @@ internal static class TrendJudge
         return isSlight ? null : course;
     }
 
-    /// <summary>A batch that arrives before the last one is done must first be worked off for the backlog to drain.</summary>
+    /// <summary>
+    /// A batch that arrives before the last one is done must first be worked off for the backlog to drain.
+    /// </summary>
     private static bool MayBeBatch(TrendPoint[] points, int peak) =>
         peak > 0 && points[peak - 1].Value > 0 && points[^1].Value >= points[peak - 1].Value
         && points[^1].At - points[peak].At < Swings.MaxCycle;

@@ -38,7 +38,9 @@ internal static class RecordKinds
 
     public const string RecordingEnd = "recording-ends";
 
-    /// <summary>A gateway's tracks and leader changes. Only the newest record is read, so they are kept for an hour.</summary>
+    /// <summary>
+    /// A gateway's tracks and leader changes. Only the newest record is read, so they are kept for an hour.
+    /// </summary>
     public const string Trends = "trends";
 }
 
