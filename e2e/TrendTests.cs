@@ -12,7 +12,7 @@ public sealed class TrendTests(Chromium browser)
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync("XGROUP CREATE mails senders 0 MKSTREAM");
         await redis.SayAsync($"RPUSH todo {string.Join(' ', Enumerable.Range(0, 5000))}");
-        await using var gateway = await Gateway.StartAsync(["--Systems:shop", $"redis://{redis.Address}?queues=todo"]);
+        await using var gateway = await Gateway.StartAsync(["--Systems:shop", $"redis://{redis.Address}?queues=todo,mails"]);
         var client = gateway.Client;
         await client.PutQueueAsync("idle", new QueueConfiguration());
         await client.PutQueueAsync("orders", new QueueConfiguration());
