@@ -18,7 +18,8 @@ internal static class HistoryEndpoints
     private const int AnnotationsPerHour = 200;
 
     public static readonly ProblemKind NotArchived = new(
-        ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no history snapshot for that minute");
+        ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no history snapshot for that minute",
+        (SnapshotAbsences.ProblemMember, typeof(string)));
     private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, RecordReader.Unavailable];
     private static readonly OrderedDictionary<string, Type> RowTypes = new()
     {
