@@ -49,7 +49,8 @@ public static class QueueStory
         }
 
         var hasTraffic = rates.Enqueued > 0 || rates.Acked > 0 || rates.Delivered > 0;
-        return hasTraffic || trend?.GrowthPerSecond < 0 ? QueueMood.Flowing : QueueMood.Idle;
+        var isBetweenBatches = trend is { GrowthPerSecond: < 0 } or { InPerSecond: > 0 } or { OutPerSecond: > 0 };
+        return hasTraffic || isBetweenBatches ? QueueMood.Flowing : QueueMood.Idle;
     }
 
     /// <summary>Resource key of the sentence; what it says must not contradict the figures in it.</summary>

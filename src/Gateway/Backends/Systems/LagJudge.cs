@@ -253,6 +253,7 @@ internal sealed class LagJudge
                 wait.Part.IsStuck |= isStopped || wait.IsOverdue;
             }
 
+            var age = now - oldest.Since;
             var isBound = hasUnknownAge || waits.Exists(wait => wait.IsAtLeast);
             var state = isStopped ? SystemStates.Stopped
                 : isOverdue ? SystemStates.Stalled
@@ -268,6 +269,7 @@ internal sealed class LagJudge
                 FirstSeenAt = oldest.Part.FirstAt,
                 StoppedAt = StopOf(reader, overdue),
                 HasPace = oldest.Part.HasMovedTwice && now - oldest.Part.FirstAt >= Patience,
+                ExceedsInterval = oldest.Part.HasMovedTwice && age >= Patience && age >= 2 * Longest.Length,
                 UsualPause = isStopped || isOverdue ? TimeSpan.Zero : oldest.Patience * UsualShare,
                 StillFor = now - waits.Min(wait => wait.Part.StillSince),
                 IsUndecided = !isOverdue && (isStopped || waits.Exists(wait => wait.Part.IsUnchanged)),

@@ -144,7 +144,9 @@ internal sealed class PartitionProgress(SystemPosition first, DateTimeOffset fir
         if (_ends is not [var before, var after, ..] || before.End > position.Position)
         {
             var stamp = position.NextAt ?? _arrival;
-            _arrival = _isBackdated || stamp > _ends[0].At ? null : stamp;
+
+            // A poll is dated by its start, so a record can arrive while a slow one is running.
+            _arrival = _isBackdated || stamp > _ends[0].At + LagJudge.Patience ? null : stamp;
             return (_arrival ?? _ends[0].At, IsOlder: true, IsAtLeast: _arrival is null);
         }
 

@@ -127,6 +127,12 @@ internal sealed class SystemTrends
             reader = reader with { ReadsPerSecond = trend?.OutPerSecond };
         }
 
+        // A restored track knows the reader's cycle before this run of the gateway has seen one.
+        if (reader is { State: SystemStates.Ok, ExceedsInterval: true, Trend.GrowthPerSecond: not null })
+        {
+            reader = reader with { State = SystemStates.CatchingUp };
+        }
+
         // A reader that is far behind gets a warning only when it is known not to catch up.
         var isNotGaining = trend?.GrowthPerSecond >= 0 || (reader.IsCountCapped && reader.HasPace);
         if (reader.State == SystemStates.CatchingUp && isNotGaining)

@@ -100,9 +100,15 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     /// <summary>
     /// A pending alert outlasts a doubt, and the rules see each poll a moment late. The row states neither.
     /// </summary>
-    private static bool Contradicts(SystemRow row, Verdict verdict) =>
-        verdict is { Fires: false, Problem.Kind: ProblemKinds.JobsGrowing or ProblemKinds.QueueGrowing }
-        && row is not SystemQueue { Trend.GrowthPerSecond: > 0 };
+    private static bool Contradicts(SystemRow row, Verdict verdict) => verdict.Problem.Kind switch
+    {
+        _ when verdict.Fires => false,
+        ProblemKinds.JobsGrowing or ProblemKinds.QueueGrowing => row is not SystemQueue { Trend.GrowthPerSecond: > 0 },
+
+        // Every batch waits while it is worked off.
+        ProblemKinds.QueueBehind => row is SystemQueue { Trend: { GrowthPerSecond: <= 0, OutPerSecond: > 0 } },
+        _ => false,
+    };
 
     private static SystemRow Apply(SystemRow row, List<Verdict> verdicts)
     {

@@ -48,6 +48,12 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// <summary>Whether this gateway has seen the reader advance repeatedly.</summary>
     internal bool HasPace { get; init; }
 
+    /// <summary>
+    /// Whether the reader advances, but is further behind than twice its longest known interval. A new gateway also
+    /// allows for a longer interval that it has not seen yet, unless the trend is known.
+    /// </summary>
+    internal bool ExceedsInterval { get; init; }
+
     /// <summary>For how long a rise of the lag can be the reader's usual pause, as between two commits.</summary>
     internal TimeSpan UsualPause { get; init; }
 

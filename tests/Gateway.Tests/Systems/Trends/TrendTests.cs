@@ -208,6 +208,65 @@ public class TrendTests
     }
 
     [Fact]
+    public void Restart_OfAGatewayWithSavedTracks_KeepsASlowGroupSlow()
+    {
+        var lag = new LagJudge();
+        Assert.Equal(SystemStates.Slow, StateAfter(560));
+
+        lag = new LagJudge();
+        _second += 20;
+
+        Assert.Equal(SystemStates.Slow, StateAfter(15));
+
+        string StateAfter(int seconds)
+        {
+            for (var end = _second + seconds; _second < end; _second += 5)
+            {
+                var read = 3 * _second / 2;
+                var reading = new Reading(Start.AddSeconds(_second));
+                var position = new SystemPosition(0, read, 2 * _second, Start.AddSeconds(read / 2));
+                reading.Rows.Add(Group("g", SystemStates.Ok, position));
+                _rows = _trends.Observe(reading, lag.Judge(reading));
+            }
+
+            return _rows[0].State;
+        }
+    }
+
+    [Fact]
+    public void Record_ThatArrivesDuringASlowFirstPoll_IsNoBacklogOfUnknownAge()
+    {
+        var group = Group("g", SystemStates.Ok, new SystemPosition(0, 100, 102, Start.AddSeconds(4)));
+
+        Assert.True(new PolledReader().Judge(group, Start) is { State: SystemStates.Ok, IsAtLeast: false });
+    }
+
+    [Fact]
+    public void SingleMessages_InAnEmptyQueue_LeaveItSteady()
+    {
+        List(60, second => second is 5 or 60 ? 1 : 0);
+        List(10, _ => 0);
+
+        Assert.Equal(0, Trend.GrowthPerSecond);
+    }
+
+    [Fact]
+    public void Recovery_BetweenBatches_PredictsNoEarlyEnd()
+    {
+        static long Depth(int second) => (second / 60 * 30) - (long)(1.2 * Math.Max(second - 600, 0));
+        List(600, Depth);
+        while (_second < 900)
+        {
+            List(5, Depth);
+
+            // The backlog falls by 0.7 a second on average, and by 1.2 between two batches.
+            Assert.False(Trend.GrowthPerSecond < -1, $"{_second}: {Trend}");
+        }
+
+        Assert.InRange(Trend.GrowthPerSecond!.Value, -0.8, -0.6);
+    }
+
+    [Fact]
     public void RecreatedTopic_StartsAgain()
     {
         Topic(120, second => 41 * second, second => 13 * second);

@@ -32,6 +32,12 @@ internal static class TrendJudge
     {
         points = SinceLongGap(points);
         var course = CourseOf(points, latest);
+        if (course is null && points is [.., { Value: 0 }, { Value: 0 }])
+        {
+            // Whatever its swings were, a backlog that stays empty is steady.
+            course = Follow(points, tolerance: 0, MinRise, Steady(points, RateSpan));
+        }
+
         var from = course?.From ?? Before(points, RateSpan);
         var to = course?.To ?? points[^1];
         var arrivals = RateOf(points, from, to, point => point.In);
@@ -46,7 +52,8 @@ internal static class TrendJudge
         // A slight change of the work in progress can be an effect of the times of the polls.
         var growth = Math.Round(course.Growth, 3);
         var throughput = consumed ?? arrivals - growth;
-        if (growth != 0 && Math.Abs(growth) < throughput / 10 && to.Value < throughput * RateSpan / 2)
+        var isSmall = to.Value < throughput * RateSpan / 2 || Math.Abs(to.Value - from.Value) < MinBacklog;
+        if (growth != 0 && isSmall && Math.Abs(growth) < throughput / 10)
         {
             return new(null, null, arrivals, consumed);
         }
@@ -95,9 +102,18 @@ internal static class TrendJudge
     /// <summary>
     /// A batch that arrives before the last one is done must first be worked off for the backlog to drain.
     /// </summary>
-    private static bool MayBeBatch(TrendPoint[] points, int peak) =>
-        peak > 0 && points[peak - 1].Value > 0 && points[^1].Value >= points[peak - 1].Value
-        && points[^1].At - points[peak].At < Swings.MaxCycle;
+    private static bool MayBeBatch(TrendPoint[] points, int peak)
+    {
+        if (peak == 0 || points[peak - 1].Value == 0 || points[^1].At - points[peak].At >= Swings.MaxCycle)
+        {
+            return false;
+        }
+
+        // After batches have piled up, the pace between two of them says nothing about the end.
+        var before = points[peak - 1].Value;
+        var hasPiledUp = peak > 1 && points[peak - 2].Value == before && points[peak].Value - before >= 2 * MinBacklog;
+        return hasPiledUp || points[^1].Value >= before;
+    }
 
     /// <summary>Walks back over the low points while they keep their direction and roughly their pace.</summary>
     /// <param name="tolerance">Smaller differences can be an effect of the times of the polls.</param>
