@@ -24,17 +24,16 @@ public sealed class SeriesSelectionTests : IDisposable
     }
 
     [Fact]
-    public async Task ConstantZero_HasALine_BesideABusyQueue()
+    public async Task ConstantZero_HasNoLine_AsInEarlierReleases()
     {
         await _archive.AppendAsync([Depth("busy", 0, 1), Depth("idle", 0, 0)]);
 
         var both = await ChartAsync(new("depth", []));
         var idle = await ChartAsync(SelectorOf("idle"));
 
-        Assert.Equal([1, 0], both.Lines.Select(line => Assert.Single(line.Points).Max));
+        Assert.Equal([1], both.Lines.Select(line => Assert.Single(line.Points).Max));
         Assert.Null(both.Absence);
-        Assert.Single(Assert.Single(idle.Lines).Points);
-        Assert.Equal(SeriesAbsences.Idle, idle.Absence);
+        Assert.Empty(idle.Lines);
     }
 
     [Fact]
@@ -47,7 +46,7 @@ public sealed class SeriesSelectionTests : IDisposable
 
         var view = await ChartAsync(new("depth", []));
 
-        Assert.Equal("last", view.Lines[^1].Labels["queue"]);
+        Assert.Equal("last", Assert.Single(view.Lines).Labels["queue"]);
     }
 
     private static SeriesSelector SelectorOf(string queue) => new("depth", [new("queue", queue)]);

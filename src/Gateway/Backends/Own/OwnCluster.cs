@@ -6,7 +6,6 @@ using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Queues;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
-using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Own;
 
@@ -96,7 +95,7 @@ internal sealed class OwnCluster(
 
     private IEnumerable<SystemRow> WithTrends(List<SystemRow> readers) =>
         readers.Cast<SystemLag>()
-            .Select(reader => SystemTrends.WithTrend(reader, trends.Of(reader.Name, reader.Reads)));
+            .Select(reader => reader.WithTrend(trends.Of(reader.Name, reader.Reads)));
 
     /// <summary>A disconnected replica without lag may be pulling from another gateway.</summary>
     private SystemLag RowOf(FollowerView view)

@@ -36,10 +36,6 @@ internal sealed class SystemTrends
         };
     }
 
-    /// <summary>Gives a reader its trend, and everything that follows from it.</summary>
-    public static SystemLag WithTrend(SystemLag reader, RowTrend? trend) =>
-        reader with { Trend = trend, CaughtUpInSeconds = trend?.EmptyInSeconds };
-
     public void Restore(string? server, IEnumerable<SavedTrack> tracks)
     {
         if (!ServerIdentity.AreDifferent(server, Server))
@@ -121,7 +117,7 @@ internal sealed class SystemTrends
         }
 
         var trend = Set.Add(reader.Name, reader.Reads, reader.ReadAt ?? log?.ReadAt ?? at, read);
-        reader = WithTrend(reader, trend);
+        reader = reader.WithTrend(trend);
         if (log?.Type == "topic")
         {
             reader = reader with { ReadsPerSecond = trend?.OutPerSecond };

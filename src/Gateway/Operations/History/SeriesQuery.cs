@@ -89,19 +89,19 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var known = await database.SeriesAsync(Selector, region, from, to, cancel);
         var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
             .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
+        if (found.Exists(each => SeriesAbsence.IsIdle(each.Series, each.Peak)))
+        {
+            // As in earlier releases, a series of zeros has a line only if it has just reached zero.
+            var recent = await RecentlyActiveAsync(database, region, tier, from, cancel);
+            found.RemoveAll(each => SeriesAbsence.IsIdle(each.Series, each.Peak) && !recent.Contains(each.Id));
+        }
+
         var ranked = found.OrderByDescending(each => each.Peak);
         if (found.Count > MaxLines && tier < PointRow.Tiers[^1].Step && await HasOnlyBlocksAsync())
         {
             // The peaks of whole hours can be outside the range.
             var peaks = (await PeaksAsync(Selector, to)).ToDictionary(each => each.Id, each => each.Peak);
             ranked = ranked.OrderByDescending(each => peaks.GetValueOrDefault(each.Id, double.MinValue));
-        }
-
-        if (found.Count > MaxLines && found.Exists(each => SeriesAbsence.IsIdle(each.Series, each.Peak)))
-        {
-            // A series that was zero all along must not displace one that has just reached zero.
-            var recent = await RecentlyActiveAsync(database, region, tier, from, cancel);
-            ranked = ranked.OrderBy(each => SeriesAbsence.IsIdle(each.Series, each.Peak) && !recent.Contains(each.Id));
         }
 
         var ids = ranked.Take(MaxLines).Select(each => each.Id).ToList();
@@ -111,19 +111,14 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var lines = found.Where(each => ids.Contains(each.Id))
             .Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]));
         var view = new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = Gaps(beats, tier, now) };
-        if (points.Count > 0)
+        if (points.Count > 0 || !await HasOnlyBlocksAsync())
         {
-            var isIdle = found.TrueForAll(
-                each => points[each.Id].All(point => SeriesAbsence.IsIdle(each.Series, point.Max)));
-            return view with { Absence = isIdle ? SeriesAbsences.Idle : null };
+            return view;
         }
 
-        if (await HasOnlyBlocksAsync())
-        {
-            return view with { Absence = SeriesAbsences.NotYetRecorded };
-        }
-
-        return view;
+        var zeros = (await PeaksAsync(Selector, to)).Select(each => SeriesSelector.Parse(each.Text)!);
+        var isIdle = zeros.Any(series => Selector.Matches(series) && rights.Sees(series));
+        return view with { Absence = isIdle ? SeriesAbsences.Idle : SeriesAbsences.NotYetRecorded };
 
         Task<List<SeriesPeak>> PeaksAsync(SeriesSelector selector, long end) =>
             database.PeaksAsync(tier, selector, region, from, end, cancel);

@@ -22,6 +22,7 @@ internal sealed class Swings
     private const double SuddenShare = 0.75;
 
     private readonly TrendPoint[] _points;
+    private readonly bool _hasBatches;
     private readonly bool _hasCommits;
 
     /// <summary>The rises and falls since the last swing that was too long. The last one has not ended.</summary>
@@ -40,6 +41,10 @@ internal sealed class Swings
         }
 
         _moves = moves[first..];
+
+        // After an outage, a batch counts only if it arrives before the backlog is gone.
+        _hasBatches = moves is [.., { IsRise: false }, { IsRise: true, IsSudden: true } batch, _]
+            && (batch.From.Value > 0 || _moves.Count > 2);
 
         // A rise between two sudden falls shows a periodic consumer. The first one can precede the readings.
         for (var rise = Math.Max(first, moves.Count - 4); rise < moves.Count - 1; rise++)
@@ -157,10 +162,7 @@ internal sealed class Swings
     /// Two swings are a pattern. So are a periodic consumer's first commits, and a batch after a fall.
     /// </summary>
     /// <param name="isStuck">Whether the consumer is known to be stuck, so that a sudden fall was a purge.</param>
-    public bool AreRegular(bool isStuck) =>
-        Rises.Count() > 2
-        || (_hasCommits && !isStuck)
-        || _moves is [.., { IsRise: false }, { IsRise: true, IsSudden: true }, _];
+    public bool AreRegular(bool isStuck) => Rises.Count() > 2 || _hasBatches || (_hasCommits && !isStuck);
 
     /// <param name="sign">1 for a rise, and -1 for a fall.</param>
     private static long LargestMove(TrendPoint[] points, int sign)
