@@ -38,7 +38,7 @@ public sealed class ScopeHealthTests(Chromium browser)
         await eu.NackAsync("poison", new NackRequest([(await eu.DequeueAsync("poison", new DequeueRequest())).Messages[0].Receipt]));
 
         await using var tab = await browser.OpenAsync(gateway, "/queues");
-        await Expect(StateOf(tab, "queue-row", "poison")).ToContainTextAsync(new Regex("^1 (failed|dead letter)"));
+        await Expect(StateOf(tab, "queue-row", "poison")).ToContainTextAsync(new Regex("^1 (new failure|dead letter)"));
         await Expect(tab.TestId("headline")).ToContainTextAsync("needs attention");
         await Expect(tab.Row("queue-row", "poison").GetByTestId("sparkline")).ToBeVisibleAsync();
         await Expect(tab.Row("system-queues-row", "shop-redis/mails")).ToHaveCountAsync(1);
