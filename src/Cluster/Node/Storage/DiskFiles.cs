@@ -1,4 +1,3 @@
-using System.Buffers;
 using Microsoft.Win32.SafeHandles;
 
 namespace Quorate.Node.Storage;
@@ -7,6 +6,8 @@ namespace Quorate.Node.Storage;
 public sealed class DiskFiles : IWalFiles
 {
     public static readonly DiskFiles Instance = new();
+
+    private static readonly byte[] ZeroPage = new byte[Environment.SystemPageSize];
 
     private DiskFiles()
     {
@@ -91,10 +92,12 @@ public sealed class DiskFiles : IWalFiles
         {
             if (_overwritesInPlace.Value)
             {
-                var zeros = ArrayPool<byte>.Shared.Rent(length);
-                Array.Clear(zeros, 0, length);
-                Write(zeros.AsSpan(0, length), offset);
-                ArrayPool<byte>.Shared.Return(zeros);
+                // Linux caches one large write in one large folio. Each later append would make all of it dirty,
+                // which the kernel counts as written by this process.
+                for (var done = 0; done < length; done += ZeroPage.Length)
+                {
+                    Write(ZeroPage.AsSpan(0, Math.Min(ZeroPage.Length, length - done)), offset + done);
+                }
             }
         }
 
