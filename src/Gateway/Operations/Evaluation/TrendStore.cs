@@ -28,6 +28,9 @@ internal sealed partial class TrendStore : BackgroundService
     /// <summary>Systems that were added through the API start only when the gateway has loaded the state.</summary>
     private volatile List<SavedSystem> _saved = [];
 
+    /// <summary>Until the shared archive has been read, a record of this gateway would hide the earlier ones.</summary>
+    private volatile bool _hasArchived;
+
     public TrendStore(
         Region region, SystemSet systems, TrendSet own, ArchiveIntake intake, ArchiveStore archive, GatewayId gateway,
         IHostApplicationLifetime lifetime, TimeProvider time, ILogger<TrendStore> logger)
@@ -52,12 +55,18 @@ internal sealed partial class TrendStore : BackgroundService
     {
         if (IsShared)
         {
-            await AdoptArchivedAsync(stoppingToken);
+            _hasArchived = await TryAdoptArchivedAsync(stoppingToken);
         }
 
         using var timer = new PeriodicTimer(Interval, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            // The database can start later than the gateway.
+            if (IsShared && !_hasArchived)
+            {
+                _hasArchived = await TryAdoptArchivedAsync(stoppingToken);
+            }
+
             Save();
             if (_systems.HasStored)
             {
@@ -66,7 +75,8 @@ internal sealed partial class TrendStore : BackgroundService
         }
     }
 
-    private async Task AdoptArchivedAsync(CancellationToken stop)
+    /// <returns>False if the database is unavailable.</returns>
+    private async Task<bool> TryAdoptArchivedAsync(CancellationToken stop)
     {
         var newest = new RecordQuery(RecordKinds.Trends, _region.Id, 0, long.MaxValue)
         {
@@ -81,10 +91,17 @@ internal sealed partial class TrendStore : BackgroundService
                 Adopt(record.Read<byte[]>());
             }
         }
-        catch (Exception error) when (error is RefusedRequestException or JsonException)
+        catch (RefusedRequestException)
+        {
+            // The archive reports its own outage.
+            return false;
+        }
+        catch (JsonException error)
         {
             Report(error);
         }
+
+        return true;
     }
 
     private void Adopt(byte[] packed)
@@ -136,7 +153,7 @@ internal sealed partial class TrendStore : BackgroundService
 
         var bytes = packed.ToArray();
         _file.Update(_ => bytes);
-        if (IsShared)
+        if (_hasArchived)
         {
             _intake.Add(RecordRow.Of(RecordKinds.Trends, _region.Id, _time.GetUtcNow(), _gateway.Value, bytes));
         }

@@ -62,10 +62,13 @@ internal readonly record struct Finding(
 
     /// <summary>
     /// The grace of a backlog that will be gone within an hour at its present pace, as after a batch. It also applies
-    /// for the short time in which a trend is undecided.
+    /// while a trend is undecided, but not beyond one cycle of batches.
     /// </summary>
-    public static TimeSpan WhileDraining(RowTrend? trend) =>
-        trend is { GrowthPerSecond: null } || trend?.EmptyInSeconds <= MaxGrace.TotalSeconds ? MaxGrace : default;
+    public static TimeSpan WhileDraining(RowTrend? trend)
+    {
+        var mayDrain = trend is { GrowthPerSecond: null, StaysUndecided: false };
+        return mayDrain || trend?.EmptyInSeconds <= MaxGrace.TotalSeconds ? MaxGrace : default;
+    }
 
     /// <summary>
     /// Reports a growing backlog, since the rise began. While the trend is undecided, an alert continues.

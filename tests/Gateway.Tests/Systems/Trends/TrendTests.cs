@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -27,6 +28,37 @@ public class TrendTests
             Assert.DoesNotContain(null, History);
             Assert.Equal(28 * _second, History[^1]);
         }
+    }
+
+    [Fact]
+    public void UndecidedTrend_DelaysAnAlert_ForOneCycleAtMost()
+    {
+        // The backlog changes at each poll, and never keeps a direction or a pace.
+        List(300, Erratic, interval: 150);
+        Assert.Null(Trend.GrowthPerSecond);
+        Assert.Equal(Finding.MaxGrace, Finding.WhileDraining(Trend));
+
+        List(300, Erratic, interval: 150);
+        Assert.Null(Trend.GrowthPerSecond);
+        Assert.Equal(TimeSpan.Zero, Finding.WhileDraining(Trend));
+
+        static long Erratic(int second) => (long)Math.Pow(10, second / 150);
+    }
+
+    [Fact]
+    public void Overview_SumsTheKnownGrowthOfActiveQueues()
+    {
+        var dormant = Queue("d", 9) with { Dormant = new(Start, []) };
+        SystemQueue[] queues = [Queue("a", 2), Queue("b", -0.5), Queue("c", null), dormant];
+
+        Assert.Equal(1.5, Summarize(queues));
+        Assert.Null(Summarize(queues[2..]));
+
+        static SystemQueue Queue(string name, double? growth) =>
+            new(name, "list", SystemStates.Ok, 10, null) { Trend = new(growth, null, null, null) };
+
+        static double? Summarize(SystemQueue[] rows) =>
+            Gateway.Overview.FacetSummarizer.Summarize(SystemFacets.Queues, rows, null).Growth;
     }
 
     [Fact]

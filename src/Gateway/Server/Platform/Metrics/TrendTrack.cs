@@ -48,6 +48,7 @@ internal sealed class TrendTrack
     private readonly List<TrendPoint> _points = [];
     private TrendReading? _last;
     private RowTrend _trend = RowTrend.Unknown;
+    private double? _undecidedSince;
 
     public IReadOnlyList<TrendPoint> Points => _points;
 
@@ -81,6 +82,12 @@ internal sealed class TrendTrack
         _last = reading;
         IsInterrupted = false;
         var trend = TrendJudge.Judge([.. _points], reading);
+        _undecidedSince = trend.GrowthPerSecond is null ? _undecidedSince ?? point.At : null;
+        if (point.At - _undecidedSince > Swings.MaxCycle)
+        {
+            trend = trend with { StaysUndecided = true };
+        }
+
         if (trend != _trend)
         {
             _trend = trend;
