@@ -39,5 +39,9 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
         await connection.AskAsync((channel, call) => new Maintenance.MaintenanceClient(channel).AlarmAsync(alarm, call), default);
         await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "e3", Type: "corrupt_member" }]);
         await system.RowsAsync<SystemMember>(rows => rows is [_, _, { Name: "e3", State: SystemStates.Conflict, Severity: RowSeverities.Warning }]);
+
+        etcd.Members[1].Kill();
+        var writes = await system.FindingAsync(ProblemKinds.SystemDegraded, "writes", value: 1);
+        Assert.Equal(ProblemSeverities.Critical, writes.Severity);
     }
 }

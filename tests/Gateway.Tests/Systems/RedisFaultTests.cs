@@ -79,7 +79,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
 
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok, InSync.Count: 2 }] && system.Watch.View.Gaps is []);
         await system.RowAsync<SystemMember>(
-            $"127.0.0.1:{closed}", row => row is { Type: "replica", State: SystemStates.Ok, Caveats: [SystemCaveats.ReportedByPrimary] });
+            $"127.0.0.1:{closed}", row => row is { Type: "replica", State: SystemStates.Unknown, Caveats: [SystemCaveats.ReportedByPrimary] });
         await AcceptsAsync(system);
 
         using var timeouts = gateways.UseProductionTimeouts();
@@ -102,6 +102,21 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
 
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.UnderReplicated, RejectsWrites: null }]);
         await system.RowAsync<SystemMember>(replica.Address, row => row is { Type: "replica", RejectsWrites: null });
+    }
+
+    [RedisFact]
+    public async Task PausedWrites_WithoutABlockedClient_AreCritical_ForAUserOfOnePrefix()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("RPUSH shop:mail 1", "ACL SETUSER shop on >secret ~shop:* +@read +info +ping +pubsub");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://shop:secret@{redis.Address}");
+        await system.RowsAsync<SystemQueue>();
+
+        await redis.SayAsync("CLIENT PAUSE 900000 WRITE");
+        await RejectsAsync(system, SystemCauses.Paused, "CLIENT UNPAUSE");
+        await redis.SayAsync("CLIENT UNPAUSE");
+        await AcceptsAsync(system);
+        Assert.Equal("1", (await redis.SayAsync("DBSIZE")).Trim());
     }
 
     [Fact]

@@ -165,6 +165,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await using var one = await Fronted.AddAsync(gateways, $"redis://{sentinel.Address}?master=shop");
 
         Assert.Equal([SystemStates.Ok, SystemStates.Leaderless, SystemStates.Ok], (await all.RowsAsync<SystemLeader>()).Select(row => row.State));
+        Assert.Contains("The primary of 'gone' is down", (await all.FindingAsync(ProblemKinds.SystemDegraded, "writes", 1)).Message);
         await RefusedAsync(ErrorCodes.SystemUnavailable, all.ActAsync(SystemActions.ReleaseLock, "lock:cron"));
         Assert.Equal(["a"], (await one.RowsAsync<SystemLock>()).Single().Holders);
     }

@@ -62,9 +62,14 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         var voters = Array.FindAll(members, each => !each.Member.IsLearner);
         string[] inSync = [.. voters.Where(each => each.Status?.Leader > 0).Select(each => NameOf(each.Member))];
         var log = SystemLeader.Of("log", "raft", leader?.Member.Name, inSync, voters.Length, (long?)leader?.Status?.RaftTerm);
+        if (inSync is [])
+        {
+            log = log with { RejectsWrites = "No voter that the gateway can reach has a leader." };
+        }
+
         var isDenied = Array.Exists(members, each => each.IsStatusDenied);
         var full = log with { State = SystemStates.Full, RejectsWrites = "A member is out of space (NOSPACE).", Cause = SystemCauses.NoSpace };
-        reading.Rows.Add(isDenied ? log with { State = SystemStates.Unknown } : isFull && leader is not null ? full : log);
+        reading.Rows.Add(isDenied ? log with { State = SystemStates.Unknown, RejectsWrites = null } : isFull && leader is not null ? full : log);
         reading.Gaps.UnionWith(isDenied ? [new("Status", EtcdMember.StatusDenied, IsDenied: true)] : []);
         await ReadLocksAsync(reading);
     }

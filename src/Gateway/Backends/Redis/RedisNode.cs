@@ -90,7 +90,14 @@ internal sealed class RedisNode(string address)
         && (this["maxmemory_policy"] == "noeviction"
             || !Info.Values.Any(db => db.StartsWith("keys=", StringComparison.Ordinal) && (EvictsAnyKey || !db.Contains(",expires=0,"))));
 
-    public string State => !IsUp && ReportedOffset is null ? SystemStates.Unreachable : IsFull ? SystemStates.Full : SystemStates.Ok;
+    /// <summary>A primary's report excludes that a replica is down, but does not prove that it serves clients.</summary>
+    public string State => this switch
+    {
+        { IsUp: false, ReportedOffset: null } => SystemStates.Unreachable,
+        { IsUp: false } => SystemStates.Unknown,
+        { IsFull: true } => SystemStates.Full,
+        _ => SystemStates.Ok,
+    };
 
     /// <summary>Valkey 8 renamed the field.</summary>
     private string? Mode => this["server_mode"] ?? this["redis_mode"];

@@ -30,6 +30,9 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     /// <summary>The names of all replication groups, including unreachable ones.</summary>
     public IEnumerable<string> Groups => _servers.Values.Select(GroupOf).OfType<string>().Distinct();
 
+    /// <summary>A key that the user may read; null if none is known.</summary>
+    public string? ReadableKey { get; set; }
+
     public Func<string, bool> IsKnownList { get; set; } = _ => false;
 
     public IEnumerable<RedisNode> Primaries => _up.Where(server => server.Role == "primary");
@@ -97,7 +100,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         var isComplete = _servers.Count < MaxServers;
         reading.Rows.AddRange(isComplete ? new RedisStops(servers).AddTo(MemberOf) : servers.Select(MemberOf));
         var copies = servers.Where(server => server.Role is "primary" or "replica" && !IsReplaced(server));
-        reading.Rows.AddRange(copies.GroupBy(GroupOf).SelectMany(RowsOf));
+        var groups = copies.GroupBy(GroupOf).ToList();
+        reading.Rows.AddRange(groups.SelectMany(group => RowsOf(group, isMajorityLed: 2 * led.Count > groups.Count)));
         reading.Rows.AddRange(
             from one in Primaries
             from other in Primaries.SkipWhile(each => each != one).Skip(1)
@@ -156,16 +160,25 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
 
     private static bool IsNetworkFailure(SystemGap gap) => gap.Why == Budget.TimedOut || gap.Why.StartsWith(Budget.Unreachable, StringComparison.Ordinal);
 
-    private static IEnumerable<SystemRow> RowsOf(IGrouping<string?, RedisNode> group)
+    /// <param name="isMajorityLed">Whether most groups have a primary, which is all that a RedLock needs.</param>
+    private static IEnumerable<SystemRow> RowsOf(IGrouping<string?, RedisNode> group, bool isMajorityLed)
     {
         // A restarted former primary claims its role until Sentinel reconfigures it.
         var primary = group.Where(server => server is { IsUp: true, Role: "primary" })
             .MaxBy(server => (server.SaidPrimary == server.Address, server.Number("connected_slaves")));
         var kind = group.Any(server => server.Watched is not null) ? "sentinel" : group.Any(server => server.IsCluster) ? "shard" : "replication";
         string[] inSync = [.. group.Where(server => server == primary || IsInSync(server)).Select(server => server.Address)];
+        var why = primary?.Rejection?.Why;
+
+        // A linked replica proves that its primary runs.
+        if (primary is null && !group.Any(server => server.IsLinked) && (kind != "replication" || !isMajorityLed))
+        {
+            why = $"The primary of '{group.Key}' is down, unless only the gateway cannot reach it.";
+        }
+
         yield return SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch) with
         {
-            RejectsWrites = primary?.Rejection?.Why,
+            RejectsWrites = why,
             Cause = primary?.Rejection?.Cause,
         };
         foreach (var replica in group.Where(server => server.Role == "replica"))
@@ -288,7 +301,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             server.Replicas.Select(replica => replica.Address).Append(server.Primary).OfType<string>().ToList().ForEach(host => Meet(host, reading));
         }
 
-        await server.Writes.ReadAsync(redis, reading.At);
+        await server.Writes.ReadAsync(redis, ReadableKey, reading.At);
     }
 
     /// <summary>Every user may run HELLO, which reports the role and the version. It does not name the primary of a replica.</summary>

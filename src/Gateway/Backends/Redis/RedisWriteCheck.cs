@@ -16,6 +16,12 @@ internal sealed class RedisWriteCheck(RedisNode server)
     private const int ErrorMinutes = 2;
     private const int MaxProbeKeys = 200_000;
 
+    /// <summary>A probe needs its own connection. This is less than the longest usual time between two polls.</summary>
+    private static readonly TimeSpan IdleProbePause = TimeSpan.FromSeconds(20);
+
+    /// <summary>The server logs each denial.</summary>
+    private static readonly TimeSpan DeniedProbePause = TimeSpan.FromMinutes(10);
+
     private readonly RecentCount _outOfMemory = new(TimeSpan.FromMinutes(ErrorMinutes));
     private readonly RecentCount _noReplicas = new(TimeSpan.FromMinutes(ErrorMinutes));
     private readonly RecentCount _readOnly = new(TimeSpan.FromMinutes(ErrorMinutes));
@@ -24,6 +30,9 @@ internal sealed class RedisWriteCheck(RedisNode server)
     private string? _saveError;
     private long? _changes;
     private bool _isPaused;
+    private bool _wasProbeDenied;
+    private string? _probedKey;
+    private DateTimeOffset _probedAt;
 
     public long Evictions => _evictions.Value;
 
@@ -41,7 +50,8 @@ internal sealed class RedisWriteCheck(RedisNode server)
     public static bool IsBlocking(string error) => error.Split(' ')[0] is "BUSY" or "LOADING" or "MASTERDOWN" or "MISCONF";
 
     /// <summary>Evaluates the INFO that was just read.</summary>
-    public async Task ReadAsync(RedisServers redis, DateTimeOffset now)
+    /// <param name="readableKey">As <see cref="RedisTopology.ReadableKey"/>.</param>
+    public async Task ReadAsync(RedisServers redis, string? readableKey, DateTimeOffset now)
     {
         var uptime = TimeSpan.FromSeconds(server.Number("uptime_in_seconds") ?? int.MaxValue);
         var memory = server.Number("maxmemory") is > 0 and var limit && !server.EvictsAnyKey ? limit : long.MaxValue;
@@ -51,19 +61,25 @@ internal sealed class RedisWriteCheck(RedisNode server)
         _connections.Note(server.Number("rejected_connections") ?? 0, now, uptime, server.Number("maxclients") ?? 0);
         _evictions.Note(server.Number("evicted_keys") ?? 0, now, uptime);
 
-        // Only Valkey 8.1 and later report a pause. Elsewhere, a pause is possible if clients are blocked and nothing has been written.
-        var changes = server.Number("rdb_changes_since_last_save");
-        var mayBePaused = server["paused_actions"] is null && server.Number("blocked_clients") > 0 && changes == (_changes ?? changes);
+        var mayBePaused = MayBePaused(now);
         var hasSaveError = server["rdb_last_bgsave_status"] == "err" || server["aof_last_write_status"] == "err";
-        (_changes, _saveError, _isPaused) = (changes, null, server["paused_actions"] is "write" or "all");
+        _changes = server.Number("rdb_changes_since_last_save");
+        _saveError = null;
+        _isPaused = server["paused_actions"] is "write" or "all";
         if (server.Role == "primary" && (mayBePaused || hasSaveError))
         {
             // PING fails exactly if a save error blocks writes. PFCOUNT changes nothing here, but Redis postpones it like a write.
-            var key = Enumerable.Range(0, MaxProbeKeys).Select(number => $"quorate:probe:{number}").FirstOrDefault(server.Owns);
+            var key = ProbeKeys(readableKey).FirstOrDefault(server.Owns);
             string[] second = mayBePaused && key is not null ? ["PFCOUNT", key] : [];
             var (error, reply) = await redis.ProbeAsync(server.Address, second);
             _saveError = error?.StartsWith("MISCONF", StringComparison.Ordinal) == true ? error : null;
             _isPaused |= error is null && second is not [] && reply is null;
+            _probedAt = now;
+
+            // The first poll knows no readable key, so only a repeated denial pauses the probes.
+            _wasProbeDenied = reply?.StartsWith("-NOPERM", StringComparison.Ordinal) == true
+                && _probedKey == key;
+            _probedKey = key;
         }
     }
 
@@ -78,6 +94,40 @@ internal sealed class RedisWriteCheck(RedisNode server)
 
     private static string Recently(RecentCount count, string what) =>
         Invariant($"rejected {count.Value:N0} {what}{(count.Value == 1 ? "" : "s")} in the last {ErrorMinutes} minutes");
+
+    /// <summary>Keys that do not exist. A user who is limited to a prefix can read those that extend a readable key.</summary>
+    private static IEnumerable<string> ProbeKeys(string? readableKey)
+    {
+        if (readableKey is not null)
+        {
+            yield return $"{readableKey}:quorate:probe";
+        }
+
+        for (var number = 0; number < MaxProbeKeys; number++)
+        {
+            yield return $"quorate:probe:{number}";
+        }
+    }
+
+    /// <summary>
+    /// Only Valkey 8.1 and later report a pause. Elsewhere, a pause is possible if nothing has been written since the
+    /// last poll. It needs no blocked client, because an application that times out closes its connections.
+    /// </summary>
+    private bool MayBePaused(DateTimeOffset now)
+    {
+        var hasChanged = _changes is not null && _changes != server.Number("rdb_changes_since_last_save");
+        if (server["paused_actions"] is not null || !server.HasInfo || hasChanged)
+        {
+            return false;
+        }
+
+        if (_wasProbeDenied)
+        {
+            return now - _probedAt >= DeniedProbePause;
+        }
+
+        return _isPaused || server.Number("blocked_clients") > 0 || now - _probedAt >= IdleProbePause;
+    }
 
     private (string? Cause, string? Why) OfReplica(bool hasPrimary) =>
         server["slave_read_only"] == "0" ? default
