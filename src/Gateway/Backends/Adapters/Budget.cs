@@ -35,6 +35,8 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
     /// <summary>Cancelled when the system is detached or the gateway stops.</summary>
     public CancellationToken Stopping => stop;
 
+    public PollRequests Polls { get; } = new();
+
     /// <summary>The number of requests that have succeeded.</summary>
     public long Responses => Interlocked.Read(ref _responses);
 
@@ -72,12 +74,15 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
             var cancel = limit.Token;
             var response = await Task.Run(() => ask(cancel), cancel).WaitAsync(extended + Grace, RealTime.Clock, stop);
             Interlocked.Increment(ref _responses);
+            Polls.Note(what, failure: null);
             return response;
         }
         catch (Exception error) when (error is RedisException or RedisCommandException or KafkaException or RpcException or IOException or SocketException or TimeoutException or OperationCanceledException
             && !stop.IsCancellationRequested)
         {
-            throw new SystemFailure(GapOf(what, error));
+            var gap = GapOf(what, error);
+            Polls.Note(what, gap);
+            throw new SystemFailure(gap);
         }
         finally
         {

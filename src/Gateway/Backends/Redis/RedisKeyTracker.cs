@@ -164,7 +164,9 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
                 IsDenied: true));
         }
 
-        foreach (var alike in names.Zip(types ?? []).GroupBy(each => $"{each.Second}", each => each.First))
+        // A key that is no longer readable keeps its rows, so that its problems do not end.
+        var typed = names.Zip(types ?? []).Where(each => each.Second != RedisServers.Denied || !keys.Contains(each.First));
+        foreach (var alike in typed.GroupBy(each => $"{each.Second}", each => each.First))
         {
             if (await reading.OrGapAsync(read(alike.Key, [.. alike])) is not { } found)
             {

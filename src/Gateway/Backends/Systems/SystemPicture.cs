@@ -27,6 +27,12 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
     /// <summary>The first reading since the gateway started or the system was edited; null before it.</summary>
     public DateTimeOffset? FirstReadAt { get; init; }
 
+    /// <inheritdoc cref="Coverage.Observe"/>
+    public CoverageLoss? Loss { get; init; }
+
+    /// <inheritdoc cref="Coverage.Failures"/>
+    public IReadOnlyList<SystemGap> Failures { get; init; } = [];
+
     /// <summary>Whether a job queue has just had several failures, so that a wave may be beginning.</summary>
     public bool HasFreshFailures()
     {

@@ -9,8 +9,11 @@ internal sealed partial class SystemWatch
     private const int MaxRows = 50_000;
     private const int MaxGaps = 20;
 
+    private Coverage Coverage => field ??= new(_budget.Polls);
+
     private SystemPicture PictureOf(Reading reading)
     {
+        var loss = Coverage.Observe(reading);
         var read = View.Kind == SystemView.Own ? reading.Rows : Trends.Observe(reading, Lag.Judge(reading, _resets));
         var all = read.ToLookup(row => SystemFacets.Of(row.GetType()));
         reading.Gaps.UnionWith(all.Where(facet => facet.Count() > MaxRows).Select(facet => new SystemGap(facet.Key, $"Only the worst {MaxRows} of {facet.Count()} are listed.")));
@@ -37,6 +40,8 @@ internal sealed partial class SystemWatch
 
         return new(view, rows.ToLookup(row => SystemFacets.Of(row.GetType())))
         {
+            Loss = loss,
+            Failures = Coverage.Failures,
             FirstReadAt = Picture.FirstReadAt ?? reading.At,
             RawRows = [.. reading.RawRows.DistinctBy(row => row.Name).OrderByDescending(row => row.Depth).Select(row => row with { System = View.Name })],
         };

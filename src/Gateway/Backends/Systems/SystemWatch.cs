@@ -297,6 +297,7 @@ internal sealed partial class SystemWatch : IAsyncDisposable
     private async Task<SystemGap?> TryReadAsync()
     {
         var reading = new Reading(Time.GetUtcNow()) { Checkpoints = _checkpoints, Servers = Servers };
+        PollRequests.BeginPoll();
         try
         {
             await SuperviseAsync(Task.Run(() => Attached.Get<ISystemMonitor>().ReadAsync(reading)));

@@ -190,6 +190,12 @@ public static class ProblemKinds
         "Restore the failed broker, server or member.", Facet = SystemFacets.Leaders, Page = "/leaders")]
     public const string SystemDegraded = "system_degraded";
 
+    /// <summary>The gateway can no longer read a part of a system. Value: the lost parts. Detail: the error.</summary>
+    [Rule(ProblemObject.System, Warning, 120, "system.unreadable_parts > 0",
+        "Restore the permission, or find out why the request fails. If the change is intended, remove the system and "
+        + "add it again.", ReleasedAs = SystemDegraded, DetailIsError = true, WorsensTo = [SystemAway])]
+    public const string SystemUnreadable = "system_unreadable";
+
     /// <summary>A group or a replica has stopped, stalled or lost records. Subject: the id of its row. Value: its lag.</summary>
     [Rule(ProblemObject.Reader, Warning, 30, "reader.behind_while_stuck > 0",
         "Start the group's consumers, or inspect the message at its current position.", IsDiagnosis = true)]

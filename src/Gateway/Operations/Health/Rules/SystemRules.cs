@@ -44,6 +44,11 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
                 SystemReach.IsDown(system.View) && target.Name == Gateway(),
             _ when problem.Kind == ProblemKinds.SystemAway && ReadByOthers.Contains(target.System) => false,
             { View.ReadAt: null } => true,
+
+            // An outage can hide a loss, but does not end it.
+            var system when problem.Kind == ProblemKinds.SystemUnreadable =>
+                system.Rows[SystemFacets.Leaders].Any(row => row.State == SystemStates.Leaderless)
+                && system.Failures.Count > 0,
             _ when IsUnread(RowOf(target)) => true,
             var system => system.View.Gaps.Count > 0 && PrecedesDiscovery(problem, system) && target.Row is not null
                 && RowOf(target) is null or { State: SystemStates.Unknown },
@@ -78,6 +83,8 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
             (_, null) when target is { Row: not null, Facet: SystemFacets.Lag or SystemFacets.Queues } =>
                 new(AlertEndings.Removed, $"{target.System} no longer listed '{target.Name}'."),
             ({ } system, _) when problem.Kind == ProblemKinds.SystemDegraded => SystemEndings.Of(problem, system),
+            _ when problem.Kind == ProblemKinds.SystemUnreadable =>
+                new(AlertEndings.Cleared, $"The request to {target.System} no longer failed."),
             _ when problem.Kind == ProblemKinds.SystemConflict =>
                 new(AlertEndings.Cleared, $"{target.System} no longer reported the conflict."),
             (_, { } row) => AlertFigures.EndingOf(row),
@@ -151,6 +158,10 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     [Finds(ProblemKinds.SystemDegraded)]
     public static IEnumerable<Finding> Degraded(SystemFacts facts) =>
         [.. RejectedWrites(facts), .. LeaderlessDatabases(facts), .. UnhealthyRows(facts), .. EvictedKeys(facts)];
+
+    [Finds(ProblemKinds.SystemUnreadable)]
+    public static IEnumerable<Finding> Unreadable(SystemFacts facts) =>
+        facts.Systems.Select(system => CoverageFindings.Of(system, facts.Open)).OfType<Finding>();
 
     [Finds(ProblemKinds.SystemConflict)]
     public static IEnumerable<Finding> Conflicts(SystemFacts facts) =>
@@ -248,7 +259,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         let partitions = Many(leaders, "leaderless or under-replicated partition")
         let message = full.Count > 0
             ? $"{system.View.Name} rejects writes because it is out of space on {names}."
-            : $"{system.View.Name} has {Many(members, "unhealthy member")} and {partitions}."
+            : $"{system.View.Name} has {Many(members, "unhealthy member")} and {partitions}.{UnreachableOf(system)}"
         let mayBeRestart = members <= 1 && full.Count == 0
             && !system.Rows[SystemFacets.Leaders].Any(row => row.State == SystemStates.Leaderless)
         select new Finding(OfSystem(system.View.Name), message, members + leaders)
@@ -258,6 +269,17 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
             Grace = mayBeRestart ? Restarts.Grace : default,
             GraceFrom = facts.ChangedAt.GetValueOrDefault(system.View.Name),
         };
+
+    private static string UnreachableOf(SystemPicture system)
+    {
+        var members = system.Rows[SystemFacets.Members].Where(row => row.State == SystemStates.Unreachable).ToList();
+        return members switch
+        {
+            [] => "",
+            [var only] => $" {only.Name} is down, or only the gateway cannot reach it.",
+            _ => $" {members.Count} members are down, or only the gateway cannot reach them.",
+        };
+    }
 
     private static int Unexplained(SystemPicture system, string facet) => system.View.Troubled.GetValueOrDefault(facet)
         - system.Rows[facet].Count(row => row is { Cause: not null, State: SystemStates.Ok or SystemStates.Leaderless });
