@@ -17,10 +17,12 @@ public sealed class ApplicationRulesTests(GuardedFixture gateways)
     {
         await Admin.CampaignAsync("vacancy/resigned", new("worker-1", TtlMs: 600_000));
         await Admin.ResignAsync("vacancy/resigned", new("worker-1"));
+        await Admin.CampaignAsync("_system/vacancy", new("gateway-1", TtlMs: 1000));
         await Admin.CampaignAsync("vacancy/lost", new("worker-1", TtlMs: 1000));
 
         await gateways.Time.UntilAsync(() => Vacant().Contains("vacancy/lost"));
         Assert.DoesNotContain("vacancy/resigned", Vacant());
+        Assert.DoesNotContain("_system/vacancy", Vacant());
 
         await Admin.CampaignAsync("vacancy/lost", new("worker-2", TtlMs: 600_000));
         await gateways.Time.UntilAsync(() => !Vacant().Contains("vacancy/lost"));

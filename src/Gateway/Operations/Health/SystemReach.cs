@@ -16,6 +16,9 @@ internal sealed class SystemReach(
     private static readonly TimeSpan AnswerLifetime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Abandoned = TimeSpan.FromMinutes(10);
 
+    /// <summary>On a busy machine, the first polls of a gateway can time out for this long.</summary>
+    private static readonly TimeSpan SlowStart = TimeSpan.FromSeconds(90);
+
     private readonly Dictionary<string, (string Gateway, DateTimeOffset At)> _answers = [];
 
     /// <summary>When this gateway first saw each revision of a question, by the system's clock.</summary>
@@ -25,6 +28,11 @@ internal sealed class SystemReach(
     public IReadOnlyCollection<string> ReadByOthers { get; private set; } = [];
 
     public static bool IsDown(SystemView view) => view.Freshness is SystemFreshness.Down or SystemFreshness.Denied;
+
+    /// <summary>The grace of a system that a new gateway has not read yet. A slow start explains no denial.</summary>
+    /// <param name="startedAt">As <see cref="SystemFacts.StartedAt"/>.</param>
+    public static TimeSpan? GraceOfStart(SystemView view, DateTimeOffset? startedAt) =>
+        startedAt is not null && view is { ReadAt: null, Freshness: SystemFreshness.Down } ? SlowStart : null;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         faults.RepeatAsync("system reach", TimeSpan.FromSeconds(1), ExchangeAsync, stoppingToken);

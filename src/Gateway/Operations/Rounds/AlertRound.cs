@@ -2,6 +2,7 @@ using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Rounds;
 
@@ -12,7 +13,7 @@ namespace Quorate.Gateway.Rounds;
 internal sealed class AlertRound(
     IReadOnlyList<MonitoredRegion> regions, IncidentTracker incidents, IncidentStore store, JobErrorRecorder errors,
     IncidentReplicator replicator, NotificationQueue queue, AlertSender sender, StallWatch stalls,
-    MonitoringFaults faults) : BackgroundService
+    SystemSet systems, IHostApplicationLifetime lifetime, MonitoringFaults faults) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -31,23 +32,27 @@ internal sealed class AlertRound(
         queue.Replace(updated, groups, assigned);
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        return Task.WhenAll(
+        // A stopping gateway closes its connections and can be slow. What it observes then must raise no alert.
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, lifetime.ApplicationStopping);
+        await Task.WhenAll(
         [
             Repeat("alert round", Interval, WatchedRoundAsync),
             Repeat("notifications", Interval, SendAsync),
             Repeat("job errors", Interval, errors.RecordAsync),
             .. regions.Select(region => Repeat($"silences {region.Id}", Interval, region.Ledger.SynchronizeAsync)),
             .. regions.Select(region => Repeat($"heartbeat {region.Id}", AlertKeeper.HeartbeatInterval, region.Keeper.BeatAsync)),
-        ]);
+        ]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         Task Repeat(string name, TimeSpan pause, Func<CancellationToken, Task> round) =>
-            faults.RepeatAsync(name, pause, round, stoppingToken);
+            faults.RepeatAsync(name, pause, round, stop.Token);
 
         Task WatchedRoundAsync(CancellationToken cancel)
         {
-            stalls.NoteRound();
+            var isLoading = regions.Any(region => region.Health.Current.IsLoading)
+                || systems.Others.Any(system => system.View.Freshness == SystemFreshness.Connecting);
+            stalls.NoteRound(isLoading);
             return RunAsync(cancel);
         }
     }

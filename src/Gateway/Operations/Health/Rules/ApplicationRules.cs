@@ -54,11 +54,14 @@ internal sealed class ApplicationRules(
         let message = $"Workflow '{runs.Workflow}' has {Many(runs.Count, "failed run")}."
         select new Finding(Named(runs.Workflow), message, runs.Count) { Failures = runs.Times };
 
-    /// <summary>A leader that resigned has ended its work deliberately.</summary>
+    /// <summary>
+    /// A leader that resigned has ended its work deliberately. An internal election has a rule for its own work.
+    /// </summary>
     [Finds(ProblemKinds.ElectionVacant)]
     public static IEnumerable<Finding> VacantElections(Facts facts) =>
         from election in facts.Vacant
         where election.Past is [.., { Cause: not TermEnd.Resigned }]
+        where !election.Name.StartsWith("_system/", StringComparison.Ordinal)
         let last = election.Past[^1]
         let since = DateTimeOffset.FromUnixTimeMilliseconds(last.To.UnixMs)
         let message = $"Election '{election.Name}' lost its leader {last.Leader} and has no candidate."

@@ -25,6 +25,9 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
     /// <summary>This gateway's name; null while it reaches all nodes.</summary>
     public string? Gateway { get; init; }
 
+    /// <summary>Whether the gateway has just started, and has not yet seen all voters healthy.</summary>
+    public bool IsConnecting { get; init; }
+
     public IEnumerable<NodeView> FailedVoters =>
         Topology.Nodes.Where(node => node is { Voter: true, Health: not (NodeHealths.Healthy or NodeHealths.Lagging) });
 
@@ -37,6 +40,10 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
         Topology.HasQuorum && nodes.Count > 0 && nodes.TrueForAll(node => Restarting.ContainsKey(node.Id))
             ? finding with { Grace = Restarts.Grace, GraceFrom = nodes.Min(node => Restarting[node.Id]) }
             : finding;
+
+    /// <summary>Lets a finding wait while the gateway connects to the nodes, which may be starting too.</summary>
+    public Finding ExcuseStart(Finding finding) =>
+        IsConnecting ? finding with { Grace = ClusterRules.FirstConnection } : finding;
 
     public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
         problem.Info.About != ProblemObject.Log ? null : AlertFigures.Of(
@@ -67,12 +74,14 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
         problem is { Info.About: ProblemObject.Node, Kind: not ProblemKinds.NodeAway }
         && Topology.Nodes.Any(node => node.Id == problem.Subject && IsDown(node));
 
-    private static bool IsDown(NodeView node) => node.Health is NodeHealths.Unreachable or NodeHealths.Stopped;
+    public static bool IsDown(NodeView node) => node.Health is NodeHealths.Unreachable or NodeHealths.Stopped;
 }
 
 /// <summary>The quorum, the nodes and the replicated state.</summary>
 internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source, GatewayId gateway) : IRuleArea
 {
+    public static readonly TimeSpan FirstConnection = TimeSpan.FromSeconds(30);
+
     /// <summary>
     /// The leader confirms the loss of a node after its election timeout. Both alerts must fire together, or people
     /// would receive two messages.
@@ -81,11 +90,18 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
 
     private readonly Restarts _restarts = new();
     private DateTimeOffset? _spareLostAt;
+    private DateTimeOffset? _startedAt;
+    private bool _hasConnected;
 
     public AreaFacts Read(DateTimeOffset now)
     {
         var topology = source.Current;
-        _spareLostAt = topology is { HasQuorum: true, FaultTolerance: 0 } ? _spareLostAt ?? now : null;
+        _spareLostAt = LacksSpare(topology) ? _spareLostAt ?? now : null;
+        _startedAt ??= now;
+
+        // An embedded node that was stopped is known to be down.
+        _hasConnected |= (topology.HasQuorum && topology.HealthyVoters == topology.Voters)
+            || topology.Nodes.Any(node => node.Health == NodeHealths.Stopped);
 
         // A winner that never heard from a leader has just started, as all nodes do in a restart of the cluster.
         var elections = cluster.Peek(state => state.Terms.All()
@@ -100,6 +116,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         return new ClusterFacts(topology)
         {
             Restarting = _restarts.OfNodes(topology, areAnnounced, now),
+            IsConnecting = !_hasConnected && now - _startedAt < FirstConnection,
             Gateway = topology.Nodes.Any(node => node.Health == NodeHealths.Unreachable) ? gateway.Value : null,
             SpareLostAt = now - _spareLostAt < MaxConfirmation ? _spareLostAt : null,
             LeadersLost = elections.FindAll(at => now - at < HealthRules.Recently),
@@ -108,7 +125,28 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     }
 
     [Finds(ProblemKinds.NoQuorum)]
-    public static IEnumerable<Finding> NoQuorum(ClusterFacts facts) => facts.Topology switch
+    public static IEnumerable<Finding> NoQuorum(ClusterFacts facts) => LostQuorum(facts).Select(facts.ExcuseStart);
+
+    [Finds(ProblemKinds.NoSpareVoter)]
+    public static IEnumerable<Finding> NoSpareVoter(ClusterFacts facts) => LostSpare(facts).Select(facts.ExcuseStart);
+
+    [Finds(ProblemKinds.NodeAway)]
+    public static IEnumerable<Finding> NodesAway(ClusterFacts facts) => LostNodes(facts).Select(facts.ExcuseStart);
+
+    /// <summary>
+    /// If the leader fails, the spare voter is lost before the election ends. Its alert then fires with the node's.
+    /// </summary>
+    private static bool LacksSpare(Topology topology)
+    {
+        if (topology.HasQuorum)
+        {
+            return topology.FaultTolerance == 0;
+        }
+
+        return topology.Nodes.Count(node => node.Voter && ClusterFacts.IsDown(node)) == (topology.Voters - 1) / 2;
+    }
+
+    private static IEnumerable<Finding> LostQuorum(ClusterFacts facts) => facts.Topology switch
     {
         { HasQuorum: true } => [],
         { Consortium: { } view } => [new(WholeCluster, ConsortiumRules.WhyHalted(view))],
@@ -120,8 +158,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     };
 
     /// <summary>A cluster of one or two voters never has one to spare; that is how it was set up.</summary>
-    [Finds(ProblemKinds.NoSpareVoter)]
-    public static IEnumerable<Finding> NoSpareVoter(ClusterFacts facts) => facts.Topology switch
+    private static IEnumerable<Finding> LostSpare(ClusterFacts facts) => facts.Topology switch
     {
         { Consortium: { } view } => ConsortiumRules.NoToleranceLeft(view),
         { HasQuorum: true, FaultTolerance: 0, Voters: > 2 and var voters, HealthyVoters: var healthy }
@@ -138,8 +175,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     };
 
     /// <summary>Without a quorum no node hears from a leader. That is one problem, and not one for each node.</summary>
-    [Finds(ProblemKinds.NodeAway)]
-    public static IEnumerable<Finding> NodesAway(ClusterFacts facts) =>
+    private static IEnumerable<Finding> LostNodes(ClusterFacts facts) =>
         facts.Topology.Consortium is { } view ? ConsortiumRules.MembersAway(view) :
         from node in facts.Topology.Nodes
         let words = node.Health switch

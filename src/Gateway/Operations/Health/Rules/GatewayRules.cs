@@ -142,7 +142,8 @@ internal sealed class GatewayRules(
         select new Finding(Named(each.Id), $"Gateway {each.Id} is missing.", Since: each.MissingSince);
 
     [Finds(ProblemKinds.GatewayStalled)]
-    public static IEnumerable<Finding> Stalled(GatewayFacts facts) => facts.Stall is { Length.TotalSeconds: var seconds }
+    public static IEnumerable<Finding> Stalled(GatewayFacts facts) =>
+        facts.Stall is { IsOfStart: false, Length.TotalSeconds: var seconds }
         ? [new(Named(facts.Gateway), Invariant($"Gateway {facts.Gateway} stalled for {seconds:N0} seconds."), Math.Round(seconds))]
         : [];
 

@@ -13,15 +13,18 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
     private static readonly TimeSpan FirstConnection = TimeSpan.FromSeconds(30);
 
     private string[] _seen = [];
+    private DateTimeOffset? _startedAt;
 
     public AreaFacts Read(DateTimeOffset now)
     {
+        _startedAt ??= now;
         var view = regions.Current;
         var connected = view.Regions.Where(region => region.Phase == RegionPhases.Streaming);
         _seen = [.. _seen.Union(connected.Select(region => region.Id))];
         return new Facts(view, sync.Status().Followers, blobs.NodesOf(own))
         {
             NeverConnected = [.. view.Regions.Select(region => region.Id).Except(_seen)],
+            StartedAt = _startedAt,
         };
     }
 
@@ -68,6 +71,9 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
         select new Finding(
             Named(replica.Id), message, replica.LagOperations, Since: replica.LastContact, Measure: replica.LagSeconds)
         {
+            // The restart of this gateway has disconnected the replica, which needs time to return.
+            Grace = replica.LastContact < facts.StartedAt ? FirstConnection : default,
+            GraceFrom = facts.StartedAt,
             IsLowerBound = replica.IsAtLeast,
         };
 
@@ -100,6 +106,9 @@ internal sealed class ReplicationRules(RegionMonitor regions, SyncMonitor sync, 
     {
         /// <summary>The regions that this process has not yet seen streaming.</summary>
         public IReadOnlyList<string> NeverConnected { get; init; } = [];
+
+        /// <summary>When this process first evaluated the rules.</summary>
+        public DateTimeOffset? StartedAt { get; init; }
 
         /// <summary>
         /// A link that is down, or whose lag is unknown, does not show that its receiver has caught up. A region that

@@ -143,9 +143,10 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         from system in facts.Systems
         where SystemReach.IsDown(system.View) && !facts.ReadByOthers.Contains(system.View.Name)
         let state = system.View.Freshness == SystemFreshness.Denied ? "denies access" : "is unreachable"
+        let firstPoll = system.View.ReadAt is null ? FirstPoll : default
         select new Finding(OfSystem(system.View.Name), $"{system.View.Name} {state}.", Detail: system.View.Gaps[0].Why)
         {
-            Grace = system.View.ReadAt is null ? FirstPoll : default,
+            Grace = SystemReach.GraceOfStart(system.View, facts.StartedAt) ?? firstPoll,
         };
 
     [Finds(ProblemKinds.GatewayPartitioned)]
@@ -153,7 +154,10 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         from system in facts.Systems
         where SystemReach.IsDown(system.View) && facts.ReadByOthers.Contains(system.View.Name)
         let message = $"Gateway {facts.Gateway()} cannot read {system.View.Name}. When this began, another gateway could."
-        select new Finding(OfGateway(system.View.Name, facts.Gateway()), message, Detail: system.View.Gaps[0].Why);
+        select new Finding(OfGateway(system.View.Name, facts.Gateway()), message, Detail: system.View.Gaps[0].Why)
+        {
+            Grace = SystemReach.GraceOfStart(system.View, facts.StartedAt) ?? default,
+        };
 
     [Finds(ProblemKinds.SystemDegraded)]
     public static IEnumerable<Finding> Degraded(SystemFacts facts) =>
