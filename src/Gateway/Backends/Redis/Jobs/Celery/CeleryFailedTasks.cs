@@ -131,6 +131,11 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
             return "The worker does not know the task's name, and has not stored its arguments.";
         }
 
+        if (result.IsOfChord)
+        {
+            return "The chord has failed before its body ran. Send the whole chord again from the application.";
+        }
+
         if (!result.IsWhole)
         {
             return "The result is larger than 1 MiB, or is not valid JSON, so its exact arguments are not known.";
@@ -179,7 +184,7 @@ internal sealed class CeleryFailedTasks(JobStore store, CeleryNames names, Celer
             WhyNoRetry = "The task has no stored JSON result, so its exact arguments are not known. "
                 + "Set result_extended, and for a task with ignore_result also task_store_errors_even_if_ignored.",
         };
-        if (result is not { HasFailed: true })
+        if (result is not ({ HasFailed: true } or { IsOfChord: true }))
         {
             return record.ContainsKey("backend") ? job with { WhyNoRetry = "The result has expired or changed." } : job;
         }

@@ -57,6 +57,21 @@ internal sealed class CeleryIndexBudget(RedisServers redis, JobStore store, Cele
         local backend, addedBefore, reserved = ARGV[4], tonumber(ARGV[5]), tonumber(ARGV[6])
         local listed, handled, lost = tonumber(ARGV[7]), tonumber(ARGV[8]), 0
         local cursor, records = unpack(call('SCAN', ARGV[2], 'MATCH', ARGV[3], 'COUNT', 500))
+
+        -- The permissions for watching do not include HDEL, so the record is written again.
+        local function dropTexts(record)
+            local fields, kept, ttl = call('HGETALL', record), {}, call('TTL', record)
+            for at = 1, #fields, 2 do
+                if fields[at] ~= 'traceback' and fields[at] ~= 'args' and fields[at] ~= 'kwargs' then
+                    table.insert(kept, fields[at])
+                    table.insert(kept, fields[at + 1])
+                end
+            end
+            if #kept == #fields then return end
+            call('DEL', record)
+            if #kept > 0 then call('HSET', record, unpack(kept)) end
+            if ttl >= 0 then call('EXPIRE', record, ttl + 1) end
+        end
         local function visit(record)
             local queue, action, source, worker = unpack(call('HMGET', record, 'queue', 'handled', 'backend', 'worker'))
             if action then
@@ -64,7 +79,7 @@ internal sealed class CeleryIndexBudget(RedisServers redis, JobStore store, Cele
                 return
             end
             if reserved and reserved + listed > keyBudget / 2 then
-                call('HDEL', record, 'traceback', 'args', 'kwargs')
+                dropTexts(record)
             end
             local set, id = own .. 'failed:' .. (queue or ''), string.sub(record, #own + #'failure:' + 1)
             local size = sizeOf(record)

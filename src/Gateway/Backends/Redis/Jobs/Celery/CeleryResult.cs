@@ -24,8 +24,19 @@ internal sealed partial record CeleryResult(Dictionary<string, JsonElement> Memb
 
     /// <summary>
     /// Whether the task itself has failed. Celery also stores a failure for the tasks that were to follow it.
+    /// A chord counts unless the failure of its member does.
     /// </summary>
     public bool HasFailed => Status == Failure && (IsUnregistered || !IsOfSuccessor);
+
+    /// <summary>Whether Celery has stored this error in place of the result of a chord's body.</summary>
+    public bool IsOfChord => this["worker"].AsText() is null && this["result"].TextOf("exc_type") == "ChordError";
+
+    /// <summary>The id of the member that has ended the chord; null if the error names none.</summary>
+    public string? ChordMember =>
+        IsOfChord && Dependency().Match(Error!) is { Success: true } found ? found.Groups[1].Value : null;
+
+    /// <summary>False if that member has expired, was revoked, or has left no trace of its failure.</summary>
+    public bool HasFailedMember { get; init; }
 
     /// <summary>Whether a worker has discarded the task because it does not know its name.</summary>
     public bool IsUnregistered =>
@@ -52,8 +63,7 @@ internal sealed partial record CeleryResult(Dictionary<string, JsonElement> Memb
     }
 
     /// <summary>No worker has run the rest of a failed chain, or the body of a failed chord.</summary>
-    private bool IsOfSuccessor => this["worker"].AsText() is null
-        && (IsExtended || Error?.StartsWith("ChordError: Dependency ", StringComparison.Ordinal) == true);
+    private bool IsOfSuccessor => IsOfChord ? HasFailedMember : IsExtended && this["worker"].AsText() is null;
 
     /// <returns>Empty if the head is JSON without a status; null if it is not JSON.</returns>
     public static string? StatusIn(ReadOnlySpan<byte> head)
@@ -106,4 +116,7 @@ internal sealed partial record CeleryResult(Dictionary<string, JsonElement> Memb
 
     [GeneratedRegex("""[{,]\s*"status"\s*:\s*"([^"]*)["]""")]
     private static partial Regex StatusMember();
+
+    [GeneratedRegex("^ChordError: Dependency (.{1,200}?) raised ")]
+    private static partial Regex Dependency();
 }

@@ -52,15 +52,36 @@ internal sealed class CeleryResults(RedisServers redis, JobStore store, CeleryNa
             }
 
             var replies = await SendAsync(batch.SelectMany(PartsOf));
+            var read = new List<(string Id, CeleryResult Result)>();
             foreach (var (id, parts) in batch.Zip(replies.Chunk(3)))
             {
                 if ((byte[]?)parts[0] is [_, ..] head)
                 {
                     var lifetime = (long)parts[2] < 0 ? (TimeSpan?)null : TimeSpan.FromSeconds((long)parts[2]);
-                    yield return (id, CeleryResult.Parse(head, (byte[]?)parts[1] ?? [], lifetime));
+                    read.Add((id, CeleryResult.Parse(head, (byte[]?)parts[1] ?? [], lifetime)));
                 }
             }
+
+            var failed = await FailedAmongAsync([.. read.Select(each => each.Result.ChordMember).OfType<string>()]);
+            foreach (var (id, result) in read)
+            {
+                yield return (id, result with { HasFailedMember = failed.Contains(result.ChordMember) });
+            }
         }
+    }
+
+    /// <summary>The index also knows a failure that only an event has reported, or whose result is gone.</summary>
+    private async Task<HashSet<string?>> FailedAmongAsync(List<string> ids)
+    {
+        if (ids is [])
+        {
+            return [];
+        }
+
+        var statuses = await StatusesAsync(ids);
+        var others = ids.FindAll(id => statuses.GetValueOrDefault(id) != CeleryResult.Failure);
+        var records = await store.ReadEachAsync(others, id => [["EXISTS", names.Failures + id]]);
+        return [.. ids.Except(records.Where(each => (long?)each.Replies[0] != 1).Select(each => each.Item))];
     }
 
     private static IEnumerable<(string Id, string? Status)> StatusesOf(IEnumerable<string> ids, RedisResult[] heads) =>
