@@ -24,6 +24,10 @@ public sealed class JsonSchemaTests
         "{" + Draft7 + ",'$ref':'#/definitions/a','maximum':0,'definitions':{'a':{'maximum':5}}}", "5", "6", "max")]
     [InlineData("{" + Draft7 + ",'items':[{'$id':'#/items/0','type':'integer'}]}", "[1.0,'a']", "['a']", "type")]
     [InlineData("{" + Draft7 + ",'dependencies':{'a':['b']}}", "{'a':1,'b':1}", "{'a':1}", "dependencies")]
+    [InlineData("{'$ref':'#/definitions/a','maximum':0,'definitions':{'a':{'maximum':5}}}", "5", "6", "max")]
+    [InlineData("{'required':['a'],'unevaluatedProperties':false}", "{'a':1}", "{}", "required")]
+    [InlineData("{'$schema':'https://json-schema.org/draft/2020-12/schema','$ref':'common.json','maximum':0}",
+        "0", "1", "maximum")]
     [InlineData("{'prefixItems':[{'type':'string','format':'email'}]}", "['a']", "[1]", "type")]
     [InlineData("{'type':'array','items':{'$ref':'#'}}", "[[[]]]", "[[1]]", "type")]
     [InlineData("{'$ref':'#/components/a','components':{'a':{'type':'null'}}}", "null", "1", "type")]

@@ -18,7 +18,7 @@ internal sealed class JsonSchemaBounds : IKeywordHandler
     private const int MaxPathSegments = 500;
     private const int MaxPatternLength = 4096;
 
-    /// <summary>The library compares every pair of items.</summary>
+    /// <summary>The library compares the items within one step, which no deadline interrupts.</summary>
     private const int MaxUniqueItems = 2000;
 
     private static readonly TimeSpan MaxMatchTime = TimeSpan.FromSeconds(1);
@@ -75,7 +75,7 @@ internal sealed class JsonSchemaBounds : IKeywordHandler
                 break;
             case JsonValueKind.Array:
                 var limit = costs.ComparesItems ? MaxUniqueItems : MaxSteps;
-                Require(value.GetArrayLength() <= limit, "An array has too many items.");
+                Require(value.GetArrayLength() <= limit, $"An array has more than {limit} items.");
                 break;
         }
 

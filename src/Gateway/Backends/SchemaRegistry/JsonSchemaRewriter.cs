@@ -47,6 +47,10 @@ internal static class JsonSchemaRewriter
     private static bool HoldsNames(string keyword) => keyword is "properties" or "patternProperties" or "definitions"
         or "$defs" or "dependencies" or "dependentSchemas" or "dependentRequired";
 
+    /// <summary>Drafts 4 to 7 ignore these keywords.</summary>
+    private static bool IsOfNewDraft(string keyword) => keyword is "dependentRequired" or "dependentSchemas"
+        or "minContains" or "maxContains" or "unevaluatedItems" or "unevaluatedProperties";
+
     /// <summary>The library would evaluate any other object too, and that object has no bounds.</summary>
     private static void RequireSubschema(string reference)
     {
@@ -73,6 +77,7 @@ internal static class JsonSchemaRewriter
         {
             var isIgnored = ignoresSiblings
                 && name is not ("$ref" or "$id" or "definitions" or "$defs" or "components");
+            isIgnored |= isOldDraft && IsOfNewDraft(name);
             if (isIgnored || name is "$schema" or "examples" or "default" || (name == "format" && value is JsonValue))
             {
                 schema.Remove(name);

@@ -19,6 +19,9 @@ internal sealed class JsonSchemaValidator
     private JsonSchema? _schema;
     private string? _error;
 
+    /// <summary>The root's <c>$schema</c>, or an empty string. It also applies to a reference that has none.</summary>
+    private string? _rootDraft;
+
     /// <param name="sources">The schema, and then its references.</param>
     public JsonSchemaValidator(List<SchemaSource> sources)
     {
@@ -100,9 +103,12 @@ internal sealed class JsonSchemaValidator
     private JsonSchema Build(string text, Uri address)
     {
         var root = JsonNode.Parse(text, documentOptions: JsonRecordSchema.Syntax)!;
-        var draft = (root as JsonObject)?["$schema"]?.ToString();
-        JsonSchemaRewriter.Rewrite(root, isOldDraft: draft?.Contains("draft-0") == true);
-        var isNewest = draft?.Contains("2020-12") ?? text.Contains("\"prefixItems\"");
+        var draft = (root as JsonObject)?["$schema"]?.ToString() ?? _rootDraft ?? "";
+        _rootDraft ??= draft;
+
+        // Confluent's Java library assumes draft 7. Only 'prefixItems' is kept, because it changes what 'items' means.
+        JsonSchemaRewriter.Rewrite(root, isOldDraft: !draft.Contains("2019-09") && !draft.Contains("2020-12"));
+        var isNewest = draft.Contains("2020-12") || (draft == "" && text.Contains("\"prefixItems\""));
         IKeywordHandler[] added =
         [
             _bounds, new JsonSchemaLength(isMaximum: false), new JsonSchemaLength(isMaximum: true),
