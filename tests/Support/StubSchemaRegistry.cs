@@ -5,6 +5,7 @@ using System.Text.Json;
 namespace Quorate.Testing;
 
 /// <summary>A stub of a Schema Registry, written from the documentation of its REST API. It returns prepared responses.</summary>
+/// <remarks>The members that name Karapace reproduce responses of Karapace 3.15.0.</remarks>
 internal sealed class StubSchemaRegistry : IDisposable
 {
     private readonly StubHttpServer _server;
@@ -14,6 +15,12 @@ internal sealed class StubSchemaRegistry : IDisposable
     {
         Requests.Enqueue(context.Request.RawUrl!);
         Writes += context.Request.HttpMethod == "GET" ? 0 : 1;
+        if (KarapaceFailureOf(context.Request) is { } failure)
+        {
+            context.Response.StatusCode = failure.Status;
+            return failure.Body;
+        }
+
         var found = Responses.GetValueOrDefault(context.Request.RawUrl!) ?? Responses.GetValueOrDefault(WithoutHints(context.Request));
         context.Response.StatusCode = found switch
         {
@@ -32,6 +39,12 @@ internal sealed class StubSchemaRegistry : IDisposable
     public string? Credentials { get; init; }
 
     public bool IsDown { get; set; }
+
+    /// <summary>Whether a request for the descriptor of a schema with references fails.</summary>
+    public bool IsKarapace { get; set; }
+
+    /// <summary>If set, every other subject is denied, even one that does not exist.</summary>
+    public string? KarapaceReadableSubject { get; set; }
 
     /// <summary>The requests with another method than GET.</summary>
     public int Writes { get; private set; }
@@ -58,6 +71,24 @@ internal sealed class StubSchemaRegistry : IDisposable
     }
 
     public void Dispose() => _server.Dispose();
+
+    private (int Status, string Body)? KarapaceFailureOf(HttpListenerRequest request)
+    {
+        var path = request.RawUrl!.Split('?')[0];
+        var subject = path.Split('/') is [_, "subjects", var name, ..] ? name : null;
+        if (subject is not null && KarapaceReadableSubject is not null && subject != KarapaceReadableSubject)
+        {
+            return (403, """{"message": "Forbidden"}""");
+        }
+
+        var hasReferences = Responses.GetValueOrDefault(path, "").Contains("\"references\"", StringComparison.Ordinal);
+        if (IsKarapace && hasReferences && request.QueryString["format"] == "serialized")
+        {
+            return (500, """{"error_code": 500, "message": "Internal server error"}""");
+        }
+
+        return null;
+    }
 
     private static string WithoutHints(HttpListenerRequest request) =>
         request.RawUrl!.Split('?')[0] + (request.QueryString["deleted"] is null ? "" : "?deleted=true");

@@ -49,7 +49,8 @@ public sealed class DecodedValueTests : RegistryTestBase
     [InlineData(Proto3 + "message M { confluent.type.Variant v = 1; }", "0A030A0101", """{"v":{"metadata":"AQ==","value":""}}""")]
     [InlineData(Proto3 + "message M { google.protobuf.SourceContext c = 1; }", "0A030A0161", """{"c":{"file_name":"a"}}""")]
     [InlineData(Proto3 + "message M { google.type.Month m = 1; }", "0802", """{"m":"FEBRUARY"}""")]
-    [InlineData(Proto3 + "message M { a.Missing a = 1; repeated a.Missing b = 2; }", "0A01611007", """{"a":"YQ==","b":[7]}""")]
+    [InlineData(Proto3 + "message M { a.Missing a = 1; repeated a.Missing b = 2; }", "", """{"b":[]}""")]
+    [InlineData(Proto3 + "message M { int32 a = 1; }", "08010802", """{"a":2}""")]
     public async Task Protobuf_HasTheValueThatTheSpecificationRequires(string schema, string data, string json)
     {
         Registry.Add(1, schema, "PROTOBUF");
@@ -63,16 +64,58 @@ public sealed class DecodedValueTests : RegistryTestBase
     public async Task MessageIndexes_CountMapEntries_IfTheRegistryHasTheDescriptor(string path)
     {
         var file = FileDescriptorProto.Parser.ParseJson("""
-            {"syntax":"proto3","messageType":[{"name":"Order","nestedType":[
-              {"name":"TagsEntry","options":{"mapEntry":true}},
-              {"name":"Paid","field":[{"name":"card","number":1,"type":"TYPE_STRING"},{"name":"fee","number":2,"type":"TYPE_SINT32"}]},
+            {"syntax":"proto3","messageType":[{"name":"Order",
+              "field":[{"name":"tags","number":1,"label":"LABEL_REPEATED","typeName":".Order.TagsEntry"}],"nestedType":[
+              {"name":"TagsEntry","options":{"mapEntry":true},"field":[
+                {"name":"key","number":1,"type":"TYPE_STRING"},{"name":"value","number":2,"type":"TYPE_STRING"}]},
+              {"name":"Paid","field":[{"name":"card","number":1,"type":"TYPE_STRING"}]},
               {"name":"Refunded","field":[{"name":"reason","number":1,"type":"TYPE_STRING"}]}]}]}
             """);
         Registry.Add(1, OrderText, "PROTOBUF");
         Respond(path, new { schemaType = "PROTOBUF", schema = file.ToByteString().ToBase64() });
 
-        Assert.Equal("""{"card":"a","fee":0}""", await ShownAsync(Id + "040002" + "0A0161"));
+        Assert.Equal("""{"card":"a"}""", await ShownAsync(Id + "040002" + "0A0161"));
         Assert.Contains("entry type of a map", await ShownAsync(Id + "040000" + "0A0161"));
+    }
+
+    /// <summary>The first descriptor is Karapace's. The second is not valid, and null is HTTP 500.</summary>
+    [Theory]
+    [InlineData("""
+        {"syntax":"proto3","messageType":[{"name":"Order",
+          "field":[{"name":"tags","number":1,"label":"LABEL_OPTIONAL","typeName":"map<string, string>"}],"nestedType":[
+          {"name":"Paid","field":[{"name":"card","number":1,"label":"LABEL_OPTIONAL","type":"TYPE_STRING"}]},
+          {"name":"Refunded","field":[{"name":"reason","number":1,"label":"LABEL_OPTIONAL","type":"TYPE_STRING"}]}]}]}
+        """)]
+    [InlineData("""{"publicDependency":[3]}""")]
+    [InlineData(null)]
+    public async Task Descriptor_ThatIsMissingOrInconsistent_FallsBackToTheText(string? descriptor)
+    {
+        Registry.IsKarapace = descriptor is null;
+        var references = new[] { new { name = "money.proto", subject = "money", version = 1 } };
+        Respond("/schemas/ids/1", new { schemaType = "PROTOBUF", schema = OrderText, references });
+        Registry.Register("money", 1, 2, Proto3 + "message Money {}", "PROTOBUF");
+        var schema = FileDescriptorProto.Parser.ParseJson(descriptor ?? "{}").ToByteString().ToBase64();
+        Respond("/schemas/ids/1?subject=t-value&format=serialized", new { schemaType = "PROTOBUF", schema });
+
+        Assert.Equal("""{"tags":{"a":"","b":""}}""", await ShownAsync(Id + "00" + "0A030A01610A030A0162"));
+        Assert.Equal("""{"card":"a"}""", await ShownAsync(Id + "040000" + "0A0161"));
+        Assert.Contains("can mean Order.Paid or Order.Refunded", await ShownAsync(Id + "040002" + "0A0161"));
+        Assert.Equal("""{"reason":"a"}""", await ShownAsync(Id + "040004" + "0A0161"));
+    }
+
+    [Theory]
+    [InlineData("a.Missing", "0A0161", "the type a.Missing")]
+    [InlineData("google.protobuf.Timestamp", "0A030A0161", "wire type")]
+    public async Task Field_ThatCannotBeRead_IsAnError_AndASearchCountsIt(string type, string data, string reason)
+    {
+        Registry.Add(1, Proto3 + $"message M {{ {type} a = 1; }}", "PROTOBUF");
+        var filter = new RecordFilter(new(Field: "a.b=1"));
+
+        var value = await ValueAsync(Decoder(), Id + "00" + data);
+
+        Assert.Contains(reason, value.Error);
+        Assert.False(filter.Matches(new RawRecord(0, null, [], []), new DecodedRecord(null, value, 0)));
+        Assert.Equal(1, filter.Undecoded);
     }
 
     [Fact]

@@ -14,6 +14,11 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
         json.Step();
         var fields = ProtoValue.ReadFields(type, data, json);
         var name = types.WellKnownNameOf(type);
+        if (name is not null || type.Name == "confluent.type.Decimal")
+        {
+            RequireWireTypes(type, fields);
+        }
+
         var text = TextOf(type, fields);
         var isTooLong = (long)Last(fields, 1).Bits is > ProtoScalars.MaxDuration or < -ProtoScalars.MaxDuration;
         if (name is "Timestamp" or "Duration" && (text is null || isTooLong))
@@ -74,6 +79,15 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
     private static ProtoValue Checked(ProtoField field, ProtoValue value) => value.Wire == WireTypeOf(field) || value.Wire == WireType.Absent
         ? value
         : throw new InvalidDataException($"The field '{field.Name}' does not have the wire type of '{field.TypeName}'.");
+
+    /// <summary>The short forms of well-known types would read a field of another wire type as zero.</summary>
+    private static void RequireWireTypes(ProtoType type, Fields fields)
+    {
+        foreach (var (number, field) in type.Fields.Where(each => !each.Value.IsRepeated))
+        {
+            _ = Checked(field, Last(fields, number));
+        }
+    }
 
     /// <summary>A repeated number can have many values in one occurrence.</summary>
     private static IEnumerable<ProtoValue> Unpack(ProtoField field, ProtoValue value)
@@ -221,8 +235,8 @@ internal sealed class ProtoDecoder(ProtoTypes types, BoundedJson json)
         json.Step();
         if (IsUndefined(field))
         {
-            json.Write(Untyped(value));
-            return;
+            throw new InvalidDataException(
+                $"The field '{field.Name}' has the type {field.TypeName}, which the schema does not define.");
         }
 
         value = Checked(field, value);

@@ -15,6 +15,9 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
 
     /// <summary>The fields that have the file's presence. The file can set it after their declaration.</summary>
     private readonly List<ProtoField> _inheriting = [];
+
+    /// <summary>The number of maps and groups that each message has declared so far.</summary>
+    private readonly Dictionary<ProtoType, int> _implicitTypes = [];
     private bool _isImplicit;
     private bool _packsByDefault;
 
@@ -86,6 +89,7 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
         {
             case "message":
                 owner.Nested.Add(ParseBody(types.Define(owner, Next()), depth + 1));
+                owner.Nested[^1].ImplicitTypesBefore = _implicitTypes.GetValueOrDefault(owner);
                 return true;
             case "enum":
                 ParseEnum(types.Define(owner, Next()));
@@ -148,6 +152,11 @@ internal sealed partial class ProtoParser(string source, ProtoTypes types)
             Type = inline,
         };
         message.Fields[number] = field;
+        if (inline is not null)
+        {
+            _implicitTypes[message] = _implicitTypes.GetValueOrDefault(message) + 1;
+        }
+
         if (isImplicit is null && label is null && oneof is null)
         {
             _inheriting.Add(field);

@@ -12,6 +12,12 @@ internal class ProtoType(string name)
     /// <summary>The messages that are declared inside this one. Message indexes count them.</summary>
     public List<ProtoType> Nested { get; } = [];
 
+    /// <summary>
+    /// The maps and groups that a text declares before this message, in the same owner. A compiler adds a nested type
+    /// for each, which the message indexes of some producers count.
+    /// </summary>
+    public int ImplicitTypesBefore { get; set; }
+
     /// <summary>Null for a message.</summary>
     public Dictionary<int, string>? Symbols { get; set; }
 
@@ -94,6 +100,34 @@ internal sealed class ProtoSchema : IRecordSchema
         }
     }
 
+    /// <summary>Whether the text leaves a message index or an encoding open.</summary>
+    public bool NeedsDescriptor =>
+        _types.HasUnreadEncoding || Indexed().Values.Any(each => each.Type.ImplicitTypesBefore > 0);
+
+    /// <summary>Reads the schema with a descriptor in place of its first source.</summary>
+    /// <returns>Null if there is no valid descriptor.</returns>
+    public static ProtoSchema? TryDescriptor(string? descriptor, List<SchemaSource> sources, SchemaSize size)
+    {
+        if (string.IsNullOrEmpty(descriptor) || !ProtoDescriptors.IsDescriptor(descriptor))
+        {
+            return null;
+        }
+
+        try
+        {
+            size.Add(descriptor.Length);
+            return new([new("", descriptor), .. sources[1..]], size);
+        }
+        catch (Exception error) when (error is IOException or InvalidDataException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Karapace's descriptors lack groups, options and the entry types of maps.</summary>
+    public bool Matches(ProtoSchema text) => _types.Defines(text._types)
+        && _file.Nested.Select(each => each.Name).SequenceEqual(text._file.Nested.Select(each => each.Name));
+
     /// <remarks>The framing has the number of indexes and then the indexes. No index means the first message.</remarks>
     public (string? Name, Action<ReadOnlyMemory<byte>, BoundedJson> Write) Select(WireReader framing)
     {
@@ -175,8 +209,19 @@ internal sealed class ProtoSchema : IRecordSchema
         return message is null ? Indexed().GetAt(0).Value : Indexed()[message];
     }
 
-    private static ProtoType NestedAt(ProtoType owner, long index) =>
-        index >= 0 && index < owner.Nested.Count ? owner.Nested[(int)index] : throw new InvalidDataException($"The schema has no message at index {index}.");
+    /// <remarks>Java's serializer counts only the declared messages. Others also count the implicit types.</remarks>
+    private static ProtoType NestedAt(ProtoType owner, long index)
+    {
+        var candidates = owner.Nested.Where((each, at) => index >= at && index <= at + each.ImplicitTypesBefore);
+        return candidates.Take(2).ToList() switch
+        {
+            [var only] => only,
+            [var first, var second] => throw new InvalidDataException(
+                $"The message index {index} can mean {first.Name} or {second.Name}, because producers count the "
+                + "preceding maps differently. The registry returns no valid descriptor."),
+            _ => throw new InvalidDataException($"The schema has no message at index {index}."),
+        };
+    }
 
     private ProtoFile Parse(string source) => ProtoDescriptors.IsDescriptor(source)
         ? new ProtoDescriptors(ProtoDescriptors.Decode(source), _types).Parse()

@@ -58,6 +58,23 @@ internal sealed class ProtoTypes(SchemaSize size, ProtoTypes? inherited)
         }
     }
 
+    /// <summary>Whether each type of another reading of the schema has the same fields or symbols here.</summary>
+    public bool Defines(ProtoTypes other) => other._named.Values.Where(type => !type.IsMapEntry).All(
+        type => _named.TryGetValue(type.Name, out var own) && OutlineOf(own).SetEquals(OutlineOf(type)));
+
+    private static HashSet<string> OutlineOf(ProtoType type) =>
+    [
+        .. type.Numbers.Select(symbol => $"{symbol}"),
+        .. type.Fields.Select(each => $"{each.Key} {each.Value.Name} {each.Value.IsRepeated} {TypeOf(each.Value)}"),
+    ];
+
+    /// <summary>An entry type has no name in a text, so the types of the key and value identify a map.</summary>
+    private static string TypeOf(ProtoField field)
+    {
+        IEnumerable<ProtoField> parts = field.Type is { IsMapEntry: true } entry ? entry.Fields.Values : [field];
+        return string.Join(' ', parts.Select(part => part.Type?.Name ?? part.TypeName));
+    }
+
     /// <summary>Karapace drops the option <c>map_entry</c>, but keeps the name and shape that the compiler gives to a map's entry type.</summary>
     private static bool LooksLikeMap(ProtoType owner, ProtoField field)
     {

@@ -77,7 +77,7 @@ internal sealed class RegistryClient(ConnectionString address)
 
             type = TypeOf(root);
             var size = new SchemaSize();
-            var text = type == SchemaTypes.Protobuf ? await PreferDescriptorAsync(registry, root, path, query) : TextOf(root);
+            var text = TextOf(root);
             size.Add(text.Length);
             List<SchemaSource> sources = [new("", text)];
             if (type != SchemaTypes.Json || id.NeedsReferences)
@@ -89,7 +89,7 @@ internal sealed class RegistryClient(ConnectionString address)
             {
                 SchemaTypes.Json => new JsonRecordSchema(text, sources[1..]),
                 SchemaTypes.Avro => new AvroSchema(sources, size),
-                _ => new ProtoSchema(sources, size),
+                _ => await ReadProtobufAsync(sources, size, () => FindDescriptorAsync(registry, path, query)),
             };
             var texts = sources.Skip(1).Select(source => source.Text).Prepend(TextOf(root));
             return new(type, schema, null, size.Total)
@@ -133,13 +133,17 @@ internal sealed class RegistryClient(ConnectionString address)
     {
         using var registry = new RegistryRequests(address, _credentials, cancel);
         var query = $"subjectPrefix={Uri.EscapeDataString(topic)}-";
-        var listed = await registry.FindAsync<List<string>>("subjects", query, skipDenied: true) ?? [];
+        var listed = await registry.FindAsync<List<string>>("subjects", query, skipDenied: true);
         string[] usual = [$"{topic}-value", $"{topic}-key"];
-        var names = usual.Union(listed.Where(name => IsOfTopic(name, topic)).Order(StringComparer.Ordinal)).ToList();
+        var ofTopic = (listed ?? []).Where(name => IsOfTopic(name, topic)).Order(StringComparer.Ordinal);
+        var names = usual.Union(ofTopic).ToList();
         var subjects = new List<TopicSubject>();
         foreach (var name in names.Take(MaxSubjects))
         {
-            if (await registry.FindAsync<List<int>>(VersionsPath(name), "") is [_, ..] versions)
+            // Karapace checks the permission first, so it also denies a subject that does not exist. A user that may
+            // read neither the list nor the value's subject still gets the error.
+            var isExpected = listed?.Contains(name) ?? name == usual[0];
+            if (await registry.FindAsync<List<int>>(VersionsPath(name), "", !isExpected) is [_, ..] versions)
             {
                 subjects.Add(new(name, [.. versions.Order()]));
             }
@@ -184,23 +188,46 @@ internal sealed class RegistryClient(ConnectionString address)
         bool IsWanted(string? subject) => subject?[ContextOf(subject).Length..] == id.Subject;
     }
 
-    /// <summary>Message indexes count the entry types of maps, which only the descriptor has. Not every registry offers it.</summary>
-    private static async Task<string> PreferDescriptorAsync(RegistryRequests registry, Registered root, string path, string query)
+    /// <summary>The text defines a schema. A descriptor only adds what the text parser cannot derive.</summary>
+    private static async Task<ProtoSchema> ReadProtobufAsync(
+        List<SchemaSource> sources, SchemaSize size, Func<Task<string?>> findDescriptor)
     {
-        var text = TextOf(root);
-        if (ProtoDescriptors.IsDescriptor(text))
-        {
-            return text;
-        }
-
+        ProtoSchema fromText;
         try
         {
-            var serialized = await registry.FindAsync<Registered>(path, $"{query}&format=serialized".TrimStart('&'));
-            return serialized?.Schema ?? text;
+            fromText = new(sources, size);
         }
-        catch (RegistryException error) when (error.IsPermanent)
+        catch (InvalidDataException)
         {
-            return text;
+            var compiled = ProtoSchema.TryDescriptor(await findDescriptor(), sources, size);
+            if (compiled is null)
+            {
+                throw;
+            }
+
+            return compiled;
+        }
+
+        if (!fromText.NeedsDescriptor)
+        {
+            return fromText;
+        }
+
+        // Only one of the two is kept, so their sizes are not added up.
+        var described = ProtoSchema.TryDescriptor(await findDescriptor(), sources, new());
+        return described?.Matches(fromText) == true ? described : fromText;
+    }
+
+    /// <remarks>Not every registry offers descriptors. Karapace responds with 500 if a schema has references.</remarks>
+    private static async Task<string?> FindDescriptorAsync(RegistryRequests registry, string path, string query)
+    {
+        try
+        {
+            return (await registry.FindAsync<Registered>(path, $"{query}&format=serialized".TrimStart('&')))?.Schema;
+        }
+        catch (RegistryException error) when (error.Pause <= TimeSpan.Zero)
+        {
+            return null;
         }
     }
 

@@ -8,9 +8,6 @@ namespace Quorate.Gateway.SchemaRegistry;
 /// <summary>A failed request to the registry or its token endpoint. The message contains no credentials.</summary>
 internal sealed class RegistryException(string message) : Exception(message)
 {
-    /// <summary>Whether the registry does not support the request, so that a retry would fail too.</summary>
-    public bool IsPermanent { get; init; }
-
     public TimeSpan Pause { get; init; }
 }
 
@@ -91,7 +88,8 @@ internal sealed class RegistryRequests(ConnectionString address, RegistryCredent
         var status = (int)response.StatusCode;
         var summary = status switch
         {
-            401 or 403 => $"It denied access (HTTP {status}). Check {credentials.Description}.",
+            401 => $"It denied access (HTTP 401). Check {credentials.Description}.",
+            403 => "It denied access (HTTP 403). Check that the subject exists, and that the gateway may read it.",
             404 => "It responded with HTTP 404, but not as a Schema Registry does. Check the URL in the option 'registry'.",
             _ => $"It responded with HTTP {status}.",
         };
@@ -101,7 +99,7 @@ internal sealed class RegistryRequests(ConnectionString address, RegistryCredent
             credentials.Discard();
         }
 
-        return new(message) { IsPermanent = status is 400 or 404 or 406 or 415 or 422 or 501, Pause = PauseOf(response) };
+        return new(message) { Pause = PauseOf(response) };
     }
 
     private sealed record ErrorBody([property: System.Text.Json.Serialization.JsonPropertyName("error_code")] int? Code, string? Message);

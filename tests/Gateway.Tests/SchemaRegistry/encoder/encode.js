@@ -99,11 +99,12 @@ const shop = `
   service Orders { rpc Get (Order) returns (Order) { option deprecated = true; } }
   message Scalars {
     double a = 1; float b = 2; int64 c = 3; uint32 d = 4; uint64 e = 5; fixed32 f = 6; fixed64 g = 7; sfixed32 h = 8; sfixed64 i = 9; bytes j = 10;
-    int32 k = 11; map<int64, State> l = 12; repeated double m = 13 [packed = false];
+    int32 k = 11; repeated double m = 13 [packed = false];
     message First {}
     message Known {
       google.protobuf.Duration wait = 1; google.protobuf.StringValue note = 2; google.protobuf.Struct extra = 3; google.protobuf.Any detail = 4;
     }
+    map<int64, State> l = 12;
   }`;
 const root = new protobuf.Root();
 ["timestamp", "duration", "wrappers", "struct", "any"].forEach((file) => root.addJSON(protobuf.common[`google/protobuf/${file}.proto`].nested));
