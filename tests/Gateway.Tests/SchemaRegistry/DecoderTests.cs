@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.SchemaRegistry;
 using Quorate.Gateway.Tests.Alerts;
@@ -141,6 +142,27 @@ public sealed class DecoderTests : RegistryTestBase
 
         Assert.Equal("""{"n":null}""", $"{(await ValueAsync(decoder, Id + "00"))!.Json}");
         Assert.Contains("version 1 of 'gone'", (await ValueAsync(decoder, "000000000200"))!.Error);
+    }
+
+    [Fact]
+    public async Task NewestRecords_ThatCannotBeRead_OnlyWarn_AndAreNotReadAgain()
+    {
+        var client = new RegistryClient(ConnectionString.Parse($"kafka://127.0.0.1?registry={Registry.Url}"));
+        using var subjects = new RegistrySubjects(client, new(client.LoadAsync, Clock, default), default);
+        var reads = 0;
+        var lookups = new TopicLookups(subjects, Decoder(), _ =>
+        {
+            reads++;
+            throw new SystemFailure(Budget.GapOf("Fetch", "Topic authorization failed"));
+        });
+        var check = new RecordCheck(lookups, "t", isStrict: true);
+
+        await check.AddSentAsync(new(0, null, [1], []), "");
+        await lookups.MessagesAsync("t", isStrict: false);
+
+        check.Findings.RequireNone();
+        Assert.Contains("authorization failed", Assert.Single(check.Findings.Sentences()));
+        Assert.Equal(1, reads);
     }
 
     [Fact]

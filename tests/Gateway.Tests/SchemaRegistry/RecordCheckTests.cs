@@ -82,6 +82,58 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task TopicWithoutSubjects_IsJudgedByItsNewestRecords()
+    {
+        _registry.Register("R", 1, 5, (Fields + "[{'name':'id','type':'int'}]}").Replace('\'', '"'));
+        _registry.Register("other", 1, 6, "\"string\"");
+        var plain = new NewRecord(Json("{'id':1}"));
+        var encoded = plain with { Schema = new(Id: 5), Key = Json("'k'"), KeySchema = new(Id: 6) };
+        var source = await _kafka.CreateAsync();
+        await _kafka.ProduceAsync(source, 1);
+
+        Assert.Null((await ProduceAsync(strict: true, encoded, encoded, plain)).Warning);
+
+        const string Finding = "has no schema id, but the topic's newest records have one";
+        Assert.StartsWith($"'records[0].value' {Finding}", await RejectedAsync(plain));
+        Assert.StartsWith($"'records[0].key' {Finding}", await RejectedAsync(encoded with { KeySchema = null }));
+        Assert.Contains("newest records are R", await RejectedAsync(Bytes("000000000600")));
+        Assert.Contains("has no schema 9", await RejectedAsync(Bytes("000000000900")));
+        Assert.Null((await ProduceAsync(strict: true, encoded, new(Json("null")))).Warning);
+        Assert.Contains(Finding, (await FindingsAsync(SystemActions.Publish, _topic, new(Value: "8")))[0]);
+        Assert.Contains(Finding, (await FindingsAsync(SystemActions.Replay, source, new(To: _topic)))[0]);
+    }
+
+    [Fact]
+    public async Task SubjectOfTheKeysRecord_DoesNotApplyToValues()
+    {
+        _registry.Register($"{_topic}-R", 1, 5, (Fields + "[]}").Replace('\'', '"'));
+        var record = Bytes("01") with { Key = Json("{}"), KeySchema = new(Id: 5) };
+        await ProduceAsync(strict: false, record);
+
+        Assert.Null((await ProduceAsync(strict: true, record)).Warning);
+    }
+
+    [Fact]
+    public async Task BinaryValues_ThatResembleSchemaIds_CauseNoFinding()
+    {
+        _registry.Register("other", 1, 5, "\"int\"");
+        await ProduceAsync(strict: true, Bytes("000000000502"), Bytes("0000000005FFFF"), Bytes("000000000902"));
+
+        Assert.Null((await ProduceAsync(strict: true, Bytes("01"), Bytes("000000000700"))).Warning);
+    }
+
+    [Fact]
+    public async Task DeniedSubject_ThatDoesNotExist_IsIgnored()
+    {
+        Register("'long'");
+        _registry.KarapaceReadableSubject = $"{_topic}-value";
+
+        Assert.Single((await gateways.Admin.ListTopicSubjectsAsync(_system.Name, _topic)).Subjects);
+        Assert.Empty((await gateways.Admin.ListTopicSubjectsAsync(_system.Name, "other")).Subjects);
+        Assert.Null((await ProduceAsync(strict: true, Encoded("1"))).Warning);
+    }
+
+    [Fact]
     public async Task Schema_MustBeAVersionOfTheTopic_AndABatchAddsNoRequests()
     {
         Register("'long'");

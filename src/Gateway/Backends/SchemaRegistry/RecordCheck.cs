@@ -3,8 +3,9 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.SchemaRegistry;
 
 /// <summary>
-/// Checks the records of one request against the subjects of their target topic. It reads the final bytes as a
-/// consumer would, so it does not matter whether the gateway, the caller or an earlier producer has encoded them.
+/// Checks the records of one request against the subjects of their target topic, or else against its newest records.
+/// It reads the final bytes as a consumer would, so it does not matter whether the gateway, the caller or an earlier
+/// producer has encoded them.
 /// </summary>
 /// <param name="lookups">Null if the system has no Schema Registry. There are then no findings.</param>
 internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isStrict)
@@ -70,7 +71,16 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
     {
         _subjects ??= await lookups!.SubjectsAsync(topic, isStrict);
         var subjects = _subjects.Subjects.Where(each => (each.Name == $"{topic}-key") == part.IsKey).ToList();
-        if (subjects is [] && part.Choice is null)
+        if (!part.IsKey && subjects.Exists(each => each.Name != $"{topic}-value"))
+        {
+            // A subject with the names of the topic and a record can also be that of the keys.
+            _messages ??= await lookups!.MessagesAsync(topic, isStrict);
+            var ofKeys = _messages.Of(keys: true).Select(type => $"{topic}-{type}").ToList();
+            subjects.RemoveAll(each => ofKeys.Contains(each.Name));
+        }
+
+        var followsRecords = subjects is [] && await HasEncodedRecordsAsync(part);
+        if (subjects is [] && !followsRecords && part.Choice is null)
         {
             return;
         }
@@ -78,8 +88,10 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         var subject = part.Choice?.Subject ?? $"{topic}-{part.Name}";
         if (RegistryDecoder.FrameOf(part.Data, part.Header, subject, mayBePlain: false) is not { Id: { } id } frame)
         {
-            report(new($"has no schema id, but the topic has the subject '{subjects.FirstOrDefault()?.Name}'. "
-                + "Consumers that use the subject cannot read it, and may stop at this record"));
+            var evidence = followsRecords ? "the topic's newest records have one"
+                : $"the topic has the subject '{subjects.FirstOrDefault()?.Name}'";
+            report(new($"has no schema id, but {evidence}. "
+                + "Consumers that expect a schema cannot read it, and may stop at this record"));
             return;
         }
 
@@ -106,7 +118,12 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         if (found.Lookup is { Schema: { } schema } lookup)
         {
             var message = CheckData(lookup, frame, part, report);
-            if (message is not null && schema is ProtoSchema { Messages.Count: > 1 } file)
+            var used = followsRecords ? _messages!.Of(part.IsKey).ToList() : null;
+            if (message is not null && used?.Contains(SchemaCache.Shorten(message)) == false)
+            {
+                report(new($"has the type {message}, but the topic's newest records are {string.Join(", ", used)}"));
+            }
+            else if (message is not null && schema is ProtoSchema { Messages.Count: > 1 } file)
             {
                 await CheckMessageAsync(file, message, part, report);
             }
@@ -117,7 +134,19 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         }
     }
 
-    /// <returns>The name of the data's type; null if it has none.</returns>
+    /// <summary>A subject that is named after a record has no link to its topics. Only their records show it.</summary>
+    private async Task<bool> HasEncodedRecordsAsync(Part part)
+    {
+        _messages ??= await lookups!.MessagesAsync(topic, isStrict);
+        if (_messages.Failure is { } why)
+        {
+            Findings.Note = $"No subject of '{topic}' applies to the {part.Name}, so it was not checked fully. {why}";
+        }
+
+        return _messages.HaveSchemas(part.IsKey);
+    }
+
+    /// <returns>The name of the data's type, or else of its format; null if it cannot be decoded.</returns>
     private string? CheckData(SchemaLookup lookup, RegistryDecoder.Framed frame, Part part, Action<RecordFault> report)
     {
         var began = RealTime.Clock.GetTimestamp();
@@ -138,7 +167,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
                 report(fault);
             }
 
-            return name;
+            return name ?? lookup.Type;
         }
         catch (Exception error) when (RegistryDecoder.IsOfData(error))
         {

@@ -22,6 +22,9 @@ internal sealed class RecordFindings
     /// <summary>Why the check ended early; null if it did not.</summary>
     public string? Failure { get; set; }
 
+    /// <summary>A warning that does not reject a strict request: a producer need not be allowed to read.</summary>
+    public string? Note { get; set; }
+
     public bool HasFaults => _faults.Count > 0;
 
     /// <summary>Adds a fault of data that the caller has sent.</summary>
@@ -48,14 +51,15 @@ internal sealed class RecordFindings
             sentences.Add($"Findings that are not listed: {_faults.Values.Skip(MaxListed).Sum(each => each.Count)}.");
         }
 
-        return sentences;
+        return Note is null ? sentences : [.. sentences, SentenceOf(Note)!];
     }
 
     /// <exception cref="RefusedRequestException">There is a finding, or the check ended early.</exception>
     public void RequireNone()
     {
-        if (Sentences() is [_, ..] sentences)
+        if (HasFaults || Failure is not null)
         {
+            var sentences = Sentences();
             var kind = HasFaults ? ApiProblems.InvalidArgument : SystemFailure.Kind;
             var detail = $"{string.Join(' ', sentences)} Nothing was sent, because the request is strict.";
             var problem = new ProblemResult(kind, detail) { Field = _firstField };

@@ -1,19 +1,35 @@
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Caching.Memory;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
 /// <summary>The names of the types in a topic's newest records, newest first.</summary>
+/// <param name="Names">Null without data, and <see cref="Plain"/> for data that no schema decodes.</param>
 /// <param name="Failure">Why the records could not be read.</param>
 internal sealed record TopicMessages(List<(string? Key, string? Value)> Names, string? Failure = null)
 {
+    public const string Plain = "";
+
+    /// <summary>
+    /// Whether at least half of the data has a schema. A few test messages, or binary values that happen to fit a
+    /// schema, do not change what consumers expect.
+    /// </summary>
+    public bool HaveSchemas(bool keys)
+    {
+        var names = NamesOf(keys);
+        return names.Count > 0 && 2 * names.Count(name => name != Plain) >= names.Count;
+    }
+
     /// <summary>One stray record must not approve more of its type, so it counts only while no type repeats.</summary>
     public IEnumerable<string> Of(bool keys)
     {
-        var types = Names.Select(each => keys ? each.Key : each.Value).OfType<string>().GroupBy(name => name).ToList();
+        var types = NamesOf(keys).Where(name => name != Plain).GroupBy(name => name).ToList();
         var repeated = types.FindAll(type => type.Count() > 1);
         return (repeated is [] ? types : repeated).Select(type => type.Key);
     }
+
+    private List<string> NamesOf(bool keys) => [.. Names.Select(each => keys ? each.Key : each.Value).OfType<string>()];
 }
 
 /// <summary>
@@ -33,7 +49,13 @@ internal sealed class TopicLookups(
     /// <summary>A version changes only if its subject is deleted permanently.</summary>
     private static readonly TimeSpan MaxVersionAge = TimeSpan.FromMinutes(1);
 
+    /// <summary>Reading records costs the broker several requests, and a topic rarely changes its format.</summary>
+    private static readonly TimeSpan MaxSampleAge = TimeSpan.FromSeconds(30);
+
     private readonly MemoryCache _recent = RealTime.Clock.CreateCache(sizeLimit: 10_000);
+
+    /// <summary>Samples share the system's request budget with monitoring, and must not delay its polls.</summary>
+    private readonly ConcurrencyLimiter _samples = new(new() { PermitLimit = 2, QueueLimit = 64 });
 
     public Deadlines Deadlines { get; init; } = new();
 
@@ -50,8 +72,9 @@ internal sealed class TopicLookups(
     {
         try
         {
-            var found = await ShareAsync(topic, isStrict, () => ReadMessagesAsync(topic));
-            if (found.Names is [])
+            var maxAge = isStrict ? MaxStrictAge : MaxSampleAge;
+            var found = await ShareAsync(topic, isStrict, () => ReadMessagesAsync(topic), maxAge);
+            if (found is { Names: [], Failure: null })
             {
                 // The topic is about to receive its first record.
                 _recent.Remove((typeof(TopicMessages), (object)topic));
@@ -59,17 +82,44 @@ internal sealed class TopicLookups(
 
             return found;
         }
-        catch (Exception error) when (error is SystemFailure or RefusedRequestException)
+        catch (RefusedRequestException)
         {
-            return new([], $"Its newest records could not be read. {(error as SystemFailure)?.Gap.Why}".TrimEnd());
+            return Unread(Budget.TimedOut);
         }
     }
 
+    private static TopicMessages Unread(string why) => new([], $"Its newest records could not be read. {why}");
+
+    private static string? NameOf(byte[]? data, DecodedData? decoded)
+    {
+        if (decoded is { Error: null })
+        {
+            return decoded.MessageName ?? decoded.SchemaType;
+        }
+
+        return data is null ? null : TopicMessages.Plain;
+    }
+
+    /// <remarks>A failure is a result, so that writers do not repeat a read that the broker denies.</remarks>
     private async Task<TopicMessages> ReadMessagesAsync(string topic)
     {
-        var records = await readNewest(topic);
-        var decoded = records.Select(await decoder.PrepareAsync(topic, records));
-        return new([.. decoded.Select(each => (each.Key?.MessageName, each.Value?.MessageName))]);
+        using var admitted = await _samples.AcquireAsync();
+        if (!admitted.IsAcquired)
+        {
+            return Unread("Too many topics are being checked.");
+        }
+
+        try
+        {
+            var records = await readNewest(topic);
+            var decoded = records.Select(await decoder.PrepareAsync(topic, records));
+            return new(
+                [.. records.Zip(decoded, (raw, read) => (NameOf(raw.Key, read.Key), NameOf(raw.Value, read.Value)))]);
+        }
+        catch (SystemFailure failure)
+        {
+            return Unread(failure.Gap.Why);
+        }
     }
 
     private async Task<bool> FindVersionAsync(List<TopicSubject> subjects, SchemaId id)
