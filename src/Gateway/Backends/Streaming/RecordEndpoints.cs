@@ -40,6 +40,7 @@ internal static class RecordEndpoints
     ];
 
     public static IServiceCollection AddRecords(this IServiceCollection services) => services
+        .ConfigureHttpJsonOptions(json => json.SerializerOptions.Converters.Add(new SchemaChoiceConverter()))
         .AddSingleton<TopicAccess>()
         .AddSingleton<IRecordTails>(provider => provider.GetRequiredService<TopicAccess>())
         .AddRoutes(Map)
