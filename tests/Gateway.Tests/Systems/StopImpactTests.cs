@@ -59,14 +59,15 @@ public sealed class StopImpactTests
 
         var rows = Rows(servers);
 
-        Assert.Equal([ofPrimary, StopEffects.WritesContinue, ofSentinel], rows[..3].Select(row => row.IfStopped?.Effect));
+        var ofReplica = priority == "0" ? StopEffects.WritesContinue : StopEffects.NoFailover;
+        Assert.Equal([ofPrimary, ofReplica, ofSentinel], rows[..3].Select(row => row.IfStopped?.Effect));
         Assert.Equal(tolerance, rows[0].FaultTolerance);
     }
 
     [Theory]
     [InlineData(3, true, StopEffects.Failover, 1)]
     [InlineData(3, false, StopEffects.NeedsPromotion, null)]
-    [InlineData(2, true, StopEffects.ShardDown, 0)]
+    [InlineData(2, true, StopEffects.WritesStop, 0)]
     public void RedisCluster(int shards, bool mayFailOver, string effect, int? tolerance)
     {
         var servers = Enumerable.Range(0, shards).SelectMany(shard => Pair($"h{shard}")).ToList();
@@ -80,6 +81,8 @@ public sealed class StopImpactTests
         var row = Rows(servers)[0];
 
         Assert.Equal((effect, tolerance), (row.IfStopped?.Effect, row.FaultTolerance));
+        servers.RemoveAt(1);
+        Assert.Equal(shards > 2 ? StopEffects.ShardDown : StopEffects.WritesStop, Rows(servers)[0].IfStopped?.Effect);
     }
 
     [Fact]

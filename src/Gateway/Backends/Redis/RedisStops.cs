@@ -23,6 +23,9 @@ internal sealed class RedisStops(List<RedisNode> servers)
     private static bool IsWritable(RedisNode primary) =>
         primary is { HasInfo: true, Rejection: null } && (!primary.IsCluster || primary.Slots is not []);
 
+    private static bool IsCandidate(RedisNode replica, RedisNode primary) => replica.IsLinked
+        && (primary.IsCluster ? replica.MayFailOver : replica.Watched is not null && replica["slave_priority"] != "0");
+
     private int? ToleranceOf(List<string?> effects)
     {
         if (effects.Contains(StopEffects.WritesStop) || effects.Contains(StopEffects.ShardDown))
@@ -51,7 +54,14 @@ internal sealed class RedisStops(List<RedisNode> servers)
     {
         var replicas = ReplicasOf(primary);
         var hasReplica = primary.Replicas.Any() || replicas.Exists(replica => replica.IsUp);
-        if (!hasReplica || (primary.IsCluster && SpareVoters(primary) < 0))
+
+        // Without a majority of its primaries, a cluster rejects writes to every shard.
+        if (primary.IsCluster && SpareVoters(primary) < 0)
+        {
+            return StopEffects.WritesStop;
+        }
+
+        if (!hasReplica)
         {
             return _primaries.Count > 1 ? StopEffects.ShardDown : StopEffects.WritesStop;
         }
@@ -77,8 +87,10 @@ internal sealed class RedisStops(List<RedisNode> servers)
             return null;
         }
 
+        var isLastCandidate = IsCandidate(replica, primary) && Candidates(primary) == 1;
         return primary.Number(GoodReplicas) switch
         {
+            null when isLastCandidate => StopEffects.NoFailover,
             null => StopEffects.WritesContinue,
             1 when replica.IsLinked && primary.Replicas.Count() == 1 => StopEffects.WritesStop,
             _ => null,
@@ -109,8 +121,7 @@ internal sealed class RedisStops(List<RedisNode> servers)
         server.Primary == primary.Address
         || (server.IsLinked && primary.Replicas.Any(listed => listed.Address == server.Address)));
 
-    private int Candidates(RedisNode primary) => ReplicasOf(primary).Count(replica => replica.IsLinked
-        && (primary.IsCluster ? replica.MayFailOver : replica.Watched is not null && replica["slave_priority"] != "0"));
+    private int Candidates(RedisNode primary) => ReplicasOf(primary).Count(replica => IsCandidate(replica, primary));
 
     /// <summary>The voters that are known to run, beyond those that the failover of a primary needs.</summary>
     private int SpareVoters(RedisNode primary)

@@ -31,7 +31,8 @@ internal sealed class StreamLosses(RedisServers redis, string server, object key
             Require(guard, group["name"], -firstUnread, -pending.Append(firstUnread).Min());
         }
 
-        return [.. named.Select(group => Loss(group, fate)), .. Unnamed];
+        string[] total = groups.Count > 1 ? [TotalLoss(fate)] : [];
+        return [.. total, .. named.Select(group => Loss(group, fate)), .. Unnamed];
     }
 
     /// <summary>A group loses the entries that it has not read, and those that it has read but not acknowledged.</summary>
@@ -58,6 +59,12 @@ internal sealed class StreamLosses(RedisServers redis, string server, object key
             }
         }
 
+        var bound = Unnamed.Any() ? "at least " : "";
+        if (losses.Count > 1 || (losses is not [] && Unnamed.Any()))
+        {
+            losses.Insert(0, $"Groups that lose deleted entries: {bound}{losses.Count} of {groups.Count}.");
+        }
+
         return [.. losses, .. Unnamed];
     }
 
@@ -74,5 +81,16 @@ internal sealed class StreamLosses(RedisServers redis, string server, object key
     {
         var unread = group.GetValueOrDefault("lag") is { Length: > 0 } lag ? lag : "all its";
         return $"The group '{group["name"]}' {fate}, with {unread} unread and {group["pending"]} pending entries.";
+    }
+
+    /// <summary>Includes the groups that are not named.</summary>
+    private string TotalLoss(string fate)
+    {
+        var isCounted = groups.TrueForAll(group => group.GetValueOrDefault("lag") is { Length: > 0 });
+        var unread = isCounted ? $"{Sum("lag")}" : "all their";
+        var entries = $"{unread} unread and {Sum("pending")} pending entries";
+        return $"Each of the {groups.Count} groups {fate}, with {entries} in total.";
+
+        long Sum(string field) => groups.Sum(group => long.Parse(group[field], CultureInfo.InvariantCulture));
     }
 }

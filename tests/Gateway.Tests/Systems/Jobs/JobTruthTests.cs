@@ -87,6 +87,9 @@ public sealed class JobTruthTests(GuardedFixture gateways)
 
         var deletion = await queue.PreviewAsync(DeleteJobs, AllFailed);
         Assert.Equal([new("4 jobs", "failed", null), new("2 jobs in bull:sign", "ready", null)], deletion.Changes);
+        Assert.Equal("The action deletes 6 jobs, including 4 child jobs.", deletion.Consequences![0]);
+        var listed = await queue.PreviewAsync(DeleteJobs, new() { Jobs = [$"{ids[0]}"] });
+        Assert.Equal("The action deletes 3 jobs, including 2 child jobs.", listed.Consequences![0]);
         foreach (var request in (SystemActionRequest[])[AllFailed, new() { Jobs = [$"{ids[0]}"] }])
         {
             var retry = (await queue.PreviewAsync(RetryJobs, request)).Consequences!;
@@ -99,6 +102,16 @@ public sealed class JobTruthTests(GuardedFixture gateways)
         await library.CallAsync(new { command = "flowFrom", parents = "reports" });
         var reports = new AttachedQueue(gateways.Admin, queue.System, "bull:reports");
         Assert.Equal(2, (await reports.ActAsync(DeleteJobs, new() { All = true, State = JobStates.Blocked }))!.Changed);
+    }
+
+    [Fact]
+    public void Effects_OnMoreJobsThanAreNamed_BeginWithTheirTotal()
+    {
+        var findings = new Quorate.Gateway.Redis.JobFindings(maxNamed: 1);
+        findings.Add("1", new("") { Note = "Its parent becomes ready." });
+        findings.Add("2", new("") { Note = "Its parent becomes ready." });
+
+        Assert.StartsWith("The change of 2 jobs also affects", findings.Effects[0]);
     }
 
     [RedisFact]

@@ -174,6 +174,7 @@ internal sealed class JobActions(
             Notes = counted?.Findings.Notes ?? [],
             Consequences =
             [
+                .. counted?.Findings.DescribeTotal(selection.Count) ?? [],
                 "Jobs that arrive or fail after this preview are left unchanged.",
                 .. older,
                 .. queue.GapsOf(filter.State)?.Select(gap => gap.Why) ?? [],
@@ -241,6 +242,7 @@ internal sealed class JobActions(
         string[] states = [.. jobs.Select(job => job.State).Distinct()];
         var selection = new JobSelection(states, 0, [jobs.Count], JobSelection.ProofOf(jobs.Select(JobSelection.StampOf)));
         JobRun? run = null;
+        var total = jobs.Sum(job => job.Weight);
         var children = jobs.SelectMany(job => job.Flow?.Descendants ?? [])
             .Select(child => new SystemChange(child.Set.Queue == queue.Name ? child.Text : BullFamily.KeyOf(child), child.Set.State, null));
         return new([.. jobs.Select(job => new SystemChange(job.Id, job.State, After(action))), .. children], ApplyAsync)
@@ -248,11 +250,15 @@ internal sealed class JobActions(
             // An application can replace the data of a job, which changes no stamp.
             Seen = jobs.Select(DigestOf).Prepend(selection.Suffix).ToList(),
             IdSuffix = selection.Suffix,
-            Count = new(jobs.Sum(job => job.Weight), findings.SkippedCount, ids.Length, ids.Length, IsComplete: true),
+            Count = new(total, findings.SkippedCount, ids.Length, ids.Length, IsComplete: true),
             Skipped = findings.Skipped,
             Objects = findings.OtherQueues,
             Notes = findings.Notes,
-            Consequences = [.. findings.Warnings, .. findings.Effects, .. ConsequencesOf(queue, action, states)],
+            Consequences =
+            [
+                .. findings.DescribeTotal(total),
+                .. findings.Warnings, .. findings.Effects, .. ConsequencesOf(queue, action, states),
+            ],
             Follow = _ => run!.Progress,
         };
 

@@ -37,7 +37,7 @@ internal sealed class JobFindings(int maxNamed)
     ];
 
     public List<string> Effects => _effectCount > maxNamed
-        ? [.. _effects, $"The change of {Jobs(_effectCount - maxNamed, "more ")} also affects other jobs or schedules."]
+        ? [$"The change of {Jobs(_effectCount)} also affects other jobs or schedules. Examples follow.", .. _effects]
         : _effects;
 
     /// <summary>Each warning once, with the first jobs that it applies to.</summary>
@@ -46,6 +46,19 @@ internal sealed class JobFindings(int maxNamed)
 
     public static string Jobs(long count, string kind = "") =>
         string.Create(CultureInfo.InvariantCulture, $"{count:N0} {kind}{(count == 1 ? "job" : "jobs")}");
+
+    /// <summary>States the size of a deletion that reaches descendants, because each change shows only a part.</summary>
+    /// <param name="total">Includes the descendants.</param>
+    public string[] DescribeTotal(long total)
+    {
+        var descendants = _descendants.Values.Sum();
+        if (descendants == 0)
+        {
+            return [];
+        }
+
+        return [$"The action deletes {Jobs(total)}, including {Jobs(descendants, "child ")}."];
+    }
 
     public void Add(string id, JobOutcome outcome)
     {
