@@ -65,6 +65,20 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     }
 
     [Fact]
+    public async Task BuiltInRules_AreAcceptedAsTheyAreListed()
+    {
+        var rules = (await OkAsync("GET alerts/rules")).GetProperty("items");
+
+        Assert.NotEmpty(rules.EnumerateArray());
+        foreach (var rule in rules.EnumerateArray().Where(each => each.GetProperty("builtIn").GetBoolean()))
+        {
+            var path = $"/api/v1/alerts/rules/{rule.GetProperty("name")}?dryRun=true";
+            var written = (await _api.PutAsync(path, rule.GetRawText())).Ok();
+            Assert.Equal($"{rule.GetProperty("expression")}", $"{written.Json.GetProperty("expression")}");
+        }
+    }
+
+    [Fact]
     public void EveryResource_HasATest()
     {
         // UnknownInputTests covers queues. A blob is not JSON, and no response contains the address of a channel or a system.
