@@ -38,7 +38,7 @@ public class RuleControlsTests : ConsoleContext
         var preview = Render<RulePreview>(parameters => parameters
             .Add(each => each.Client, Gateway.Client()).Add(each => each.Expression, "depth>5"));
 
-        Assert.Matches("(?s)would have fired 2 times.*covers 1 of 4", Find(preview, "rule-preview-past").TextContent);
+        Assert.Matches("(?s)covers 1 of 4.*would have fired 2 times", Find(preview, "rule-preview-past").TextContent);
         Assert.Contains("holds for 1 of 4 series", Find(preview, "rule-preview-now").TextContent);
         Eventually(preview, () => Assert.Equal(
             [5, 5], preview.FindComponent<TimeChart>().Instance.Series[^1].Samples.Select(sample => sample.Value)));

@@ -75,6 +75,18 @@ public class DocumentsPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Drop_CountsTheCollectionThatItsDialogHasRead()
+    {
+        var page = Open<DocumentsPage>("/documents?collection=c");
+        Find(page, "document-row");
+        Gateway.Answer("GET", "/api/v1/collections/c", Collection with { Documents = 700 });
+
+        Press(page, "collection-drop");
+
+        Eventually(page, () => Assert.Contains("700 documents", Find(page, "confirm-consequences").TextContent));
+    }
+
+    [Fact]
     public void SystemDocument_CanOnlyBeRead()
     {
         var name = Routes.Segment(SystemCollections.SyncLog);

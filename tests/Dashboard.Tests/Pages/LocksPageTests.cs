@@ -135,6 +135,16 @@ public class LocksPageTests : ConsoleContext
     }
 
     [Fact]
+    public void ForceRelease_WithUnlistedHolders_BeginsWithTheirTotal()
+    {
+        var page = Show("/locks?lock=a", Examples.Lock("a", "worker-1") with { HolderCount = 300 });
+
+        Press(page, "lock-force-release");
+
+        Assert.Matches("(?s)All 300 holders.*worker-1 loses", Find(page, "confirm-consequences").TextContent);
+    }
+
+    [Fact]
     public void ForceRelease_WrongName_DoesNothing()
     {
         var page = Show("/locks?lock=a", Examples.Lock("a"));
