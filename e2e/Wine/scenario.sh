@@ -34,7 +34,7 @@ start_gateway() { # data directory, options
   : >gateway.log
   wine64 "$PROGRAMS/Quorate.Gateway.exe" --urls "$QUORATE_URL" --data "$@" >>gateway.log 2>&1 &
   gateway=$!
-  await grep 'Press Ctrl+C' gateway.log
+  await grep 'console  ' gateway.log
   await test -s "$1/admin-token"
   QUORATE_TOKEN=$(cat "$1/admin-token")
   await api kv

@@ -61,8 +61,11 @@ public sealed class Curl(NavigationManager navigation, IOptions<DashboardOptions
     /// <summary>On the gateway's machine its file has a token. Elsewhere the operator puts his own into the variable.</summary>
     private string TokenFor(Uri address) =>
         options.Value.TokenDirectory is not { } directory ? ""
-        : address.IsLoopback ? $" -K {Quote(Path.Combine(directory, "curlrc"))}"
+        : IsOnThisMachine(address) ? $" -K {Quote(Path.Combine(directory, "curlrc"))}"
         : " -H \"Authorization: Bearer $QUORATE_TOKEN\"";
+
+    /// <summary>HTTPS on loopback is usually a port that is forwarded to a container or a pod.</summary>
+    private static bool IsOnThisMachine(Uri address) => address.IsLoopback && address.Scheme == Uri.UriSchemeHttp;
 
     private static string Because(string? reason) => string.IsNullOrWhiteSpace(reason) ? "" : $" -H {Quote($"{Headers.Reason}: {reason}")}";
 

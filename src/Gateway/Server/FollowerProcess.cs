@@ -35,7 +35,7 @@ internal static class FollowerProcess
             await app.StartListeningAsync();
             var worker = app.Services.GetRequiredService<FollowerWorker>();
             Console.Out.WriteLine($"Quorate follower {worker.Id} (read replica) of {app.Configuration[FollowKey]} at {app.Urls.First()}. "
-                + $"Press Ctrl+C to stop; the data is kept.");
+                + Banner.StopHint);
             return await GatewayProcess.WaitForExitAsync(app);
         }
         catch (StartupException error)

@@ -5,6 +5,9 @@ namespace Quorate.Gateway.Hosting;
 /// <summary>What the process says when it is up: what runs where, and which link to open.</summary>
 internal static class Banner
 {
+    /// <summary>Empty in a log, where Ctrl+C stops only the program that shows it.</summary>
+    public static string StopHint => Console.IsOutputRedirected ? "" : "Press Ctrl+C to stop; the data is kept.";
+
     public static string Text(RegionSet regions, IEnumerable<string> urls, IConfiguration configuration, string? signIn, ConsortiumView? consortium = null)
     {
         var isAllInOne = regions.First.Options.IsAllInOne;
@@ -12,24 +15,38 @@ internal static class Banner
         var url = Reachable(urls.FirstOrDefault() ?? "");
         var data = GatewayConfiguration.DataDirectory(configuration);
 
-        // In Windows PowerShell, curl is another command. cmd.exe does not remove single quotes.
-        var curl = OperatingSystem.IsWindows() ? "curl.exe" : "curl";
-        var quote = OperatingSystem.IsWindows() ? "\"" : "'";
-        if (GatewayConfiguration.AsksWhoItIs(configuration))
-        {
-            curl += $" -K {quote}{Path.Combine(data, "curlrc")}{quote}";
-        }
-
         return $"""
 
             Quorate {version}{(isAllInOne ? ", all in one" : "")}{(GatewaySettings.DemoEnabled.Read(configuration) ? ", with the demo workload" : "")}
             {string.Join(Environment.NewLine, consortium is null ? regions.Served.Select(region => Nodes(region, regions.Options)) : Members(consortium))}
               data     {(isAllInOne || consortium is not null ? data : regions.First.Options.Log?.ToString() ?? "on the nodes")}
-              API      {curl} {url}{Routes.Cluster}    (reference at {url}/swagger)
+              API      {Api(url, configuration)}    (reference at {url}/swagger)
               console  {url}{(signIn is null ? "" : $"{signIn}    (single-use sign-in link, valid for 10 minutes)")}
-            Press Ctrl+C to stop; the data is kept.
+            {StopHint}
 
             """;
+    }
+
+    /// <summary>A command if it works where the banner is read. Otherwise only the address.</summary>
+    public static string Api(string url, IConfiguration configuration)
+    {
+        // The reader of a server's log has neither its token file nor its CA certificate.
+        var address = url + Routes.Cluster;
+        if (Listeners.ServeOthers(configuration) || !url.StartsWith("http://", StringComparison.Ordinal))
+        {
+            return address;
+        }
+
+        // In Windows PowerShell, curl is another command. cmd.exe does not remove single quotes.
+        var curl = OperatingSystem.IsWindows() ? "curl.exe" : "curl";
+        if (!GatewayConfiguration.AsksWhoItIs(configuration))
+        {
+            return $"{curl} {address}";
+        }
+
+        var file = Path.Combine(GatewayConfiguration.DataDirectory(configuration), "curlrc");
+        var quoted = OperatingSystem.IsWindows() ? $"\"{file}\"" : $"'{file.Replace("'", @"'\''")}'";
+        return $"{curl} -K {quoted} {address}";
     }
 
     private static IEnumerable<string> Members(ConsortiumView view) =>
