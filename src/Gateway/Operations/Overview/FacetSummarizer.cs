@@ -50,6 +50,7 @@ internal static class FacetSummarizer
     public static IReadOnlyList<OverviewRow> Worst(string facet, IEnumerable<OverviewRow> rows) =>
     [
         .. rows.OrderByDescending(row => Rank(facet, row.Severity, row.Failures))
+            .ThenBy(row => IsInternal(row.Type, row.Name))
             .ThenByDescending(row => (facet == SystemFacets.Leaders ? 0 : row.Value, row.Since)).Take(ListedRows),
     ];
 
@@ -60,11 +61,12 @@ internal static class FacetSummarizer
     /// <summary>Selects the worst rows in one pass. Equal rows keep their order.</summary>
     private static IEnumerable<SystemRow> Worst(string facet, List<SystemRow> rows, int count)
     {
-        var worst = new List<((int Rank, double Value, long Ticks) Key, SystemRow Row)>(count + 1);
+        var worst = new List<((int Rank, bool IsOfUsers, double Value, long Ticks) Key, SystemRow Row)>(count + 1);
         foreach (var row in rows)
         {
             var rank = Rank(facet, row.Severity, (row as SystemQueue)?.Failures);
-            var key = (rank, ValueOf(row) ?? double.MinValue, (row as SystemConflict)?.DetectedAt?.UtcTicks ?? 0);
+            var detected = (row as SystemConflict)?.DetectedAt?.UtcTicks ?? 0;
+            var key = (rank, !IsInternal(row.Type, row.Name), ValueOf(row) ?? double.MinValue, detected);
             var place = worst.Count;
             while (place > 0 && worst[place - 1].Key.CompareTo(key) < 0)
             {
@@ -83,6 +85,9 @@ internal static class FacetSummarizer
         severity == RowSeverities.Unknown && facet is SystemFacets.Locks or SystemFacets.Queues or SystemFacets.Conflicts
             ? -1
             : FacetState.RankOf(severity, failures);
+
+    /// <summary>Kafka and its tools keep their state in topics such as __consumer_offsets and _schemas.</summary>
+    private static bool IsInternal(string type, string name) => type == "partition" && name.StartsWith('_');
 
     private static double? ValueOf(SystemRow row) => row switch
     {
