@@ -8,6 +8,8 @@ namespace Quorate.Gateway.Tests.Alerts;
 /// <summary>The source of the files in <c>deploy/grafana</c>.</summary>
 internal static class GrafanaDashboards
 {
+    private const int OnTimeRangeChange = 2;
+
     /// <summary>The first row has the console's six views.</summary>
     public static readonly Row[] Main =
     [
@@ -127,8 +129,17 @@ internal static class GrafanaDashboards
             y += 1 + ((row.Panels.Length + 2) / 3 * 8);
         }
 
-        var templating =
-            new { list = new[] { new { name = "source", label = "Data source", type = "datasource", query = "prometheus" } } };
+        var source = new { name = "source", label = "Data source", type = "datasource", query = "prometheus" };
+        var job = new
+        {
+            name = "job",
+            label = "Cluster (job)",
+            type = "query",
+            datasource = new { type = "prometheus", uid = "${source}" },
+            query = "label_values(quorate_problems, job)",
+            refresh = OnTimeRangeChange,
+        };
+        var templating = new { list = new object[] { source, job } };
         return JsonSerializer.Serialize(
             new { uid, title, schemaVersion = 39, refresh = "30s", templating, panels }, Readable) + "\n";
     }
@@ -136,11 +147,16 @@ internal static class GrafanaDashboards
     /// <summary>Every gateway reports the same values.</summary>
     private static Query Max(string series, string legend) => new($"max without (instance, pod) ({series})", legend);
 
-    private static Query Top(string series, string legend) => new($"topk(20, {Max(series, legend).Expression})", legend);
+    private static Query Top(string series, string legend) => new($"topk(20, {Max(series, legend).OfAllJobs})", legend);
 
     internal sealed record Row(string Title, Panel[] Panels);
 
     internal sealed record Panel(string Title, string Unit, params Query[] Queries);
 
-    internal sealed record Query(string Expression, string Legend);
+    internal sealed record Query(string OfAllJobs, string Legend)
+    {
+        /// <summary>Selects the dashboard's job in every series, because two clusters have the same legends.</summary>
+        public string Expression => Regex.Replace(OfAllJobs, @"\b((?:quorate|sync)_\w+)(?:\{(.*?)\})?", series =>
+            $"{series.Groups[1]}{{job=\"$job\",{series.Groups[2]}".TrimEnd(',') + "}");
+    }
 }
