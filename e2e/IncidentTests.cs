@@ -6,7 +6,6 @@ namespace Quorate.EndToEnd;
 
 /// <summary>From the link in a webhook delivery, the cause needs no click, and a repair needs two: its button and the confirmation.</summary>
 [Collection(OwnGatewayCollection.Name)]
-[Trait("Category", "Extended")]
 public sealed class IncidentTests : IDisposable
 {
     private readonly ConcurrentQueue<AlertView> _delivered = new();
@@ -25,6 +24,7 @@ public sealed class IncidentTests : IDisposable
     }
 
     [BrowserFact]
+    [Trait("Category", "Extended")]
     public async Task LostQuorum_namesItsNodes_isAcknowledgedAndSilenced_andRecoversWhenOneStarts()
     {
         await using var gateway = await StartAsync();
@@ -59,6 +59,7 @@ public sealed class IncidentTests : IDisposable
     }
 
     [BrowserFact]
+    [Trait("Category", "Slow")]
     public async Task StuckLockHolder_isNamed_andReleased()
     {
         await using var gateway = await StartAsync();
@@ -88,6 +89,7 @@ public sealed class IncidentTests : IDisposable
     }
 
     [BullMqFact]
+    [Trait("Category", "Extended")]
     public async Task FailingRedisJobs_showTheirError_andAreRetried()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -111,6 +113,7 @@ public sealed class IncidentTests : IDisposable
     }
 
     [BrowserFact(RedisServer.Program)]
+    [Trait("Category", "Extended")]
     public async Task FullRedis_showsItsLimit_andThePrefixThatFillsIt()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -129,6 +132,7 @@ public sealed class IncidentTests : IDisposable
     }
 
     [BrowserFact("java", "npm")]
+    [Trait("Category", "Extended")]
     public async Task StoppedKafkaGroup_isNamed_andItsOffsetsAreReset()
     {
         await using var kafka = await OldKafka.StartAsync();
@@ -150,6 +154,7 @@ public sealed class IncidentTests : IDisposable
     }
 
     [BrowserFact(RedisServer.Program)]
+    [Trait("Category", "Extended")]
     public async Task StuckRedisGroup_namesItsConsumer_andItsEntriesAreClaimedAndAcknowledged()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -5,7 +5,6 @@ namespace Quorate.EndToEnd;
 
 /// <summary>The topic and group pages, and the record browser.</summary>
 [Collection(OwnGatewayCollection.Name)]
-[Trait("Category", "Extended")]
 public sealed class KafkaConsoleTests(Chromium browser)
 {
     private const string TopicAddress = "/queues/topic?system=events&topic=orders";
@@ -14,6 +13,7 @@ public sealed class KafkaConsoleTests(Chromium browser)
 
     /// <summary>Uses the 0.9 broker, because librdkafka's mock cannot list groups.</summary>
     [BrowserFact("java", "npm")]
+    [Trait("Category", "Extended")]
     public async Task Operator_findsTheRecordThatBlocksAGroup_andSkipsIt()
     {
         await using var kafka = await OldKafka.StartAsync();
@@ -47,13 +47,11 @@ public sealed class KafkaConsoleTests(Chromium browser)
     }
 
     [BrowserFact]
+    [Trait("Category", "Slow")]
     public async Task Operator_tailsSearchesResendsAndExportsRecords()
     {
         using var kafka = new MockKafka();
-        kafka.Create("orders", partitions: 3);
-        await using var gateway = await Gateway.StartAsDeliveredAsync("--Systems:events", $"kafka://{kafka.Hosts}?{Allow}");
-        await ProduceAsync(gateway, [.. Enumerable.Range(0, 240).Select(id => Record($"order-{id}", new { id, customer = new { name = $"c{id % 40}" } }))]);
-        await ProduceAsync(gateway, Record("order-1", null), Record("/wA=", "{broken") with { KeyEncoding = RecordEncodings.Base64, Partition = 0 });
+        await using var gateway = await StartWithOrdersAsync(kafka);
 
         await using var tab = await browser.OpenAsync(gateway, "/queues?system=events");
         await tab.Row("system-queues-row", "events/orders").GetByRole(AriaRole.Link).ClickAsync();
@@ -81,6 +79,14 @@ public sealed class KafkaConsoleTests(Chromium browser)
             .Select(line => JsonSerializer.Deserialize<SystemRecord>(line, ContractJson.Options)!).ToList();
         Assert.Equal(["""{"id":7,"customer":{"name":"c7"}}""", """{"id": 7, "fixed": true}"""], exported.Select(record => record.Value?.GetString()));
         Assert.Single(exported.DistinctBy(record => (record.Partition, record.Key?.GetString())));
+    }
+
+    [BrowserFact]
+    [Trait("Category", "Extended")]
+    public async Task TopicPages_fitEveryLook()
+    {
+        using var kafka = new MockKafka();
+        await using var gateway = await StartWithOrdersAsync(kafka);
 
         await InspectAsync(
             gateway,
@@ -91,6 +97,7 @@ public sealed class KafkaConsoleTests(Chromium browser)
     }
 
     [BrowserFact("redis-server")]
+    [Trait("Category", "Extended")]
     public async Task Operator_tailsAndSearchesARedisStream_withTheSameControls()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -109,6 +116,15 @@ public sealed class KafkaConsoleTests(Chromium browser)
         await tab.TestId("records-search").ClickAsync();
         await Expect(tab.TestId("records-progress")).ToHaveTextAsync("1 found, 3 scanned.");
         await Expect(tab.TestId("record")).ToHaveTextAsync(["1-0"]);
+    }
+
+    private static async Task<Gateway> StartWithOrdersAsync(MockKafka kafka)
+    {
+        kafka.Create("orders", partitions: 3);
+        var gateway = await Gateway.StartAsDeliveredAsync("--Systems:events", $"kafka://{kafka.Hosts}?{Allow}");
+        await ProduceAsync(gateway, [.. Enumerable.Range(0, 240).Select(id => Record($"order-{id}", new { id, customer = new { name = $"c{id % 40}" } }))]);
+        await ProduceAsync(gateway, Record("order-1", null), Record("/wA=", "{broken") with { KeyEncoding = RecordEncodings.Base64, Partition = 0 });
+        return gateway;
     }
 
     private static NewRecord Record(string key, object? value) => new(JsonSerializer.SerializeToElement(value), JsonSerializer.SerializeToElement(key))
