@@ -108,6 +108,7 @@ for i in 1 2; do
   start gateway$i env urls="https://127.0.0.1:$((gateways + i));http://127.0.0.1:$((checks + i))" \
     Cluster__Members=$peers Cluster__DataDirectory=gateway$i Cluster__SecretFile=secrets/gateway/secret Cluster__Tls=secrets/gateway \
     Gateway__Tls=secrets/gateway Gateway__BehindProxy=true Gateway__Proxies=127.0.0.1 \
+    Gateway__AllowedOrigins="https://localhost:$proxy" \
     ConnectionStrings__ArchiveFile=secrets/gateway/archive ConnectionStrings__Redis=127.0.0.1:$redis \
     Alerts__ConsoleUrl="https://localhost:$proxy" Auth__SignInLink="$([ $i = 1 ] && echo true || echo false)" \
     Systems__redis=redis://127.0.0.1:$redis Systems__kafka="$KAFKA_URL" dotnet "$bin/Quorate.Gateway.dll"

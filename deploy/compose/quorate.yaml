@@ -1,4 +1,4 @@
-# The service `seed` applies this file at each `docker compose up`.
+# The service `seed` applies this file at each `docker compose up` and `restart`.
 roles:
   orders-team:
     grants:
@@ -10,4 +10,4 @@ rules:
   billing-lag:
     expression: quorate_system_lag{system="kafka",reader="billing"} > 100
     severity: warning
-    advice: Start the billing consumer, or reset the offsets of its group.
+    advice: Skip the group's next record in partition 0, or reset its offsets to latest. The consumer then restarts.

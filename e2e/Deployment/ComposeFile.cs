@@ -8,10 +8,9 @@ namespace Quorate.EndToEnd.Deployment;
 
 /// <summary>A service of <c>docker-compose.yml</c>, combined with the stage of the Dockerfile that it builds.</summary>
 /// <param name="Files">The source of each path in the container: a named volume, or an absolute path on this machine.</param>
-/// <param name="Network">The service whose network it uses.</param>
 internal sealed record ComposeService(
     string Name, string? Image, string[] Command, string[]? HealthCheck, Dictionary<string, string> Variables,
-    Dictionary<string, string> Files, Dictionary<string, string> Dependencies, string Network, string[] Ports);
+    Dictionary<string, string> Files, Dictionary<string, string> Dependencies, string[] Ports);
 
 /// <summary>Reads the parts of the Compose and Dockerfile formats that the deployment uses.</summary>
 internal static class ComposeFile
@@ -26,11 +25,14 @@ internal static class ComposeFile
         ["src/Cli"] = Paths.CliAssembly,
     };
 
-    public static Dictionary<string, ComposeService> Read()
+    public static Dictionary<string, ComposeService> Read() =>
+        Parse()["services"]!.AsObject().ToDictionary(each => each.Key, each => ServiceOf(each.Key, each.Value!));
+
+    /// <summary>The file with its anchors resolved. Every scalar is a string.</summary>
+    public static JsonNode Parse()
     {
         var parser = new MergingParser(new Parser(new StringReader(File.ReadAllText(InRepository("docker-compose.yml")))));
-        var file = JsonSerializer.SerializeToNode(new Deserializer().Deserialize(parser))!;
-        return file["services"]!.AsObject().ToDictionary(each => each.Key, each => ServiceOf(each.Key, each.Value!));
+        return JsonSerializer.SerializeToNode(new Deserializer().Deserialize(parser))!;
     }
 
     private static ComposeService ServiceOf(string name, JsonNode service)
@@ -61,7 +63,6 @@ internal static class ComposeFile
             image.Variables,
             image.Files,
             dependencies.ToDictionary(each => each.Key, each => $"{each.Value!["condition"]}"),
-            ((string?)service["network_mode"])?.Split(':')[1] ?? name,
             Words(service["ports"]));
     }
 

@@ -16,6 +16,49 @@ public sealed class ComposeTests
         Assert.All(checks, check => Assert.Equal(["bash", "/probe.sh"], check[..2]));
     }
 
+    [Fact]
+    public void Services_stopOnTheirSignal_andRestartIndependently()
+    {
+        var services = ComposeFile.Parse()["services"]!.AsObject();
+
+        Assert.All(services, service =>
+        {
+            Assert.Equal("true", (string?)service.Value!["init"]);
+            Assert.NotNull(service.Value!["stop_grace_period"]);
+            Assert.Null(service.Value!["network_mode"]);
+        });
+        Assert.Equal("SIGTERM", (string?)services["proxy"]!["stop_signal"]);
+    }
+
+    [Fact]
+    public void Gateways_haveTheirServicesNames_andAcceptTheHostThatSeedCalls()
+    {
+        var services = ComposeFile.Parse()["services"]!;
+        var url = ComposeFile.Read()["seed"].Variables["QUORATE_URL"];
+
+        Assert.Equal("gateway1", (string?)services["gateway1"]!["hostname"]);
+        Assert.Equal("gateway2", (string?)services["gateway2"]!["hostname"]);
+        Assert.Equal(new Uri(url).Host, (string?)services["gateway1"]!["networks"]!["default"]!["aliases"]![0]);
+        Assert.Contains(url, ComposeFile.Read()["gateway1"].Variables["Gateway__AllowedOrigins"].Split(','));
+    }
+
+    /// <summary>Released volumes keep their names and paths, and no volume that an image declares is anonymous.</summary>
+    [Theory]
+    [InlineData("n1", "/data", "n1")]
+    [InlineData("n2", "/data", "n2")]
+    [InlineData("n3", "/data", "n3")]
+    [InlineData("gateway1", "/data", "gateway1")]
+    [InlineData("gateway2", "/data", "gateway2")]
+    [InlineData("prepare", "/secrets", "authority")]
+    [InlineData("prepare", "/secrets/postgres", "postgres-secrets")]
+    [InlineData("postgres", "/var/lib/postgresql/data", "postgres")]
+    [InlineData("redis", "/data", "redis")]
+    [InlineData("kafka", "/var/lib/kafka/data", "kafka")]
+    [InlineData("kafka", "/etc/kafka/secrets", "kafka-secrets")]
+    [InlineData("kafka", "/mnt/shared/config", "kafka-config")]
+    public void Volume_isNamed(string service, string path, string volume) =>
+        Assert.Equal(volume, ComposeFile.Read()[service].Files[path]);
+
     [PostgresFact("curl", "haproxy", "kcat", "redis-server")]
     [Trait("Category", "Extended")]
     public async Task Up_endsInAConsoleWithDataAndRepairs_thatOutlivesTheQuorum()
@@ -32,7 +75,8 @@ public sealed class ComposeTests
 
         // The printed link has the gateway's port, which therefore must be the published one.
         await Deadlines.EventuallyAsync(
-            () => compose.LogOf("gateway1").Contains("Ctrl+C") && compose.LogOf("gateway2").Contains("Ctrl+C"), "both print");
+            () => compose.LogOf("gateway1").Contains("console  ") && compose.LogOf("gateway2").Contains("console  "), "both print");
+        Assert.DoesNotMatch(@"curl |Ctrl\+C", compose.LogOf("gateway1"));
         var link = Assert.Single(Regex.Matches(string.Concat(compose.Services.Keys.Select(compose.LogOf)), "/sign-in/[0-9a-f]+"));
         Assert.StartsWith($"https://0.0.0.0:{compose.Published[1]};", compose.Services["gateway1"].Variables["urls"]);
         await CurlAsync(link.Value, "-c", cookies);
@@ -64,6 +108,16 @@ public sealed class ComposeTests
             Routes.OfSystem("redis", "actions", "retry-jobs", "bull:emails"),
             "-H", "X-Reason: test", "--json", $$"""{"all":true,"state":"failed","preview":"{{preview["id"]}}"}""");
         await ShowsAsync($"{Routes.OfSystem("redis", "jobs", "bull:emails")}?state=failed", "\"items\":[]");
+
+        // `restart` runs the one-shot services again, while the servers read their certificates.
+        var certificate = await File.ReadAllTextAsync(compose.PathOf("n1", "/secrets/tls.crt"));
+        foreach (var name in (string[])["prepare", "seed"])
+        {
+            await compose.RestartAsync(name);
+            await compose.AwaitAsync(name, "service_completed_successfully");
+        }
+
+        Assert.Equal(certificate, await File.ReadAllTextAsync(compose.PathOf("n1", "/secrets/tls.crt")));
 
         // The proxy chooses a gateway by the caller's address.
         await Deadlines.EventuallyAsync(() => compose.IsHealthyAsync("n3"), "the node is healthy");

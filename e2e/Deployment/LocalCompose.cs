@@ -53,6 +53,13 @@ internal sealed class LocalCompose : IAsyncDisposable
         await _processes[name].WaitForExitAsync();
     }
 
+    public async Task RestartAsync(string name)
+    {
+        await KillAsync(name);
+        _processes[name].Dispose();
+        _processes[name] = Start(Services[name], Services[name].Command);
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var (name, process) in _processes)
@@ -104,7 +111,7 @@ internal sealed class LocalCompose : IAsyncDisposable
         }
     }
 
-    private async Task AwaitAsync(string name, string condition)
+    public async Task AwaitAsync(string name, string condition)
     {
         if (condition == "service_completed_successfully")
         {
@@ -159,7 +166,10 @@ internal sealed class LocalCompose : IAsyncDisposable
             return address.Groups["host"].Value switch
             {
                 "localhost" when port == Published[1] => $"localhost:{PublishedPort}",
-                "" or "0.0.0.0" or "127.0.0.1" => $"127.0.0.1:{PortOf(service.Network, port)}",
+
+                // This machine cannot resolve the alias of gateway1. The proxy's certificate has the same CA.
+                "gateway" => $"localhost:{PublishedPort}",
+                "" or "0.0.0.0" or "127.0.0.1" => $"127.0.0.1:{PortOf(service.Name, port)}",
                 var host => $"127.0.0.1:{PortOf(Services[host].Name, port)}",
             };
         });
