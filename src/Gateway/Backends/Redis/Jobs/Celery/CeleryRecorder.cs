@@ -91,6 +91,12 @@ internal sealed class CeleryRecorder(
     /// <summary>Each scan reads the old results again, which say nothing about the present settings.</summary>
     private void Observe(CeleryResult result)
     {
+        // Celery never extends the result of a chord.
+        if (result.IsOfChord)
+        {
+            return;
+        }
+
         lock (_newest)
         {
             var doneAt = result.DoneAt.GetValueOrDefault();
