@@ -81,6 +81,7 @@ const commands = {
   },
   soon: ({ label, error }) => addWith({ label, error }, { delay: 300 }),
   backoff: ({ label, error }) => addWith({ label, error }, { attempts: 2, backoff: 300 }),
+  persistent: ({ seconds }) => addWith({ label: "persistent", error: `down for ${seconds} s` }, { attempts: 1e6, backoff: seconds * 1000 }),
   async schedule({ label, error }) {
     const yearly = "0 0 1 7 *";
     if (isBull) await queue.add({ label, error }, { jobId: label, repeat: { cron: yearly } });

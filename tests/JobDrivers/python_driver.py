@@ -41,6 +41,10 @@ class Rq:
     def backoff(self, label, error):
         self.queue.enqueue("python_driver.send", label, error, retry=self.rq.Retry(max=1, interval=1))
 
+    def persistent(self, seconds):
+        retry = self.rq.Retry(max=1_000_000, interval=seconds)
+        self.queue.enqueue("python_driver.send", "persistent", f"down for {seconds} s", retry=retry)
+
     def traced(self, label, error):
         return self.queue.enqueue("python_driver.send", label, error, retry=self.rq.Retry(max=1)).id
 
@@ -78,6 +82,15 @@ class Celery:
             self.app.conf.broker_transport_options = {"global_keyprefix": PREFIX}
         self.task = self.app.task(name="send")(send)
 
+        @self.app.task(name="persistent", bind=True, max_retries=None)
+        def persistent(task, seconds):
+            try:
+                send("persistent", f"down for {seconds} s")
+            except RuntimeError as error:
+                raise task.retry(exc=error, countdown=seconds) from error
+
+        self.persistent = persistent.delay
+
     def add(self, label, error, is_delayed):
         # Each priority has its own list.
         return self.task.apply_async((label, error), countdown=3600 if is_delayed else None, priority=6 if label.startswith("r3") else None).id
@@ -103,6 +116,8 @@ def serve(library):
             reply = library.add(request["label"], request["error"], request["isDelayed"])
         elif request["command"] in ("soon", "backoff"):
             getattr(library, request["command"])(request["label"], request["error"])
+        elif request["command"] == "persistent":
+            library.persistent(request["seconds"])
         elif request["command"] == "traced":
             reply = library.traced(request["label"], request["error"])
         elif request["command"] == "follow":

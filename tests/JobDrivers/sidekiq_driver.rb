@@ -14,6 +14,11 @@ class SendMail
   end
 end
 
+# The error names the backoff in seconds.
+class Persistent < SendMail
+  sidekiq_retry_in { |_count, error| error.message[/\d+/].to_i }
+end
+
 # A worker publishes its state only with a heartbeat, by default every 5 seconds.
 if defined?(Sidekiq::Launcher::BEAT_PAUSE)
   Sidekiq::Launcher.send(:remove_const, :BEAT_PAUSE)
@@ -34,6 +39,8 @@ if $PROGRAM_NAME == __FILE__
         SendMail.perform_in(0.3, request["label"], request["error"])
       when "backoff"
         SendMail.set(retry: 1).perform_async(request["label"], request["error"])
+      when "persistent"
+        Persistent.set(retry: 1000).perform_async("persistent", "down for #{request["seconds"]} s")
       when "counts"
         {
           ready: Sidekiq::Queue.new("mail").size, delayed: Sidekiq::ScheduledSet.new.size, active: Sidekiq::WorkSet.new.size,

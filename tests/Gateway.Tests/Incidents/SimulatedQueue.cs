@@ -19,6 +19,10 @@ internal sealed class SimulatedQueue(string name)
 
     public DateTimeOffset? FilledAt { get; private set; }
 
+    public RetryWave? Retries { get; set; }
+
+    public bool AreRetriesUnknown { get; set; }
+
     public SystemQueue Row => new(name, JobLibraries.BullMq, SystemStates.Ok, Ready, OldestAt)
     {
         Jobs = new(JobLibraries.BullMq, name, Ready, Delayed: 0, Active: 0, _failures.Count, IsPaused: false, Workers)
@@ -26,6 +30,8 @@ internal sealed class SimulatedQueue(string name)
             FailureTimes = _times,
             LastFailedAt = _times?.LastAt,
             LastActiveAt = FilledAt,
+            RetryWave = Retries,
+            AreRetriesUnknown = AreRetriesUnknown,
         },
     };
 

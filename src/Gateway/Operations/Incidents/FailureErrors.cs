@@ -42,6 +42,12 @@ internal static class FailureErrors
             return null;
         }
 
+        if (RetryWave.IsIn(problem))
+        {
+            var row = watch.Picture.Find(SystemFacets.Queues, problem.Target.Row!) as SystemQueue;
+            return ([.. row?.Jobs?.RetryWave?.Errors.Select(ErrorOf) ?? []], watch.View.Payloads);
+        }
+
         try
         {
             var groups = await watch.UseAsync(system => GroupsAsync(system.Get<IJobCatalog>(), problem), cancel);

@@ -51,7 +51,7 @@ internal static class RepairRules
 
         if (problem.Info.About == ProblemObject.JobQueue)
         {
-            return action.About == ActionObject.JobQueue && RepairsJobs(applied, problem.Kind);
+            return action.About == ActionObject.JobQueue && RepairsJobs(applied, problem);
         }
 
         // A group can have the name of a topic, and its actions leave the topic as it is.
@@ -112,9 +112,15 @@ internal static class RepairRules
     };
 
     /// <summary>Retrying, adding or promoting jobs only lengthens a backlog.</summary>
-    private static bool RepairsJobs(AppliedAction applied, string kind)
+    private static bool RepairsJobs(AppliedAction applied, HealthProblem problem)
     {
         var action = applied.Action;
+        var kind = problem.Kind;
+        if (RetryWave.IsIn(problem) && applied.JobState == problem.Detail)
+        {
+            return action.SelectsJobs;
+        }
+
         if (kind == ProblemKinds.JobsFailed)
         {
             var retries =

@@ -42,6 +42,13 @@ internal sealed class HangfireDriver : JobDriver
         };
     }
 
+    /// <summary>Adds a job that is retried after an hour.</summary>
+    public void AddPersistent(string error)
+    {
+        var folder = Folder;
+        new BackgroundJobClient(Storage).Enqueue(() => HangfireJobs.SendHourly(folder, "persistent", error));
+    }
+
     /// <summary>Schedules a job whose queue only its attribute names.</summary>
     public string ScheduleUrgent(string label)
     {
@@ -109,6 +116,9 @@ public static class HangfireJobs
 
     [AutomaticRetry(Attempts = 1, DelaysInSeconds = [1])]
     public static void SendTwice(string folder, string label, string error) => Send(folder, label, error);
+
+    [AutomaticRetry(DelaysInSeconds = [3600])]
+    public static void SendHourly(string folder, string label, string error) => Send(folder, label, error);
 
     [Queue("urgent")]
     public static void SendUrgent(string folder, string label) => Send(folder, label, "");

@@ -80,14 +80,52 @@ public sealed class JobTimesTests
     }
 
     [RedisFact]
-    public async Task ADeniedRead_LeavesTheTimeUnknown()
+    public async Task ADeniedRead_KeepsTheTimes_AndIsAGap()
     {
         await using var library = await PolledLibrary.StartAsync(BullMq);
         await library.FailAsync(1, 1, $"{Old}");
-        Assert.NotNull((await library.PollAsync()).LastFailedAt);
-        await library.Redis.SayAsync("ACL SETUSER quorate -zrevrangebyscore");
+        await library.Redis.SayAsync($"HSET bull:mail:1 timestamp {Old * 1000}", "LPUSH bull:mail:wait 1");
+        var known = await library.PollAsync();
+        Assert.NotNull(known.LastActiveAt);
 
-        Assert.True(await library.PollAsync() is { Failed: 1, LastFailedAt: null, FailureTimes: null });
+        await library.Redis.SayAsync("ACL SETUSER quorate -zrevrangebyscore");
+        var jobs = await library.PollAsync();
+        Assert.Same(known.FailureTimes, jobs.FailureTimes);
+        Assert.NotNull(jobs.FailuresReadAt);
+        Assert.True(Assert.Single(library.Gaps).IsDenied);
+
+        await library.Redis.SayAsync("ACL SETUSER quorate +zrevrangebyscore resetkeys ~bull:mail:[^f]*");
+        jobs = await library.PollAsync();
+        Assert.Null(jobs.Failed);
+        Assert.Equal(known.LastActiveAt, jobs.LastActiveAt);
+        Assert.True(Assert.Single(library.Gaps).IsDenied);
+
+        await library.Redis.SayAsync("ACL SETUSER quorate ~*");
+        Assert.Null((await library.PollAsync()).FailuresReadAt);
+        Assert.Empty(library.Gaps);
+    }
+
+    [RedisFact]
+    public async Task TheTotal_AgreesWithTheTimes_WhileJobsFail()
+    {
+        await using var library = await PolledLibrary.StartAsync(BullMq);
+        await library.FailAsync(1, 90, $"{Old}");
+        await library.PollAsync();
+        var failing = Task.Run(async () =>
+        {
+            for (var id = 100; id < 600; id++)
+            {
+                await library.FailAsync(id, id, $"{_now} + i / 1000 - 0.5");
+            }
+        });
+
+        while (!failing.IsCompleted)
+        {
+            var jobs = await library.PollAsync();
+            Assert.Equal(jobs.Failed - 90, jobs.FailureTimes!.CountSince(_now));
+        }
+
+        await failing;
     }
 
     [RedisFact]
@@ -106,6 +144,7 @@ public sealed class JobTimesTests
 
         await library.Redis.SayAsync("RPOP bull:mail:wait");
         await library.Redis.SayAsync($"XADD bull:mail:events {(Old + 4) * 1000}-0 event completed");
+        await library.Redis.SayAsync($"XADD bull:mail:events {(Old + 9) * 1000}-0 event paused");
         Assert.Equal(Old + 4, await ActiveAtAsync(library));
 
         await library.FailAsync(8, 8, $"{Old + 5}");

@@ -29,6 +29,12 @@ internal sealed class PolledLibrary : IAsyncDisposable
     /// <summary>The keys that a scan would find.</summary>
     public List<string> Scanned { get; } = ["bull:mail:meta"];
 
+    /// <summary>How far the time of a poll is ahead of the real time.</summary>
+    public TimeSpan Ahead { get; set; }
+
+    /// <summary>Those of the last poll.</summary>
+    public HashSet<SystemGap> Gaps { get; private set; } = [];
+
     public IEnumerable<JobQueueView> Queues => _installation.Queues.Select(queue => queue.Row.Jobs!);
 
     public static async Task<PolledLibrary> StartAsync(string name)
@@ -43,7 +49,8 @@ internal sealed class PolledLibrary : IAsyncDisposable
     {
         await Eventually.HoldsAsync(async () =>
         {
-            var reading = new Reading(DateTimeOffset.UtcNow);
+            var reading = new Reading(DateTimeOffset.UtcNow + Ahead);
+            Gaps = reading.Gaps;
             await _installation.RecognizeAsync(Scanned.Concat(_installation.Library.Registries).ToHashSet(), reading);
             await _installation.Counter.CountSharedAsync(reading);
             await _installation.ReadTurnAsync(reading, _ => false);

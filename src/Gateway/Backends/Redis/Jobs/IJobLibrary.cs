@@ -89,6 +89,10 @@ internal interface IJobLibrary
     /// </summary>
     Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth);
 
+    /// <summary>The last errors of failing jobs by id, if the library stores them apart from the jobs.</summary>
+    Task<Dictionary<string, string?>> ErrorsOfAsync(IEnumerable<string> ids) =>
+        Task.FromResult<Dictionary<string, string?>>([]);
+
     /// <summary>The entries of a set that <see cref="JobSet.IsAsked"/>.</summary>
     Task<List<JobEntry>> AskForAsync(JobSet set) => Task.FromResult<List<JobEntry>>([]);
 

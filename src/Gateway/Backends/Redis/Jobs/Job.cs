@@ -82,6 +82,9 @@ internal sealed record Job(JobEntry Entry, string Id)
 
     public string? StackTrace { get; init; }
 
+    /// <summary>Null unless an attempt has failed, and the library will retry the job. Every depth has it.</summary>
+    public FailingJob? Failing { get; init; }
+
     public (string Name, string? Value)[] Details { get; init; } = [];
 
     /// <summary>The key of the parent of a BullMQ job.</summary>
@@ -109,7 +112,7 @@ internal sealed record Job(JobEntry Entry, string Id)
     public long Size => Entry.Member.Length + _arguments.Length + (Error?.Length ?? 0) + (StackTrace?.Length ?? 0);
 
     /// <summary>The beginning of the error, which defines its group.</summary>
-    public string Headline => JobData.Cut(ErrorPattern.HeadlineOf(Error), MaxHeadline)!;
+    public string Headline => HeadlineOf(Error);
 
     public string? ErrorGroup => HasFailed ? GroupOf(Headline) : null;
 
@@ -120,6 +123,8 @@ internal sealed record Job(JobEntry Entry, string Id)
     public string? PatternGroup => HasFailed ? GroupOf($"pattern\n{Pattern}") : null;
 
     private bool HasFailed => Error is not null || State is JobStates.Failed or JobStates.Retrying;
+
+    public static string HeadlineOf(string? error) => JobData.Cut(ErrorPattern.HeadlineOf(error), MaxHeadline)!;
 
     public static string GroupOf(string headline) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(headline)), 0, 8);
 

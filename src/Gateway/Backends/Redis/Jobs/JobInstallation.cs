@@ -56,6 +56,12 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
         await ReadAsync([.. byAge.Take(QueuesPerPoll)], reading.At);
         _keys = [.. Queues.SelectMany(queue => queue.Layout.Sets.TakeWhile(set => !set.IsShared)).Select(set => set.Key)];
 
+        reading.Gaps.UnionWith(Queues.SelectMany(queue => queue.Gaps));
+        if (store.ClientsGap is { } gap && Queues.Any(queue => queue.Layout.Caveat == SystemCaveats.WorkersUnknown))
+        {
+            reading.Gaps.Add(gap);
+        }
+
         var unread = byAge.Skip(QueuesPerPoll).Count(queue => Find(queue) is null);
         reading.GapIf(unread > 0, SystemFacets.Queues, $"{unread} queues of {library.Title} were found but have not been read yet.");
         reading.GapIf(usable.Count > listed.Count, SystemFacets.Queues, $"Only {JobSite.MaxQueues} queues of {library.Title} are listed.");
@@ -121,7 +127,7 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
         });
         var counted = await Counter.CountAsync(layouts, now);
         var continued = names.Zip(counted, (name, queue) => queue with { Past = Find(name)?.Past ?? queue.Past });
-        foreach (var (name, queue) in names.Zip(await QueuePast.AddTimesAsync(store, library, [.. continued], now)))
+        foreach (var (name, queue) in names.Zip(await QueuePast.AddTimesAsync(store, Counter, [.. continued], now)))
         {
             if (queue.Layout.Sets is [])
             {

@@ -13,6 +13,9 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
     /// <summary>When the newest job became ready. Null unless it is known, and the queue is unattended.</summary>
     public DateTimeOffset? LastReadyAt { get; init; }
 
+    /// <summary>The parts of this reading that have failed.</summary>
+    public IReadOnlyList<SystemGap> Gaps { get; init; } = [];
+
     public QueuePast Past { get; init; } = new();
 
     public JobReader Reader => new(Store, Library);

@@ -6,7 +6,8 @@ namespace Quorate.Gateway.Redis;
 /// <summary>Sends the requests of job libraries to the current primary of one replication group. Reading needs no script.</summary>
 internal sealed class JobStore(RedisServers redis, RedisTopology topology, string database, RedisNode primary)
 {
-    private const string Request = "Reading job queues";
+    public const string Request = "Reading job queues";
+
     private const int CommandsPerRequest = 2000;
     private const int MembersPerPage = 1000;
     private const int FewClients = 200;
@@ -30,6 +31,9 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
     public int ReplyBytes => redis.ReplyBytes;
 
     public RedisNode Primary { get; set; } = primary;
+
+    /// <summary>Why the clients can no longer be counted; null if they can, or never could.</summary>
+    public SystemGap? ClientsGap { get; private set; }
 
     /// <inheritdoc cref="Budget.Time"/>
     public TimeProvider Time => redis.Time;
@@ -90,11 +94,13 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
         {
             var counts = (await ListClientsAsync(keyOf)).CountBy(client => keyOf(client["name"])).ToDictionary();
             _clients = (counts, Time.GetUtcNow() + (ReusePerClient * (clients - FewClients)));
+            ClientsGap = null;
             return counts;
         }
         catch (SystemFailure failure)
         {
             _clientsDeniedAt = failure.Gap.IsDenied ? Time.GetUtcNow() : default;
+            ClientsGap = _clients.Counts is null ? null : failure.Gap;
             return null;
         }
     }

@@ -19,16 +19,23 @@ internal static class NewsReview
         var problem = verdict.Problem with { RenewedAt = firing?.Problem.RenewedAt };
         var cause = AlertGrades.CauseOf(problem);
         var reported = verdict.Note with { At = now, WavesUntil = verdict.Note.Wave?.Since, Cause = cause };
+        var isRetried = RetryWave.IsIn(problem);
+        reported = reported with { RetriesUntil = isRetried ? RetriesUntil(now) : stored?.RetriesUntil };
         if (firing is null && stored is not ({ IsCovered: true } or { IsSettled: true }))
         {
             return verdict with { Note = reported };
         }
 
         var known = stored ?? new(new[] { firing!.Problem.Since, now - Unnoted }.Max());
-        var newsAt = NewsOf(rule, problem.Failures, found, known, now);
+        var newsAt = NewsOf(rule, problem, found, known, now);
         var hasNewCause = firing is null && cause is not null && cause != known.Cause;
         if (newsAt is null && !hasNewCause)
         {
+            if (isRetried && !IsNew(problem, known))
+            {
+                known = known with { RetriesUntil = reported.RetriesUntil };
+            }
+
             return verdict with { Problem = problem, Note = known with { Wave = verdict.Note.Wave } };
         }
 
@@ -40,16 +47,32 @@ internal static class NewsReview
         };
     }
 
+    /// <summary>
+    /// A restarted gateway finds a later start for the same wave, so the mark stays ahead of it. It moves once a minute.
+    /// </summary>
+    private static long RetriesUntil(DateTimeOffset now) => ((now.ToUnixTimeSeconds() / 60) + 2) * 60;
+
+    private static bool IsNew(HealthProblem problem, ProblemNote known)
+    {
+        var since = problem.Failures?.NewSince?.ToUnixTimeSeconds();
+        if (RetryWave.IsIn(problem))
+        {
+            return since > known.RetriesUntil.GetValueOrDefault();
+        }
+
+        return since > (known.WavesUntil ?? known.At.ToUnixTimeSeconds());
+    }
+
     /// <returns>When the fault began; null if there is no news.</returns>
     private static DateTimeOffset? NewsOf(
-        HealthRule rule, RecentFailures? failures, Finding found, ProblemNote known, DateTimeOffset now)
+        HealthRule rule, HealthProblem problem, Finding found, ProblemNote known, DateTimeOffset now)
     {
         if (found.IsUnknown)
         {
             return null;
         }
 
-        if (failures is not { NewSince: { } since, NewCount: { } count })
+        if (problem.Failures is not { NewSince: { } since, NewCount: { } count })
         {
             return found.NewFaultAt > known.At && now - found.NewFaultAt >= rule.After ? found.NewFaultAt : null;
         }
@@ -58,7 +81,12 @@ internal static class NewsReview
         var isLarge = rule.Expression == ProblemKindInfo.Of(rule.Kind).Expression
             || Threshold.Parse(rule.Expression)?.Holds(count) != false;
         var hasLasted = rule.After == TimeSpan.Zero || now - since >= rule.After;
-        var isNew = since.ToUnixTimeSeconds() > (known.WavesUntil ?? known.At.ToUnixTimeSeconds());
-        return isNew && isLarge && hasLasted ? since : null;
+        if (!IsNew(problem, known) || !isLarge || !hasLasted)
+        {
+            return null;
+        }
+
+        // A wave of retries is found minutes after its start, which can precede the last renewal.
+        return RetryWave.IsIn(problem) && since <= known.At ? known.At.AddSeconds(1) : since;
     }
 }

@@ -29,6 +29,10 @@ internal sealed record ProblemNote(DateTimeOffset At)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? WavesUntil { get; init; }
 
+    /// <summary>A wave of jobs with retries left that began up to this Unix second has been reported.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RetriesUntil { get; init; }
+
     /// <summary>The cause that was reported, if it justifies a message.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause { get; init; }

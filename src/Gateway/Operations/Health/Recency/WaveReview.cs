@@ -21,6 +21,11 @@ internal sealed class WaveReview
     public Verdict Apply(Verdict verdict, Finding found, FailureWave? stored, DateTimeOffset readAt, DateTimeOffset now)
     {
         var times = found.Failures!;
+        if (RetryWave.IsIn(verdict.Problem))
+        {
+            return OfRetries(verdict, times, stored);
+        }
+
         var wave = Advance(verdict.Key, times, stored, now);
 
         // The owner of the alert can have a later reading than this gateway.
@@ -45,6 +50,28 @@ internal sealed class WaveReview
         {
             Problem = verdict.Problem with { Failures = failures, Message = message },
             Note = verdict.Note with { Wave = wave },
+        };
+    }
+
+    /// <summary>The reading has found this wave. That of the queue's failed jobs continues after it.</summary>
+    /// <param name="times">The first failure and the last.</param>
+    private Verdict OfRetries(Verdict verdict, FailureTimes times, FailureWave? stored)
+    {
+        if (_earlier.TryGetValue(verdict.Key, out var followed))
+        {
+            _current[verdict.Key] = followed;
+        }
+
+        var failures = new RecentFailures(times.LastAt, HasStopped: false)
+        {
+            NewSince = DateTimeOffset.FromUnixTimeSeconds(times.Seconds[0].At),
+            NewCount = (long?)verdict.Problem.Value,
+            IsAtLeast = times.IsCut,
+        };
+        return verdict with
+        {
+            Problem = verdict.Problem with { Failures = failures },
+            Note = verdict.Note with { Wave = stored ?? followed?.Wave },
         };
     }
 

@@ -54,15 +54,27 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         };
 
     [Finds(ProblemKinds.JobsFailed)]
-    public static IEnumerable<Finding> Failed(Facts facts) =>
-        from queue in facts.Queues
-        where queue.Jobs.Failed > 0
-        select new Finding(
-            Of(queue.Row), $"{NameOf(queue)} has {Many(queue.Jobs.Failed ?? 0, "failed job")}.", queue.Jobs.Failed)
+    public static IEnumerable<Finding> Failed(Facts facts)
+    {
+        var retried = facts.Open.Select(alert => alert.Problem).Where(RetryWave.IsIn)
+            .Select(problem => problem.Subject).ToHashSet();
+        foreach (var queue in facts.Queues)
         {
-            Failures = queue.Jobs.FailureTimes,
-            ReadAt = queue.ReadAt,
-        };
+            var jobs = queue.Jobs;
+            if (jobs.RetryWave is { } wave && !AreDying(queue, wave))
+            {
+                yield return OfRetries(queue, wave);
+            }
+            else if (jobs.Failed is > 0 and { } failed && !(jobs.AreRetriesUnknown && retried.Contains(queue.Row.Id)))
+            {
+                yield return new(Of(queue.Row), $"{NameOf(queue)} has {Many(failed, "failed job")}.", failed)
+                {
+                    Failures = jobs.FailureTimes,
+                    ReadAt = jobs.FailuresReadAt ?? queue.ReadAt,
+                };
+            }
+        }
+    }
 
     [Finds(ProblemKinds.JobsPaused)]
     public static IEnumerable<Finding> Paused(Facts facts) =>
@@ -73,6 +85,27 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             Activity = queue.Activity,
             ReadAt = queue.ReadAt,
         };
+
+    /// <summary>Whether many jobs have just run out of retries. Their wave is then the more important one.</summary>
+    private static bool AreDying(JobQueueFacts queue, RetryWave wave)
+    {
+        var from = Math.Max(wave.Since.ToUnixTimeSeconds(), queue.ReadAt.ToUnixTimeSeconds() - FailureWave.MinQuiet);
+        return queue.Jobs.FailureTimes?.CountSince(from) >= Math.Max(FailureSurge.MinCount, wave.Count / 4);
+    }
+
+    /// <summary>The two counts are not added, so each must meet a raised threshold by itself.</summary>
+    private static Finding OfRetries(JobQueueFacts queue, RetryWave wave)
+    {
+        var failed = queue.Jobs.Failed ?? 0;
+        var count = (wave.IsAtLeast ? "at least " : "") + Many(wave.Count, "failing job");
+        var others = failed > 0 ? $", and {Many(failed, "failed job")} with none" : "";
+        var message = $"{NameOf(queue)} has {count} with retries left{others}.";
+        return new(Of(queue.Row), message, wave.Count, wave.State, Measure: Math.Max(wave.Count, failed))
+        {
+            Failures = FailureTimes.Of([wave.Since, wave.LastAt], wave.IsAtLeast),
+            ReadAt = queue.ReadAt,
+        };
+    }
 
     private static bool IsUnattended(JobQueueView jobs) => jobs is { Ready: > 0, Workers: 0, IsPaused: not true };
 
@@ -97,6 +130,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
                 return true;
             }
 
+            if (RetryWave.IsIn(problem))
+            {
+                return jobs?.AreRetriesUnknown == true || Systems.IsUnknown(problem);
+            }
+
             var count = problem.Kind == ProblemKinds.JobsFailed ? jobs?.Failed : jobs?.Ready;
             return (jobs is not null && count is null) || Systems.IsUnknown(problem);
         }
@@ -107,6 +145,17 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
 
         public override AlertEvidence? EvidenceOf(HealthProblem problem) => Systems.EvidenceOf(problem);
 
-        public override AlertEnding? EndingOf(HealthProblem problem) => Systems.EndingOf(problem);
+        public override AlertEnding? EndingOf(HealthProblem problem)
+        {
+            var jobs = _byRow.Value[problem.Target.Row].FirstOrDefault()?.Jobs;
+            if (RetryWave.IsIn(problem) && jobs is { RetryWave: null })
+            {
+                return new(
+                    AlertEndings.Cleared,
+                    "The jobs had stopped failing. They had succeeded, were removed, or were waiting for a later retry.");
+            }
+
+            return Systems.EndingOf(problem);
+        }
     }
 }

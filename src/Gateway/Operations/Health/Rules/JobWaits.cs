@@ -90,7 +90,8 @@ internal sealed class JobWaits
             return last;
         }
 
-        var keepsWaiting = last.Jobs is { Ready: > 0, IsPaused: not true } && jobs.Ready >= last.Jobs.Ready;
+        // A count that could not be read shows no progress.
+        var keepsWaiting = last.Jobs is { Ready: not 0, IsPaused: not true } && !(jobs.Ready < last.Jobs.Ready);
         var next = last with { Row = row, Jobs = jobs, ReadAt = at, FellAt = keepsWaiting ? last.FellAt : at, IsFirstWait = last.IsFirstWait && keepsWaiting };
         next = next with { HadTimes = last.Jobs.Ready != 0 && (last.HadTimes || last.Row.OldestAt is not null) };
         next = WasUsed(last.Jobs, jobs) ? next with { UsedAt = at } : next;

@@ -21,8 +21,21 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
     // Nearly all queues of a library have the same states and actions.
     private volatile Offer? _lastOffer;
 
+    public IJobLibrary Library => library;
+
     /// <summary>The queues that have jobs in shared sets.</summary>
     public IEnumerable<string> SharedQueues => _tallies.Values.SelectMany(tally => tally.Counts?.Keys.AsEnumerable() ?? []);
+
+    private SystemGap DeniedGap => new(
+        JobStore.Request, $"The Redis user may not count some jobs of {library.Title}.", IsDenied: true);
+
+    /// <summary>The jobs of a queue that wait for a retry in shared sets; null before the first count.</summary>
+    public List<FailingJob>? FailingIn(JobLayout layout)
+    {
+        var sets = layout.Sets.Where(set => set is { IsShared: true, State: not (JobStates.Failed or JobStates.Completed) });
+        var lookups = sets.Select(set => _tallies.GetValueOrDefault(set)?.Failing).ToList();
+        return lookups.Contains(null) ? null : [.. lookups.SelectMany(lookup => lookup![layout.Queue])];
+    }
 
     public async Task CountSharedAsync(Reading reading)
     {
@@ -66,6 +79,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             return new JobQueue(library, store, layout, row)
             {
                 RawRows = [.. raw],
+                Gaps = each.Item.Sets.Any(own.Denied.Contains) ? [DeniedGap] : [],
                 LastReadyAt = each.Item.IsUnattended && row.Depth > 0 ? LastReadyAt(ends, now) : null,
             };
         });

@@ -28,6 +28,8 @@ internal sealed class JobReader(JobStore store, IJobLibrary library)
 
     public IJobLibrary Library => library;
 
+    public DateTimeOffset Now => store.Time.GetUtcNow();
+
     private int MaxBytes => Math.Min(2 << 20, store.ReplyBytes);
 
     /// <summary>The number of entries to request after a batch of this many. Those that do not fit are requested in vain.</summary>

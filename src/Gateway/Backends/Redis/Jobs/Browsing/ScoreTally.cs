@@ -44,7 +44,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
                 Add(counts, queue, jobs);
             }
 
-            Publish(counts, _slices.Sum(slice => slice.Size));
+            Publish(counts, _slices.Sum(slice => slice.Size), _slices.SelectMany(slice => slice.Failing));
         }
 
         // A wave that takes several polls to read shows from the first. The first pass has only the oldest failures.
@@ -146,7 +146,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
     {
         var full = Math.Max(SliceEntries, Size.GetValueOrDefault() / MaxSlices);
         List<Slice> slices = [new(from) { ReadIn = _poll, IsChanged = false }];
-        foreach (var (index, queue) in (await QueuesOfAsync(entries)).Index())
+        foreach (var (index, job) in (await QueuesOfAsync(entries)).Index())
         {
             if (slices[^1].Size >= full && entries[index].Number > entries[index - 1].Number)
             {
@@ -154,11 +154,20 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
             }
 
             slices[^1].Size++;
-            Add(slices[^1].Counts, queue);
-            slices[^1].Failures.Add(queue, entries[index], store.Time.GetUtcNow());
+            Note(slices[^1], job, entries[index]);
         }
 
         return slices;
+    }
+
+    private void Note(Slice slice, TalliedJob job, JobEntry entry)
+    {
+        Add(slice.Counts, job.Queue);
+        slice.Failures.Add(job.Queue, entry, store.Time.GetUtcNow());
+        if (job.Failing is not null && slice.Failing.Count < RetryLog.ExactJobs)
+        {
+            slice.Failing.Add(job);
+        }
     }
 
     /// <summary>Reads the next page of a slice with one score. It is addressed by rank, because Redis walks to the offset of a LIMIT.</summary>
@@ -168,10 +177,9 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         var below = (long?)(await store.ReadAsync([["ZCOUNT", Set.Key, "-inf", "(" + Text(slice.From)]]))[0] ?? 0;
         var (page, more) = await PageAsync(new("ZRANGE", Set.Key, $"{below + pass.Size}", _page));
         var entries = page.FindAll(entry => entry.Number == slice.From);
-        foreach (var (entry, queue) in entries.Zip(await QueuesOfAsync(entries)))
+        foreach (var (entry, job) in entries.Zip(await QueuesOfAsync(entries)))
         {
-            Add(pass.Counts, queue);
-            pass.Failures.Add(queue, entry, store.Time.GetUtcNow());
+            Note(pass, job, entry);
         }
 
         pass.Size += entries.Count;
@@ -200,6 +208,8 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         public Dictionary<string, long> Counts { get; } = [];
 
         public SliceFailures Failures { get; } = new();
+
+        public List<TalliedJob> Failing { get; } = [];
 
         public long Size { get; set; }
 

@@ -2,6 +2,9 @@ using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
+/// <param name="Queue">Null for a job that is in another state than its set.</param>
+internal readonly record struct TalliedJob(string? Queue, FailingJob? Failing);
+
 /// <summary>Counts the jobs of each queue in a set that all queues share. Each poll reads a limited number of entries and bytes.</summary>
 internal abstract class SharedTally(JobReader reader, JobSet set)
 {
@@ -18,13 +21,16 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
     private static readonly TimeSpan TimePerPoll = TimeSpan.FromSeconds(2);
 
     /// <summary>The queue of each id. It saves reading the job again.</summary>
-    private readonly Dictionary<long, string?> _queues = [];
+    private readonly Dictionary<long, TalliedJob> _queues = [];
     private long _countedSize;
     private long _budget;
     private long _beganAt;
 
     /// <summary>The last complete counts; null before the first pass ends. Replaced as a whole.</summary>
     public Dictionary<string, long>? Counts { get; private set; }
+
+    /// <summary>The jobs that wait for a retry, by queue. It is replaced with <see cref="Counts"/>.</summary>
+    public ILookup<string?, FailingJob>? Failing { get; private set; }
 
     /// <summary>Whether the set has changed in ways that <see cref="Counts"/> does not reflect yet.</summary>
     public bool IsCounting { get; protected set; }
@@ -56,7 +62,7 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
             Failures = new();
             _queues.Clear();
             IsCounting = false;
-            Publish([], 0);
+            Publish([], 0, []);
             return;
         }
 
@@ -78,8 +84,9 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
 
     protected abstract void Reset();
 
-    protected void Publish(Dictionary<string, long> counts, long size)
+    protected void Publish(Dictionary<string, long> counts, long size, IEnumerable<TalliedJob> failing)
     {
+        Failing = failing.ToLookup(job => job.Queue, job => job.Failing!);
         Counts = counts;
         _countedSize = size;
     }
@@ -87,8 +94,7 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
     protected void Charge(List<JobEntry> entries) => Spent += Math.Max(
         entries.Sum(entry => (long)Math.Max(entry.Cuts is null ? entry.Member.Length : RedisPager.LargeBytes, EntryBytes)), 1);
 
-    /// <returns>The queue of each entry; null for a job that is in another state.</returns>
-    protected async Task<List<string?>> QueuesOfAsync(List<JobEntry> entries)
+    protected async Task<List<TalliedJob>> QueuesOfAsync(List<JobEntry> entries)
     {
         if (!reader.Library.HasIds)
         {
@@ -109,5 +115,6 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
         return entries.ConvertAll(entry => _queues.GetValueOrDefault(entry.Identity));
     }
 
-    private string? QueueOf(Job job) => job.State == set.State ? job.Queue : null;
+    private TalliedJob QueueOf(Job job) =>
+        job.State == set.State ? new(job.Queue, FailingJob.Of(job, reader.Now)) : default;
 }

@@ -23,9 +23,13 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
         {
             var entries = await pass.Walk.NextEntriesAsync();
             Charge(entries);
-            foreach (var queue in await QueuesOfAsync(entries))
+            foreach (var job in await QueuesOfAsync(entries))
             {
-                Add(pass.Counts, queue);
+                Add(pass.Counts, job.Queue);
+                if (job.Failing is not null && pass.Failing.Count < RetryLog.MaxJobs)
+                {
+                    pass.Failing.Add(job);
+                }
             }
         }
 
@@ -37,7 +41,7 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
         }
 
         _counted = (pass.Signature, store.Time.GetUtcNow());
-        Publish(pass.Counts, pass.Walk.Scanned);
+        Publish(pass.Counts, pass.Walk.Scanned, pass.Failing);
     }
 
     protected override void Reset()
@@ -49,5 +53,7 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
     private sealed record Pass(JobWalk Walk, long Signature)
     {
         public Dictionary<string, long> Counts { get; } = [];
+
+        public List<TalliedJob> Failing { get; } = [];
     }
 }

@@ -29,9 +29,10 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     /// <summary>The score of a delayed job is its due time in milliseconds, multiplied by this number.</summary>
     private const double ScorePerMs = 4096;
 
-    private static readonly string[] Times = ["opts", "timestamp", "processedOn", "retriedOn", "finishedOn"];
+    private static readonly string[] Times =
+        ["opts", "timestamp", "processedOn", "retriedOn", "finishedOn", "attemptsMade", "atm"];
     private static readonly string[] Brief =
-        [.. Times, "name", "priority", "attemptsMade", "atm", "failedReason", "parentKey", "pb", "deid"];
+        [.. Times, "name", "priority", "failedReason", "parentKey", "pb", "deid"];
     private static readonly string[] Payloads = ["data", "progress", "returnvalue"];
 
     /// <summary>By <see cref="JobDepth"/>.</summary>
@@ -223,6 +224,23 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         }
     }
 
+    /// <summary>A manual retry removes <c>processedOn</c>. A job that postpones itself uses no attempt.</summary>
+    private static FailingJob? FailingOf(JobEntry entry, JobFields job, JsonElement options)
+    {
+        var attempts = job.Number("atm") ?? job.Number("attemptsMade");
+        var hasRetries = attempts > 0 && attempts < options.NumberOf("attempts");
+        if (!hasRetries || job.Time("finishedOn") is not null || job.Time("processedOn") is not { } startedAt)
+        {
+            return null;
+        }
+
+        // An active job has the start of its next attempt.
+        return new(entry.Text, attempts, entry.Set.State == JobStates.Active ? null : startedAt)
+        {
+            NotBefore = JobData.TimeOf(job.Number("timestamp") + (options.NumberOf("delay") ?? 0)),
+        };
+    }
+
     private static Job JobOf(JobEntry entry, JobFields job, JobDepth depth)
     {
         if (job.IsEmpty)
@@ -248,6 +266,7 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
             StartedAt = job.Time("processedOn"),
             FinishedAt = job.Time("finishedOn"),
             Error = job["failedReason"],
+            Failing = FailingOf(entry, job, options),
             ParentKey = job["parentKey"],
             StackTrace = JobData.Json(job.Bytes("stacktrace")).Elements().LastOrDefault().AsText(),
             Details =

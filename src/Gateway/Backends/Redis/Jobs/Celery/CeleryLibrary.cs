@@ -183,6 +183,17 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         };
     }
 
+    /// <summary>A message has no error. The result of a task has it while the task waits for a retry.</summary>
+    public async Task<Dictionary<string, string?>> ErrorsOfAsync(IEnumerable<string> ids)
+    {
+        if (Watch is not { IsStarted: true })
+        {
+            return [];
+        }
+
+        return await Watch.Results.ReadAsync([.. ids]).ToDictionaryAsync(each => each.Item1, each => each.Item2.Error);
+    }
+
     public RedisValue DataOf(Job job) => job.State == JobStates.Failed ? CeleryFailedTasks.RetryOf(job) : job.Hint;
 
     /// <summary>The third part of a body has the signatures that run after the task.</summary>
@@ -329,6 +340,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
             CutBytes = (cut?.Bytes - 2) / 4 * 3,
             Options = options,
             Attempts = task.NumberOf("retries"),
+            Failing = task.NumberOf("retries") is > 0 and var retries ? new(id, retries, null) : null,
             RunAt = eta,
             Details =
             [

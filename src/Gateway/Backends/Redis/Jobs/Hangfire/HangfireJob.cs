@@ -40,7 +40,7 @@ internal static class HangfireJob
     public static async Task<List<Job>> ReadAsync(JobStore store, string prefix, IReadOnlyList<JobEntry> entries, JobDepth depth)
     {
         var names = depth == JobDepth.Listed ? Listed : Brief;
-        var stateNames = depth == JobDepth.Times ? ["State", "EnqueuedAt"] : State;
+        var stateNames = depth == JobDepth.Times ? ["State", "Reason", "EnqueuedAt"] : State;
         var replies = await store.ReadEachAsync(entries, CommandsOf);
         var jobs = replies.ConvertAll(each => Decode(each.Item, each.Replies, each.Replies.ElementAtOrDefault(2)));
         var unplaced = Enumerable.Range(0, jobs.Count)
@@ -86,8 +86,14 @@ internal static class HangfireJob
         // As in Hangfire, the queue of the job replaces only the default queue.
         var queue = enqueued is null or DefaultQueue ? job["Queue"] ?? enqueued : enqueued;
         var (type, message) = (state["ExceptionType"] ?? failed.TextOf("ExceptionType"), state["ExceptionMessage"] ?? failed.TextOf("ExceptionMessage"));
+
+        // RetryCount alone proves nothing, because a manual retry keeps it.
+        var isRetried = state["Reason"]?.StartsWith("Retry attempt", StringComparison.Ordinal) == true;
+        var failedAt = JobData.TimeOf(failed.TextOf("FailedAt")) ?? state.Time("EnqueuedAt");
+        var failing = new FailingJob(IdOf(entry), job.Number("RetryCount"), failedAt);
         return new(entry, IdOf(entry))
         {
+            Failing = isRetried ? failing with { NotBefore = job.Time("CreatedAt") } : null,
             Queue = queue ?? DefaultQueue,
             Name = $"{job["Type"]?.Split(',')[0]}.{job["Method"]}",
             Arguments = ArgumentsOf(job.Bytes("Arguments")),

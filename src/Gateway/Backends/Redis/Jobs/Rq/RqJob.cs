@@ -6,16 +6,17 @@ namespace Quorate.Gateway.Redis;
 /// <summary>The hash of an RQ job. Its data is a compressed pickle, which is only decompressed. Since 1.12, its errors are in a stream of results.</summary>
 internal static class RqJob
 {
-    private static readonly string[] Times = ["created_at", "enqueued_at", "started_at", "ended_at", "origin"];
+    private static readonly string[] Times =
+        ["created_at", "enqueued_at", "started_at", "ended_at", "origin", "status", "retries_left", "repeats_left"];
 
     private static readonly string[] Brief =
-        [.. Times, "description", "status", "exc_info", "worker_name", "retries_left", "dependency_ids"];
+        [.. Times, "description", "exc_info", "worker_name", "dependency_ids"];
 
     private static readonly string[] Options =
         ["timeout", "ttl", "result_ttl", "failure_ttl", "retry_intervals", "repeats_left", "repeat_intervals", "group_id"];
 
     /// <summary>By <see cref="JobDepth"/>.</summary>
-    private static readonly string[][] Fields = [Times, Brief, [.. Brief, "data"], [.. Brief, "data", .. Options]];
+    private static readonly string[][] Fields = [Times, Brief, [.. Brief, "data"], [.. Brief.Union(Options), "data"]];
 
     public static string? StateOf(string? status) => status switch
     {
@@ -107,8 +108,14 @@ internal static class RqJob
         // RQ leaves an entry in these registries when its id is enqueued again. Workers and the scheduler follow the other sets.
         var isRegistry = entry.Set.State is JobStates.Failed or JobStates.Completed or JobStates.Blocked;
         var state = StateOf(job["status"]);
+
+        // RQ counts no attempts. A job that has ended and waits again is being retried, unless it repeats.
+        var isRetried = job.Time("ended_at") is not null && job.Number("retries_left") is not null
+            && job.Number("repeats_left") is null && state is JobStates.Delayed or JobStates.Ready or JobStates.Active;
+        var failing = new FailingJob(IdOf(entry), null, job.Time("ended_at")) { NotBefore = job.Time("created_at") };
         return new(entry, IdOf(entry))
         {
+            Failing = isRetried ? failing : null,
             Name = RqFunction.NameIn(job.Bytes("data")),
             Arguments = job.Bytes("data") ?? [],
             Decompress = JobData.Inflate,

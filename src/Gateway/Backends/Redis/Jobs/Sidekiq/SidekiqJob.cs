@@ -54,6 +54,7 @@ internal static class SidekiqJob
             StartedAt = JobData.TimeOf(outer.NumberOf("run_at")),
             FinishedAt = FailureTimeOf(job),
             Error = ErrorOf(job),
+            Failing = FailingOf(id, job),
             StackTrace = depth == JobDepth.Full ? TraceOf(job.Member("error_backtrace")) : null,
             Details =
             [
@@ -118,6 +119,27 @@ internal static class SidekiqJob
         && job.Member("args").Elements().FirstOrDefault().Member("arguments").Elements() is [var mailer, var method, ..]
             ? $"{mailer.AsText()}#{method.AsText()}"
             : null;
+
+    private static FailingJob? FailingOf(string id, JsonElement job)
+    {
+        // ActiveJob's retry_on rescues the error, and enqueues a new Sidekiq job with the same job_id.
+        var active = job.Member("args").Elements().FirstOrDefault();
+        id = active.TextOf("job_class") is null ? id : active.TextOf("job_id") ?? id;
+        if (job.NumberOf("retry_count") is >= 0 and var retries)
+        {
+            return new(id, retries + 1, FailureTimeOf(job)) { FirstAt = JobData.TimeOf(job.NumberOf("failed_at")) };
+        }
+
+        var rescued = active.Member("exception_executions").MembersExcept();
+        if (rescued.Count == 0)
+        {
+            return null;
+        }
+
+        // The keys are the classes that retry_on names. The message is not stored.
+        var error = JobData.Cut(rescued.Keys.Last().Trim('[', ']'), Job.ListedBytes);
+        return new(id, active.NumberOf("executions"), JobData.TimeOf(job.NumberOf("created_at"))) { Error = error };
+    }
 
     private static DateTimeOffset? FailureTimeOf(JsonElement job) =>
         JobData.TimeOf(job.NumberOf("retried_at") ?? job.NumberOf("failed_at"));

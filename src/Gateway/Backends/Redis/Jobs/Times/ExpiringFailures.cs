@@ -51,7 +51,13 @@ internal sealed class ExpiringFailures(JobSet set) : FailureLog
         await LearnAsync(reader, due, log => listed[log.Set], now);
         foreach (var log in due)
         {
-            log.Count(listed[log.Set].Where(entry => !entry.HasExpired(now)));
+            var entries = listed[log.Set].Where(entry => !entry.HasExpired(now)).ToList();
+            if (listed[log.Set].Count() < log.Listed)
+            {
+                log.Size = entries.Count;
+            }
+
+            log.Count(entries);
         }
     }
 

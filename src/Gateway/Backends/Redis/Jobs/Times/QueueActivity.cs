@@ -1,3 +1,5 @@
+using StackExchange.Redis;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>When a job was last added, taken or completed in a queue that is paused or has no known worker.</summary>
@@ -5,6 +7,9 @@ internal sealed class QueueActivity
 {
     /// <summary>The newest completed jobs that are examined in a list that all queues share.</summary>
     private const int SharedSample = 100;
+
+    /// <summary>Others can follow a worker's event, such as <c>drained</c> and <c>paused</c>.</summary>
+    private const int LastEvents = 10;
 
     private const int MaxIdBytes = 20;
 
@@ -34,9 +39,9 @@ internal sealed class QueueActivity
         var completed = jobs.ToLookup(job => job.Entry.Set);
         var added = await AddedAtAsync(store, reader.Library, due);
         var streams = due.SelectMany(StreamsOf).ToList();
-        var lastEvents = streams.ConvertAll(key => new RedisRange("XREVRANGE", key, "+", 1));
+        var lastEvents = streams.ConvertAll(key => new RedisRange("XREVRANGE", key, "+", LastEvents));
         var pages = await store.PagesAsync(lastEvents, abbreviates: true);
-        var events = streams.Zip(pages.Select(WorkerEventAt)).ToDictionary();
+        var events = streams.Zip(pages.Select(page => WorkerEventAt(page))).ToDictionary();
         foreach (var queue in due)
         {
             var finished = CompletedOf(queue).SelectMany(set => completed[set]).Where(queue.Has);
@@ -56,7 +61,8 @@ internal sealed class QueueActivity
         var jobs = queue.Row.Jobs!;
         var hasFailureTime = jobs.Failed == 0 || jobs.LastFailedAt is not null;
         var hasCompleted = jobs.Completed is not null || !jobs.States.Contains(JobStates.Completed);
-        return hasFailureTime && hasCompleted ? new[] { queue.LastReadyAt, jobs.LastFailedAt, _activeAt }.Max() : null;
+        var isKnown = _readAt is not null && hasFailureTime && hasCompleted;
+        return isKnown ? new[] { queue.LastReadyAt, jobs.LastFailedAt, _activeAt }.Max() : null;
     }
 
     /// <summary>Bull and BullMQ can put a job with a priority between the others, where no poll reads it.</summary>
@@ -80,8 +86,10 @@ internal sealed class QueueActivity
     private static IEnumerable<string> StreamsOf(JobQueue queue) =>
         queue.RawRows.Where(row => row.Type == "stream").Select(row => row.Name);
 
-    private static DateTimeOffset? WorkerEventAt(RedisPage page) =>
-        page.Rows is [[var id, var fields]] && RedisServers.Items(fields) is [_, var name, ..]
+    private static DateTimeOffset? WorkerEventAt(RedisPage page) => page.Rows.Max(WorkerEventAt);
+
+    private static DateTimeOffset? WorkerEventAt(RedisResult[] row) =>
+        row is [var id, var fields] && RedisServers.Items(fields) is [_, var name, ..]
         && $"{name}" is "active" or "completed" or "failed"
             ? JobData.TimeOf($"{id}".Split('-')[0])
             : null;

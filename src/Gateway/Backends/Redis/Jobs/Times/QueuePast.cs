@@ -8,56 +8,82 @@ internal sealed class QueuePast
     /// <summary>Null unless the queue has failed jobs in a set of its own.</summary>
     private FailureLog? _failures;
 
+    private DateTimeOffset? _failuresReadAt;
+    private DateTimeOffset? _activeAt;
+
     public QueueActivity Activity => field ??= new();
 
-    /// <summary>Adds the times to the rows of one library. A failed read leaves them unknown in this poll.</summary>
+    public RetrySample Retries { get; } = new();
+
+    /// <summary>Adds the times to the rows of one library. A failed read keeps the last ones, and is a gap.</summary>
     public static async Task<List<JobQueue>> AddTimesAsync(
-        JobStore store, IJobLibrary library, List<JobQueue> queues, DateTimeOffset now)
+        JobStore store, JobCounter counter, List<JobQueue> queues, DateTimeOffset now)
     {
-        var reader = new JobReader(store, library);
+        var reader = new JobReader(store, counter.Library);
+        var reading = new Reading(now);
         foreach (var queue in queues)
         {
             queue.Past.NoteSize(queue);
         }
 
-        var logs = queues.ConvertAll(queue => queue.Past._failures);
-        var hasScored = await TryAsync(ScoredFailures.ReadAsync(store, [.. logs.OfType<ScoredFailures>()], now));
-        var hasExpiring = await TryAsync(ExpiringFailures.ReadAsync(reader, [.. logs.OfType<ExpiringFailures>()], now));
-        if (hasScored && hasExpiring)
-        {
-            queues = queues.ConvertAll(WithFailures);
-        }
+        var logs = queues.Where(queue => queue.Row.Jobs!.Failed > 0).Select(queue => queue.Past._failures).ToList();
+        await reading.OrGapAsync(ScoredFailures.ReadAsync(store, [.. logs.OfType<ScoredFailures>()], now));
+        await reading.OrGapAsync(ExpiringFailures.ReadAsync(reader, [.. logs.OfType<ExpiringFailures>()], now));
+        var isCurrent = reading.Gaps.Count == 0;
+        queues = queues.ConvertAll(queue => queue.Past.WithFailures(queue, isCurrent, now));
 
-        var hasActivity = await TryAsync(QueueActivity.ReadAsync(store, reader, queues.FindAll(HasReadyTime), now));
-        return hasActivity ? queues.ConvertAll(WithActivity) : queues;
+        await reading.OrGapAsync(QueueActivity.ReadAsync(store, reader, queues.FindAll(HasReadyTime), now));
+        await reading.OrGapAsync(RetrySample.ReadAsync(store, counter, queues, now));
+        return queues.ConvertAll(queue => queue.Past.Complete(queue with { Gaps = [.. queue.Gaps, .. reading.Gaps] }));
     }
 
     private static bool HasReadyTime(JobQueue queue) => queue.LastReadyAt is not null;
 
-    private static JobQueue WithFailures(JobQueue queue) => queue.Past._failures?.Times is { } times
-        ? queue.With(queue.Row.Jobs! with { FailureTimes = times, LastFailedAt = times.LastAt })
-        : queue;
-
-    private static JobQueue WithActivity(JobQueue queue) => HasReadyTime(queue)
-        ? queue.With(queue.Row.Jobs! with { LastActiveAt = queue.Past.Activity.LastActiveAt(queue) })
-        : queue;
-
-    private static async Task<bool> TryAsync(Task read)
+    private JobQueue WithFailures(JobQueue queue, bool isCurrent, DateTimeOffset now)
     {
-        try
+        if (_failures?.Times is not { } times || queue.Row.Jobs!.Failed is null)
         {
-            await read;
-            return true;
+            return queue;
         }
-        catch (SystemFailure)
+
+        var jobs = queue.Row.Jobs with { FailureTimes = times, LastFailedAt = times.LastAt };
+        if (!isCurrent)
         {
-            return false;
+            return queue.With(jobs with { FailuresReadAt = _failuresReadAt });
         }
+
+        // Jobs can fail between the two reads. The total must come from the one that has counted their times.
+        _failuresReadAt = now;
+        return queue.With(jobs with { Failed = _failures.Size });
+    }
+
+    private JobQueue Complete(JobQueue queue)
+    {
+        if (queue.Gaps is [])
+        {
+            _activeAt = HasReadyTime(queue) ? Activity.LastActiveAt(queue) : null;
+        }
+        else if (HasReadyTime(queue))
+        {
+            // The parts that were read can only show later activity.
+            _activeAt = new[] { _activeAt, Activity.LastActiveAt(queue) }.Max();
+        }
+
+        return queue.With(queue.Row.Jobs! with
+        {
+            LastActiveAt = HasReadyTime(queue) ? _activeAt : null,
+            RetryWave = Retries.Log.Wave,
+            AreRetriesUnknown = Retries.Log.IsUnknown,
+        });
     }
 
     private void NoteSize(JobQueue queue)
     {
-        var size = queue.Row.Jobs!.Failed ?? 0;
+        if (queue.Row.Jobs!.Failed is not { } size)
+        {
+            return;
+        }
+
         if (size <= 0 || queue.SetsOf(JobStates.Failed) is not [{ IsShared: false } set])
         {
             _failures = null;

@@ -18,6 +18,8 @@ internal sealed class ScoreCount(JobSet set, long lowest, long required, long hi
     /// <summary>Enough for all seconds that <see cref="FailureTimes"/> keeps of a dense wave.</summary>
     private const int MaxRounds = 4;
 
+    private readonly long _after = highest + 1;
+
     /// <summary>The latest second that has not been counted.</summary>
     private long _next = highest;
 
@@ -51,6 +53,14 @@ internal sealed class ScoreCount(JobSet set, long lowest, long required, long hi
     {
         var (min, max) = ScoresOf(set, first, last);
         return ["ZCOUNT", set.Key, min, max];
+    }
+
+    /// <summary>Counts the entries before and after the counted seconds. New failures are not among them.</summary>
+    public object[][] RestCommands()
+    {
+        var (first, _) = ScoresOf(set, _next + 1, _next + 1);
+        var (after, _) = ScoresOf(set, _after, _after);
+        return [["ZCOUNT", set.Key, "-inf", "(" + first], ["ZCOUNT", set.Key, after, "+inf"]];
     }
 
     private object[] PageCommand()

@@ -30,8 +30,9 @@ internal sealed class ScoredFailures(JobSet set) : FailureLog
         var sizes = await store.ReadEachAsync(changed, log => log.SizeCommands(now));
         var due = WithinBudget(sizes.Select(each => each.Item.Plan(each.Replies, now)), plan => plan.Entries);
         await ScoreCount.RunAsync(store, due.ConvertAll(plan => plan.Count));
-        foreach (var plan in due)
+        foreach (var (plan, rest) in await store.ReadEachAsync(due, plan => plan.Count.RestCommands()))
         {
+            plan.Log.Size = plan.Count.Seconds.Values.Sum() + rest.Sum(size => (long?)size ?? 0);
             plan.Log.Complete(plan);
         }
     }

@@ -1,0 +1,32 @@
+namespace Quorate.Gateway.Redis;
+
+/// <summary>A job that has failed, and that its library will retry. A time is null if it is not recorded.</summary>
+/// <param name="Id">The same for all attempts.</param>
+/// <param name="Attempts">The failed attempts; null if they are not recorded.</param>
+internal sealed record FailingJob(string Id, double? Attempts, DateTimeOffset? LastAt)
+{
+    /// <summary>A job that began to fail earlier belongs to an old retry set.</summary>
+    public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
+
+    /// <summary>The first failure.</summary>
+    public DateTimeOffset? FirstAt { get; init; } = Attempts == 1 ? LastAt : null;
+
+    /// <summary>The earliest time at which the job can have failed.</summary>
+    public DateTimeOffset? NotBefore { get; init; }
+
+    public string State { get; private init; } = "";
+
+    public string? Error { get; init; }
+
+    /// <returns>Null unless the job can have begun to fail recently.</returns>
+    public static FailingJob? Of(Job job, DateTimeOffset now)
+    {
+        if (job.Failing is not { } failing || job.State is JobStates.Failed or JobStates.Completed
+            || now - failing.FirstAt > Window)
+        {
+            return null;
+        }
+
+        return failing with { State = job.State, Error = job.Error is null ? failing.Error : job.Headline };
+    }
+}
