@@ -31,6 +31,7 @@ public static class ProblemPlaces
         (ProblemObject.System, Addresses.Systems, var system) => Addresses.With(page, (SystemPlaces.OpenField, system)),
         (ProblemObject.System, _, not null) when IsOfServer(problem) => KeyPlaces.Server(target.System, problem.Detail),
         (ProblemObject.System, _, not null) => Addresses.With(page, ("filter", target.System)),
+        (ProblemObject.JobQueue, _, { } id) when RetryWave.IsIn(problem) => Addresses.JobQueue(id, problem.Detail!),
         (ProblemObject.JobQueue, _, { } id) when problem.Kind == ProblemKinds.JobsFailed =>
             JobPlaces.Failed(id, problem.Failures),
         (ProblemObject.JobQueue, _, { } id) => Addresses.JobQueue(id, JobStates.Ready),
