@@ -223,7 +223,10 @@ public static class ProblemKinds
         QueueRank = 9, WorsensTo = [JobsUnattended, JobsPaused])]
     public const string JobsBehind = "jobs_behind";
 
-    /// <summary>A job queue has failed jobs. Subject: the id of its row. Value: the failed jobs.</summary>
+    /// <summary>
+    /// A job queue has failed jobs, or jobs that keep failing with retries left. Subject: the id of its row. Value: the
+    /// number of those jobs. Detail: their state, if they have retries left.
+    /// </summary>
     [Rule(ProblemObject.JobQueue, Warning, 0, "job_queue.failed > 0",
         "Inspect the errors, fix their cause, and retry or delete the jobs.", ReleasedAs = SystemDegraded, QueueRank = 11,
         Series = "quorate_system_jobs{system,source,state=failed}")]

@@ -13,7 +13,7 @@ public static class StopEffects
     /// <summary>Sentinel or Redis Cluster promotes a replica.</summary>
     public const string Failover = "failover";
 
-    /// <summary>Writes continue, but too few sentinels remain for a failover.</summary>
+    /// <summary>Writes continue, but too few sentinels or replicas remain for a failover.</summary>
     public const string NoFailover = "no_failover";
 
     /// <summary>Writes stop until a replica is promoted. An automatic failover is not proven.</summary>
