@@ -32,7 +32,7 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
     private long _dueAt = long.MinValue;
     private int _topics;
 
-    public Durability Read(Metadata cluster)
+    public Durability Read(Metadata cluster, HashSet<int> silent)
     {
         if (kafka.SimulatedGroups is not null)
         {
@@ -43,7 +43,7 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
         var now = kafka.Time.GetTickCount();
         var isCheap = _known.Voters is not null && cluster.Topics.Count <= FewTopics;
         var isDue = now >= _dueAt || (cluster.Topics.Count != _topics && isCheap);
-        if (isDue && _reading.IsCompleted && cluster.Brokers.Count > 1 && !kafka.IsOld)
+        if (isDue && _reading.IsCompleted && cluster.Brokers.Count > 1 && silent.Count == 0 && !kafka.IsOld)
         {
             if (now > _dueAt + MinuteMs)
             {

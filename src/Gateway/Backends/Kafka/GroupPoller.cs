@@ -28,7 +28,7 @@ internal sealed record PolledGroup(string Name, KafkaGroup? Description, Diction
 
 /// <summary>Polls consumer groups in turns. A group that is no longer listed is polled for as long as it has rows.</summary>
 /// <param name="configured">The option <c>groups</c>.</param>
-internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[] configured)
+internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerPoller brokers, string[] configured)
 {
     private const int GroupsPerReading = 500;
     private const int GroupsPerCall = 50;
@@ -79,7 +79,8 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[
 
     public async Task ReadAsync(Reading reading, IEnumerable<TopicMetadata> topics)
     {
-        var listed = await reading.OrGapAsync(groups.ListAsync());
+        // The list waits for every broker, and fails without one.
+        var listed = brokers.Silent.Count > 0 ? null : await reading.OrGapAsync(groups.ListAsync());
         var names = All.Where(group => listed is null || group.Rows is not []).Select(group => group.Name)
             .Union(configured).Union(listed?.Keys.AsEnumerable() ?? []).Except([ReplayCheckpoints.Group])
             .Order(StringComparer.Ordinal).ToList();
@@ -90,7 +91,7 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[
         var needsNames = kafka.IsOld || kafka.SimulatedGroups is not null;
         var named = needsNames || (listed is null && all.Count <= KafkaTopics.PartitionsPerRequest) ? all : null;
         var turn = all is [] ? names : Budget.InTurn(names, GroupsPerReading, ref _last);
-        var commits = all is [] ? [] : await ReadCommitsAsync(reading, turn, named);
+        var commits = all is [] ? [] : await ReadCommitsAsync(reading, turn.FindAll(CanBeRead), named);
 
         // librdkafka aborts if a coordinator does not implement a request. A broker that can list groups can also describe them.
         _canDescribe |= listed is not null;
@@ -115,6 +116,10 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[
             described.Any(each => each.Value.Members > 0 && listed?.ContainsKey(each.Key) == false),
             "ListGroups", "A broker did not list its groups, so some groups may be missing.");
     }
+
+    /// <summary>A group whose coordinator does not respond would end the turn of all further groups.</summary>
+    private bool CanBeRead(string group) =>
+        _known.GetValueOrDefault(group)?.Description?.Coordinator is not { } id || !brokers.Silent.Contains(id);
 
     private async Task<Dictionary<string, KafkaGroup>> DescribeAsync(
         Reading reading, Dictionary<string, KafkaGroup>? listed, IEnumerable<string> names)

@@ -17,9 +17,11 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var log = new KafkaRecordLog(kafka, topics);
         var groups = new KafkaGroups(kafka);
         var checks = new KafkaChecks(kafka, topics);
-        var poller = new GroupPoller(kafka, groups, address.List("groups"));
-        var logs = new LogPoller(kafka, topics);
-        var monitor = new KafkaMonitor(topics, new(kafka), poller, logs, new(topics, groups, logs));
+        var brokers = new BrokerPoller(kafka);
+        var replicas = new ReplicaPoller(kafka, brokers);
+        var poller = new GroupPoller(kafka, groups, brokers, address.List("groups"));
+        var logs = new LogPoller(kafka, topics, brokers);
+        var monitor = new KafkaMonitor(topics, brokers, replicas, poller, logs, new(topics, groups, logs));
         var readers = new TopicGroups(groups, monitor);
         var deletions = new KafkaDeletions(kafka, topics, checks, readers, log, monitor);
 

@@ -5,7 +5,8 @@ namespace Quorate.Gateway.Kafka;
 
 /// <summary>Polls a Kafka. Commits are read before the ends of their partitions, so that a commit beyond the end is never an effect of timing.</summary>
 internal sealed class KafkaMonitor(
-    KafkaTopics topics, ReplicaPoller replicas, GroupPoller groups, LogPoller logs, ReplayPoller replays)
+    KafkaTopics topics, BrokerPoller brokers, ReplicaPoller replicas, GroupPoller groups, LogPoller logs,
+    ReplayPoller replays)
     : ISystemMonitor
 {
     private const int TopicsPerReading = 2500;
@@ -25,6 +26,7 @@ internal sealed class KafkaMonitor(
     {
         var cluster = await topics.MetadataAsync(null);
         var all = cluster.Topics.ToDictionary(topic => topic.Topic);
+        await brokers.ReadAsync(reading, cluster);
         await IdentifyAsync(reading, cluster);
         var leaders = await replicas.ReadAsync(reading, cluster);
         await groups.ReadAsync(reading, cluster.Topics);

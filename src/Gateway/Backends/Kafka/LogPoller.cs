@@ -10,7 +10,7 @@ namespace Quorate.Gateway.Kafka;
 internal sealed record Probe(DateTimeOffset ReadAt, long Offset, bool IsRecord, DateTimeOffset? Time = null);
 
 /// <summary>Polls the offsets of partitions, and probes them at their starts and at the positions of groups.</summary>
-internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
+internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPoller brokers)
 {
     private const int UnmovedPerReading = 256;
     private const int ExpiredPerReading = 16;
@@ -72,7 +72,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
         _unreadable.IntersectWith(existing);
         _unreadable.UnionWith(due.SelectMany(KafkaTopics.PartitionsOf));
         var truncated = new HashSet<TopicPartition>();
-        foreach (var some in due.SelectMany(KafkaTopics.Led).Chunk(KafkaTopics.PartitionsPerRequest))
+        foreach (var some in due.SelectMany(brokers.Readable).Chunk(KafkaTopics.PartitionsPerRequest))
         {
             foreach (var (partition, range) in await reading.OrGapAsync(topics.RangesAsync(some)) ?? [])
             {

@@ -6,7 +6,7 @@ using Quorate.Gateway.Kafka.Worker;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>Lists brokers and partition leaders, and finds the partitions that reject writes.</summary>
-internal sealed class ReplicaPoller(KafkaClient kafka)
+internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
 {
     private const int TopicsPerReading = 500;
     private const int SettingsMaxAgeMs = 60_000;
@@ -16,24 +16,82 @@ internal sealed class ReplicaPoller(KafkaClient kafka)
     // Only for under-replicated topics. The rules are null if they could not be read.
     private Dictionary<string, (KafkaDestination? Rules, long ExpiresAt)> _settings = [];
 
+    /// <summary>The KRaft voters that have been listed as brokers.</summary>
+    private int[] _voters = [];
+
     /// <returns>The leader rows by topic.</returns>
     public async Task<ILookup<string, SystemLeader>> ReadAsync(Reading reading, Metadata cluster)
     {
         var partitions = cluster.Topics.SelectMany(topic => topic.Partitions, (topic, partition) => (topic.Topic, It: partition)).ToList();
-        var brokers = cluster.Brokers.ToDictionary(broker => broker.BrokerId, broker => $"{broker.Host}:{broker.Port}");
-        var names = brokers.Keys.Union(partitions.SelectMany(each => each.It.Replicas.Concat(each.It.InSyncReplicas)))
-            .ToDictionary(id => id, id => $"broker-{id}");
+        var listed = cluster.Brokers.ToDictionary(broker => broker.BrokerId, broker => $"{broker.Host}:{broker.Port}");
+        var durability = _durability.Read(cluster, brokers.Silent);
+
+        // The metadata omits a dead broker without replicas. One that is a voter has not been decommissioned.
+        _voters = [.. durability.Voters?.Where(id => listed.ContainsKey(id) || _voters.Contains(id)) ?? _voters];
+        var holders = partitions.SelectMany(each => each.It.Replicas.Concat(each.It.InSyncReplicas));
+        var names = listed.Keys.Union(holders).Union(_voters).ToDictionary(id => id, BrokerPoller.NameOf);
+        var voters = _voters.Length > 0 ? durability.Voters ?? _voters : [.. names.Keys];
+        var down = voters.Count(id => names.ContainsKey(id) && StateOf(id, listed) == SystemStates.Unreachable);
+        var mayLackQuorum = down * 2 >= voters.Length;
+
         await ReadSettingsAsync(reading, [.. partitions.Where(each => IsUnderReplicated(each.It)).Select(each => each.Topic)]);
-        var leaders = partitions.ToLookup(each => each.Topic, each => LeaderOf(each.Topic, each.It, names));
-        var stops = new BrokerStops(cluster, _durability.Read(cluster));
+        var leaders = partitions.ToLookup(
+            each => each.Topic,
+            each => WithSilence(LeaderOf(each.Topic, each.It, names), each.Topic, each.It, mayLackQuorum));
+        var stops = new BrokerStops(cluster, durability);
         foreach (var (id, name) in names)
         {
-            var state = brokers.ContainsKey(id) ? SystemStates.Ok : SystemStates.Unreachable;
-            reading.Rows.Add(stops.AddTo(new(name, "broker", state, brokers.GetValueOrDefault(id, "")), id));
+            var row = new SystemMember(name, "broker", StateOf(id, listed), listed.GetValueOrDefault(id, ""));
+            if (brokers.Silent.Contains(id))
+            {
+                var cause = brokers.Unreachable.Contains(id) ? SystemCauses.NoResponse : null;
+                reading.Rows.Add(row with { Cause = cause, Caveats = [SystemCaveats.NoResponse] });
+                continue;
+            }
+
+            // The in-sync replicas prove nothing while the metadata may be outdated.
+            row = stops.AddTo(row, id);
+            reading.Rows.Add(brokers.Silent.Count > 0 ? row with { IfStopped = null, FaultTolerance = null } : row);
         }
 
         reading.Rows.AddRange(leaders.SelectMany(topic => topic));
         return leaders;
+    }
+
+    private string StateOf(int id, Dictionary<int, string> listed)
+    {
+        if (!listed.ContainsKey(id) || brokers.Unreachable.Contains(id))
+        {
+            return SystemStates.Unreachable;
+        }
+
+        return brokers.Silent.Contains(id) ? SystemStates.Unknown : SystemStates.Ok;
+    }
+
+    /// <summary>Corrects a row for the brokers that the metadata lists, but that do not respond.</summary>
+    private SystemLeader WithSilence(SystemLeader row, string topic, PartitionMetadata partition, bool mayLackQuorum)
+    {
+        if (brokers.Unreachable.Contains(partition.Leader))
+        {
+            return Blocked(partition.Leader, "the leader") with { State = SystemStates.Leaderless, Leader = null };
+        }
+
+        // A write with acks=all waits for every in-sync replica, and only a controller can remove one.
+        var followers = Array.FindAll(partition.InSyncReplicas, brokers.Unreachable.Contains);
+        if (mayLackQuorum && followers is [var follower, ..] && row.RejectsWrites is null)
+        {
+            return Blocked(follower, "an in-sync replica");
+        }
+
+        return brokers.Silent.Contains(partition.Leader) ? Reading.AsUnknown(row) : row;
+
+        SystemLeader Blocked(int broker, string role) => row with
+        {
+            Cause = SystemCauses.NoResponse,
+            RejectsWrites = $"The gateway cannot reach {BrokerPoller.NameOf(broker)}, {role} of partition "
+                + $"{partition.PartitionId} of '{topic}'. Either the broker is down and no controller can replace it, "
+                + "or only the gateway is cut off from it.",
+        };
     }
 
     private static bool IsUnderReplicated(PartitionMetadata partition) => partition.Leader >= 0 && partition.InSyncReplicas.Length < partition.Replicas.Length;

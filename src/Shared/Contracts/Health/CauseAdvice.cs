@@ -17,6 +17,8 @@ internal static class CauseAdvice
         [SystemCauses.NoSpace] = "Compact and defragment etcd, then run etcdctl alarm disarm.",
         [SystemCauses.Evictions] = "Raise maxmemory. Keep locks and queues on a server with the policy noeviction. For a pure cache, silence this alert.",
         [SystemCauses.NoLeader] = "Run patronictl list, and read the members' logs. Start a healthy member, or run patronictl failover.",
+        [SystemCauses.NoResponse] = "Start the brokers and controllers that are down. If all are running, check the "
+            + "network from the gateway to their advertised listeners.",
         [SystemCauses.RecordsLost] = "Start or add consumers, raise the retention or MAXLEN, and restore the lost records from their source.",
     };
 

@@ -42,6 +42,9 @@ public static class SystemCauses
     /// <summary>Records were deleted before a group read them.</summary>
     public const string RecordsLost = "records_lost";
 
+    /// <summary>Kafka lists a broker as running, but the gateway cannot reach it.</summary>
+    public const string NoResponse = "no_response";
+
     /// <summary>Whether the memory, clients or persistence of one Redis server explain the fault.</summary>
     internal static bool IsOfServer(string? cause) => cause is OutOfMemory or Evictions or SaveFailed or TooManyClients;
 }

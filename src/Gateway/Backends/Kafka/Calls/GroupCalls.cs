@@ -17,6 +17,9 @@ internal sealed record KafkaGroup(
 {
     /// <summary>Whether members have ever joined it with the classic protocol. False if that is unknown.</summary>
     public bool WasJoinedClassically { get; init; }
+
+    /// <summary>The id of the broker; null if it is unknown.</summary>
+    public int? Coordinator { get; init; }
 }
 
 /// <summary>Lists groups of all types, but has the members of classic groups only. It can omit the groups of a failing broker without an error.</summary>
@@ -25,9 +28,12 @@ internal sealed record ListGroups : KafkaCall<Dictionary<string, KafkaGroup>>
     public override Task<Dictionary<string, KafkaGroup>> RunAsync(KafkaSession session, CancellationToken cancel) => KafkaConnection.Blocking(() =>
         session.Kafka.Admin.ListGroups(KafkaClient.BrokerTimeout).DistinctBy(group => group.Group).ToDictionary(
             group => group.Group,
-            group => group.Error.IsError || (group.State == "Dead" && !session.Kafka.IsOld) ? new KafkaGroup(null, [])
-                : group.ProtocolType != "consumer" ? new(group.Members.Count, [], IsConsumer: false)
-                : new(group.Members.Count, [.. group.Members.SelectMany(member => AssignedTopics(member.MemberAssignment)).Distinct()])));
+            group => GroupOf(session, group) with { Coordinator = group.Broker?.BrokerId }));
+
+    private static KafkaGroup GroupOf(KafkaSession session, GroupInfo group) =>
+        group.Error.IsError || (group.State == "Dead" && !session.Kafka.IsOld) ? new KafkaGroup(null, [])
+            : group.ProtocolType != "consumer" ? new(group.Members.Count, [], IsConsumer: false)
+            : new(group.Members.Count, [.. group.Members.SelectMany(member => AssignedTopics(member.MemberAssignment)).Distinct()]);
 
     public static List<string> AssignedTopics(ReadOnlySpan<byte> assignment) => [.. Assigned(assignment).Select(each => each.Topic).Distinct()];
 
@@ -78,6 +84,7 @@ internal sealed record DescribeGroups(IReadOnlyList<string> Groups) : KafkaCall<
             Permissions: group.AuthorizedOperations)
         {
             WasJoinedClassically = group is { IsSimpleConsumerGroup: false, GroupType: ConsumerGroupType.Classic },
+            Coordinator = group.Coordinator?.Id,
         });
 
         static bool IsDescribed(ConsumerGroupDescription group) => group.Error.Code is ErrorCode.NoError or ErrorCode.GroupIdNotFound;

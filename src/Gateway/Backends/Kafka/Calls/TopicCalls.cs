@@ -91,3 +91,22 @@ internal sealed record GetClusterId(int Broker) : KafkaCall<string?>
     public override Task<string?> RunAsync(KafkaSession session, CancellationToken cancel) =>
         KafkaConnection.Blocking(() => NativeKafka.ClusterIdOf(session.Kafka.Admin.Handle, Broker));
 }
+
+/// <summary>Sends a request to each broker concurrently, and returns those that do not respond.</summary>
+/// <param name="Suspects">The brokers that get only a short time.</param>
+internal sealed record PingBrokers(int[] Brokers, int[] Suspects) : KafkaCall<int[]>
+{
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(500);
+
+    public override async Task<int[]> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        var responses = await Task.WhenAll(Brokers.Select(broker => PingAsync(session, broker)));
+        return [.. Brokers.Where((_, index) => !responses[index])];
+    }
+
+    private Task<bool> PingAsync(KafkaSession session, int broker)
+    {
+        var timeout = Suspects.Contains(broker) ? ShortTimeout : KafkaClient.BrokerTimeout;
+        return KafkaConnection.Blocking(() => NativeKafka.Responds(session.Kafka.Admin.Handle, broker, timeout));
+    }
+}

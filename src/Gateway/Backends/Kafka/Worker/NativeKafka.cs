@@ -42,6 +42,21 @@ internal static class NativeKafka
     public static string? ClusterIdOf(Handle client, int broker) =>
         Request(client, broker, "DescribeCluster", [], ClusterIdOf);
 
+    /// <summary>Requests the metadata of no topic from one broker, which needs no permission.</summary>
+    public static bool Responds(Handle client, int broker, TimeSpan timeout)
+    {
+        try
+        {
+            Request(client, broker, "DescribeCluster", [], _ => null, timeout);
+            return true;
+        }
+        catch (KafkaException error)
+        {
+            // An error from the broker is a response too.
+            return !error.Error.IsLocalError || error.Error.Code == ErrorCode.Local_UnsupportedFeature;
+        }
+    }
+
     private static string? ClusterIdOf(nint result) =>
         Marshal.PtrToStringUTF8(Call<nint>("DescribeCluster_result_cluster_id", result));
 
@@ -63,7 +78,8 @@ internal static class NativeKafka
     }
 
     /// <summary>Sends an admin request to one broker, and blocks until its result arrives.</summary>
-    private static string? Request(Handle client, int broker, string name, object?[] arguments, Func<nint, string?> read)
+    private static string? Request(
+        Handle client, int broker, string name, object?[] arguments, Func<nint, string?> read, TimeSpan? timeout = null)
     {
         var handle = PointerOf(client);
         var operation = Enum.Parse(Bindings.GetNestedType("AdminOp", BindingFlags.NonPublic)!, name);
@@ -73,7 +89,7 @@ internal static class NativeKafka
         try
         {
             var reason = new StringBuilder(256);
-            var timeoutMs = (nint)KafkaClient.BrokerTimeout.TotalMilliseconds;
+            var timeoutMs = (nint)(timeout ?? KafkaClient.BrokerTimeout).TotalMilliseconds;
             Check(Call<ErrorCode>("AdminOptions_set_broker", options, broker, reason, (nuint)reason.Capacity));
             Check(Call<ErrorCode>("AdminOptions_set_request_timeout", options, timeoutMs, reason, (nuint)reason.Capacity));
             Call(name, [handle, .. arguments, options, queue]);

@@ -1,0 +1,39 @@
+using Confluent.Kafka.Admin;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>Outages during which some broker still responds.</summary>
+[Collection(GuardedFixture.Name)]
+public sealed class KafkaOutageTests(GuardedFixture gateways)
+{
+    private const string Monitor = "Monitor depth and lag";
+
+    /// <summary>The mock lists a stopped broker, as a cluster without a quorum of controllers does.</summary>
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Brokers_ThatAreListedButDoNotRespond_AreUnreachable_AndBlockTheirPartitions()
+    {
+        using var mock = MockKafka.Stoppable("orders", "payments");
+        Array.ForEach(["orders", "quorate", "quorate-snapshots"], topic => mock.Elect(topic, 0, 1));
+        mock.Elect("payments", 0, 2);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{mock.Hosts}");
+        await system.RowsAsync<SystemMember>(rows => rows.Count(row => row.State == SystemStates.Ok) == 3);
+        using var timeouts = gateways.UseProductionTimeouts();
+
+        // This broker leads no partition, and the other two are a majority.
+        mock.SetUp(false, broker: 3);
+        await system.RowAsync<SystemMember>("broker-3", row => row.Cause == SystemCauses.NoResponse);
+        Assert.All(await system.RowsAsync<SystemLeader>(), row => Assert.Null(row.RejectsWrites));
+        await system.RowAsync<SystemQueue>("payments", row => row.State == SystemStates.Ok);
+
+        mock.SetUp(false, broker: 2);
+        var payments = await system.RowAsync<SystemLeader>("payments:0", row => row.Leader is null);
+        Assert.Contains("only the gateway is cut off", payments.RejectsWrites);
+        await system.RowAsync<SystemLeader>("orders:0", row => row is { Leader: "broker-1", RejectsWrites: not null });
+        await system.RowAsync<SystemMember>(
+            "broker-1", row => row is { State: SystemStates.Ok, IfStopped: null, FaultTolerance: null });
+
+        mock.SetUp(true);
+        await system.RowsAsync<SystemMember>(rows => rows.Count(row => row.State == SystemStates.Ok) == 3);
+    }
+}
