@@ -50,6 +50,10 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
                 system.Rows[SystemFacets.Leaders].Any(row => row.State == SystemStates.Leaderless)
                 && system.Failures.Count > 0,
             _ when IsUnread(RowOf(target)) => true,
+
+            // A gateway that has just started needs several polls to call a silent broker unreachable.
+            var system when problem.Cause == SystemCauses.NoResponse =>
+                system.Rows[SystemFacets.Members].Any(row => row.State == SystemStates.Unknown),
             var system => system.View.Gaps.Count > 0 && PrecedesDiscovery(problem, system) && target.Row is not null
                 && RowOf(target) is null or { State: SystemStates.Unknown },
         };
@@ -266,9 +270,10 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
             : $"{system.View.Name} has {Many(members, "unhealthy member")} and {partitions}.{UnreachableOf(system)}"
         let mayBeRestart = members <= 1 && full.Count == 0
             && !system.Rows[SystemFacets.Leaders].Any(row => row.State == SystemStates.Leaderless)
+        let silent = system.Rows[SystemFacets.Members].Where(row => row.Cause == SystemCauses.NoResponse)
         select new Finding(OfSystem(system.View.Name), message, members + leaders)
         {
-            Cause = full.FirstOrDefault()?.Cause,
+            Cause = full.Concat(silent).FirstOrDefault()?.Cause,
             NewFaultAt = facts.NewFaults.GetValueOrDefault(system.View.Name),
             Grace = mayBeRestart ? Restarts.Grace : default,
             GraceFrom = facts.ChangedAt.GetValueOrDefault(system.View.Name),
@@ -298,7 +303,8 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         where rows.Count > 0
         let others = rows.Count > 1
             ? $" This also affects {Many(rows.Count - 1, members.Count > 0 ? "other member" : "other partition")}." : ""
-        let message = $"{system.View.Name} rejects writes. {rows[0].RejectsWrites}{others}"
+        let verb = rows.TrueForAll(row => row.Cause == SystemCauses.NoResponse) ? "may reject" : "rejects"
+        let message = $"{system.View.Name} {verb} writes. {rows[0].RejectsWrites}{others}"
         let target = OfSystem(system.View.Name, Writes)
         select new Finding(target, message, rows.Count, rows[0].Name)
         {
