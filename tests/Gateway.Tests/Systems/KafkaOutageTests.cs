@@ -36,4 +36,29 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
         mock.SetUp(true);
         await system.RowsAsync<SystemMember>(rows => rows.Count(row => row.State == SystemStates.Ok) == 3);
     }
+
+    [Theory]
+    [InlineData("topic")]
+    [InlineData("group")]
+    public async Task WithdrawnDescribe_KeepsTheRowsAsUnknown_AndIsAGap(string resource)
+    {
+        using var kafka = new StubKafka();
+        kafka.Create("orders").Partitions[0].End = 5;
+        kafka.Groups["g"] = new(0);
+        kafka.Commits[("g", "orders", 0)] = 0;
+        kafka.Grant(DocumentedPermissions.Systems, Monitor);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}");
+        await system.RowAsync<SystemLag>("g", row => row.Behind == 5);
+
+        kafka.Revoke(resource, AclOperation.Describe);
+
+        await system.UntilAsync(view => view.Gaps.Any(gap => gap.IsDenied && !gap.Request.StartsWith("Fetch")));
+        await system.RowsAsync<SystemLag>(rows => rows is [{ State: SystemStates.Unknown, Behind: 5 }]);
+        var state = resource == "topic" ? SystemStates.Unknown : SystemStates.Ok;
+        await system.RowAsync<SystemQueue>("orders", row => row.Depth == 5 && row.State == state);
+        await system.RowAsync<SystemLeader>("orders:0", row => row.State == state);
+
+        kafka.Grant(DocumentedPermissions.Systems, Monitor);
+        await system.UntilAsync(view => view.Freshness == SystemFreshness.Live);
+    }
 }

@@ -10,11 +10,14 @@ namespace Quorate.Gateway.Kafka;
 internal sealed record Durability(Dictionary<string, int> MinInSync, int[]? Voters)
 {
     public static readonly Durability Unknown = new([], null);
+
+    /// <summary>Why settings that were readable are no longer; null if there are none.</summary>
+    public SystemGap? Gap { get; init; }
 }
 
 /// <summary>
 /// Reads the settings that decide which broker may stop. They are optional, and some brokers never report them, so no
-/// poll waits for them and a failure is no gap.
+/// poll waits for them. A failure is a gap only for settings that were readable before.
 /// </summary>
 internal sealed class DurabilityPoller(KafkaClient kafka)
 {
@@ -23,6 +26,7 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
     private const int MaxTopics = 5000;
     private const int MaxBrokers = 32;
     private const int MinuteMs = 60_000;
+    private const string DeniedAdvice = "Check that the Kafka principal has DescribeConfigs on the topic.";
 
     /// <summary>Brokers log each denied request.</summary>
     private const int RetryDeniedMs = 10 * MinuteMs;
@@ -31,6 +35,8 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
     private Task _reading = Task.CompletedTask;
     private long _dueAt = long.MinValue;
     private int _topics;
+    private HashSet<string> _readTopics = [];
+    private bool _hasReadVoters;
 
     public Durability Read(Metadata cluster, HashSet<int> silent)
     {
@@ -48,7 +54,7 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
             if (now > _dueAt + MinuteMs)
             {
                 // The settings may have changed during an outage.
-                _known = Durability.Unknown;
+                _known = Durability.Unknown with { Gap = _known.Gap };
             }
 
             _topics = cluster.Topics.Count;
@@ -77,8 +83,23 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
         }
 
         var voters = attempt.Gaps.Count == 0 ? await attempt.OrGapAsync(VotersAsync(cluster)) : null;
-        _known = new(minimums, voters);
-        if (attempt.Gaps.Any(gap => gap.IsDenied))
+        _readTopics = [.. batches.SelectMany(batch => batch).Intersect(_readTopics.Concat(minimums.Keys))];
+        _hasReadVoters |= voters is not null;
+        var lost = _readTopics.FirstOrDefault(topic => !minimums.ContainsKey(topic));
+        var failure = attempt.Gaps.FirstOrDefault();
+        SystemGap? gap = null;
+        if (lost is not null)
+        {
+            var why = $"min.insync.replicas of '{lost}' can no longer be read. {failure?.Why ?? DeniedAdvice}";
+            gap = new("DescribeConfigs", why, failure?.IsDenied ?? true);
+        }
+        else if (_hasReadVoters && failure is not null)
+        {
+            gap = failure with { Why = $"The KRaft voters can no longer be read. {failure.Why}" };
+        }
+
+        _known = new(minimums, voters) { Gap = gap };
+        if (gap is null && failure?.IsDenied == true)
         {
             _dueAt = now + RetryDeniedMs;
         }

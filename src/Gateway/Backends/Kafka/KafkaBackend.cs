@@ -21,7 +21,8 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var replicas = new ReplicaPoller(kafka, brokers);
         var poller = new GroupPoller(kafka, groups, brokers, address.List("groups"));
         var logs = new LogPoller(kafka, topics, brokers);
-        var monitor = new KafkaMonitor(topics, brokers, replicas, poller, logs, new(topics, groups, logs));
+        var monitor = new KafkaMonitor(
+            topics, brokers, replicas, poller, logs, new(topics, groups, logs), new(kafka, brokers));
         var readers = new TopicGroups(groups, monitor);
         var deletions = new KafkaDeletions(kafka, topics, checks, readers, log, monitor);
 

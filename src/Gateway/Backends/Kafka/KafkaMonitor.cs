@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Kafka;
 /// <summary>Polls a Kafka. Commits are read before the ends of their partitions, so that a commit beyond the end is never an effect of timing.</summary>
 internal sealed class KafkaMonitor(
     KafkaTopics topics, BrokerPoller brokers, ReplicaPoller replicas, GroupPoller groups, LogPoller logs,
-    ReplayPoller replays)
+    ReplayPoller replays, HiddenTopics hidden)
     : ISystemMonitor
 {
     private const int TopicsPerReading = 2500;
@@ -28,7 +28,8 @@ internal sealed class KafkaMonitor(
         var all = cluster.Topics.ToDictionary(topic => topic.Topic);
         await brokers.ReadAsync(reading, cluster);
         await IdentifyAsync(reading, cluster);
-        var leaders = await replicas.ReadAsync(reading, cluster);
+        await hidden.ReadAsync(reading, cluster);
+        var leaders = await replicas.ReadAsync(reading, cluster, hidden.All);
         await groups.ReadAsync(reading, cluster.Topics);
         await replays.ReadCommitsAsync(groups.HasListedReplays);
 
@@ -46,6 +47,7 @@ internal sealed class KafkaMonitor(
         var readers = Readers = groups.All.SelectMany(group => group.Rows!).ToLookup(row => row.Reads);
         var queues = shown.ConvertAll(topic => QueueOf(all[topic], leaders[topic], readers[topic]));
         reading.Rows.AddRange([.. queues, .. readers.SelectMany(rows => rows)]);
+        hidden.AddTo(reading);
 
         var unknown = queues.Count(queue => queue.State == SystemStates.Unknown);
         reading.GapIf(unknown > 0, SystemFacets.Queues, $"The offsets of {unknown} of {queues.Count} topics have not been read.");

@@ -24,6 +24,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
     private static readonly TimeSpan LongestDenialPause = TimeSpan.FromHours(1);
 
     private readonly HashSet<TopicPartition> _unreadable = [];
+    private readonly HashSet<string> _fetchedTopics = [];
     private Dictionary<TopicPartition, OffsetRange> _ranges = [];
     private Dictionary<(TopicPartition Partition, long Offset), Probe> _probes = [];
     private Dictionary<string, (int Count, long RetryAt)> _denials = [];
@@ -69,6 +70,13 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
         _ranges = _ranges.Where(range => existing.Contains(range.Key)).ToDictionary();
         _previousEnds = _ranges.ToDictionary(range => range.Key, range => range.Value.High);
         _denials = _denials.Where(denial => all.ContainsKey(denial.Key)).ToDictionary();
+        _fetchedTopics.IntersectWith(all.Keys);
+        if (_denials.Keys.FirstOrDefault(_fetchedTopics.Contains) is { } denied)
+        {
+            var why = $"The Kafka principal is no longer authorized to Read '{denied}', so record times are unknown.";
+            reading.Gaps.Add(new("Fetch", why, IsDenied: true));
+        }
+
         _unreadable.IntersectWith(existing);
         _unreadable.UnionWith(due.SelectMany(KafkaTopics.PartitionsOf));
         var truncated = new HashSet<TopicPartition>();
@@ -165,6 +173,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
         foreach (var slice in turn.Except(found.Rest))
         {
             _denials.Remove(slice.Partition.Topic);
+            _fetchedTopics.Add(slice.Partition.Topic);
             var earlier = ProbeAt(slice.Partition, slice.From);
             _probes[(slice.Partition, slice.From)] = found.Records.Find(record => record.Partition == slice.Partition) is { } first
                 ? new(reading.At, first.Offset, IsRecord: true, first.Time())

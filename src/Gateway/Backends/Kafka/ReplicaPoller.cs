@@ -19,16 +19,23 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
     /// <summary>The KRaft voters that have been listed as brokers.</summary>
     private int[] _voters = [];
 
+    /// <param name="hidden">The topics that can no longer be described.</param>
     /// <returns>The leader rows by topic.</returns>
-    public async Task<ILookup<string, SystemLeader>> ReadAsync(Reading reading, Metadata cluster)
+    public async Task<ILookup<string, SystemLeader>> ReadAsync(
+        Reading reading, Metadata cluster, List<TopicMetadata> hidden)
     {
         var partitions = cluster.Topics.SelectMany(topic => topic.Partitions, (topic, partition) => (topic.Topic, It: partition)).ToList();
         var listed = cluster.Brokers.ToDictionary(broker => broker.BrokerId, broker => $"{broker.Host}:{broker.Port}");
         var durability = _durability.Read(cluster, brokers.Silent);
+        if (durability.Gap is { } gap)
+        {
+            reading.Gaps.Add(gap);
+        }
 
         // The metadata omits a dead broker without replicas. One that is a voter has not been decommissioned.
         _voters = [.. durability.Voters?.Where(id => listed.ContainsKey(id) || _voters.Contains(id)) ?? _voters];
         var holders = partitions.SelectMany(each => each.It.Replicas.Concat(each.It.InSyncReplicas));
+        holders = holders.Concat(hidden.SelectMany(topic => topic.Partitions).SelectMany(each => each.Replicas));
         var names = listed.Keys.Union(holders).Union(_voters).ToDictionary(id => id, BrokerPoller.NameOf);
         var voters = _voters.Length > 0 ? durability.Voters ?? _voters : [.. names.Keys];
         var down = voters.Count(id => names.ContainsKey(id) && StateOf(id, listed) == SystemStates.Unreachable);
@@ -49,9 +56,10 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
                 continue;
             }
 
-            // The in-sync replicas prove nothing while the metadata may be outdated.
+            // The in-sync replicas prove nothing while the metadata may be outdated or incomplete.
             row = stops.AddTo(row, id);
-            reading.Rows.Add(brokers.Silent.Count > 0 ? row with { IfStopped = null, FaultTolerance = null } : row);
+            var isProven = brokers.Silent.Count == 0 && hidden.Count == 0;
+            reading.Rows.Add(isProven ? row : row with { IfStopped = null, FaultTolerance = null });
         }
 
         reading.Rows.AddRange(leaders.SelectMany(topic => topic));

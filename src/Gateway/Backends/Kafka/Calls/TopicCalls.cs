@@ -110,3 +110,40 @@ internal sealed record PingBrokers(int[] Brokers, int[] Suspects) : KafkaCall<in
         return KafkaConnection.Blocking(() => NativeKafka.Responds(session.Kafka.Admin.Handle, broker, timeout));
     }
 }
+
+/// <summary>Returns the topics that the principal may not describe. Kafka omits those from its list.</summary>
+/// <param name="Broker">A broker that responds.</param>
+internal sealed record FindDeniedTopics(string[] Topics, int Broker) : KafkaCall<string[]>
+{
+    public override async Task<string[]> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        try
+        {
+            await ListTopicSettings.DescribeAsync(session, ResourceType.Broker, $"{Broker}");
+        }
+        catch (KafkaException error)
+        {
+            // A broker without this request is from before 0.11, and would create a topic that is requested by name.
+            var cause = KafkaConnection.CauseOf(error);
+            if (cause.IsLocalError)
+            {
+                return cause.Code == ErrorCode.Local_UnsupportedFeature ? [] : throw new KafkaException(cause);
+            }
+        }
+
+        return await KafkaConnection.Blocking(() =>
+        {
+            // A client keeps requesting every topic that it was once asked for, so this one is temporary.
+            using var producer = session.Kafka.CreatePlainProducer(_ => { });
+            using var admin = new DependentAdminClientBuilder(producer.Handle).Build();
+            return Array.FindAll(Topics, topic => IsDenied(admin, topic, cancel));
+        });
+    }
+
+    private static bool IsDenied(IAdminClient admin, string topic, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        var found = admin.GetMetadata(topic, KafkaClient.BrokerTimeout).Topics;
+        return found.Exists(each => each.Error.Code == ErrorCode.TopicAuthorizationFailed);
+    }
+}
