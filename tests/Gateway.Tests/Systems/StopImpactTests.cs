@@ -31,6 +31,7 @@ public sealed class StopImpactTests
         var row = new BrokerStops(cluster, new(minimums, voters is null ? null : Ids(voters))).AddTo(Row("1"), 1);
 
         Assert.Equal((effect, tolerance), (row.IfStopped?.Effect, row.FaultTolerance));
+        Assert.Equal(tolerance is null, row.ToleranceUnknownReason is not null);
         Assert.True(FacetState.AsLastKnown(row) is SystemMember { IfStopped: null, FaultTolerance: null });
 
         static int[] Ids(string digits) => [.. digits.Select(digit => digit - '0')];

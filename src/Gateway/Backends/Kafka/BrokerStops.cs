@@ -14,12 +14,14 @@ internal sealed class BrokerStops
     /// <summary>The voters that hold no replica and are no running broker. They can be dedicated controllers.</summary>
     private readonly HashSet<int> _unseenVoters;
     private readonly bool _isComplete;
+    private readonly string? _whyIncomplete;
     private int _spare;
 
     public BrokerStops(Metadata cluster, Durability durability)
     {
         _brokers = cluster.Brokers.ToDictionary(broker => broker.BrokerId, _ => new Tally());
         _voters = durability.Voters;
+        _whyIncomplete = durability.Reason;
         _spare = _brokers.Count - 1;
         _isComplete = _voters is not null && cluster.Topics.TrueForAll(topic => topic.Partitions.Count > 0);
         _unseenVoters = [.. (_voters ?? []).Except(_brokers.Keys)];
@@ -53,9 +55,33 @@ internal sealed class BrokerStops
         }
     }
 
-    public SystemMember AddTo(SystemMember row, int id) => _brokers.TryGetValue(id, out var tally)
-        ? row with { IfStopped = ImpactOf(id, tally), FaultTolerance = Tolerance, LedPartitions = tally.Led }
-        : row;
+    /// <param name="doubt">Why the metadata proves nothing; null if it is current and complete.</param>
+    public SystemMember AddTo(SystemMember row, int id, string? doubt = null)
+    {
+        if (!_brokers.TryGetValue(id, out var tally))
+        {
+            return row;
+        }
+
+        row = row with { LedPartitions = tally.Led };
+        if (doubt is not null)
+        {
+            return row with { ToleranceUnknownReason = doubt };
+        }
+
+        row = row with { IfStopped = ImpactOf(id, tally), FaultTolerance = Tolerance };
+        return row.FaultTolerance is null ? row with { ToleranceUnknownReason = WhyUnknown() } : row;
+    }
+
+    private string WhyUnknown()
+    {
+        if (_isComplete && !_brokers.Values.Any(each => each.IsUnproven))
+        {
+            return "It depends on KRaft voters that are not brokers, which the gateway cannot observe.";
+        }
+
+        return _whyIncomplete ?? "The partitions or settings of a new topic have not been read yet.";
+    }
 
     private bool IsVoter(int id) => _voters?.Contains(id) == true;
 

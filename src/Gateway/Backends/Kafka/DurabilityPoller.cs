@@ -9,7 +9,10 @@ namespace Quorate.Gateway.Kafka;
 /// <param name="Voters">The ids of the KRaft voters. It can be empty if no broker is one. Null if unknown.</param>
 internal sealed record Durability(Dictionary<string, int> MinInSync, int[]? Voters)
 {
-    public static readonly Durability Unknown = new([], null);
+    public static readonly Durability Unknown = new([], null) { Reason = "The settings have not been read yet." };
+
+    /// <summary>Why some settings are unknown; null if all are known.</summary>
+    public string? Reason { get; init; }
 
     /// <summary>Why settings that were readable are no longer; null if there are none.</summary>
     public SystemGap? Gap { get; init; }
@@ -46,10 +49,15 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
             return new(cluster.Topics.ToDictionary(topic => topic.Topic, _ => 1), []);
         }
 
+        if (kafka.IsOld)
+        {
+            return Durability.Unknown with { Reason = "This broker is too old to report its settings." };
+        }
+
         var now = kafka.Time.GetTickCount();
         var isCheap = _known.Voters is not null && cluster.Topics.Count <= FewTopics;
         var isDue = now >= _dueAt || (cluster.Topics.Count != _topics && isCheap);
-        if (isDue && _reading.IsCompleted && cluster.Brokers.Count > 1 && silent.Count == 0 && !kafka.IsOld)
+        if (isDue && _reading.IsCompleted && cluster.Brokers.Count > 1 && silent.Count == 0)
         {
             if (now > _dueAt + MinuteMs)
             {
@@ -98,11 +106,33 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
             gap = failure with { Why = $"The KRaft voters can no longer be read. {failure.Why}" };
         }
 
-        _known = new(minimums, voters) { Gap = gap };
+        _known = new(minimums, voters) { Gap = gap, Reason = ReasonOf(failure, cluster, minimums, voters) };
         if (gap is null && failure?.IsDenied == true)
         {
             _dueAt = now + RetryDeniedMs;
         }
+    }
+
+    private static string? ReasonOf(
+        SystemGap? failure, Metadata cluster, Dictionary<string, int> minimums, int[]? voters)
+    {
+        if (failure is not null)
+        {
+            var advice = failure.IsDenied ? " The Kafka principal needs it on the topics and on the cluster." : "";
+            return $"DescribeConfigs failed: {failure.Why.TrimEnd('.')}.{advice}";
+        }
+
+        if (cluster.Topics.Count > MaxTopics)
+        {
+            return $"The gateway reads the settings of only {MaxTopics} topics.";
+        }
+
+        if (cluster.Topics.Find(topic => !minimums.ContainsKey(topic.Topic)) is { } unread)
+        {
+            return $"min.insync.replicas of '{unread.Topic}' could not be read. {DeniedAdvice}";
+        }
+
+        return voters is null ? "The brokers' settings do not list the KRaft voters, as with a dynamic quorum." : null;
     }
 
     private async Task<int[]?> VotersAsync(Metadata cluster)

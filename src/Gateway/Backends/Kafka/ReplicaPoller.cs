@@ -56,14 +56,21 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
                 continue;
             }
 
-            // The in-sync replicas prove nothing while the metadata may be outdated or incomplete.
-            row = stops.AddTo(row, id);
-            var isProven = brokers.Silent.Count == 0 && hidden.Count == 0;
-            reading.Rows.Add(isProven ? row : row with { IfStopped = null, FaultTolerance = null });
+            reading.Rows.Add(stops.AddTo(row, id, DoubtOf(hidden)));
         }
 
         reading.Rows.AddRange(leaders.SelectMany(topic => topic));
         return leaders;
+    }
+
+    private string? DoubtOf(List<TopicMetadata> hidden)
+    {
+        if (brokers.Silent.Count > 0)
+        {
+            return "A broker does not respond, so the in-sync replicas in the metadata may be outdated.";
+        }
+
+        return hidden is [] ? null : "Some topics can no longer be described.";
     }
 
     private string StateOf(int id, Dictionary<int, string> listed)

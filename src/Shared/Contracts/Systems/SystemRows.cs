@@ -134,6 +134,10 @@ public sealed record SystemMember(string Name, string Type, string State, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? FaultTolerance { get; init; }
 
+    /// <summary>Why a Kafka broker that responds has no <c>faultTolerance</c>; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ToleranceUnknownReason { get; init; }
+
     /// <summary>The number of partitions that a Kafka broker leads; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? LedPartitions { get; init; }
