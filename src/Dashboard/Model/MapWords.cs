@@ -7,6 +7,7 @@ internal static class MapWords
     public static string? IfStopped(SystemMember row, Text text) => row.IfStopped switch
     {
         null => null,
+        { Rejecting: { } rejecting } impact => Rejections(impact, rejecting, text),
         { Partitions: { } count } impact => text.Count($"Stop.{impact.Effect}", count),
         var impact => text.Word("Stop", impact.Effect),
     };
@@ -39,5 +40,24 @@ internal static class MapWords
         }
 
         return names is [] ? null : text["Map.Affected", string.Join(text["Quorum.Comma"], names)];
+    }
+
+    /// <summary>Begins with all partitions that reject writes, and then lists each effect.</summary>
+    private static string Rejections(StopImpact impact, int rejecting, Text text)
+    {
+        List<string> effects = impact.Effect == StopEffects.NoController ? [text["Stop.Part.no_controller"]] : [];
+        Add("Stop.Part.offline", impact.Offline);
+        Add("Stop.Part.below_min_in_sync", impact.BelowMinInSync);
+        var total = text.Count(impact.IsAtLeast ? "Stop.RejectingAtLeast" : "Stop.Rejecting", rejecting);
+        var whole = text["Scope.Because", total, string.Join(text["Quorum.Comma"], effects)];
+        return impact.Elections is { } elections ? whole + text.Count("Stop.AlsoElections", elections) : whole;
+
+        void Add(string key, int? count)
+        {
+            if (count is { } partitions)
+            {
+                effects.Add(text.Count(key, partitions));
+            }
+        }
     }
 }

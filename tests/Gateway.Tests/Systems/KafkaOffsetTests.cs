@@ -66,8 +66,8 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
         await _kafka.ProduceAsync(_topic, 5, partition: 1);
         await _kafka.CommitAsync(_topic, 2);
         var reset = await ConsequencesAsync("latest");
-        Assert.Contains("The group will skip 2 records.", reset);
-        Assert.Contains("The group has no commit in partition 1. There it will read 0 records, and skip 5 records.", reset);
+        Assert.Equal("The group will skip 7 records.", reset[0]);
+        Assert.EndsWith("partition 1. There it will read 0 records, and skip 5 records of that total.", reset[1]);
         await _system.ActAsync(ResetOffsets, _kafka.Group, To("latest"));
 
         Assert.Contains(await ConsequencesAsync("previous"), each => each.Contains("no commit in partition 1, with 5 records"));

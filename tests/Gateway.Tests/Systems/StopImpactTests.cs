@@ -37,6 +37,22 @@ public sealed class StopImpactTests
         static int[] Ids(string digits) => [.. digits.Select(digit => digit - '0')];
     }
 
+    [Fact]
+    public void Broker_WithSeveralEffects_CountsAllRejectingPartitions()
+    {
+        var brokers = Enumerable.Range(1, 3).Select(id => new BrokerMetadata(id, "host", id)).ToList();
+        List<TopicMetadata> topics = [Topic("scratch", 1), Topic("pay", 2, 1), Topic("tax", 1, 3), Topic("log", 1, 2, 3)];
+        var durability = new Durability(topics.ToDictionary(topic => topic.Topic, _ => 2), [1, 2, 3]);
+
+        var row = new BrokerStops(new(brokers, topics, 1, ""), durability).AddTo(Row("1"), 1);
+
+        Assert.Equal(
+            new(StopEffects.Offline, 1) { Rejecting = 3, Offline = 1, BelowMinInSync = 2, Elections = 1 }, row.IfStopped);
+
+        static TopicMetadata Topic(string name, params int[] replicas) =>
+            new(name, [new(0, replicas[0], replicas, replicas, ErrorCode.NoError)], ErrorCode.NoError);
+    }
+
     [Theory]
     [InlineData(3, 0, 2, "100", StopEffects.Failover, StopEffects.WritesContinue, 1)]
     [InlineData(3, 0, 3, "100", StopEffects.Failover, StopEffects.NoFailover, 1)]

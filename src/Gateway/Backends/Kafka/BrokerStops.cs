@@ -102,8 +102,10 @@ internal sealed class BrokerStops
         {
             if (_brokers.TryGetValue(id, out var tally))
             {
+                tally.InSync++;
                 tally.Offline += inSync == 1 ? 1 : 0;
-                tally.BelowMinimum += spare <= 0 ? 1 : 0;
+                tally.BelowMinimum += spare <= 0 && inSync > 1 ? 1 : 0;
+                tally.Elections += spare > 0 && id == partition.Leader ? 1 : 0;
                 tally.IsUnproven |= minimum is null;
             }
         }
@@ -116,16 +118,33 @@ internal sealed class BrokerStops
         return tally switch
         {
             _ when _brokers.Count == 1 => new(StopEffects.WritesStop),
-            _ when mayLoseQuorum && _spareVoters + _unseenVoters.Count <= 0 => new(StopEffects.NoController),
-            { Offline: > 0 } => new(StopEffects.Offline, tally.Offline),
-            { BelowMinimum: > 0 } => new(StopEffects.BelowMinInSync, tally.BelowMinimum),
+            _ when mayLoseQuorum && _spareVoters + _unseenVoters.Count <= 0 =>
+                // Only a controller can replace a leader, or remove an in-sync replica that a write waits for.
+                new(StopEffects.NoController) { Rejecting = NullIfZero(tally.InSync) },
+            { Offline: > 0 } => Whole(new(StopEffects.Offline, tally.Offline)),
+            { BelowMinimum: > 0 } => Whole(new(StopEffects.BelowMinInSync, tally.BelowMinimum)),
             { Led: > 0 } => new(isProven ? StopEffects.Election : StopEffects.NeedsLeader, tally.Led),
             _ => isProven ? new(StopEffects.WritesContinue) : null,
         };
+
+        StopImpact Whole(StopImpact worst) => worst with
+        {
+            Rejecting = tally.Offline + tally.BelowMinimum,
+            IsAtLeast = !isProven && tally.InSync > tally.Offline + tally.BelowMinimum,
+            Offline = NullIfZero(tally.Offline),
+            BelowMinInSync = NullIfZero(tally.BelowMinimum),
+            Elections = NullIfZero(tally.Elections),
+        };
     }
+
+    private static int? NullIfZero(int count) => count > 0 ? count : null;
 
     private sealed class Tally
     {
+        public int InSync { get; set; }
+
+        public int Elections { get; set; }
+
         public int Led { get; set; }
 
         public int Offline { get; set; }

@@ -63,7 +63,7 @@ internal sealed class KafkaOffsets(
             Seen = changes.ConvertAll(each => each with { After = null }),
             IdSuffix = isFromEarlierRelease ? "" : $"{SuffixOf(after)}~{epochs.Values.Sum()}",
             Consequences =
-                [.. Outside(source, request.To!), .. Describe(source, before, after, []), .. doubts, .. notice],
+                [.. Describe(source, before, after, []), .. Outside(source, request.To!), .. doubts, .. notice],
             Skipped = [.. source.OfflineGaps],
         };
     }
@@ -90,7 +90,9 @@ internal sealed class KafkaOffsets(
         {
             Consequences =
             [
-                $"The group keeps its offsets in other topics. If it reads '{topic}' again, it {AsConfigured}.",
+                $"The group loses its offsets in {Partitions([.. before.Keys])} of '{topic}'. "
+                    + $"If it reads the topic again, it {AsConfigured}.",
+                "The group keeps its offsets in other topics.",
                 .. ReplayNotice(group),
                 .. await ActivityAsync(group, before, history),
                 history.Notice,
@@ -120,9 +122,11 @@ internal sealed class KafkaOffsets(
             deleted[topic.Key] = await ChangeOfAsync(group, topic.Key, topic, []);
         }
 
+        var ofTopics = deleted.Count == 1 ? $"'{deleted.Keys.First()}'" : $"{deleted.Count} topics";
         string[] effects =
         [
-            $"The committed offsets are deleted. If the group is used again, it {AsConfigured}.",
+            $"The group and its offsets in {Partitions([.. committed.Keys])} of {ofTopics} are deleted. "
+                + $"If the group is used again, it {AsConfigured}.",
             .. ReplayNotice(group),
             .. await ActivityAsync(group, committed, history),
             $"{history.Notice} An undo restores one topic, and needs allow={SystemActions.ResetOffsets}.",

@@ -68,22 +68,31 @@ internal static class OffsetPreviews
     public static long Clamp(TopicRanges source, TopicPartition partition, long offset) =>
         Math.Clamp(offset, source.Ranges[partition].Low, source.Ranges[partition].High);
 
-    /// <summary>The consumers' settings decide where a partition without a commit starts, so it is counted separately.</summary>
+    /// <summary>The consumers' settings decide where a partition without a commit starts, so it also has its own sentence.</summary>
     /// <param name="deleted">The partitions that lose their commit.</param>
     public static List<string> Describe(TopicRanges source, Offsets before, Offsets after, List<TopicPartition> deleted)
     {
         var moves = after.Keys.Where(before.ContainsKey)
             .Select(each => Clamp(source, each, after[each]) - Clamp(source, each, before[each]))
             .ToList();
-        var sentences = moves is []
-            ? []
-            : OffsetRequests.Describe(moves.Where(move => move > 0).Sum(), -moves.Where(move => move < 0).Sum());
         var added = after.Keys.Except(before.Keys).ToList();
+        var skippedInAdded = added.Sum(each => Clamp(source, each, after[each]) - source.Ranges[each].Low);
+        var allSkipped = moves.Where(move => move > 0).Sum() + skippedInAdded;
+        var repeated = -moves.Where(move => move < 0).Sum();
+
+        // In a partition that loses its commit, the group can skip or repeat further records.
+        List<string> sentences = [];
+        if (moves.Count > 0 && (deleted.Count == 0 || allSkipped + repeated > 0))
+        {
+            sentences = OffsetRequests.Describe(allSkipped, repeated, deleted.Count > 0 ? "at least " : "");
+        }
+
         if (added.Count > 0)
         {
             var read = OffsetRequests.Records(added.Sum(each => source.Ranges[each].High - Clamp(source, each, after[each])));
-            var skipped = OffsetRequests.Records(added.Sum(each => Clamp(source, each, after[each]) - source.Ranges[each].Low));
-            sentences.Add($"The group has no commit in {Partitions(added)}. There it will read {read}, and skip {skipped}.");
+            var skipped = OffsetRequests.Records(skippedInAdded);
+            var ofTotal = moves.Count > 0 && skippedInAdded > 0 ? " of that total" : "";
+            sentences.Add($"The group has no commit in {Partitions(added)}. There it will read {read}, and skip {skipped}{ofTotal}.");
         }
 
         if (deleted.Count > 0)

@@ -73,6 +73,11 @@ internal sealed class SettingLosses(KafkaTopics topics, TopicGroups groups, Time
             var cutoff = DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Max(oldest, 0));
             var kept = await topics.OffsetsAtAsync(source, cutoff, "retentionMs");
             var expired = kept.Sum(each => Math.Max(each.Value - source.Ranges[each.Key].Low, 0));
+            if (CleanupLosses(change).Any() || (expired > 0 && source.Offline is [_, ..]))
+            {
+                consequences.Add("Kafka can permanently delete more records than this preview can count.");
+            }
+
             consequences.Add(Expiring(expired, source));
             if (expired > 0 || source.Offline is [_, ..])
             {

@@ -1,9 +1,32 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 /// <summary>What the last poll proves about stopping one member of an attached system.</summary>
 /// <param name="Effect">The worst effect. The current effects are <see cref="StopEffects"/>.</param>
 /// <param name="Partitions">The number of Kafka partitions with this effect; otherwise null.</param>
-public sealed record StopImpact(string Effect, int? Partitions = null);
+public sealed record StopImpact(string Effect, int? Partitions = null)
+{
+    /// <summary>All Kafka partitions that then reject writes with acks=all, for any reason; absent if none does.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Rejecting { get; init; }
+
+    /// <summary>Whether <c>rejecting</c> is a lower bound, because some settings are unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtLeast { get; init; }
+
+    /// <summary>The rejecting partitions that lose their only in-sync replica; absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Offline { get; init; }
+
+    /// <summary>The other rejecting partitions that are then below min.insync.replicas; absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? BelowMinInSync { get; init; }
+
+    /// <summary>The partitions that need a new leader besides the rejecting ones; absent unless there are both.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Elections { get; init; }
+}
 
 public static class StopEffects
 {
