@@ -8,6 +8,8 @@ internal static class TrendWords
 
     public static RowTrend? TrendOf(SystemRow row) => (row as SystemQueue)?.Trend ?? (row as SystemLag)?.Trend;
 
+    public static string? RateNote(SystemQueue row, Text text) => row.Type == "topic" ? text["Trend.Offsets"] : null;
+
     public static string Of(SystemRow row, Text text) => TrendOf(row) switch
     {
         { EmptyInSeconds: { } left } => text[row is SystemLag ? "Trend.CaughtUp" : "Trend.Empty", Roughly(left, text)],

@@ -61,4 +61,20 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
         kafka.Grant(DocumentedPermissions.Systems, Monitor);
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Live);
     }
+
+    [Fact]
+    public async Task Replica_ThatAReassignmentAdds_IsNotMissing_UnlessItsBrokerIsDown()
+    {
+        using var kafka = new StubKafka();
+        var log = kafka.Create("orders").Partitions[0];
+        log.Replicas = [2];
+        log.InSync = [];
+        kafka.Grant(DocumentedPermissions.Systems, Monitor);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}");
+
+        // The stub lists only broker 1.
+        log.Replicas = [2, 1, 3];
+
+        await system.RowAsync<SystemLeader>("orders:0", row => row.Copies == 2);
+    }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
@@ -34,12 +35,23 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
     /// <summary>Brokers log each denied request.</summary>
     private const int RetryDeniedMs = 10 * MinuteMs;
 
+    /// <summary>A broker applies a change shortly after the controller has acknowledged it.</summary>
+    private const int PropagationMs = 5000;
+
+    /// <summary>The minimums that actions have set, until a refresh has read them.</summary>
+    private readonly ConcurrentDictionary<string, (int Minimum, long At)> _changes = [];
+
     private volatile Durability _known = Durability.Unknown;
     private Task _reading = Task.CompletedTask;
     private long _dueAt = long.MinValue;
     private int _topics;
     private HashSet<string> _readTopics = [];
     private bool _hasReadVoters;
+
+    public void NoteChange(string topic, int minimum) => _changes[topic] = (minimum, kafka.Time.GetTickCount());
+
+    public bool HasChangedSince(string topic, long time) =>
+        _changes.TryGetValue(topic, out var change) && change.At + PropagationMs > time;
 
     public Durability Read(Metadata cluster, HashSet<int> silent)
     {
@@ -69,7 +81,20 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
             _reading = RefreshAsync(cluster, now);
         }
 
-        return _known;
+        var changes = _changes.ToArray();
+        var known = _known;
+        if (changes is [])
+        {
+            return known;
+        }
+
+        var minimums = known.MinInSync.ToDictionary();
+        foreach (var (topic, change) in changes)
+        {
+            minimums[topic] = change.Minimum;
+        }
+
+        return known with { MinInSync = minimums };
     }
 
     private async Task RefreshAsync(Metadata cluster, long now)
@@ -107,6 +132,7 @@ internal sealed class DurabilityPoller(KafkaClient kafka)
         }
 
         _known = new(minimums, voters) { Gap = gap, Reason = ReasonOf(failure, cluster, minimums, voters) };
+        _changes.RemoveWhere(each => each.Value.At + PropagationMs <= now);
         if (gap is null && failure?.IsDenied == true)
         {
             _dueAt = now + RetryDeniedMs;

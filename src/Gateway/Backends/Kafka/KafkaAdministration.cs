@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Kafka;
 
 /// <summary>Plans the actions that create, change and delete topics.</summary>
 internal sealed class KafkaAdministration(
-    KafkaClient kafka, KafkaTopics topics, SettingLosses losses, KafkaDeletions deletions)
+    KafkaClient kafka, KafkaTopics topics, SettingLosses losses, KafkaDeletions deletions, ReplicaPoller replicas)
 {
     private const string BrokerDefault = "broker default";
 
@@ -107,12 +107,21 @@ internal sealed class KafkaAdministration(
                 showsSources ? change with { BeforeSource = old?.Current.Source, AfterSource = next.Source } : change);
         }
 
-        var plan = await ValidatedAsync("IncrementalAlterConfigs", new SetTopicSettings(topic, wanted), changes, []);
+        var plan = await ValidatedAsync(
+            "IncrementalAlterConfigs", new SetTopicSettings(topic, wanted), changes, [], NoteMinimum);
         var (consequences, skipped) = await losses.ForecastAsync(topic, new(before, after, [.. wanted.Keys]), guard);
 
         // What a change loses also depends on the settings that it leaves alone.
         object? context = showsSources ? before : before.GetValueOrDefault(SettingChange.Policy);
         return plan with { Seen = new[] { changes, context }, Consequences = consequences, Skipped = skipped };
+
+        void NoteMinimum()
+        {
+            if (int.TryParse(after.GetValueOrDefault("min.insync.replicas"), out var minimum))
+            {
+                replicas.NoteMinimum(topic, minimum);
+            }
+        }
     }
 
     /// <summary>
@@ -135,9 +144,16 @@ internal sealed class KafkaAdministration(
     private async Task<int> RequirePartitionsAsync(string topic) =>
         await topics.FindAsync(topic) is { Partitions.Count: > 0 and var count } ? count : throw Plan.Refuse($"The topic '{topic}' does not exist.");
 
-    private async Task<Plan> ValidatedAsync(string what, TopicCall call, List<SystemChange> changes, List<string> consequences)
+    private async Task<Plan> ValidatedAsync(
+        string what, TopicCall call, List<SystemChange> changes, List<string> consequences, Action? applied = null)
     {
         await (call with { ValidateOnly = true }).RequireAsync(kafka, what);
-        return new(changes, () => call.RequireAsync(kafka, what)) { Consequences = consequences };
+        return new(changes, ApplyAsync) { Consequences = consequences };
+
+        async Task ApplyAsync()
+        {
+            await call.RequireAsync(kafka, what);
+            applied?.Invoke();
+        }
     }
 }

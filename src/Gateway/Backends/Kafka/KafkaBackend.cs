@@ -14,11 +14,11 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
     {
         var kafka = new KafkaClient(address, budget, supervisor);
         var topics = new KafkaTopics(kafka);
-        var log = new KafkaRecordLog(kafka, topics);
-        var groups = new KafkaGroups(kafka);
-        var checks = new KafkaChecks(kafka, topics);
         var brokers = new BrokerPoller(kafka);
         var replicas = new ReplicaPoller(kafka, brokers);
+        var log = new KafkaRecordLog(kafka, topics, replicas);
+        var groups = new KafkaGroups(kafka);
+        var checks = new KafkaChecks(kafka, topics);
         var poller = new GroupPoller(kafka, groups, brokers, address.List("groups"));
         var logs = new LogPoller(kafka, topics, brokers);
         var monitor = new KafkaMonitor(
@@ -49,7 +49,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             lookups,
             new KafkaActions(
                 kafka, checks, log, new(kafka, budget, topics, groups, checks, log, decoder, lookups),
-                new(kafka, topics, new(topics, readers, budget.Time), deletions),
+                new(kafka, topics, new(topics, readers, budget.Time), deletions, replicas),
                 new(kafka, topics, groups, checks, log, poller), lookups),
             log,
             kafka);

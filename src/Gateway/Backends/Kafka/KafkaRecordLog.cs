@@ -6,7 +6,8 @@ using Quorate.Gateway.Kafka.Worker;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>The data path of an attached Kafka. Its callers are bounded, so it does not use the request budget of monitoring.</summary>
-internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IRecordLog, IGroupOffsets
+internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics, ReplicaPoller replicas)
+    : IRecordLog, IGroupOffsets
 {
     /// <summary>Finding an epoch fetches one batch of its partition.</summary>
     private const int MaxEpochs = 1000;
@@ -22,7 +23,21 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
     public async Task<TopicLayout?> DescribeAsync(string topic) =>
         KafkaTopics.IsName(topic) ? await CallAsync("Metadata", new DescribeLayout(topic)) : null;
 
-    public Task<ProduceResult[]> ProduceAsync(string topic, RawRecord[] records) => CallAsync("Produce", new ProduceBatch(topic, records));
+    public async Task<ProduceResult[]> ProduceAsync(string topic, RawRecord[] records)
+    {
+        var results = await CallAsync("Produce", new ProduceBatch(topic, records));
+        foreach (var (i, result) in results.Index())
+        {
+            // The library retries a rejected write until it times out, and then reports only that.
+            var hasTimedOut = result.Error?.Contains("timed out", StringComparison.OrdinalIgnoreCase) == true;
+            if (hasTimedOut && replicas.WhyRejects(topic, records[i].Partition) is { } why)
+            {
+                results[i] = result with { Error = $"The write timed out. {why}" };
+            }
+        }
+
+        return results;
+    }
 
     public async Task<Dictionary<int, long>> OffsetsAsync(string topic, int[] partitions, DateTimeOffset? time)
     {

@@ -19,6 +19,21 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
     /// <summary>The KRaft voters that have been listed as brokers.</summary>
     private int[] _voters = [];
 
+    /// <summary>The replicas of each partition in the last poll, without those that a reassignment was adding.</summary>
+    private Dictionary<(string Topic, int Partition), int[]> _established = [];
+
+    /// <summary>The rows of the last poll, by topic.</summary>
+    private volatile ILookup<string, SystemLeader>? _leaders;
+
+    /// <summary>Makes the next poll use a <c>min.insync.replicas</c> that an action has set.</summary>
+    public void NoteMinimum(string topic, int minimum) => _durability.NoteChange(topic, minimum);
+
+    /// <param name="partition">Negative for any.</param>
+    /// <returns>Null unless the last poll has found that the partition rejects writes.</returns>
+    public string? WhyRejects(string topic, int partition) => _leaders?[topic]
+        .Where(row => partition < 0 || row.Name == $"{topic}:{partition}")
+        .Select(row => row.RejectsWrites).FirstOrDefault(why => why is not null);
+
     /// <param name="hidden">The topics that can no longer be described.</param>
     /// <returns>The leader rows by topic.</returns>
     public async Task<ILookup<string, SystemLeader>> ReadAsync(
@@ -42,6 +57,8 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
         var mayLackQuorum = down * 2 >= voters.Length;
 
         await ReadSettingsAsync(reading, [.. partitions.Where(each => IsUnderReplicated(each.It)).Select(each => each.Topic)]);
+        _established = partitions.ToDictionary(
+            each => (each.Topic, each.It.PartitionId), each => EstablishedOf(each.Topic, each.It, listed));
         var leaders = partitions.ToLookup(
             each => each.Topic,
             each => WithSilence(LeaderOf(each.Topic, each.It, names), each.Topic, each.It, mayLackQuorum));
@@ -60,7 +77,20 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
         }
 
         reading.Rows.AddRange(leaders.SelectMany(topic => topic));
+        _leaders = leaders;
         return leaders;
+    }
+
+    /// <summary>
+    /// The client library cannot list reassignments. A running broker that has become a replica since an earlier poll,
+    /// and has not been in sync yet, is still being added.
+    /// </summary>
+    private int[] EstablishedOf(string topic, PartitionMetadata partition, Dictionary<int, string> listed)
+    {
+        var before = _established.GetValueOrDefault((topic, partition.PartitionId), partition.Replicas);
+        return Array.FindAll(
+            partition.Replicas,
+            id => before.Contains(id) || partition.InSyncReplicas.Contains(id) || !listed.ContainsKey(id));
     }
 
     private string? DoubtOf(List<TopicMetadata> hidden)
@@ -115,18 +145,23 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
     {
         var (rules, inSync) = (_settings.GetValueOrDefault(topic).Rules, Array.ConvertAll(partition.InSyncReplicas, id => names[id]));
         var leader = names.GetValueOrDefault(partition.Leader);
-        return SystemLeader.Of($"{topic}:{partition.PartitionId}", "partition", leader, inSync, partition.Replicas.Length) with
+        var copies = _established[(topic, partition.PartitionId)].Length;
+        return SystemLeader.Of($"{topic}:{partition.PartitionId}", "partition", leader, inSync, copies) with
         {
             RejectsWrites = partition.Leader < 0 ? $"Partition {partition.PartitionId} of '{topic}' has no leader." : rules?.WhyRejects(partition),
             Caveats = rules is null && IsUnderReplicated(partition) ? [SystemCaveats.MinInSyncUnknown] : null,
         };
     }
 
+    private bool IsDue(string topic, long expiresAt, long now) =>
+        expiresAt <= now || _durability.HasChangedSince(topic, expiresAt - SettingsMaxAgeMs);
+
     private async Task ReadSettingsAsync(Reading reading, HashSet<string> topics)
     {
         var now = kafka.Time.GetTickCount();
         _settings = topics.ToDictionary(topic => topic, topic => _settings.GetValueOrDefault(topic));
-        var due = _settings.Where(each => each.Value.ExpiresAt <= now).OrderBy(each => each.Value.ExpiresAt).Take(TopicsPerReading).ToDictionary();
+        var due = _settings.Where(each => IsDue(each.Key, each.Value.ExpiresAt, now))
+            .OrderBy(each => each.Value.ExpiresAt).Take(TopicsPerReading).ToDictionary();
         if (kafka.IsOld || due.Count == 0)
         {
             return;
