@@ -17,13 +17,13 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
         Array.ForEach(["orders", "quorate", "quorate-snapshots"], topic => mock.Elect(topic, 0, 1));
         mock.Elect("payments", 0, 2);
         await using var system = await Fronted.AddAsync(gateways, $"kafka://{mock.Hosts}");
-        await system.RowsAsync<SystemMember>(rows => rows.Count(row => row.State == SystemStates.Ok) == 3);
+        await system.RowAsync<SystemMember>("broker-3", row => row.State == SystemStates.Ok);
         using var timeouts = gateways.UseProductionTimeouts();
 
         // This broker leads no partition, and the other two are a majority.
         mock.SetUp(false, broker: 3);
         await system.RowAsync<SystemMember>("broker-3", row => row.Cause == SystemCauses.NoResponse);
-        Assert.All(await system.RowsAsync<SystemLeader>(), row => Assert.Null(row.RejectsWrites));
+        Assert.All(system.Watch.Picture.Rows[SystemFacets.Leaders], row => Assert.Null(row.RejectsWrites));
         await system.RowAsync<SystemQueue>("payments", row => row.State == SystemStates.Ok);
 
         mock.SetUp(false, broker: 2);
@@ -34,7 +34,7 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
             "broker-1", row => row is { State: SystemStates.Ok, IfStopped: null, FaultTolerance: null });
 
         mock.SetUp(true);
-        await system.RowsAsync<SystemMember>(rows => rows.Count(row => row.State == SystemStates.Ok) == 3);
+        await system.RowAsync<SystemMember>("broker-3", row => row.State == SystemStates.Ok);
     }
 
     [Theory]

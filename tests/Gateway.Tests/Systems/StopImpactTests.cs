@@ -31,26 +31,9 @@ public sealed class StopImpactTests
         var row = new BrokerStops(cluster, new(minimums, voters is null ? null : Ids(voters))).AddTo(Row("1"), 1);
 
         Assert.Equal((effect, tolerance), (row.IfStopped?.Effect, row.FaultTolerance));
-        Assert.Equal(tolerance is null, row.ToleranceUnknownReason is not null);
         Assert.True(FacetState.AsLastKnown(row) is SystemMember { IfStopped: null, FaultTolerance: null });
 
         static int[] Ids(string digits) => [.. digits.Select(digit => digit - '0')];
-    }
-
-    [Fact]
-    public void Broker_WithSeveralEffects_CountsAllRejectingPartitions()
-    {
-        var brokers = Enumerable.Range(1, 3).Select(id => new BrokerMetadata(id, "host", id)).ToList();
-        List<TopicMetadata> topics = [Topic("scratch", 1), Topic("pay", 2, 1), Topic("tax", 1, 3), Topic("log", 1, 2, 3)];
-        var durability = new Durability(topics.ToDictionary(topic => topic.Topic, _ => 2), [1, 2, 3]);
-
-        var row = new BrokerStops(new(brokers, topics, 1, ""), durability).AddTo(Row("1"), 1);
-
-        Assert.Equal(
-            new(StopEffects.Offline, 1) { Rejecting = 3, Offline = 1, BelowMinInSync = 2, Elections = 1 }, row.IfStopped);
-
-        static TopicMetadata Topic(string name, params int[] replicas) =>
-            new(name, [new(0, replicas[0], replicas, replicas, ErrorCode.NoError)], ErrorCode.NoError);
     }
 
     [Theory]

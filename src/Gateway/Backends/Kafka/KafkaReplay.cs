@@ -86,7 +86,8 @@ internal sealed class KafkaReplay(
         }
     }
 
-    private static string Total(int count, string to) => $"The replay copies {OffsetRequests.Records(count)} to '{to}'.";
+    private static string Total(int count, string to) =>
+        $"The replay copies {OffsetRequests.Records(count)} to '{to}'.";
 
     public static string HashOf(KafkaRecord record) => Convert.ToHexStringLower(
         SHA256.HashData([.. BitConverter.GetBytes(record.UnixMs), .. record.Message.Key ?? [], .. record.Message.Value ?? []]), 0, 12);

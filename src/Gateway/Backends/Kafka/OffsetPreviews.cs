@@ -68,7 +68,9 @@ internal static class OffsetPreviews
     public static long Clamp(TopicRanges source, TopicPartition partition, long offset) =>
         Math.Clamp(offset, source.Ranges[partition].Low, source.Ranges[partition].High);
 
-    /// <summary>The consumers' settings decide where a partition without a commit starts, so it also has its own sentence.</summary>
+    /// <summary>
+    /// The consumers' settings decide where a partition without a commit starts, so it also has its own sentence.
+    /// </summary>
     /// <param name="deleted">The partitions that lose their commit.</param>
     public static List<string> Describe(TopicRanges source, Offsets before, Offsets after, List<TopicPartition> deleted)
     {
@@ -92,7 +94,8 @@ internal static class OffsetPreviews
             var read = OffsetRequests.Records(added.Sum(each => source.Ranges[each].High - Clamp(source, each, after[each])));
             var skipped = OffsetRequests.Records(skippedInAdded);
             var ofTotal = moves.Count > 0 && skippedInAdded > 0 ? " of that total" : "";
-            sentences.Add($"The group has no commit in {Partitions(added)}. There it will read {read}, and skip {skipped}{ofTotal}.");
+            sentences.Add($"The group has no commit in {Partitions(added)}. "
+                + $"There it will read {read}, and skip {skipped}{ofTotal}.");
         }
 
         if (deleted.Count > 0)

@@ -19,7 +19,7 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
     /// <summary>The KRaft voters that have been listed as brokers.</summary>
     private int[] _voters = [];
 
-    /// <summary>The replicas of each partition in the last poll, without those that a reassignment was adding.</summary>
+    /// <summary>The replicas of each partition in the last poll, except those that were being added.</summary>
     private Dictionary<(string Topic, int Partition), int[]> _established = [];
 
     /// <summary>The rows of the last poll, by topic.</summary>

@@ -7,7 +7,7 @@ namespace Quorate.Contracts;
 /// <param name="Partitions">The number of Kafka partitions with this effect; otherwise null.</param>
 public sealed record StopImpact(string Effect, int? Partitions = null)
 {
-    /// <summary>All Kafka partitions that then reject writes with acks=all, for any reason; absent if none does.</summary>
+    /// <summary>All Kafka partitions that then reject writes with acks=all; absent if none does.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Rejecting { get; init; }
 
@@ -19,11 +19,11 @@ public sealed record StopImpact(string Effect, int? Partitions = null)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Offline { get; init; }
 
-    /// <summary>The other rejecting partitions that are then below min.insync.replicas; absent if there are none.</summary>
+    /// <summary>The other rejecting partitions that are below min.insync.replicas; absent without any.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? BelowMinInSync { get; init; }
 
-    /// <summary>The partitions that need a new leader besides the rejecting ones; absent unless there are both.</summary>
+    /// <summary>The further partitions that need a new leader; absent without <c>rejecting</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Elections { get; init; }
 }

@@ -21,7 +21,7 @@ public static class SystemCaveats
     /// <summary>The gateway cannot reach this replica. Its state and lag are the primary's report.</summary>
     public const string ReportedByPrimary = "reported_by_primary";
 
-    /// <summary>Kafka lists the broker as running, but it does not respond. Possibly only the gateway is cut off.</summary>
+    /// <summary>Kafka lists the broker, but it does not respond. Possibly only the gateway is cut off.</summary>
     public const string NoResponse = "no_response";
 
     /// <summary>The gateway cannot read the lag of this type of group, such as a share group.</summary>
