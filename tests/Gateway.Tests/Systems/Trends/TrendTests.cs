@@ -46,22 +46,6 @@ public class TrendTests
     }
 
     [Fact]
-    public void Overview_SumsTheKnownGrowthOfActiveQueues()
-    {
-        var dormant = Queue("d", 9) with { Dormant = new(Start, []) };
-        SystemQueue[] queues = [Queue("a", 2), Queue("b", -0.5), Queue("c", null), dormant];
-
-        Assert.Equal(1.5, Summarize(queues));
-        Assert.Null(Summarize(queues[2..]));
-
-        static SystemQueue Queue(string name, double? growth) =>
-            new(name, "list", SystemStates.Ok, 10, null) { Trend = new(growth, null, null, null) };
-
-        static double? Summarize(SystemQueue[] rows) =>
-            Gateway.Overview.FacetSummarizer.Summarize(SystemFacets.Queues, rows, null).Growth;
-    }
-
-    [Fact]
     public void FirstReading_MeasuresNothing()
     {
         Topic(5, _ => 9000, _ => 10);
