@@ -291,7 +291,8 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     }
 
     private static int Unexplained(SystemPicture system, string facet) => system.View.Troubled.GetValueOrDefault(facet)
-        - system.Rows[facet].Count(row => row is { Cause: not null, State: SystemStates.Ok or SystemStates.Leaderless });
+        - system.Rows[facet].Count(row => row is { Cause: not null, State: SystemStates.Ok }
+            or { Cause: not (null or SystemCauses.NoResponse), State: SystemStates.Leaderless });
 
     /// <summary>A leader's row repeats the reason of its member, if members have reasons at all.</summary>
     private static IEnumerable<Finding> RejectedWrites(SystemFacts facts) =>
