@@ -39,7 +39,6 @@ internal sealed class KafkaReplay(
         }
 
         var remaining = 0L;
-        var limit = count;
         foreach (var (partition, from) in starts)
         {
             Slice? taken = null;
@@ -68,7 +67,7 @@ internal sealed class KafkaReplay(
         }
 
         var changes = slices.ConvertAll(each => new SystemChange($"{each.Partition.Partition.Value}:{each.From}–{each.End - 1}", topic, to));
-        var plan = new Plan(changes, ApplyAsync) { Consequences = [Total(limit - count, to)], Skipped = skipped };
+        var plan = new Plan(changes, ApplyAsync) { Skipped = skipped };
         return check.AddTo(plan).Leaving(remaining, $"messages in '{topic}'", isAtMost: true);
 
         Task AdmitAsync(KafkaRecord record)
@@ -85,9 +84,6 @@ internal sealed class KafkaReplay(
             }
         }
     }
-
-    private static string Total(int count, string to) =>
-        $"The replay copies {OffsetRequests.Records(count)} to '{to}'.";
 
     public static string HashOf(KafkaRecord record) => Convert.ToHexStringLower(
         SHA256.HashData([.. BitConverter.GetBytes(record.UnixMs), .. record.Message.Key ?? [], .. record.Message.Value ?? []]), 0, 12);
@@ -141,7 +137,7 @@ internal sealed class KafkaReplay(
         var changes = matches.ConvertAll(
             each => new SystemChange($"{each.Partition.Partition.Value}:{each.Offset}", topic, request.To));
         var note = "A replay with a filter saves no progress, so a later replay copies these messages again.";
-        var plan = new Plan(changes, ApplyAsync) { Consequences = [Total(matches.Count, request.To!), note] };
+        var plan = new Plan(changes, ApplyAsync) { Consequences = [note] };
         return plan.Leaving(remaining, "messages to search", isAtMost: true);
 
         bool IsFull() => matches.Count == count || scanned == Inspection.MaxScanned || bytes >= Plan.MaxSearchedBytes;
