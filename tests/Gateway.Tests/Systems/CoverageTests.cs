@@ -65,6 +65,26 @@ public sealed class CoverageTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task WithdrawnInfo_EndsNoAlert_AndItsReturnRaisesNone()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(Granted, "SET a b EX 600", "CONFIG SET maxmemory-policy allkeys-lru maxmemory 1");
+        await redis.SayAsync("CONFIG SET maxmemory 0 min-replicas-to-write 1");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://watch:secret@{redis.Address}");
+        var writes = await system.FindingAsync(ProblemKinds.SystemDegraded, "writes", value: 1);
+        var evicted = (await system.RowsAsync<SystemMember>())[0].EvictedKeys;
+
+        await redis.SayAsync("ACL SETUSER watch -info");
+        await system.UntilAsync(_ => system.Watch.Picture.Loss is not null);
+        Assert.True(new SystemFacts(system.Watch.Picture).IsUnknown(writes));
+
+        await redis.SayAsync("CONFIG SET min-replicas-to-write 0", Granted);
+        var server = (await system.RowsAsync<SystemMember>(rows => rows is [{ Statistics: not null }]))[0];
+        Assert.Equal((null, evicted), (server.RejectsWrites, server.EvictedKeys));
+        Assert.False(new SystemFacts(system.Watch.Picture).IsUnknown(writes));
+    }
+
+    [RedisFact]
     public async Task AReplica_ThatIsDown_IsOnlyAnOutage()
     {
         await using var primary = await RedisServer.StartAsync();
@@ -80,10 +100,10 @@ public sealed class CoverageTests(GuardedFixture gateways)
     }
 
     [RedisFact]
-    public async Task AGateway_ThatStartsAfterTheLoss_ContinuesTheAlert_UntilItsCauseEnds()
+    public async Task AGateway_ThatStartsAfterTheLoss_ContinuesTheAlert_UntilItReadsTheRows()
     {
         await using var redis = await RedisServer.StartAsync();
-        await redis.SayAsync("RPUSH mail 1", Granted);
+        await redis.SayAsync("SADD queues mail", "MSET stat:processed 0 stat:failed 0", Granted);
         var address = $"redis://watch:secret@{redis.Address}";
         await using var system = await Fronted.AddAsync(gateways, address);
         await system.RowsAsync<SystemQueue>();
@@ -98,9 +118,11 @@ public sealed class CoverageTests(GuardedFixture gateways)
             await system.UntilAsync(view => view is { DormantAfterMs: > 0, ReadAt: not null });
             var picture = system.Watch.Picture;
             Assert.Null(picture.Loss);
-            Assert.Contains("1 queue ('mail')", CoverageFindings.Of(picture, await FiringAsync(system))?.Message);
+            Assert.Contains("('sidekiq:mail')", CoverageFindings.Of(picture, await FiringAsync(system))?.Message);
 
+            // The edit ends the pause that follows a denial.
             await redis.SayAsync(Granted);
+            await gateways.Admin.PutSystemAsync(system.Name, address);
             await system.UntilAsync(async () => await FiringAsync(system) is []);
         }
         finally

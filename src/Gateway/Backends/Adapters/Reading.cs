@@ -17,6 +17,9 @@ internal sealed class Reading(DateTimeOffset at)
 
     public HashSet<SystemGap> Gaps { get; } = [];
 
+    /// <summary>The gaps of data that a monitor has read before, and whose absence no row shows.</summary>
+    public List<SystemGap> Losses { get; } = [];
+
     /// <summary>
     /// Identifies the system, most stable id first. Readings with no id in common are of different systems. Empty if
     /// the system cannot be identified.
@@ -29,6 +32,13 @@ internal sealed class Reading(DateTimeOffset at)
 
     /// <param name="request">The request, or the name of the only facet that is incomplete.</param>
     public void GapIf(bool isIncomplete, string request, string why) => Gaps.UnionWith(isIncomplete ? [new(request, why)] : []);
+
+    /// <inheritdoc cref="Losses"/>
+    public void AddLoss(SystemGap gap)
+    {
+        Gaps.Add(gap);
+        Losses.Add(gap);
+    }
 
     /// <returns>Nothing when it fails, which is noted as a gap.</returns>
     public async Task<T?> OrGapAsync<T>(Task<T> asked)

@@ -69,9 +69,24 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
 
         var isDenied = Array.Exists(members, each => each.IsStatusDenied);
         var full = log with { State = SystemStates.Full, RejectsWrites = "A member is out of space (NOSPACE).", Cause = SystemCauses.NoSpace };
-        reading.Rows.Add(isDenied ? log with { State = SystemStates.Unknown, RejectsWrites = null } : isFull && leader is not null ? full : log);
+        var unread = log with { State = SystemStates.Unknown, RejectsWrites = null };
+        if (isDenied && 2 * voters.Count(each => each.IsReachable) <= voters.Length && !await HasQuorumAsync())
+        {
+            unread = log with { RejectsWrites = "Too few voters respond, and a read that needs a quorum fails." };
+        }
+
+        reading.Rows.Add(isDenied ? unread : isFull && leader is not null ? full : log);
         reading.Gaps.UnionWith(isDenied ? [new("Status", EtcdMember.StatusDenied, IsDenied: true)] : []);
         await ReadLocksAsync(reading);
+    }
+
+    /// <summary>etcd confirms its quorum before it checks a permission, so a denial proves the quorum too.</summary>
+    private async Task<bool> HasQuorumAsync()
+    {
+        var attempt = new Reading(default);
+        var range = new RangeRequest { Key = ByteString.CopyFromUtf8("health"), CountOnly = true };
+        await attempt.OrGapAsync(budget.AskAsync("Linearizable read", cancel => connection.RangeAsync(range, cancel)));
+        return attempt.Gaps.All(gap => gap.IsDenied);
     }
 
     /// <param name="spare">The voters that follow the leader, beyond a majority.</param>

@@ -74,7 +74,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
         if (_denials.Keys.FirstOrDefault(_fetchedTopics.Contains) is { } denied)
         {
             var why = $"The Kafka principal is no longer authorized to Read '{denied}', so record times are unknown.";
-            reading.Gaps.Add(new("Fetch", why, IsDenied: true));
+            reading.AddLoss(new("Fetch", why, IsDenied: true));
         }
 
         _unreadable.IntersectWith(existing);

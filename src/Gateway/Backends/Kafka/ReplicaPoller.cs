@@ -44,7 +44,7 @@ internal sealed class ReplicaPoller(KafkaClient kafka, BrokerPoller brokers)
         var durability = _durability.Read(cluster, brokers.Silent);
         if (durability.Gap is { } gap)
         {
-            reading.Gaps.Add(gap);
+            reading.AddLoss(gap);
         }
 
         // The metadata omits a dead broker without replicas. One that is a voter has not been decommissioned.

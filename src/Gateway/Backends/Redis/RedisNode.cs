@@ -13,6 +13,9 @@ internal sealed class RedisNode(string address)
 
     public bool IsUp { get; set; }
 
+    /// <summary>Whether the server responded to the last poll, but the user may not read its state.</summary>
+    public bool IsDenied { get; set; }
+
     public DateTimeOffset NamedAt { get; set; }
 
     /// <summary>The name under which Sentinel watches it.</summary>
@@ -93,7 +96,7 @@ internal sealed class RedisNode(string address)
     /// <summary>A primary's report excludes that a replica is down, but does not prove that it serves clients.</summary>
     public string State => this switch
     {
-        { IsUp: false, ReportedOffset: null } => SystemStates.Unreachable,
+        { IsUp: false, ReportedOffset: null, IsDenied: false } => SystemStates.Unreachable,
         { IsUp: false } => SystemStates.Unknown,
         { IsFull: true } => SystemStates.Full,
         _ => SystemStates.Ok,

@@ -176,11 +176,14 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             why = $"The primary of '{group.Key}' is down, unless only the gateway cannot reach it.";
         }
 
-        yield return SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch) with
+        var leader = SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch) with
         {
             RejectsWrites = why,
             Cause = primary?.Rejection?.Cause,
         };
+        var isSyncUnknown = primary is { HasInfo: false } && leader.State == SystemStates.UnderReplicated
+            && group.All(server => server.IsUp || server.IsDenied);
+        yield return isSyncUnknown ? Reading.AsUnknown(leader) : leader;
         foreach (var replica in group.Where(server => server.Role == "replica"))
         {
             var position = replica.Offset ?? 0;
@@ -249,12 +252,14 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         try
         {
             (server.IsUp, server.Blocked, server.Unreached) = (false, null, null);
+            server.IsDenied = false;
             await AskAboutAsync(server, reading);
             return null;
         }
         catch (SystemFailure failure)
         {
             server.Blocked = RedisWriteCheck.IsBlocking(failure.Gap.Why) ? failure.Gap.Why : null;
+            server.IsDenied = failure.Gap.Why.StartsWith("NOPERM", StringComparison.Ordinal);
             server.IsUp |= server.Blocked is not null;
             server.Unreached = server.Info.Count == 0 && IsNetworkFailure(failure.Gap) ? (failure.Gap, reading.At) : null;
             return failure.Gap;

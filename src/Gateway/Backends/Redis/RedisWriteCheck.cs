@@ -15,6 +15,7 @@ internal sealed class RedisWriteCheck(RedisNode server)
 {
     private const int ErrorMinutes = 2;
     private const int MaxProbeKeys = 200_000;
+    private const int MaxExtendedKeys = 1000;
 
     /// <summary>A probe needs its own connection. This is less than the longest usual time between two polls.</summary>
     private static readonly TimeSpan IdleProbePause = TimeSpan.FromSeconds(20);
@@ -30,8 +31,8 @@ internal sealed class RedisWriteCheck(RedisNode server)
     private string? _saveError;
     private long? _changes;
     private bool _isPaused;
-    private bool _wasProbeDenied;
-    private string? _probedKey;
+    private bool _isProbeDenied;
+    private string? _readableKey;
     private DateTimeOffset _probedAt;
 
     public long Evictions => _evictions.Value;
@@ -53,6 +54,14 @@ internal sealed class RedisWriteCheck(RedisNode server)
     /// <param name="readableKey">As <see cref="RedisTopology.ReadableKey"/>.</param>
     public async Task ReadAsync(RedisServers redis, string? readableKey, DateTimeOffset now)
     {
+        // Without INFO, each counter would read as zero, and its whole value would later count as new.
+        if (!server.HasInfo)
+        {
+            _saveError = null;
+            _isPaused = false;
+            return;
+        }
+
         var uptime = TimeSpan.FromSeconds(server.Number("uptime_in_seconds") ?? int.MaxValue);
         var memory = server.Number("maxmemory") is > 0 and var limit && !server.EvictsAnyKey ? limit : long.MaxValue;
         _outOfMemory.Note(Errors("OOM"), now, uptime, memory);
@@ -60,6 +69,12 @@ internal sealed class RedisWriteCheck(RedisNode server)
         _readOnly.Note(Errors("READONLY"), now, uptime);
         _connections.Note(server.Number("rejected_connections") ?? 0, now, uptime, server.Number("maxclients") ?? 0);
         _evictions.Note(server.Number("evicted_keys") ?? 0, now, uptime);
+
+        if (readableKey != _readableKey)
+        {
+            _readableKey = readableKey;
+            _isProbeDenied = false;
+        }
 
         var mayBePaused = MayBePaused(now);
         var hasSaveError = server["rdb_last_bgsave_status"] == "err" || server["aof_last_write_status"] == "err";
@@ -75,11 +90,7 @@ internal sealed class RedisWriteCheck(RedisNode server)
             _saveError = error?.StartsWith("MISCONF", StringComparison.Ordinal) == true ? error : null;
             _isPaused |= error is null && second is not [] && reply is null;
             _probedAt = now;
-
-            // The first poll knows no readable key, so only a repeated denial pauses the probes.
-            _wasProbeDenied = reply?.StartsWith("-NOPERM", StringComparison.Ordinal) == true
-                && _probedKey == key;
-            _probedKey = key;
+            _isProbeDenied = reply?.StartsWith("-NOPERM", StringComparison.Ordinal) == true;
         }
     }
 
@@ -98,15 +109,14 @@ internal sealed class RedisWriteCheck(RedisNode server)
     /// <summary>Keys that do not exist. A user who is limited to a prefix can read those that extend a readable key.</summary>
     private static IEnumerable<string> ProbeKeys(string? readableKey)
     {
-        if (readableKey is not null)
+        var keys = Enumerable.Range(0, MaxProbeKeys).Select(number => $"quorate:probe:{number}");
+        if (readableKey is null)
         {
-            yield return $"{readableKey}:quorate:probe";
+            return keys;
         }
 
-        for (var number = 0; number < MaxProbeKeys; number++)
-        {
-            yield return $"quorate:probe:{number}";
-        }
+        // With a hash tag, all extended keys are in one shard.
+        return keys.Take(MaxExtendedKeys).Select(key => $"{readableKey}:{key}").Concat(keys);
     }
 
     /// <summary>
@@ -116,12 +126,12 @@ internal sealed class RedisWriteCheck(RedisNode server)
     private bool MayBePaused(DateTimeOffset now)
     {
         var hasChanged = _changes is not null && _changes != server.Number("rdb_changes_since_last_save");
-        if (server["paused_actions"] is not null || !server.HasInfo || hasChanged)
+        if (server["paused_actions"] is not null || hasChanged)
         {
             return false;
         }
 
-        if (_wasProbeDenied)
+        if (_isProbeDenied)
         {
             return now - _probedAt >= DeniedProbePause;
         }

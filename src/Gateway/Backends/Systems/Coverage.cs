@@ -1,12 +1,6 @@
 using Quorate.Gateway.Adapters;
-using static System.FormattableString;
 
 namespace Quorate.Gateway.Systems;
-
-/// <summary>What the gateway could read of a system, and can no longer read.</summary>
-/// <param name="Parts">Noun phrases, such as "2 queues ('mail', 'video')".</param>
-/// <param name="Count">The number of rows and kinds of request.</param>
-internal sealed record CoverageLoss(IReadOnlyList<string> Parts, int Count, SystemGap Cause);
 
 /// <summary>
 /// Compares each reading of a system with the earlier ones. A row that was read and is now unknown is a loss. So is a
@@ -15,7 +9,7 @@ internal sealed record CoverageLoss(IReadOnlyList<string> Parts, int Count, Syst
 /// </summary>
 internal sealed class Coverage(PollRequests requests)
 {
-    private const int NamedRows = 3;
+    private const string CeleryFailures = "the failed tasks of Celery";
 
     /// <summary>What is missing without a request, by the beginning of the request's name.</summary>
     private static readonly (string Request, string Part)[] Purposes =
@@ -28,12 +22,16 @@ internal sealed class Coverage(PollRequests requests)
         ("XINFO CONSUMERS ", "the consumers of groups"),
         ("EVAL ", CeleryFailures),
         ("ListGroups", "new consumer groups"),
-        ("DescribeConfigs", "the settings that show rejected writes"),
         ("Range ", "new locks and Patroni clusters"),
         ("LeaseTimeToLive", "the expiry of locks"),
     ];
 
-    private const string CeleryFailures = "the failed tasks of Celery";
+    /// <summary>The same for <see cref="Reading.Losses"/>. The permission for such a request depends on its topic.</summary>
+    private static readonly Dictionary<string, string> TopicPurposes = new()
+    {
+        ["Fetch"] = "the times of records",
+        ["DescribeConfigs"] = "the settings that show rejected writes",
+    };
 
     /// <summary>The listed rows that some poll has read.</summary>
     private HashSet<(Type Type, string Id)> _read = [];
@@ -44,6 +42,13 @@ internal sealed class Coverage(PollRequests requests)
     /// <summary>The failed and denied requests of the last poll.</summary>
     public IReadOnlyList<SystemGap> Failures { get; private set; } = [];
 
+    /// <summary>Whether the last poll lacked a row that an earlier one has read, for whatever reason.</summary>
+    public bool HasUnreadRows { get; private set; }
+
+    /// <summary>A job queue with a denied key stays listed, without the count of that key.</summary>
+    public static bool IsUnread(SystemRow row) => row.State == SystemStates.Unknown
+        || row is SystemQueue { Jobs: { ReadOnlyReason: not null } and ({ Ready: null } or { Failed: null }) };
+
     /// <returns>Null if nothing is lost, or if an outage that has its own alert explains the loss.</returns>
     public CoverageLoss? Observe(Reading reading)
     {
@@ -51,7 +56,8 @@ internal sealed class Coverage(PollRequests requests)
         var reported = reading.Gaps.Where(gap => gap.IsDenied || gap.Why == Budget.TimedOut || failed.Contains(gap));
         Failures = [.. reported.Union(lostRequests).Union(failed)];
         var rows = LostRowsOf(reading);
-        if (rows.Count == 0)
+        HasUnreadRows = rows.Count > 0;
+        if (!HasUnreadRows)
         {
             _harmless = [.. Failures];
         }
@@ -64,16 +70,22 @@ internal sealed class Coverage(PollRequests requests)
             rows.Clear();
         }
 
-        var hasCelery = reading.Rows.Exists(row => row.Type == JobLibraries.Celery);
-        var lost = lostRequests.FindAll(gap => !outage.Explains(gap, isOld: false) && PartOf(gap, hasCelery) is not null);
+        var hasCelery = reading.Rows.Exists(IsWatchedCelery);
+        var lost = lostRequests.Select(gap => (Gap: gap, Part: PartOf(gap, hasCelery)))
+            .Concat(reading.Losses.Select(gap => (Gap: gap, Part: TopicPurposes.GetValueOrDefault(gap.Request))))
+            .Where(each => each.Part is not null && !outage.Explains(each.Gap, isOld: false)).ToList();
         if (rows.Count + lost.Count == 0)
         {
             return null;
         }
 
-        var parts = rows.GroupBy(NounOf).Select(Describe).Union(lost.Select(gap => PartOf(gap, hasCelery)!));
-        return new([.. parts], rows.Count + lost.Count, rows.Count > 0 ? cause! : lost[0]);
+        var parts = rows.GroupBy(NounOf).Select(alike => CoverageLoss.PartOf(alike.Key!, [.. alike]));
+        parts = parts.Union(lost.Select(each => each.Part!));
+        return new([.. parts], rows.Count + lost.Count, rows.Count > 0 ? cause! : lost[0].Gap);
     }
+
+    private static bool IsWatchedCelery(SystemRow row) =>
+        row is SystemQueue { Type: JobLibraries.Celery, Jobs: { } jobs } && jobs.States.Contains(JobStates.Failed);
 
     /// <summary>Other libraries read without scripts if those are denied.</summary>
     private static string? PartOf(SystemGap gap, bool hasCelery)
@@ -82,7 +94,7 @@ internal sealed class Coverage(PollRequests requests)
         return part == CeleryFailures && !hasCelery ? null : part;
     }
 
-    /// <returns>Null for members and replicas, whose absence is an outage.</returns>
+    /// <returns>Null for members and replicas, whose absence is an outage, and for the partitions of a topic.</returns>
     private static string? NounOf(SystemRow row) => row switch
     {
         SystemQueue { Jobs: not null } => "job queue",
@@ -90,21 +102,9 @@ internal sealed class Coverage(PollRequests requests)
         SystemQueue => "queue",
         SystemLag { Type: "group" } => "consumer group",
         SystemLock => "lock",
-        SystemLeader => "leader",
+        SystemLeader { Type: not "partition" } => "leader",
         _ => null,
     };
-
-    private static string Describe(IGrouping<string?, SystemRow> rows)
-    {
-        var count = rows.Count();
-        var names = string.Join(", ", rows.Take(NamedRows).Select(row => $"'{row.Name}'"));
-        var more = count > NamedRows ? ", …" : "";
-        return Invariant($"{count:N0} {rows.Key}{(count == 1 ? "" : "s")} ({names}{more})");
-    }
-
-    /// <summary>A job queue with a denied key stays listed, without the count of that key.</summary>
-    private static bool IsUnread(SystemRow row) => row.State == SystemStates.Unknown
-        || row is SystemQueue { Jobs: { ReadOnlyReason: not null } and ({ Ready: null } or { Failed: null }) };
 
     private List<SystemRow> LostRowsOf(Reading reading)
     {
@@ -137,7 +137,10 @@ internal sealed class Coverage(PollRequests requests)
         {
             var members = reading.Rows.OfType<SystemMember>();
             _unreachable = [.. members.Where(row => row.State == SystemStates.Unreachable).Select(row => row.Name)];
-            _lacksLeader = reading.Rows.OfType<SystemLeader>().Any(IsUnavailable);
+            
+            // A Patroni cluster is only data in its etcd.
+            var leaders = reading.Rows.OfType<SystemLeader>().Where(row => row.Cause != SystemCauses.NoLeader);
+            _lacksLeader = leaders.Any(IsUnavailable);
         }
 
         /// <param name="isOld">Whether the request already failed while all rows were read.</param>
@@ -152,6 +155,7 @@ internal sealed class Coverage(PollRequests requests)
         }
 
         private bool IsUnavailable(SystemLeader row) =>
-            row.State == SystemStates.Leaderless || row.RejectsWrites is not null || _unreachable.Contains(row.Leader ?? "");
+            row.State == SystemStates.Leaderless || row.RejectsWrites is not null
+            || _unreachable.Contains(row.Leader ?? "");
     }
 }

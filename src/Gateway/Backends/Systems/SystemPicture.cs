@@ -33,6 +33,9 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
     /// <inheritdoc cref="Coverage.Failures"/>
     public IReadOnlyList<SystemGap> Failures { get; init; } = [];
 
+    /// <inheritdoc cref="Coverage.HasUnreadRows"/>
+    public bool HasUnreadRows { get; init; }
+
     /// <summary>Whether a job queue has just had several failures, so that a wave may be beginning.</summary>
     public bool HasFreshFailures()
     {

@@ -42,6 +42,7 @@ internal sealed partial class SystemWatch
         {
             Loss = loss,
             Failures = Coverage.Failures,
+            HasUnreadRows = Coverage.HasUnreadRows,
             FirstReadAt = Picture.FirstReadAt ?? reading.At,
             RawRows = [.. reading.RawRows.DistinctBy(row => row.Name).OrderByDescending(row => row.Depth).Select(row => row with { System = View.Name })],
         };

@@ -71,7 +71,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     private static bool Waits(HealthRule rule, Finding found, HealthProblem problem, AreaFacts area, HealthFacts facts)
     {
         // One reading does not show that a condition has lasted until the next poll.
-        var seenUntil = new[] { facts.Now, area.ReadAt(problem) + ReadingDelay }.Min();
+        var seenUntil = new[] { facts.Now, (found.ReadAt ?? area.ReadAt(problem)) + ReadingDelay }.Min();
         if (problem.Info.NeedsMirror)
         {
             seenUntil = new[] { facts.Now, area.ScannedAt ?? facts.Now, facts.MirrorAt ?? facts.Now }.Min();
@@ -116,6 +116,19 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         }
 
         return verdict with { Problem = verdict.Problem with { Since = since.Value } };
+    }
+
+    /// <summary>A gateway that starts while a system is partly unreadable never lists the rows of that part.</summary>
+    private static bool IsHidden(HealthProblem problem, RuleAnswer answer, HealthFacts facts)
+    {
+        var target = problem.Target;
+        var system = answer.Facts?.SystemOf(target);
+        if (target.Row is null || !(problem.Since < system?.FirstReadAt) || system!.Find(target.Facet!, target.Row) is not null)
+        {
+            return false;
+        }
+
+        return facts.Open.Any(alert => alert.Rule == ProblemKinds.SystemUnreadable && alert.Problem.Subject == target.System);
     }
 
     private static Verdict Continued(HealthRule rule, AlertView alert)
@@ -247,7 +260,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         }
 
         var kept = unconfirmed.Select(subject => alerts[subject].First());
-        foreach (var alert in kept.Where(alert => answer.IsUnknown(alert.Problem)))
+        foreach (var alert in kept.Where(alert => answer.IsUnknown(alert.Problem) || IsHidden(alert.Problem, answer, facts)))
         {
             yield return Continued(rule, alert);
         }

@@ -44,11 +44,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
                 SystemReach.IsDown(system.View) && target.Name == Gateway(),
             _ when problem.Kind == ProblemKinds.SystemAway && ReadByOthers.Contains(target.System) => false,
             { View.ReadAt: null } => true,
-
-            // An outage can hide a loss, but does not end it.
-            var system when problem.Kind == ProblemKinds.SystemUnreadable =>
-                system.Rows[SystemFacets.Leaders].Any(row => row.State == SystemStates.Leaderless)
-                && system.Failures.Count > 0,
+            var system when CoverageFindings.MayHide(system, problem) => true,
             _ when IsUnread(RowOf(target)) => true,
 
             // A gateway that has just started needs several polls to call a silent broker unreachable.
@@ -88,7 +84,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
                 new(AlertEndings.Removed, $"{target.System} no longer listed '{target.Name}'."),
             ({ } system, _) when problem.Kind == ProblemKinds.SystemDegraded => SystemEndings.Of(problem, system),
             _ when problem.Kind == ProblemKinds.SystemUnreadable =>
-                new(AlertEndings.Cleared, $"The request to {target.System} no longer failed."),
+                new(AlertEndings.Cleared, $"The gateway no longer found a failing request to {target.System}."),
             _ when problem.Kind == ProblemKinds.SystemConflict =>
                 new(AlertEndings.Cleared, $"{target.System} no longer reported the conflict."),
             (_, { } row) => AlertFigures.EndingOf(row),
