@@ -12,7 +12,7 @@ public sealed partial class PrimitiveTests
     {
         var files = Repository.Files("src").Where(file => !file.Contains("/PublicAPI.", StringComparison.Ordinal))
             .Where(file => NameOfTheExample().IsMatch(Repository.Read(file))).ToArray();
-        var guide = Repository.Lines("CONTRIBUTING.md").Where(line => line.StartsWith("| `src/", StringComparison.Ordinal)).Select(line => line.Split('`')[1]);
+        var guide = Repository.Lines("docs/internals/extending.md").Where(line => line.StartsWith("| `src/", StringComparison.Ordinal)).Select(line => line.Split('`')[1]);
 
         Assert.Equal(files, guide.Order(StringComparer.Ordinal));
         Assert.InRange(files.Length, 1, MaxFiles);
