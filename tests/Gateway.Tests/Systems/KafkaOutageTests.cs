@@ -21,12 +21,11 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
         using var timeouts = gateways.UseProductionTimeouts();
 
         // This broker leads no partition, and the other two are a majority.
-        mock.SetUp(false, broker: 3);
-        await system.RowAsync<SystemMember>("broker-3", row => row.Cause == SystemCauses.NoResponse);
+        await StopAsync(3);
         Assert.All(system.Watch.Picture.Rows[SystemFacets.Leaders], row => Assert.Null(row.RejectsWrites));
         await system.RowAsync<SystemQueue>("payments", row => row.State == SystemStates.Ok);
 
-        mock.SetUp(false, broker: 2);
+        await StopAsync(2);
         var payments = await system.RowAsync<SystemLeader>("payments:0", row => row.Leader is null);
         Assert.Contains("only the gateway is cut off", payments.RejectsWrites);
         await system.RowAsync<SystemLeader>("orders:0", row => row is { Leader: "broker-1", RejectsWrites: not null });
@@ -35,6 +34,14 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
 
         mock.SetUp(true);
         await system.RowAsync<SystemMember>("broker-3", row => row.State == SystemStates.Ok);
+
+        async Task StopAsync(int broker)
+        {
+            mock.SetUp(false, broker);
+            await system.RowAsync<SystemMember>($"broker-{broker}", row => row.Caveats is [SystemCaveats.NoResponse]);
+            gateways.Time.Systems.Advance(TimeSpan.FromSeconds(30));
+            await system.RowAsync<SystemMember>($"broker-{broker}", row => row.Cause == SystemCauses.NoResponse);
+        }
     }
 
     [Theory]
