@@ -40,7 +40,6 @@ internal static class RecordEndpoints
     ];
 
     public static IServiceCollection AddRecords(this IServiceCollection services) => services
-        .ConfigureHttpJsonOptions(json => json.SerializerOptions.Converters.Add(new SchemaChoiceConverter()))
         .AddSingleton<TopicAccess>()
         .AddSingleton<IRecordTails>(provider => provider.GetRequiredService<TopicAccess>())
         .AddRoutes(Map)
