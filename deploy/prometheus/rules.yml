@@ -344,6 +344,16 @@ groups:
           description: "Restore the failed broker, server or member."
           runbook: "docs/operations/runbook.md#system_degraded"
           runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_system_unreadable
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="system_unreadable"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="system_unreadable"} > 0)
+        annotations:
+          summary: "system_unreadable{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "system.unreadable_parts > 0"
+          description: "Restore the permission, or find out why the request fails. If the change is intended, remove the system and add it again."
+          runbook: "docs/operations/runbook.md#system_unreadable"
+          runbook_url: "{{ $labels.runbook_url }}"
       - alert: quorate_reader_stuck
         expr: >-
           max without (instance, pod) (quorate_problem_objects{kind="reader_stuck"} or ignoring (system, object, source, overflow, runbook_url)
