@@ -209,8 +209,11 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         (await own.PostAsync(publish, "{}")).Problem(System.Net.HttpStatusCode.Forbidden, ErrorCodes.Forbidden);
         (await gateways.Plain.Api.PostAsync(publish, "{}")).Problem(System.Net.HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, Headers.Reason);
         (await gateways.Plain.Api.PostAsync(publish, "{}", (Headers.Reason, "why"))).Problem(System.Net.HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "preview");
+
+        // The polls of the steps above depend on how long those took.
+        var commands = system.Watch.View.Commands;
         await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => gateways.Admin.ListSystemRowsAsync<SystemQueue>()));
-        Assert.InRange(system.Watch.View.Commands, 1, 99);
+        Assert.InRange(system.Watch.View.Commands - commands, 0, 99);
         await gateways.Time.UntilAsync(
             () => gateways.Strict.Service<Gateway.Systems.SystemSet>().Find(system.Name)?.View.Freshness == SystemFreshness.Live);
     }

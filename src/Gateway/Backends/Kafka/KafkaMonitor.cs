@@ -37,7 +37,7 @@ internal sealed class KafkaMonitor(
         var shown = all.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
         var due = Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(polled.SelectMany(group => group.Topics)).Where(all.ContainsKey).ToList();
         await logs.ReadRangesAsync(reading, all, due);
-        due.ForEach(topic => _readAt[topic] = reading.At);
+        due.ForEach(topic => _readAt[topic] = logs.RangesReadAt);
         _readAt = shown.Where(_readAt.ContainsKey).ToDictionary(topic => topic, topic => _readAt[topic]);
         NoteWrites(shown.Select(topic => all[topic]), reading.At);
         var progress = await replays.ResolveAsync(reading, shown);

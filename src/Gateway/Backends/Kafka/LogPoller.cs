@@ -39,6 +39,9 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
     private string _lastOther = "";
     private string _lastExpired = "";
 
+    /// <summary>When the last poll requested the ranges.</summary>
+    public DateTimeOffset RangesReadAt { get; private set; }
+
     public bool HasTransactions => !kafka.IsOld;
 
     /// <summary>The last known offsets of each partition.</summary>
@@ -80,6 +83,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
         _unreadable.IntersectWith(existing);
         _unreadable.UnionWith(due.SelectMany(KafkaTopics.PartitionsOf));
         var truncated = new HashSet<TopicPartition>();
+        RangesReadAt = kafka.Time.GetUtcNow();
         foreach (var some in due.SelectMany(brokers.Readable).Chunk(KafkaTopics.PartitionsPerRequest))
         {
             foreach (var (partition, range) in await reading.OrGapAsync(topics.RangesAsync(some)) ?? [])

@@ -274,6 +274,7 @@ internal sealed class LagJudge
                 StillFor = now - waits.Min(wait => wait.Part.StillSince),
                 IsUndecided = !isOverdue && (isStopped || waits.Exists(wait => wait.Part.IsUnchanged)),
                 IsAgeUnverified = oldest.IsOlder,
+                IsDeserted = reader.Type == "group" && !isCommitting,
             };
         }
     }

@@ -13,6 +13,7 @@ internal sealed class LeaderLog
     private Dictionary<string, string?> _groups = [];
     private DateTimeOffset _readAt;
     private DateTimeOffset _restoredAt;
+    private DateTimeOffset? _firstReadAt;
     private long _polls;
 
     /// <param name="wasInterrupted">Whether the time since the last reading is unobserved.</param>
@@ -39,6 +40,7 @@ internal sealed class LeaderLog
 
             _groups = members.DistinctBy(each => each.Name).ToDictionary(each => each.Name, each => each.Group);
             _readAt = reading.At;
+            _firstReadAt ??= reading.At;
         }
     }
 
@@ -72,8 +74,13 @@ internal sealed class LeaderLog
             }
 
             _groups = saved.Groups;
-            _readAt = saved.ReadAt;
             _restoredAt = saved.ReadAt;
+
+            // If this gateway was already polling when the other one saved, no time is unobserved.
+            if (!(_firstReadAt <= saved.ReadAt))
+            {
+                _readAt = saved.ReadAt;
+            }
         }
     }
 

@@ -32,7 +32,7 @@ internal sealed class SystemTrends
             Generation = generation,
             Parts = hasParts ? [.. reader.Parts.Select(part => (float)Math.Max(part.End - part.Position, 0))] : null,
             UsualPause = reader.UsualPause.TotalSeconds,
-            IsStuck = reader.State is SystemStates.Stopped or SystemStates.Stalled,
+            IsStuck = reader.IsDeserted || reader.State is SystemStates.Stopped or SystemStates.Stalled,
         };
     }
 
@@ -116,7 +116,14 @@ internal sealed class SystemTrends
             read = uncounted with { Out = null };
         }
 
-        var trend = Set.Add(reader.Name, reader.Reads, reader.ReadAt ?? log?.ReadAt ?? at, read);
+        // A slow poll reads the ends of a topic long after it began.
+        var readAt = reader.ReadAt ?? log?.ReadAt ?? at;
+        if (readAt == at && log?.AppendedAt > at)
+        {
+            readAt = log.AppendedAt.Value;
+        }
+
+        var trend = Set.Add(reader.Name, reader.Reads, readAt, read);
         reader = reader.WithTrend(trend);
         if (log?.Type == "topic")
         {

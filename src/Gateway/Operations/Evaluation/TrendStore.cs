@@ -4,6 +4,7 @@ using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Systems;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Evaluation;
 
@@ -53,24 +54,31 @@ internal sealed partial class TrendStore : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (IsShared)
-        {
-            _hasArchived = await TryAdoptArchivedAsync(stoppingToken);
-        }
+        await Task.WhenAll(AdoptArchivedAsync(stoppingToken), SavePeriodicallyAsync(stoppingToken));
+    }
 
+    private async Task SavePeriodicallyAsync(CancellationToken stoppingToken)
+    {
         using var timer = new PeriodicTimer(Interval, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            // The database can start later than the gateway.
-            if (IsShared && !_hasArchived)
-            {
-                _hasArchived = await TryAdoptArchivedAsync(stoppingToken);
-            }
-
             Save();
             if (_systems.HasStored)
             {
                 _saved = [];
+            }
+        }
+    }
+
+    /// <summary>The database can start later than the gateway, and a first query can time out.</summary>
+    private async Task AdoptArchivedAsync(CancellationToken stop)
+    {
+        for (var failures = 0; IsShared && !_hasArchived; failures++)
+        {
+            _hasArchived = await TryAdoptArchivedAsync(stop);
+            if (!_hasArchived)
+            {
+                await Task.Delay(Backoff.After(failures, TimeSpan.FromSeconds(1), Interval), _time, stop);
             }
         }
     }

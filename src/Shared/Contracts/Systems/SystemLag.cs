@@ -60,6 +60,9 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     /// <summary>How long the reader has been behind without progress in any one partition.</summary>
     internal TimeSpan StillFor { get; init; }
 
+    /// <summary>Whether the group had members, and all of them have left.</summary>
+    internal bool IsDeserted { get; init; }
+
     /// <summary>Whether this gateway has seen neither progress nor a pause that is too long for the reader.</summary>
     internal bool IsUndecided { get; init; }
 

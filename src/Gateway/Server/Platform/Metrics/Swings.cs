@@ -24,6 +24,7 @@ internal sealed class Swings
     private readonly TrendPoint[] _points;
     private readonly bool _hasBatches;
     private readonly bool _hasCommits;
+    private readonly bool _mayHaveCommits;
 
     /// <summary>The rises and falls since the last swing that was too long. The last one has not ended.</summary>
     private readonly List<Move> _moves;
@@ -49,8 +50,15 @@ internal sealed class Swings
         // A rise between two sudden falls shows a periodic consumer. The first one can precede the readings.
         for (var rise = Math.Max(first, moves.Count - 4); rise < moves.Count - 1; rise++)
         {
-            var followsCommit = rise == 0 ? moves[0].Start == 0 : moves[rise - 1].IsSudden;
-            _hasCommits |= moves[rise].IsRise && followsCommit && moves[rise + 1].IsSudden;
+            var isCommitted = moves[rise].IsRise && moves[rise + 1].IsSudden;
+            if (rise > 0)
+            {
+                _hasCommits |= isCommitted && moves[rise - 1].IsSudden;
+            }
+            else
+            {
+                _mayHaveCommits = isCommitted && moves[0].Start == 0 && moves[1].To.At - moves[0].From.At <= MaxCycle;
+            }
         }
     }
 
@@ -163,6 +171,9 @@ internal sealed class Swings
     /// </summary>
     /// <param name="isStuck">Whether the consumer is known to be stuck, so that a sudden fall was a purge.</param>
     public bool AreRegular(bool isStuck) => Rises.Count() > 2 || _hasBatches || (_hasCommits && !isStuck);
+
+    /// <summary>Whether the only sudden fall can be a periodic consumer's first commit, as well as a purge.</summary>
+    public bool AreAmbiguous(bool isStuck) => _mayHaveCommits && !isStuck && !IsOverdue;
 
     /// <param name="sign">1 for a rise, and -1 for a fall.</param>
     private static long LargestMove(TrendPoint[] points, int sign)

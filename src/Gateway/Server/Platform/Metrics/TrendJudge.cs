@@ -32,6 +32,12 @@ internal static class TrendJudge
     {
         points = SinceLongGap(points);
         var course = CourseOf(points, latest);
+        if (course?.Growth < 0 && latest.IsStuck && points[^1].Value >= points[^2].Value)
+        {
+            // The fall has ended with its consumer, however long the earlier steps were.
+            course = null;
+        }
+
         if (course is null && points is [.., { Value: 0 }, { Value: 0 }])
         {
             // Whatever its swings were, a backlog that stays empty is steady.
@@ -78,6 +84,10 @@ internal static class TrendJudge
                 {
                     return FollowLows(swings, tolerance, minRise);
                 }
+            }
+            else if (swings.AreAmbiguous(latest.IsStuck))
+            {
+                return null;
             }
 
             recent = swings.SinceLastTurn;
