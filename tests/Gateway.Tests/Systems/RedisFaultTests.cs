@@ -119,6 +119,22 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
         Assert.Equal("1", (await redis.SayAsync("DBSIZE")).Trim());
     }
 
+    [RedisFact]
+    [Trait("Category", "Slow")]
+    public async Task PausedWrites_BlockOnlyTheScriptsOfAWatchedCelery()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=watch-celery");
+
+        using var timeouts = gateways.UseProductionTimeouts();
+        await redis.SayAsync("CLIENT PAUSE 900000 WRITE");
+        await gateways.Time.UntilAsync(async () => (await redis.SayAsync("CLIENT LIST")).Contains("flags=b"));
+        var blockedAt = DateTimeOffset.UtcNow;
+        await system.UntilAsync(view => view.ReadAt > blockedAt);
+        await system.RowsAsync<SystemMember>(rows => rows is [{ Cause: SystemCauses.Paused }]);
+        await redis.SayAsync("CLIENT UNPAUSE");
+    }
+
     [Fact]
     public void Advice_ExistsForEachCause_UnlessAnOperatorWroteTheRules()
     {

@@ -15,7 +15,7 @@ internal sealed class RedisBackend(SharedStamps stamps) : IBackend
         var locks = new RedisLocks(address, redis, topology);
         var scripts = new RedisScripts(redis);
         var pace = new ScanPace(budget.Time, budget.Stopping);
-        var celery = CeleryNames.Of(address) is { } names ? new CeleryHost(names, address, budget, redis, pace) : null;
+        var celery = CeleryNames.Of(address) is { } names ? new CeleryHost(names, address, budget, pace) : null;
         var jobs = new JobQueues(address, redis, topology) { Celery = celery };
         var guard = new JobKeyGuard(jobs, budget.Time);
         var catalog = new JobCatalog(jobs, budget.Time, budget.Stopping);

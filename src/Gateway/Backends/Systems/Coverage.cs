@@ -22,7 +22,7 @@ internal sealed class Coverage(PollRequests requests)
         ("XINFO CONSUMERS ", "the consumers of groups"),
         ("EVAL ", CeleryFailures),
         ("ListGroups", "new consumer groups"),
-        ("Range ", "new locks and Patroni clusters"),
+        ("Range ", "the keys under a prefix of its locks or Patroni clusters"),
         ("LeaseTimeToLive", "the expiry of locks"),
     ];
 

@@ -95,6 +95,17 @@ public sealed class RetryWaveTests
         }
     }
 
+    [Fact]
+    public void AGateway_ThatStartsDuringAWave_CountsAllOfIt()
+    {
+        var log = new RetryLog();
+        var wave = Enumerable.Range(0, 600).Select(age => new FailingJob($"{age}", 1, Start.AddSeconds(-age)));
+
+        log.Update([.. wave, new("earlier", 1, Start.AddSeconds(-800))], isSample: false, Start);
+
+        Assert.Equal((600, Start.AddSeconds(-599), false), (log.Wave!.Count, log.Wave.Since, log.Wave.IsAtLeast));
+    }
+
     /// <param name="driver">Null for Hangfire.</param>
     private static async Task FollowAsync(string name, string? driver, bool hasErrors)
     {

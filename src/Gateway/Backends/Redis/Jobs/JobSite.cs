@@ -13,7 +13,9 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
     public const string Request = "Finding job queues";
 
     /// <summary>How long a denied registry is not read again. The server logs each denial.</summary>
-    private static readonly TimeSpan DeniedPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan DeniedPause = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan MarkerLifetime = TimeSpan.FromMinutes(10);
 
     private readonly JobInstallation[] _installations = [.. libraries.Select(library => new JobInstallation(store, library))];
     private readonly Dictionary<string, DateTimeOffset> _deniedAt = [];
@@ -153,7 +155,7 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
 
     private async Task<HashSet<string>> FindMarkersAsync(List<string> scanned, Reading reading)
     {
-        var earlier = reading.At - _deniedMarker.ScannedAt < DeniedPause ? _deniedMarker.Key : null;
+        var earlier = reading.At - _deniedMarker.ScannedAt < MarkerLifetime ? _deniedMarker.Key : null;
         var (existing, denied) = await FindAsync(earlier is null ? scanned : scanned.Union([earlier]));
 
         // A broad pattern also matches the keys of other applications.

@@ -4,15 +4,15 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>The parts of an attached Redis that the <see cref="CeleryWatch"/> of each primary uses.</summary>
-internal sealed class CeleryHost(
-    CeleryNames names, ConnectionString address, Budget budget, RedisServers broker, ScanPace pace)
+internal sealed class CeleryHost(CeleryNames names, ConnectionString address, Budget budget, ScanPace pace)
     : ISystemEvents, IDisposable
 {
     public event Action? ConnectionChanged;
 
     public CeleryNames Names => names;
 
-    public RedisServers Broker => broker;
+    /// <summary>While Redis pauses writes, a script blocks its connection. The polls therefore use another one.</summary>
+    public RedisServers Broker { get; } = new(address, budget);
 
     public RedisServers Results { get; } = new(address, budget, names.ResultDatabase);
 
@@ -30,5 +30,9 @@ internal sealed class CeleryHost(
 
     public void RequestPoll() => ConnectionChanged?.Invoke();
 
-    public void Dispose() => Results.Dispose();
+    public void Dispose()
+    {
+        Broker.Dispose();
+        Results.Dispose();
+    }
 }

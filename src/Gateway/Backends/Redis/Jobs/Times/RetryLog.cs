@@ -90,6 +90,24 @@ internal sealed class RetryLog
         };
     }
 
+    /// <summary>A gateway that has just started finds a wave late. The wave reaches back to its last pause.</summary>
+    private static DateTimeOffset StartOf(List<FailingJob> recent, DateTimeOffset found)
+    {
+        var earlier = recent.Select(job => job.FirstAt!.Value).Where(at => at < found).OrderDescending();
+        var start = found;
+        foreach (var at in earlier)
+        {
+            if (start - at >= Transient)
+            {
+                break;
+            }
+
+            start = at;
+        }
+
+        return start;
+    }
+
     private void Judge(List<FailingJob> recent, bool isSample, DateTimeOffset now)
     {
         // If most jobs succeed at a retry, those of the last minute outnumber those that keep failing.
@@ -105,7 +123,7 @@ internal sealed class RetryLog
             return;
         }
 
-        var since = Wave?.Since ?? lasting.Min(job => job.FirstAt!.Value);
+        var since = Wave?.Since ?? StartOf(recent, lasting.Min(job => job.FirstAt!.Value));
         _members = recent.FindAll(job => job.FirstAt >= since);
         if (grows || _members.Count(job => job.FirstAt <= _grewAt && now - job.LastAt < Recent) >= MinRemaining)
         {
@@ -113,7 +131,7 @@ internal sealed class RetryLog
             var state = _members.CountBy(job => job.State).MaxBy(each => each.Value).Key;
             Wave = new(since, lastAt, _members.Count, state, GroupsOf(_members))
             {
-                IsAtLeast = isSample || _members.Count >= ExactJobs || now - since > FailingJob.Window,
+                IsAtLeast = isSample || _members.Count >= ExactJobs || now - since > FailingJob.Window - Transient,
             };
             _confirmedAt = now;
         }
