@@ -50,6 +50,9 @@ internal sealed partial class TrendStore : BackgroundService
         lifetime.ApplicationStopping.Register(Save);
     }
 
+    /// <inheritdoc cref="_hasArchived"/>
+    public bool HasReadArchive => _hasArchived;
+
     private bool IsShared => _intake.Options is { Enabled: true, Connection: not null };
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

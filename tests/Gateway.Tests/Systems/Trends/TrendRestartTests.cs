@@ -1,5 +1,6 @@
 using Quorate.Client;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Tests.Archive;
 
@@ -29,6 +30,7 @@ public sealed class TrendRestartTests(Databases databases)
         string[] settings = [.. SettingsOf(redis), $"--ConnectionStrings:Archive={await databases.CreateAsync()}"];
         await using var first = await ClusterFixture.StartAsync(settings);
         var began = await FillAndConsumeAsync(redis, first);
+        await Eventually.HoldsAsync(() => first.Service<TrendStore>().HasReadArchive);
         await first.RestartAsync();
         var range = new RecordRange(RecordKinds.Trends, first.Service<Gateway.Hosting.Region>().Id, null, null);
         await Eventually.HoldsAsync(async () => await first.Service<ArchiveStore>().ScanAsync(range, null, default).AnyAsync());

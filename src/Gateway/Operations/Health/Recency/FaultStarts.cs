@@ -44,7 +44,8 @@ internal sealed class FaultStarts
         }
 
         // What has failed before the first reading has an unknown start, and is never news.
-        var firstSeen = last is null ? DateTimeOffset.MinValue : readAt;
+        var isFirst = last is null or { IsSettling: true };
+        var firstSeen = isFirst ? DateTimeOffset.MinValue : readAt;
         var starts = new Dictionary<(string, string), DateTimeOffset>();
         foreach (var row in system.Rows[SystemFacets.Members].Concat(system.Rows[SystemFacets.Leaders]))
         {
@@ -56,8 +57,15 @@ internal sealed class FaultStarts
             }
         }
 
-        return new(readAt, starts);
+        return new(readAt, starts) { IsSettling = isFirst && system.Rows[SystemFacets.Members].Any(IsSuspect) };
     }
 
-    private sealed record Faults(DateTimeOffset ReadAt, Dictionary<(string Type, string Name), DateTimeOffset> Starts);
+    private static bool IsSuspect(SystemRow member) =>
+        member.State == SystemStates.Unknown && member.Caveats?.Contains(SystemCaveats.NoResponse) == true;
+
+    private sealed record Faults(DateTimeOffset ReadAt, Dictionary<(string Type, string Name), DateTimeOffset> Starts)
+    {
+        /// <summary>Whether a broker has been silent since the first reading, but is not yet unreachable.</summary>
+        public bool IsSettling { get; init; }
+    }
 }
