@@ -7,6 +7,7 @@ namespace Quorate.EndToEnd;
 public sealed class TrendTests(Chromium browser)
 {
     [BrowserFact("redis-server")]
+    [Trait("Category", "Extended")]
     public async Task Queues_ofQuorateAndRedis_haveATrend_andAreSortedByIt()
     {
         await using var redis = await RedisServer.StartAsync();

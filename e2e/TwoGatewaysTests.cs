@@ -38,6 +38,7 @@ public sealed class TwoGatewaysTests : IDisposable
     }
 
     [PostgresFact("redis-server")]
+    [Trait("Category", "Extended")]
     public async Task Gateways_tellOneStory_acrossRestarts_andReportEachOther()
     {
         await using LocalServer n0 = Node(0), n1 = Node(1), n2 = Node(2);
