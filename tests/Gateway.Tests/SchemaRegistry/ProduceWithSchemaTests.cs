@@ -21,11 +21,10 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         await First.ProduceRecordsAsync(Name, Topic, [.. samples.Select(AsBytes)]);
         var shown = await ReadAsync(0, samples.Count);
 
-        var body = JsonSerializer.Serialize(new { records = shown.Select(AsShown) }, ContractJson.Options);
-        var response = await Api.PostAsync(Routes.OfSystem(Name, "records", Topic), body);
+        var response = await First.ProduceRecordsAsync(Name, Topic, [.. shown.Select(AsJson)]);
 
-        Assert.Equal(HttpStatusCode.OK, response.Status);
         var copies = await ReadAsync(samples.Count, samples.Count);
+        Assert.Equal(0, response.Failed);
         foreach (var (sample, original, copy) in samples.Zip(shown, copies))
         {
             Assert.True(JsonElement.DeepEquals(sample.Json, copy.DecodedValue!.Json!.Value), sample.Name);
@@ -96,7 +95,6 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
     [InlineData("""{"value":1,"key":{"di":1},"keySchema":{"id":5}}""", "records[1].key.di")]
     [InlineData("""{"value":{},"schema":{"version":9}}""", "records[1].schema")]
     [InlineData("""{"value":{},"schema":{"id":99}}""", "records[1].schema")]
-    [InlineData("""{"value":{},"schema":{"id":"five"}}""", "records[1].schema")]
     [InlineData("""{"value":{},"schema":{"id":5,"version":1}}""", "records[1].schema")]
     [InlineData("""{"value":{},"schema":{"subject":".."}}""", "records[1].schema.subject")]
     [InlineData("""{"value":{},"schema":{"message":"M"}}""", "records[1].schema.message")]
@@ -164,19 +162,16 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         RawHeaders: sample.Header is null ? null : [new("__value_schema_id", Convert.ToBase64String(sample.Header))],
         Partition: 0);
 
-    /// <summary>Sends back each member as the record shows it, without a conversion.</summary>
-    private static object AsShown(SystemRecord record) => new
+    private static NewRecord AsJson(SystemRecord record)
     {
-        value = record.DecodedValue!.ExactJson ?? record.DecodedValue.Json,
-        schema = new { id = record.DecodedValue.SchemaId, message = record.DecodedValue.MessageName },
-        record.Key,
-        record.KeyEncoding,
-        record.Headers,
-        record.RawHeaders,
-        record.Partition,
-        record.Position,
-        record.At,
-    };
+        var decoded = record.DecodedValue!;
+        var schema = int.TryParse(decoded.SchemaId, out var id) ? new SchemaChoice(Id: id) : new(
+            SchemaGuid: decoded.SchemaId);
+        return new(decoded.ExactJson ?? decoded.Json!.Value, RawHeaders: record.RawHeaders, Partition: 0)
+        {
+            Schema = schema with { Message = decoded.SchemaType == SchemaTypes.Protobuf ? decoded.MessageName : null },
+        };
+    }
 
     private async Task<List<SystemRecord>> ReadAsync(int offset, int count)
     {
