@@ -14,8 +14,8 @@ internal sealed class SchemaOptions(string prefix, string part)
         $"{prefix}subject", $"Encode the {part} with this subject.");
     private readonly Option<int?> _version = Flag<int?>(
         $"{prefix}schema-version", $"Encode the {part} with this version of its subject.");
-    private readonly Option<int?> _id = Flag<int?>(
-        $"{prefix}schema-id", $"Encode the {part} with the schema of this id.");
+    private readonly Option<string> _id = Flag<string>(
+        $"{prefix}schema-id", $"Encode the {part} with the schema of this id: a number or a GUID.");
     private readonly Option<string> _message = Flag<string>(
         $"{prefix}message", $"Encode the {part} as this Protobuf message. Default: the schema's first.");
 
@@ -30,8 +30,12 @@ internal sealed class SchemaOptions(string prefix, string part)
     /// <returns>Null if none of the options is given.</returns>
     public SchemaChoice? ChoiceOf(Call call)
     {
-        var choice = new SchemaChoice(
-            call.Get(_subject), call.Get(_version), call.Get(_id), Message: call.Get(_message));
+        var choice = ChoiceOfId(call.Get(_id)) with
+        {
+            Subject = call.Get(_subject),
+            Version = call.Get(_version),
+            Message = call.Get(_message),
+        };
         return call.Get(_latest) || choice != new SchemaChoice() ? choice : null;
     }
 
@@ -52,5 +56,20 @@ internal sealed class SchemaOptions(string prefix, string part)
             throw new ExitException(
                 Exit.Usage, $"A {part} with a schema must be JSON. Quote a string. {error.Message}");
         }
+    }
+
+    private SchemaChoice ChoiceOfId(string? id)
+    {
+        if (id is null || Guid.TryParse(id, out _))
+        {
+            return new(SchemaGuid: id);
+        }
+
+        if (!int.TryParse(id, CultureInfo.InvariantCulture, out var number))
+        {
+            throw new ExitException(Exit.Usage, $"{_id.Name} must be a number or a GUID, but is '{id}'.");
+        }
+
+        return new(Id: number);
     }
 }

@@ -14,6 +14,7 @@ namespace Quorate.Gateway;
 internal sealed class BackendsModule : GatewayModule
 {
     public override void AddToProcess(WebApplicationBuilder builder) => builder.Services
+        .ConfigureHttpJsonOptions(json => json.SerializerOptions.Converters.Add(new SchemaChoiceConverter()))
         .AddSingleton(provider => new KafkaSupervisor(
             WorkerCommand.Find, RealTime.Clock, provider.GetRequiredService<ILogger<KafkaSupervisor>>()));
 

@@ -21,10 +21,11 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         await First.ProduceRecordsAsync(Name, Topic, [.. samples.Select(AsBytes)]);
         var shown = await ReadAsync(0, samples.Count);
 
-        var response = await First.ProduceRecordsAsync(Name, Topic, [.. shown.Select(AsJson)]);
+        var body = JsonSerializer.Serialize(new { records = shown.Select(AsShown) }, ContractJson.Options);
+        var response = await Api.PostAsync(Routes.OfSystem(Name, "records", Topic), body);
 
+        Assert.Equal(HttpStatusCode.OK, response.Status);
         var copies = await ReadAsync(samples.Count, samples.Count);
-        Assert.Equal(0, response.Failed);
         foreach (var (sample, original, copy) in samples.Zip(shown, copies))
         {
             Assert.True(JsonElement.DeepEquals(sample.Json, copy.DecodedValue!.Json!.Value), sample.Name);
@@ -54,6 +55,8 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         Assert.Equal(["5", "6"], records.Select(record => record.DecodedValue!.SchemaId));
         (await shell.RunAsync($$"""{{produce}} '{"id":1.5}' --schema""")).Failed(64, "value.id' must be an integer");
         (await shell.RunAsync($"{produce} word --schema")).Failed(64, "must be JSON");
+        (await shell.RunAsync($"{produce} 1 --schema-id five")).Failed(64, "--schema-id must be a number or a GUID");
+        (await shell.RunAsync($"{produce} 1 --schema-id {Guid.Empty}")).Failed(64, $"{Guid.Empty}");
     });
 
     [LinuxFact(Needs.Shell)]
@@ -95,6 +98,8 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
     [InlineData("""{"value":1,"key":{"di":1},"keySchema":{"id":5}}""", "records[1].key.di")]
     [InlineData("""{"value":{},"schema":{"version":9}}""", "records[1].schema")]
     [InlineData("""{"value":{},"schema":{"id":99}}""", "records[1].schema")]
+    [InlineData("""{"value":{},"schema":{"id":"five"}}""", "records[1].schema.id")]
+    [InlineData("""{"value":{},"schema":{"version":true}}""", "records[1].schema.version")]
     [InlineData("""{"value":{},"schema":{"id":5,"version":1}}""", "records[1].schema")]
     [InlineData("""{"value":{},"schema":{"subject":".."}}""", "records[1].schema.subject")]
     [InlineData("""{"value":{},"schema":{"message":"M"}}""", "records[1].schema.message")]
@@ -162,16 +167,19 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
         RawHeaders: sample.Header is null ? null : [new("__value_schema_id", Convert.ToBase64String(sample.Header))],
         Partition: 0);
 
-    private static NewRecord AsJson(SystemRecord record)
+    /// <summary>Sends back each member as the record shows it, without a conversion.</summary>
+    private static object AsShown(SystemRecord record) => new
     {
-        var decoded = record.DecodedValue!;
-        var schema = int.TryParse(decoded.SchemaId, out var id) ? new SchemaChoice(Id: id) : new(
-            SchemaGuid: decoded.SchemaId);
-        return new(decoded.ExactJson ?? decoded.Json!.Value, RawHeaders: record.RawHeaders, Partition: 0)
-        {
-            Schema = schema with { Message = decoded.SchemaType == SchemaTypes.Protobuf ? decoded.MessageName : null },
-        };
-    }
+        value = record.DecodedValue!.ExactJson ?? record.DecodedValue.Json,
+        schema = new { id = record.DecodedValue.SchemaId, message = record.DecodedValue.MessageName },
+        record.Key,
+        record.KeyEncoding,
+        record.Headers,
+        record.RawHeaders,
+        record.Partition,
+        record.Position,
+        record.At,
+    };
 
     private async Task<List<SystemRecord>> ReadAsync(int offset, int count)
     {

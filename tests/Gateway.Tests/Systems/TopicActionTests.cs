@@ -89,6 +89,25 @@ public sealed class TopicActionTests(GuardedFixture gateways) : IAsyncLifetime
         await RefusedAsync(ErrorCodes.ActionRefused, ApplyAsync(DeleteRecords, new(To: "latest", Preview: all.Id)));
     }
 
+    [Fact]
+    public async Task PositionOfARecord_SelectsItsPartitionAndOffset()
+    {
+        _topic = await _kafka.CreateAsync(partitions: 2);
+        await _kafka.ProduceAsync(_topic, 4);
+        await _kafka.ProduceAsync(_topic, 4, partition: 1);
+        await _kafka.CommitAsync(_topic, 1, partition: 1);
+
+        var reset = await PreviewAsync(ResetOffsets, new(_topic, "1:3"), _kafka.Group);
+        var deletion = await ActAsync(DeleteRecords, new(To: "1:1"));
+
+        Assert.Equal([new($"{_topic}:1", "1", "3")], reset.Changes);
+        Assert.Equal([new($"{_topic}:1", "0", "1")], deletion.Changes);
+        var conflict = await FailsAsync(ErrorCodes.InvalidArgument, DeleteRecords, new(To: "1:2", Partition: 0));
+        Assert.Contains("differs from the partition", conflict);
+        var several = await FailsAsync(ErrorCodes.InvalidArgument, DeleteRecords, new(To: "0:1,1:2"));
+        Assert.Contains("one position", several);
+    }
+
     [Theory]
     [InlineData(DeleteRecords, null, null)]
     [InlineData(DeleteTopic, null, null)]

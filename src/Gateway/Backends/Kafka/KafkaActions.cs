@@ -19,6 +19,11 @@ internal sealed class KafkaActions(
     public async Task<Plan> PlanAsync(
         ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints, OffsetHistory history)
     {
+        if (action.Name is SystemActions.ResetOffsets or SystemActions.DeleteRecords)
+        {
+            request = WithPositionSplit(request);
+        }
+
         var parts = request.Preview?.Split('~');
         var guard = new LossGuard(request.Preview);
         var plan = await PlanChangeAsync(
@@ -39,6 +44,24 @@ internal sealed class KafkaActions(
         }
 
         return guard.AddTo(plan with { IdSuffix = suffix });
+    }
+
+    /// <summary>Lets <c>to</c> take the position that a record shows, such as <c>0:17</c>.</summary>
+    private static SystemActionRequest WithPositionSplit(SystemActionRequest request)
+    {
+        if (request.To?.Split(':') is not [var first, var offset] || offset is "" || !offset.All(char.IsAsciiDigit))
+        {
+            return request;
+        }
+
+        if (!int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var partition))
+        {
+            return request;
+        }
+
+        var agrees = request.Partition is null || request.Partition == partition;
+        ActionRequests.Require(agrees, "partition", $"differs from the partition in '{request.To}'");
+        return request with { Partition = partition, To = offset };
     }
 
     /// <summary>The plan of <c>delete-group</c> covers the identities of the topics that it finds.</summary>

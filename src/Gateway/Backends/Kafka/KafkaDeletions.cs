@@ -127,7 +127,9 @@ internal sealed class KafkaDeletions(
 
         var isOffset = long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var offset);
         ActionRequests.Require(
-            isOffset, "to", $"must be latest, an offset or a time such as 2026-05-01T12:30:00Z, but is '{to}'");
+            isOffset, "to",
+            "must be latest, an offset, one position such as 0:17, "
+                + $"or a time such as 2026-05-01T12:30:00Z, but is '{to}'");
         foreach (var (partition, range) in source.Ranges)
         {
             // A time in epoch milliseconds would otherwise delete everything.

@@ -332,7 +332,9 @@ internal sealed class KafkaOffsets(
             ResetTargets.Latest => long.MaxValue,
             _ when long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var number) => number,
             _ => throw new InvalidArgumentException(
-                "to", $"'to' must be earliest, latest, previous, an offset or a time such as 2026-05-01T12:30:00Z, but is '{to}'."),
+                "to",
+                "'to' must be earliest, latest, previous, an offset, one position such as 0:17, "
+                    + $"or a time such as 2026-05-01T12:30:00Z, but is '{to}'."),
         };
         return topic.Ranges.ToDictionary(range => range.Key, _ => offset);
     }

@@ -60,6 +60,8 @@ internal sealed class AvroSchema : IRecordSchema
         (_root.Name, _root.Kind == "bytes" ? (data, json) => new AvroDecoder(new(data), json).RunUnframed(_root)
             : (data, json) => new AvroDecoder(new(data), json).Run(_root));
 
+    public string? Name => _root.Name;
+
     public bool HoldsNull => _root.Kind == "union" && _root.Parts.Any(branch => branch.Kind == "null");
 
     public (byte[] Framing, byte[] Data) Encode(JsonElement value, string? message, ValueWalk walk)

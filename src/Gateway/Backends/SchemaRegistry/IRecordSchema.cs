@@ -15,6 +15,9 @@ internal interface IRecordSchema
     /// </summary>
     IReadOnlyList<string> Messages => [];
 
+    /// <summary>The name of an Avro type, or the title of a JSON Schema, as a decoded record shows it.</summary>
+    string? Name => null;
+
     /// <summary>Whether JSON's null is a value of the schema. It is otherwise a tombstone.</summary>
     bool HoldsNull => false;
 

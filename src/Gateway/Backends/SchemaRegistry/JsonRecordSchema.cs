@@ -18,6 +18,8 @@ internal sealed class JsonRecordSchema(string text, params List<SchemaSource> re
     private readonly string? _title = Parse(text) is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("title", out var title)
         && title.ValueKind == JsonValueKind.String ? title.GetString() : null;
 
+    public string? Name => _title;
+
     public static JsonElement Parse(string schema) => JsonElement.Parse(schema, Syntax);
 
     public RecordFault? Validate(JsonElement value, TimeSpan limit) => _validator.Value.Validate(value, limit);

@@ -65,14 +65,14 @@ internal sealed class RegistrySubjects(
     /// <exception cref="InvalidArgumentException">The schema has no such message.</exception>
     public static void RequireMessage(IRecordSchema schema, string? message, string field)
     {
-        if (message is null || schema.Messages.Contains(message))
+        if (message is null || message == schema.Name || schema.Messages.Contains(message))
         {
             return;
         }
 
         if (schema.Messages.Count == 0)
         {
-            throw new InvalidArgumentException(field, $"'{field}' applies only to a Protobuf schema.");
+            throw new InvalidArgumentException(field, $"'{field}' must be absent, or the name of the schema's type.");
         }
 
         var names = SchemaCache.Shorten(string.Join(", ", schema.Messages));

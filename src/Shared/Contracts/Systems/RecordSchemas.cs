@@ -5,7 +5,7 @@ namespace Quorate.Contracts;
 /// <summary>A registered schema. Name it in one way: by subject and version, by id or by GUID.</summary>
 /// <param name="Subject">Default: the topic's name followed by <c>-value</c> or <c>-key</c>.</param>
 /// <param name="Version">A version of the subject. Default: the latest.</param>
-/// <param name="Id">The schema's number in the registry.</param>
+/// <param name="Id">The schema's number in the registry. A record's <c>schemaId</c> is accepted as it is shown.</param>
 /// <param name="SchemaGuid">The schema's GUID in the registry. The record then carries it in a header.</param>
 /// <param name="Message">The full name of a Protobuf message. Default: the schema's first message.</param>
 public sealed record SchemaChoice(

@@ -86,6 +86,12 @@ internal static class ApiProblems
 
     private static ProblemResult Of(JsonException error)
     {
+        // A converter wraps the error in a member of its object. That error's path begins at the object.
+        if (error.InnerException is JsonException { Path: ['$', .. var member] })
+        {
+            return Of(new JsonException(null, error.Path + member, lineNumber: null, bytePositionInLine: null));
+        }
+
         // The reader's own errors come wrapped; an error of the serializer itself means a value of the wrong type.
         if (error.InnerException is JsonException syntax)
         {
