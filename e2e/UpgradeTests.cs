@@ -61,6 +61,8 @@ public sealed class UpgradeTests : IAsyncLifetime
         var steps = new List<(string Name, string Token, DateTimeOffset Measured)>();
         await WriteAndVerifyAsync("before-upgrade");
 
+        // A killed 0.7.0 leaves its newest samples in the buffer. This version stores those in blocks.
+        await gateway.StopAsync();
         await gateway.RestartAsync(Paths.GatewayAssembly);
         await WriteAndVerifyAsync("after-upgrade");
 
@@ -83,8 +85,10 @@ public sealed class UpgradeTests : IAsyncLifetime
 
             // Only the archive has measurements. A gateway would restore lost annotations from its timeline.
             var points = new List<SeriesPoint>();
-            await EventuallyAsync(async () => (points = await PointsAsync(began, began.AddMinutes(5))).Count > 0, "a measurement is archived");
-            steps.Add((step, issued.Token, points[0].At));
+            await EventuallyAsync(async () => (points = await PointsAsync(began, began.AddMinutes(5))).Count > 2, "measurements are archived");
+
+            // 0.7.0 stores its first batch immediately, and defers the later ones.
+            steps.Add((step, issued.Token, points[^1].At));
 
             foreach (var (name, token, measured) in steps)
             {
