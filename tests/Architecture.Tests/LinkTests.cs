@@ -28,6 +28,16 @@ public sealed partial class LinkTests
     public void Links_InDeploymentFiles_LeadToFilesAndHeadings() =>
         AssertExist(string.Join('\n', Repository.Files("deploy").Append("docker-compose.yml").Select(Repository.Read)));
 
+    /// <summary>NuGet shows this file without the repository.</summary>
+    [Fact]
+    public void Readme_OfThePackages_HasNoRelativeLink()
+    {
+        const string readme = "deploy/nuget/README.md";
+
+        Assert.Contains(readme, Repository.Read("Package.props"), StringComparison.Ordinal);
+        Assert.Empty(LinksOf(readme));
+    }
+
     [Fact]
     public void Pages_OfTheManual_AreInAnIndex()
     {
