@@ -13,9 +13,6 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
     /// <summary>As of the page's load; null if they are unknown. They are also known while prerendering.</summary>
     internal BrowserTraits? Traits { get; set; }
 
-    /// <summary>IANA name of the time zone, such as <c>Europe/Zurich</c>.</summary>
-    public ValueTask<string?> TimeZoneAsync() => InvokeAsync<string?>("timeZone");
-
     public ValueTask<bool> CopyAsync(string text) => InvokeAsync<bool>("copy", text);
 
     /// <summary>Lets the browser save a file that is sent while it is written, no faster than the browser takes it. When writing fails, there is no file.</summary>

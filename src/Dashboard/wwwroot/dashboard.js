@@ -230,7 +230,7 @@ function rememberLayout() {
 }
 
 // The first DateTimeFormat of a page loads the locale's data, which delays the circuit's start.
-export function timeZone() {
+function timeZone() {
   return globalThis.Temporal?.Now.timeZoneId() ?? Intl.DateTimeFormat().resolvedOptions().timeZone ?? null;
 }
 

@@ -36,8 +36,6 @@ internal sealed record AlertCluster(ProblemGroup Group, IReadOnlyList<TrackedAle
     /// <summary>The verdict of its cause, if that has no alert.</summary>
     public Verdict? Unalerted { get; private init; }
 
-    public bool IsCauseAlerted => Alerts is [var first, ..] && first.Current.Problem == Group.Cause;
-
     public static List<AlertCluster> Of(IReadOnlyList<RegionAlerts> regions)
     {
         var firing = regions.SelectMany(region => region.Alerts).Where(alert => alert.Fires).ToList();
