@@ -131,11 +131,19 @@ internal sealed class Parts(Lineup lineup, BenchOptions options)
     public async Task<Section> FailoverAsync(CancellationToken cancel)
     {
         var (etcd, cluster) = (lineup.Etcd, lineup.Clusters[0]);
-        var results = await Failover.MeasureAsync([etcd, .. lineup.Clusters], options.Failovers, cancel);
+        IFailoverPeer[] peers = [etcd, .. lineup.Clusters];
+        var results = await Failover.MeasureAsync(peers, options.Failovers, hangs: false, cancel);
+        var hung = await Failover.MeasureAsync(peers, options.Failovers, hangs: true, cancel);
         return new Section(
             "Failover",
-            [new Comparison("Failover, SIGKILL to next acknowledged write", cluster.Name, "ms", results[etcd], results[cluster], true, Targets.Failover)],
-            [$"{options.Failovers} leaders killed in each cluster, taking turns, each after the one before had come back and caught up."],
+            [
+                new Comparison("Failover, SIGKILL to next acknowledged write", cluster.Name, "ms", results[etcd], results[cluster], true, Targets.Failover),
+                new("Failover, SIGSTOP to next acknowledged write", cluster.Name, "ms", hung[etcd], hung[cluster], true, null),
+            ],
+            [
+                $"{options.Failovers} leaders killed in each cluster, taking turns, each after the one before had come back and caught up.",
+                "As many were then frozen. The table has the kills.",
+            ],
             Failover.Details(results));
     }
 }

@@ -5,10 +5,11 @@ using Quorate.Bench.Report;
 namespace Quorate.Bench.Measure;
 
 /// <summary>
-/// From SIGKILL of the leader to the next acknowledged write. A write is started every few milliseconds, whether or not earlier ones have
+/// From SIGKILL or SIGSTOP of the leader to the next acknowledged write. A write is started every few milliseconds, whether or not earlier ones have
 /// been answered, so that neither side pays for a request that was lost with the dead leader.
 /// </summary>
-internal sealed class Failover(IFailoverPeer peer)
+/// <param name="hangs">Whether the leader is frozen instead of killed. Only a timeout then reveals the failure.</param>
+internal sealed class Failover(IFailoverPeer peer, bool hangs)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromMilliseconds(500);
@@ -22,10 +23,11 @@ internal sealed class Failover(IFailoverPeer peer)
 
     /// <summary>Kills so many leaders of each cluster, taking turns.</summary>
     /// <returns>In milliseconds.</returns>
-    public static async Task<IReadOnlyDictionary<IFailoverPeer, Figures>> MeasureAsync(IReadOnlyList<IFailoverPeer> peers, int kills, CancellationToken cancel)
+    public static async Task<IReadOnlyDictionary<IFailoverPeer, Figures>> MeasureAsync(
+        IReadOnlyList<IFailoverPeer> peers, int kills, bool hangs, CancellationToken cancel)
     {
-        Progress.Say($"  killing {kills} leaders of each cluster");
-        var failovers = peers.ToDictionary(peer => peer, peer => new Failover(peer));
+        Progress.Say($"  {(hangs ? "freezing" : "killing")} {kills} leaders of each cluster");
+        var failovers = peers.ToDictionary(peer => peer, peer => new Failover(peer, hangs));
         for (var i = 0; i < kills; i++)
         {
             foreach (var failover in failovers.Values)
@@ -49,8 +51,17 @@ internal sealed class Failover(IFailoverPeer peer)
         await Task.WhenAll(writers.Select(write => write(cancel)));
 
         var started = Stopwatch.GetTimestamp();
-        peer.Kill(before.Node);
-        _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
+        if (hangs)
+        {
+            peer.Freeze(before.Node);
+            _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
+            peer.Kill(before.Node);
+        }
+        else
+        {
+            peer.Kill(before.Node);
+            _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
+        }
 
         if (!await HasSuccessorAsync(before, cancel))
         {

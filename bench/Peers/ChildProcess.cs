@@ -70,6 +70,17 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
+    /// <summary>SIGSTOP: the connections of the process stay open, and it responds to nothing.</summary>
+    public void Freeze()
+    {
+        using var signal = Process.Start("kill", ["-STOP", $"{Id}"]);
+        signal.WaitForExit();
+        if (signal.ExitCode != 0)
+        {
+            throw new BenchException($"{Name} (process {Id}) could not be frozen");
+        }
+    }
+
     public void Dispose()
     {
         if (!_process.HasExited)

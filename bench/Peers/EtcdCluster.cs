@@ -110,6 +110,8 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
 
     public void Kill(string node) => Find(node).Process!.Kill();
 
+    public void Freeze(string node) => Find(node).Process!.Freeze();
+
     public async Task RestartAsync(string node, CancellationToken cancel)
     {
         var member = Find(node);

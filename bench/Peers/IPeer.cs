@@ -41,6 +41,9 @@ internal interface IFailoverPeer : IAsyncDisposable
     /// <summary>SIGKILL; returns when the process is gone.</summary>
     void Kill(string node);
 
+    /// <inheritdoc cref="ChildProcess.Freeze"/>
+    void Freeze(string node);
+
     /// <summary>Starts the node again and waits until it has caught up.</summary>
     Task RestartAsync(string node, CancellationToken cancel);
 }

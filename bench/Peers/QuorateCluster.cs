@@ -90,6 +90,8 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
 
     public void Kill(string node) => _nodes[node].Kill();
 
+    public void Freeze(string node) => _nodes[node].Freeze();
+
     public async Task RestartAsync(string node, CancellationToken cancel)
     {
         _nodes[node].Dispose();

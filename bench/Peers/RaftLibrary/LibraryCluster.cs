@@ -58,6 +58,8 @@ internal sealed class LibraryCluster(Workspace workspace, bool synced) : IFailov
         return (await connection.WriteAsync(cancel)).Written;
     }))];
 
+    public void Freeze(string node) => _nodes[node].Freeze();
+
     public void Kill(string node)
     {
         _nodes.Remove(node, out var process);
