@@ -55,6 +55,32 @@ public sealed class SearchTests(RecordGateways gateways) : RecordTestBase(gatewa
         (await Api.GetAsync(Routes.OfSystem(Events, "messages", Topic) + "?field==7")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "field");
     }
 
+    [Fact]
+    public async Task Message_ThatIsSentBack_IsStoredExactly_OrRejectedAsTruncated()
+    {
+        (await Api.PostAsync(Route, $$$"""
+            {"records":[
+              {"partition":0,"key":"AAAAAAHIAQ==","keyEncoding":"base64","value":"null",
+               "headers":{"a":"text"},"rawHeaders":[{"name":"b","base64":"AP8="}]},
+              {"partition":0,"value":"{{{new string('x', 20_000)}}}"},
+              {"partition":0,"value":"x","headers":{"trace":"{{{new string('x', 600)}}}"}}]}
+            """)).Ok();
+        var shown = (await First.SearchSystemMessagesAsync(Events, Topic, "0:0")).Items;
+
+        (await SendAsync(shown[0])).Ok();
+
+        var copies = (await First.SearchSystemMessagesAsync(Events, Topic, header: "a")).Items;
+        var copy = Assert.Single(copies, each => each.Position != shown[0].Position);
+        Assert.Equal(("AAAAAAHIAQ==", false, 4), (copy.KeyBase64, copy.IsTombstone, copy.Bytes));
+        Assert.Equal([new("b", "AP8=")], copy.RawHeaders!);
+        (await SendAsync(shown[1])).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "records[0].value");
+        (await SendAsync(shown[2])).Problem(
+            HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "records[0].headers.trace");
+
+        Task<Answer> SendAsync(SystemEntry entry) =>
+            Api.PostAsync(Route, JsonSerializer.Serialize(new { records = new[] { entry } }, ContractJson.Options));
+    }
+
     [Theory]
     [InlineData("until=soon", "until")]
     [InlineData("until=7:1", "until")]

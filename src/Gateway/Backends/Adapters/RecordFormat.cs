@@ -19,6 +19,7 @@ internal static class RecordFormat
             throw Invalid($"{at}.value", "is required. Send null for a tombstone");
         }
 
+        record = ReturnedEntry.Restore(record, at);
         var headers = new List<KeyValuePair<string, byte[]?>>();
         foreach (var (name, value) in record.Headers ?? new Dictionary<string, string>())
         {

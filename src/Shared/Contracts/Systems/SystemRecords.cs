@@ -98,6 +98,18 @@ public sealed record NewRecord(
     /// <summary>Encodes the key in the same way.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SchemaChoice? KeySchema { get; init; }
+
+    /// <summary><see cref="SystemEntry.Bytes"/>, if the caller has sent an entry back.</summary>
+    [JsonInclude]
+    [JsonPropertyName("bytes")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal JsonElement? EntryBytes { get; init; }
+
+    /// <summary><see cref="SystemEntry.KeyBase64"/> of such an entry.</summary>
+    [JsonInclude]
+    [JsonPropertyName("keyBase64")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal JsonElement? EntryKey { get; init; }
 }
 
 /// <param name="Name">The header's name.</param>
