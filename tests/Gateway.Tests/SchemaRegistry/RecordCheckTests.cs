@@ -104,6 +104,51 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task TopicWithoutSubjects_AcceptsARareType_AndHasSchemasInKeysOfEightBytes()
+    {
+        _registry.Register("R", 1, 5, (Fields + "[{'name':'id','type':'long'}]}").Replace('\'', '"'));
+        _registry.Register("other", 1, 6, "\"string\"");
+        var usual = Encoded("{'id':1}") with { Schema = new(Id: 5), Key = Json("{'id':9000}"), KeySchema = new(Id: 5) };
+        var rare = usual with { Value = Json("'refund'"), Schema = new(Id: 6) };
+        await ProduceAsync(strict: false, usual, usual, rare);
+
+        Assert.Null((await ProduceAsync(strict: true, rare)).Warning);
+        Assert.StartsWith("'records[0].key' has no schema id", await RejectedAsync(usual with { KeySchema = null }));
+    }
+
+    [Fact]
+    public async Task AbandonedSubject_DoesNotRejectTheSchemaOfTheNewestRecords()
+    {
+        Register("'long'");
+        _registry.Register("R", 1, 6, "\"string\"");
+        var record = Encoded("'a'") with { Schema = new(Id: 6) };
+        await ProduceAsync(strict: false, record, record);
+
+        Assert.Null((await ProduceAsync(strict: true, record)).Warning);
+    }
+
+    [Fact]
+    public async Task EncodedData_IsFoundInATopicOfPlainRecords()
+    {
+        _registry.Register("R", 1, 5, "\"int\"");
+        await _kafka.ProduceAsync(_topic, 2);
+
+        const string Finding = "'records[0].value' has a schema id, but the topic's newest records have none";
+        Assert.StartsWith(Finding, await RejectedAsync(Encoded("1") with { Schema = new(Id: 5) }));
+        Assert.StartsWith(Finding, await RejectedAsync(Bytes("000000000502")));
+        Assert.Null((await ProduceAsync(strict: true, Bytes("000000000902"))).Warning);
+    }
+
+    [Fact]
+    public async Task NewestRecords_WhoseSchemaTheRegistryFailsToReturn_AreNotTakenForPlain()
+    {
+        _registry.Responses["/schemas/ids/5"] = "<html>";
+        await ProduceAsync(strict: false, Bytes("000000000502"), Bytes("000000000502"));
+
+        Assert.Contains("did not return schema 5", (await ProduceAsync(strict: true, Bytes("01"))).Warning);
+    }
+
+    [Fact]
     public async Task SubjectOfTheKeysRecord_DoesNotApplyToValues()
     {
         _registry.Register($"{_topic}-R", 1, 5, (Fields + "[]}").Replace('\'', '"'));
@@ -249,7 +294,13 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
         var error = await Assert.ThrowsAsync<QuorateException>(() => ApplyAsync(strict: true));
         Assert.Equal(ErrorCodes.InvalidArgument, error.Code);
         Assert.Equal(preview.Consequences, (await ApplyAsync(strict: false)).Consequences);
-        return preview.Consequences!;
+        if (action != SystemActions.Replay)
+        {
+            return preview.Consequences!;
+        }
+
+        Assert.StartsWith("The replay copies", preview.Consequences![0]);
+        return [.. preview.Consequences.Skip(1)];
 
         Task<SystemPreview> ApplyAsync(bool strict) => gateways.Admin.ActOnSystemAsync(
             _system.Name, action, target, request with { Preview = preview.Id, Strict = strict }, "a test");

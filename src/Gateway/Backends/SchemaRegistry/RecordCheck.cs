@@ -80,13 +80,20 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         }
 
         var followsRecords = subjects is [] && await HasEncodedRecordsAsync(part);
+        var subject = part.Choice?.Subject ?? $"{topic}-{part.Name}";
+        var frame = RegistryDecoder.FrameOf(part.Data, part.Header, subject, mayBePlain: false);
+        if (subjects is [] && _messages!.ArePlain(part.IsKey) && await IsEncodedAsync(part, frame))
+        {
+            report(new("has a schema id, but the topic's newest records have none. "
+                + "Consumers that expect plain data cannot read it, and may stop at this record"));
+        }
+
         if (subjects is [] && !followsRecords && part.Choice is null)
         {
             return;
         }
 
-        var subject = part.Choice?.Subject ?? $"{topic}-{part.Name}";
-        if (RegistryDecoder.FrameOf(part.Data, part.Header, subject, mayBePlain: false) is not { Id: { } id } frame)
+        if (frame is not { Id: { } id })
         {
             var evidence = followsRecords ? "the topic's newest records have one"
                 : $"the topic has the subject '{subjects.FirstOrDefault()?.Name}'";
@@ -98,7 +105,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         if (!_schemas.ContainsKey(id) && _schemas.Count < MaxSchemas)
         {
             // Binary data can resemble an id. Failed lookups of such ids would throttle those of real schemas.
-            var isKnown = subjects is [] || await lookups!.IsVersionAsync(topic, subjects, id, isStrict);
+            var isKnown = subjects is [] || await IsOfTopicAsync(part, subjects, id);
             var loaded = isKnown || part.Choice is not null ? await lookups!.SchemaAsync(id, isStrict) : null;
             _schemas[id] = (loaded, !isKnown);
         }
@@ -118,20 +125,54 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         if (found.Lookup is { Schema: { } schema } lookup)
         {
             var message = CheckData(lookup, frame, part, report);
-            var used = followsRecords ? _messages!.Of(part.IsKey).ToList() : null;
+            var used = followsRecords ? _messages!.AllTypes(part.IsKey) : null;
             if (message is not null && used?.Contains(SchemaCache.Shorten(message)) == false)
             {
                 report(new($"has the type {message}, but the topic's newest records are {string.Join(", ", used)}"));
             }
             else if (message is not null && schema is ProtoSchema { Messages.Count: > 1 } file)
             {
-                await CheckMessageAsync(file, message, part, report);
+                await CheckMessageAsync(file, message, part, hasSubject: !followsRecords, report);
             }
         }
         else if (found.Lookup is not null)
         {
             report(RecordFault.Unchecked(found.Lookup.Error!));
         }
+    }
+
+    /// <summary>Producers can have changed to another naming strategy, and left the topic's subject behind.</summary>
+    private async Task<bool> IsOfTopicAsync(Part part, List<TopicSubject> subjects, SchemaId id)
+    {
+        if (await lookups!.IsVersionAsync(topic, subjects, id, isStrict))
+        {
+            return true;
+        }
+
+        _messages ??= await lookups.MessagesAsync(topic, isStrict);
+        return _messages.Repeat(part.IsKey, id);
+    }
+
+    /// <summary>Binary data can resemble an id, so the registry must have that schema.</summary>
+    private async Task<bool> IsEncodedAsync(Part part, RegistryDecoder.Framed? frame)
+    {
+        if (part.Choice is not null)
+        {
+            return true;
+        }
+
+        // A plain 64-bit number can begin like an id, although the smaller numbers before it did not.
+        if (frame?.Id is not { } id || part.Data!.Length == sizeof(long))
+        {
+            return false;
+        }
+
+        if (!_schemas.ContainsKey(id) && _schemas.Count < MaxSchemas)
+        {
+            _schemas[id] = (await lookups!.SchemaAsync(id, isStrict), IsForeign: false);
+        }
+
+        return _schemas.GetValueOrDefault(id).Lookup?.Schema is not null;
     }
 
     /// <summary>A subject that is named after a record has no link to its topics. Only their records show it.</summary>
@@ -185,10 +226,12 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
     }
 
     /// <summary>A subject names a file. Only the topic's records show which of its messages consumers expect.</summary>
-    private async Task CheckMessageAsync(ProtoSchema file, string message, Part part, Action<RecordFault> report)
+    private async Task CheckMessageAsync(
+        ProtoSchema file, string message, Part part, bool hasSubject, Action<RecordFault> report)
     {
         _messages ??= await lookups!.MessagesAsync(topic, isStrict);
-        var used = _messages.Of(part.IsKey).Intersect(file.Messages).ToList();
+        var types = hasSubject ? _messages.Of(part.IsKey) : _messages.AllTypes(part.IsKey);
+        var used = types.Intersect(file.Messages).ToList();
         var isUnnamed = part.Choice is { Message: null };
         if (used is [_, ..] && !used.Contains(message))
         {

@@ -4,34 +4,6 @@ using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>The names of the types in a topic's newest records, newest first.</summary>
-/// <param name="Names">Null without data, and <see cref="Plain"/> for data that no schema decodes.</param>
-/// <param name="Failure">Why the records could not be read.</param>
-internal sealed record TopicMessages(List<(string? Key, string? Value)> Names, string? Failure = null)
-{
-    public const string Plain = "";
-
-    /// <summary>
-    /// Whether at least half of the data has a schema. A few test messages, or binary values that happen to fit a
-    /// schema, do not change what consumers expect.
-    /// </summary>
-    public bool HaveSchemas(bool keys)
-    {
-        var names = NamesOf(keys);
-        return names.Count > 0 && 2 * names.Count(name => name != Plain) >= names.Count;
-    }
-
-    /// <summary>One stray record must not approve more of its type, so it counts only while no type repeats.</summary>
-    public IEnumerable<string> Of(bool keys)
-    {
-        var types = NamesOf(keys).Where(name => name != Plain).GroupBy(name => name).ToList();
-        var repeated = types.FindAll(type => type.Count() > 1);
-        return (repeated is [] ? types : repeated).Select(type => type.Key);
-    }
-
-    private List<string> NamesOf(bool keys) => [.. Names.Select(each => keys ? each.Key : each.Value).OfType<string>()];
-}
-
 /// <summary>
 /// What a <see cref="RecordCheck"/> needs to know about a topic. Requests share each result briefly, so a producer of
 /// single records causes no registry request for each. A failure is a <see cref="RefusedRequestException"/>.
@@ -74,7 +46,7 @@ internal sealed class TopicLookups(
         {
             var maxAge = isStrict ? MaxStrictAge : MaxSampleAge;
             var found = await ShareAsync(topic, isStrict, () => ReadMessagesAsync(topic), maxAge);
-            if (found is { Names: [], Failure: null })
+            if (found is { IsEmpty: true, Failure: null })
             {
                 // The topic is about to receive its first record.
                 _recent.Remove((typeof(TopicMessages), (object)topic));
@@ -88,16 +60,16 @@ internal sealed class TopicLookups(
         }
     }
 
-    private static TopicMessages Unread(string why) => new([], $"Its newest records could not be read. {why}");
+    private static TopicMessages Unread(string why) => new([], [], $"Its newest records could not be read. {why}");
 
-    private static string? NameOf(byte[]? data, DecodedData? decoded)
+    private static SampledData SampleOf(DecodedData? decoded)
     {
         if (decoded is { Error: null })
         {
-            return decoded.MessageName ?? decoded.SchemaType;
+            return new(decoded.MessageName ?? decoded.SchemaType, decoded.SchemaId);
         }
 
-        return data is null ? null : TopicMessages.Plain;
+        return new(Type: null, decoded?.SchemaId);
     }
 
     /// <remarks>A failure is a result, so that writers do not repeat a read that the broker denies.</remarks>
@@ -111,14 +83,59 @@ internal sealed class TopicLookups(
 
         try
         {
-            var records = await readNewest(topic);
-            var decoded = records.Select(await decoder.PrepareAsync(topic, records));
-            return new(
-                [.. records.Zip(decoded, (raw, read) => (NameOf(raw.Key, read.Key), NameOf(raw.Value, read.Value)))]);
+            var sample = await DecodeAsync(topic, await readNewest(topic));
+            await RequireRegistryAsync(sample.Keys, $"{topic}-key");
+            await RequireRegistryAsync(sample.Values, $"{topic}-value");
+            return sample;
         }
         catch (SystemFailure failure)
         {
             return Unread(failure.Gap.Why);
+        }
+        catch (RefusedRequestException failure)
+        {
+            return Unread(failure.Problem.Detail);
+        }
+    }
+
+    private async Task<TopicMessages> DecodeAsync(string topic, List<RawRecord> records)
+    {
+        var decode = await decoder.PrepareAsync(topic, records);
+        var sample = new TopicMessages([], []);
+        List<RawRecord> doubtfulKeys = [];
+        foreach (var record in records)
+        {
+            var decoded = decode(record);
+            if (record.Value is not null)
+            {
+                sample.Values.Add(SampleOf(decoded.Value));
+            }
+
+            if (record.Key?.Length == sizeof(long) && decoded.Key is { SchemaType: null })
+            {
+                doubtfulKeys.Add(new(record.Partition, Key: null, Value: record.Key, []));
+            }
+            else if (record.Key is not null)
+            {
+                sample.Keys.Add(SampleOf(decoded.Key));
+            }
+        }
+
+        // The decoder takes such a key for a number unless a subject of the topic has its schema. A value needs none.
+        decode = await decoder.PrepareAsync(topic, doubtfulKeys);
+        sample.Keys.AddRange(doubtfulKeys.Select(key => SampleOf(decode(key).Value)));
+        return sample;
+    }
+
+    /// <summary>Data whose schema the registry has failed to return must not count as plain.</summary>
+    /// <exception cref="RefusedRequestException">The registry neither returns nor denies the usual schema.</exception>
+    private async Task RequireRegistryAsync(List<SampledData> data, string subject)
+    {
+        var undecoded = data.Where(each => each.Type is null).Select(each => each.SchemaId).OfType<string>();
+        var usual = undecoded.CountBy(id => id).Where(each => 2 * each.Value >= data.Count);
+        foreach (var id in usual.Select(each => each.Key))
+        {
+            await registry.LoadAsync(new(id, Guid.TryParse(id, out _) ? null : subject));
         }
     }
 

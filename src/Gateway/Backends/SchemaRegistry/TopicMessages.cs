@@ -1,0 +1,45 @@
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <summary>A key or a value in a topic's newest records.</summary>
+/// <param name="Type">The name of its type, or else of its format; null if no schema decodes it.</param>
+/// <param name="SchemaId">Null if the data refers to no schema.</param>
+internal sealed record SampledData(string? Type, string? SchemaId);
+
+/// <summary>The keys and values of a topic's newest records, newest first.</summary>
+/// <param name="Failure">Why the records could not be read.</param>
+internal sealed record TopicMessages(List<SampledData> Keys, List<SampledData> Values, string? Failure = null)
+{
+    public bool IsEmpty => Keys.Count + Values.Count == 0;
+
+    /// <summary>
+    /// Whether at least half of the data has a schema. A few test messages, or binary values that happen to fit a
+    /// schema, do not change what consumers expect.
+    /// </summary>
+    public bool HaveSchemas(bool keys)
+    {
+        var data = DataOf(keys);
+        return data.Count > 0 && 2 * data.Count(each => each.Type is not null) >= data.Count;
+    }
+
+    /// <summary>Whether several records exist, and none refers to a schema.</summary>
+    public bool ArePlain(bool keys) => DataOf(keys).Count > 1 && DataOf(keys).TrueForAll(each => each.SchemaId is null);
+
+    /// <summary>Whether more than one stray record has this schema.</summary>
+    public bool Repeat(bool keys, SchemaId id) =>
+        DataOf(keys).Count(each => each.Type is not null && each.SchemaId == id.Value) > 1;
+
+    /// <summary>Includes the rare types, which are usual in a topic without a subject.</summary>
+    public List<string> AllTypes(bool keys) => [.. TypesOf(keys).Distinct()];
+
+    /// <summary>One stray record must not approve more of its type, so it counts only while no type repeats.</summary>
+    public IEnumerable<string> Of(bool keys)
+    {
+        var types = TypesOf(keys).GroupBy(name => name).ToList();
+        var repeated = types.FindAll(type => type.Count() > 1);
+        return (repeated is [] ? types : repeated).Select(type => type.Key);
+    }
+
+    private IEnumerable<string> TypesOf(bool keys) => DataOf(keys).Select(each => each.Type).OfType<string>();
+
+    private List<SampledData> DataOf(bool keys) => keys ? Keys : Values;
+}
