@@ -701,7 +701,7 @@ class SchemaChoice(TypedDict):
     subject: NotRequired[str | None]
     #: A version of the subject. Default: the latest.
     version: NotRequired[int | None]
-    #: The schema's number in the registry.
+    #: The schema's number in the registry. A record's `schemaId` is accepted as it is shown.
     id: NotRequired[int | None]
     #: The schema's GUID in the registry. The record then carries it in a header.
     schemaGuid: NotRequired[str | None]

@@ -672,7 +672,7 @@ export interface SchemaChoice {
   subject?: string | null;
   /** A version of the subject. Default: the latest. */
   version?: number | null;
-  /** The schema's number in the registry. */
+  /** The schema's number in the registry. A record's `schemaId` is accepted as it is shown. */
   id?: number | null;
   /** The schema's GUID in the registry. The record then carries it in a header. */
   schemaGuid?: string | null;

@@ -90,22 +90,31 @@ public sealed class TopicActionTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task PositionOfARecord_SelectsItsPartitionAndOffset()
+    public async Task ShownPosition_SelectsItsPartitionsAndOffsets()
     {
         _topic = await _kafka.CreateAsync(partitions: 2);
         await _kafka.ProduceAsync(_topic, 4);
         await _kafka.ProduceAsync(_topic, 4, partition: 1);
+        await _kafka.CommitAsync(_topic, 3);
         await _kafka.CommitAsync(_topic, 1, partition: 1);
+        await _system.AsTeamAsync(_topic);
+        var page = await gateways.Admin.SearchSystemMessagesAsync(_system.Name, _topic, "2", limit: 1);
 
-        var reset = await PreviewAsync(ResetOffsets, new(_topic, "1:3"), _kafka.Group);
+        var one = await PreviewAsync(ResetOffsets, new(_topic, "1:3"), _kafka.Group);
+        var both = await PreviewAsync(ResetOffsets, new(_topic, "0:0,1:3"), _kafka.Group);
+        var all = await PreviewAsync(DeleteRecords, new(To: page.Cursor));
         var deletion = await ActAsync(DeleteRecords, new(To: "1:1"));
 
-        Assert.Equal([new($"{_topic}:1", "1", "3")], reset.Changes);
+        Assert.Equal([new($"{_topic}:1", "1", "3")], one.Changes);
+        Assert.Equal("The group will skip 2 records, and will read 3 records again.", both.Consequences![0]);
+        Assert.Equal(["2", "3"], all.Changes.Select(change => change.After).Order());
         Assert.Equal([new($"{_topic}:1", "0", "1")], deletion.Changes);
-        var conflict = await FailsAsync(ErrorCodes.InvalidArgument, DeleteRecords, new(To: "1:2", Partition: 0));
-        Assert.Contains("differs from the partition", conflict);
-        var several = await FailsAsync(ErrorCodes.InvalidArgument, DeleteRecords, new(To: "0:1,1:2"));
-        Assert.Contains("one position", several);
+        Assert.Contains("names partition 1", await RejectedAsync(new(To: "1:2", Partition: 0)));
+        Assert.Contains("names partition 7", await RejectedAsync(new(To: "0:1,7:2")));
+        Assert.Contains("of another topic", await RejectedAsync(new(To: "0:1@abc")));
+
+        Task<string> RejectedAsync(SystemActionRequest request) =>
+            FailsAsync(ErrorCodes.InvalidArgument, DeleteRecords, request);
     }
 
     [Theory]

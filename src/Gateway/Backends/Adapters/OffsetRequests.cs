@@ -26,18 +26,23 @@ internal static class OffsetRequests
     /// <param name="bound">Precedes a number that is not exact, such as <c>at least </c>.</param>
     public static List<string> Describe(long skipped, long repeated, string bound = "")
     {
-        List<string> sentences = [];
+        List<string> effects = [];
         if (skipped > 0)
         {
-            sentences.Add($"The group will skip {bound}{Records(skipped)}.");
+            effects.Add($"will skip {bound}{Records(skipped)}");
         }
 
         if (repeated > 0)
         {
-            sentences.Add($"The group will read {bound}{Records(repeated)} again.");
+            effects.Add($"will read {bound}{Records(repeated)} again");
         }
 
-        return sentences is [] ? ["The group will skip no record, and will read no record again."] : sentences;
+        if (effects is [])
+        {
+            effects = ["will skip no record", "will read no record again"];
+        }
+
+        return [$"The group {string.Join(", and ", effects)}."];
     }
 
     public static string Moved(OffsetChange undone) =>

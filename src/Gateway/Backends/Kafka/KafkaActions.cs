@@ -21,7 +21,7 @@ internal sealed class KafkaActions(
     {
         if (action.Name is SystemActions.ResetOffsets or SystemActions.DeleteRecords)
         {
-            request = WithPositionSplit(request);
+            request = await WithoutCursorAsync(TopicsOf(action.Name, target, request)[0], request);
         }
 
         var parts = request.Preview?.Split('~');
@@ -46,24 +46,6 @@ internal sealed class KafkaActions(
         return guard.AddTo(plan with { IdSuffix = suffix });
     }
 
-    /// <summary>Lets <c>to</c> take the position that a record shows, such as <c>0:17</c>.</summary>
-    private static SystemActionRequest WithPositionSplit(SystemActionRequest request)
-    {
-        if (request.To?.Split(':') is not [var first, var offset] || offset is "" || !offset.All(char.IsAsciiDigit))
-        {
-            return request;
-        }
-
-        if (!int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var partition))
-        {
-            return request;
-        }
-
-        var agrees = request.Partition is null || request.Partition == partition;
-        ActionRequests.Require(agrees, "partition", $"differs from the partition in '{request.To}'");
-        return request with { Partition = partition, To = offset };
-    }
-
     /// <summary>The plan of <c>delete-group</c> covers the identities of the topics that it finds.</summary>
     private static string[] TopicsOf(string action, string target, SystemActionRequest request) => action switch
     {
@@ -72,6 +54,21 @@ internal sealed class KafkaActions(
         SystemActions.Replay => [target, request.To!],
         _ => [target],
     };
+
+    /// <summary>Lets <c>to</c> take the cursor of a tail or a page, which is a position in one log.</summary>
+    private async Task<SystemActionRequest> WithoutCursorAsync(string topic, SystemActionRequest request)
+    {
+        var cursor = LogCursor.Parse(request.To);
+        if (cursor.LogId is null)
+        {
+            return request;
+        }
+
+        var current = await log.DescribeAsync(topic);
+        ActionRequests.Require(
+            cursor.LogId == current?.LogId, "to", $"is a cursor of another topic, or of an earlier '{topic}'");
+        return request with { To = cursor.Position };
+    }
 
     private Task<Plan> PlanChangeAsync(
         ActionInfo action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints,

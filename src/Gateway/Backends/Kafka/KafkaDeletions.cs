@@ -125,21 +125,22 @@ internal sealed class KafkaDeletions(
             return source.Ranges.ToDictionary(each => each.Key, each => each.Value.High);
         }
 
-        var isOffset = long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var offset);
+        var named = NamedOffsets(source, to) ?? [];
         ActionRequests.Require(
-            isOffset, "to",
-            "must be latest, an offset, one position such as 0:17, "
+            named.Count > 0, "to",
+            "must be latest, an offset, a position such as 0:17,1:4, "
                 + $"or a time such as 2026-05-01T12:30:00Z, but is '{to}'");
-        foreach (var (partition, range) in source.Ranges)
+        foreach (var (partition, offset) in named)
         {
             // A time in epoch milliseconds would otherwise delete everything.
+            var range = source.Ranges[partition];
             ActionRequests.Require(
                 offset <= range.High, "to",
                 $"is beyond the end of partition {partition.Partition.Value}, which is {range.High}. "
                 + "Give one 'partition', latest for all records, or a time such as 2026-05-01T12:30:00Z");
         }
 
-        return source.Ranges.ToDictionary(each => each.Key, _ => offset);
+        return named;
     }
 
     /// <summary>Producers set the timestamps, so the ends that the polls have seen count too.</summary>

@@ -326,14 +326,18 @@ internal sealed class KafkaOffsets(
             return await topics.OffsetsAtAsync(topic, time, "to");
         }
 
+        if (NamedOffsets(topic, to) is { } named)
+        {
+            return named;
+        }
+
         var offset = to switch
         {
             ResetTargets.Earliest => 0,
             ResetTargets.Latest => long.MaxValue,
-            _ when long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var number) => number,
             _ => throw new InvalidArgumentException(
                 "to",
-                "'to' must be earliest, latest, previous, an offset, one position such as 0:17, "
+                "'to' must be earliest, latest, previous, an offset, a position such as 0:17,1:4, "
                     + $"or a time such as 2026-05-01T12:30:00Z, but is '{to}'."),
         };
         return topic.Ranges.ToDictionary(range => range.Key, _ => offset);

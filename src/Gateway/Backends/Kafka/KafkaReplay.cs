@@ -35,9 +35,11 @@ internal sealed class KafkaReplay(
             var unreplayed = starts.Select(each => new Slice(each.Key, each.Value, source.Ranges[each.Key].Stable))
                 .ToList();
             var matches = await PlanMatchesAsync(topic, request, unreplayed, filter, AdmitAsync);
-            return check.AddTo(matches with { Skipped = [.. skipped, .. filter.Gaps] });
+            var filtered = check.AddTo(matches with { Skipped = [.. skipped, .. filter.Gaps] });
+            return WithTotal(filtered, matches.Changes.Count, to);
         }
 
+        var limit = count;
         var remaining = 0L;
         foreach (var (partition, from) in starts)
         {
@@ -68,7 +70,8 @@ internal sealed class KafkaReplay(
 
         var changes = slices.ConvertAll(each => new SystemChange($"{each.Partition.Partition.Value}:{each.From}–{each.End - 1}", topic, to));
         var plan = new Plan(changes, ApplyAsync) { Skipped = skipped };
-        return check.AddTo(plan).Leaving(remaining, $"messages in '{topic}'", isAtMost: true);
+        plan = WithTotal(check.AddTo(plan), limit - count, to);
+        return plan.Leaving(remaining, $"messages in '{topic}'", isAtMost: true);
 
         Task AdmitAsync(KafkaRecord record)
         {
@@ -87,6 +90,13 @@ internal sealed class KafkaReplay(
 
     public static string HashOf(KafkaRecord record) => Convert.ToHexStringLower(
         SHA256.HashData([.. BitConverter.GetBytes(record.UnixMs), .. record.Message.Key ?? [], .. record.Message.Value ?? []]), 0, 12);
+
+    /// <summary>Each change covers only one partition or message.</summary>
+    private static Plan WithTotal(Plan plan, int count, string to)
+    {
+        var many = count == 1 ? "1 message" : FormattableString.Invariant($"{count:N0} messages");
+        return plan with { Consequences = [$"The replay copies {many} to '{to}'.", .. plan.Consequences] };
+    }
 
     /// <summary>
     /// The progress is one offset in each partition. It stays, because it must not pass the other messages.

@@ -42,25 +42,46 @@ internal static class OffsetPreviews
     public static string SuffixOf(Offsets after) =>
         string.Concat(TextOf(after).OrderBy(each => each.Key).Select(each => $".{each.Value}"));
 
+    /// <summary>Reads one offset for all partitions, or a position such as <c>0:17,1:4</c> for some.</summary>
+    /// <returns>Null if the text is neither.</returns>
+    public static Offsets? NamedOffsets(TopicRanges source, string to)
+    {
+        if (long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
+        {
+            return source.Ranges.ToDictionary(each => each.Key, _ => offset);
+        }
+
+        if (Positions.Parse(to) is not { Count: > 0 } named)
+        {
+            return null;
+        }
+
+        var readable = source.Ranges.Keys.ToDictionary(each => each.Partition.Value);
+        foreach (var partition in named.Keys)
+        {
+            ActionRequests.Require(
+                readable.ContainsKey(partition), "to",
+                $"names partition {partition}, which does not exist, is offline or differs from 'partition'");
+        }
+
+        return named.ToDictionary(each => readable[each.Key], each => each.Value);
+    }
+
     /// <summary>Says where an offset that the request names is outside the log.</summary>
     public static IEnumerable<string> Outside(TopicRanges source, string to)
     {
-        if (!long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
-        {
-            yield break;
-        }
-
-        var beyond = source.Ranges.Keys.Where(each => offset > source.Ranges[each].High).ToList();
+        var named = NamedOffsets(source, to) ?? [];
+        var beyond = named.Keys.Where(each => named[each] > source.Ranges[each].High).ToList();
         if (beyond.Count > 0)
         {
-            yield return $"Offset {offset} is beyond the end of {Partitions(beyond)}, so the group moves to the "
+            yield return $"Offset {to} is beyond the end of {Partitions(beyond)}, so the group moves to the "
                 + "end there. A number is always an offset. Write a time as 2026-05-01T12:30:00Z.";
         }
 
-        var deleted = source.Ranges.Keys.Where(each => offset < source.Ranges[each].Low).ToList();
+        var deleted = named.Keys.Where(each => named[each] < source.Ranges[each].Low).ToList();
         if (deleted.Count > 0)
         {
-            yield return $"Offset {offset} is before the start of {Partitions(deleted)}, "
+            yield return $"Offset {to} is before the start of {Partitions(deleted)}, "
                 + "so the group moves to the start there.";
         }
     }

@@ -18,7 +18,7 @@ public static class ResetTargets
 /// For <c>reset-offsets</c>: <c>earliest</c>, <c>latest</c>, <c>previous</c> (undo), an offset, an entry id or a time.
 /// For <c>replay</c>: the destination of the messages.
 /// For <c>delete-records</c>: the first offset or the time to keep, or <c>latest</c> to delete all records.
-/// A Kafka offset can be a record's position, such as <c>0:17</c>, which also selects the partition.
+/// Kafka also takes a cursor, or a position such as <c>0:17,1:4</c>. Other partitions then stay unchanged.
 /// For <c>claim-entries</c>: the new consumer. For <c>rename-key</c>: the new name.
 /// </param>
 /// <param name="Partition">
