@@ -73,10 +73,11 @@ repair() { # system, action/target, members of the request
     call "/api/v1/systems/$1/actions/$2" -d "{$3,\"preview\":$id}"
 }
 
+# A custom rule that does not fire has no series.
 is_repaired() {
   shows '/api/v1/systems/redis/jobs/bull:emails?state=failed' '"items":\[\]' &&
     shows /metrics '^quorate_system_lag\{.*reader="billing".*\} [0-9]{1,2}( |$)' &&
-    has_no_problem jobs_failed && has_no_problem reader_stuck && has_no_problem custom &&
+    has_no_problem jobs_failed && has_no_problem reader_stuck && ! has_problem custom &&
     has_no_problem gateway_missing && shows /api/v1/kv/check kept
 }
 

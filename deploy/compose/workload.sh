@@ -30,8 +30,8 @@ use_redis() {
 }
 
 is_kafka_ready() { # sets end to the end offset of partition 0
-  # The request for metadata creates the topic.
-  kcat -b "$kafka" -L -t orders >/dev/null && end=$(kcat -b "$kafka" -Q -t orders:0:-1 | grep -oE ' [0-9]+$')
+  # The request for metadata creates the topic. Its partitions are unknown for a moment after that.
+  kcat -b "$kafka" -L -t orders >/dev/null && end=$(kcat -b "$kafka" -Q -t orders:0:-1 2>/dev/null | grep -oE ' [0-9]+$')
 }
 
 # Reads billing's next record in partition 0 without joining the group, because a member would prevent a reset.
