@@ -38,7 +38,7 @@ public sealed class KafkaConsoleTests(Chromium browser)
         await Expect(tab.TestId("record-panel-value")).ToContainTextAsync("\"order\": 15");
         await tab.TestId("record-skip").ClickAsync();
         await Expect(tab.TestId("act-preview").Locator("td")).ToHaveTextAsync(["orders:1", "7", "8"]);
-        await tab.ShootAsync("kafka-skip-light");
+        await tab.KeepAsync("kafka-skip");
         await tab.ConfirmAsync("billing", reason: "order 15 crashes the consumer");
 
         await Expect(tab.TestId("group-lag")).ToHaveTextAsync("12");

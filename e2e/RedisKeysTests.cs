@@ -46,7 +46,7 @@ public sealed class RedisKeysTests(Chromium browser)
         await tab.TestId("key-edit-value").FillAsync("pro");
         await Expect(tab.TestId("act-preview").Locator("td")).ToHaveTextAsync(["user:7 [plan]", "trial", "pro"]);
         await AccessibilityTests.CheckAsync(tab, "edit dialog");
-        await tab.ShootAsync("redis-edit-light");
+        await tab.KeepAsync("redis-edit");
         await tab.ConfirmAsync(reason: "upgrade");
         await Expect(plan).ToContainTextAsync("pro");
         Assert.Equal("pro", await redis.SayAsync("HGET user:7 plan"));

@@ -115,28 +115,36 @@ public sealed class ScreenshotTests(Chromium browser)
             async () => (await gateway.Client.GetClusterAsync()).Nodes.Max(node => node.UptimeMs) > SecondsOfLife * 1000, "the demo has run for a while");
         await tab.GoAsync("/queues/detail?queue=demo/mails&view=delayed");
         await Expect(tab.TestId("queue-message").First).ToBeVisibleAsync();
-        await KeepAsync(tab, "queue");
+        await tab.KeepAsync("queue");
         await tab.TestId("command-palette-open").ClickAsync();
         await tab.TestId("palette-input").FillAsync("mail");
         await Expect(tab.TestId("palette-item").Filter(new() { HasText = "demo/mails" }).First).ToBeVisibleAsync();
-        await KeepAsync(tab, "search", tab.Page.Locator(".mud-dialog"));
+        await tab.KeepAsync("search", tab.Page.Locator(".mud-dialog"));
         await tab.GoAsync("/faults");
         await tab.TestId($"node-stop-{await gateway.LeaderAsync()}").ClickAsync();
         await Expect(tab.TestId("confirm-reason")).ToBeFocusedAsync();
-        await KeepAsync(tab, "consequences");
+        await tab.KeepAsync("consequences");
     }
 
     private async Task OverviewImageAsync()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync(
-            "--demo", "--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3", TestTiming.ProductionDeadlines);
+            "--demo", "--regions", "eu,us", "--Regions:NodesPerRegion", "3", TestTiming.ProductionDeadlines);
         await using var tab = await browser.OpenAsync(gateway, "/");
-        foreach (var gaps in (int[])[16, 8, 2])
+
+        // The demo stages more faults than the README's picture should show.
+        foreach (var rule in (string[])[ProblemKinds.RunsFailed, ProblemKinds.DeadLetters, ProblemKinds.ConflictsOpen])
+        {
+            await gateway.Client.PutAlertRuleAsync(rule, new(ProblemSeverities.Warning, "None.", Enabled: false));
+        }
+
+        foreach (var gaps in (int[])[16, 12, 8, 4, 0])
         {
             await Deadlines.EventuallyAsync(
                 async () => (await gateway.Client.GetOverviewAsync()).Queues.Trend!.Values.Count(value => value is null) <= gaps, "the demo fills the charts");
         }
 
+        await tab.KeepAsync("overview");
         (string Page, string Part)[] views =
             [("topology", "map-node"), ("leaders", "leader-timeline"), ("queues", "row-trend")];
         foreach (var (page, part) in views)
@@ -144,14 +152,20 @@ public sealed class ScreenshotTests(Chromium browser)
             await tab.GoAsync($"/{page}");
             await Expect(tab.Page.Locator(".first-rows")).ToHaveCountAsync(0);
             await Expect(tab.TestId(part).First).ToBeVisibleAsync();
-            await KeepAsync(tab, page);
+            await tab.KeepAsync(page);
         }
+
+        await tab.GoAsync("/queues/jobs?system=demo-redis&queue=bull%3Amails&view=failed");
+        await Expect(tab.TestId("job-error").First).ToBeVisibleAsync();
+        await tab.KeepAsync("failed-jobs");
+        await tab.TestId("error-retry-jobs").First.ClickAsync();
+        await Expect(tab.TestId("act-preview")).ToBeVisibleAsync();
+        await tab.KeepAsync("jobs-retry", tab.Page.Locator(".mud-dialog"));
 
         await tab.GoAsync("/");
         await gateway.Client.In("us").ActOnNodeAsync("n1", "stop");
         await gateway.Client.In("us").ActOnNodeAsync("n2", "stop");
         await Expect(tab.TestId("problem-row").First).ToContainTextAsync("n1 and n2");
-        await KeepAsync(tab, "overview");
 
         IncidentView? incident = null;
         await Deadlines.EventuallyAsync(
@@ -160,21 +174,10 @@ public sealed class ScreenshotTests(Chromium browser)
         await Expect(tab.TestId("node-start-n1")).ToBeVisibleAsync();
         await Expect(tab.TestId("incident-charts")).ToBeVisibleAsync();
         await Expect(tab.TestId("incident-charts").GetByTestId("skeleton")).ToHaveCountAsync(0);
-        await KeepAsync(tab, "incident");
+        await tab.KeepAsync("incident");
 
         await tab.GoAsync("/alerts");
         await Expect(tab.TestId("incident-row").First).ToBeVisibleAsync();
-        await KeepAsync(tab, "incidents");
-    }
-
-    /// <param name="part">The part of the page to show; null for the whole window.</param>
-    private static async Task KeepAsync(Tab tab, string name, ILocator? part = null)
-    {
-        var path = Path.Combine(Paths.Screenshots, $"readme-{name}.png");
-        await (part?.ScreenshotAsync(new() { Path = path, Animations = ScreenshotAnimations.Disabled }) ?? tab.ShootAsync($"readme-{name}"));
-        if (Look.UpdatesImages)
-        {
-            File.Copy(path, Path.Combine(Paths.Repository, "docs", "images", $"{name}.png"), overwrite: true);
-        }
+        await tab.KeepAsync("incidents");
     }
 }

@@ -12,6 +12,8 @@ internal sealed class Gateway : IAsyncDisposable
     /// </summary>
     public const string OwnProcess = "own process";
 
+    private static int _pictured;
+
     private readonly TempDirectory _directory = new();
     private readonly string[] _arguments;
     private readonly string _data;
@@ -25,6 +27,11 @@ internal sealed class Gateway : IAsyncDisposable
         _assembly = assembly;
         _data = Path.Combine(_directory.Path, "data");
         _arguments = ["--data", _data, .. WithDefaults([.. arguments.Where(argument => argument != OwnProcess)])];
+        if (Look.WantsPictures)
+        {
+            WriteFixedId();
+        }
+
         _isHosted = assembly == Paths.GatewayAssembly && !arguments.Contains(OwnProcess);
         _run = Run("http://127.0.0.1:0");
     }
@@ -147,5 +154,17 @@ internal sealed class Gateway : IAsyncDisposable
         }
 
         return GatewayProcess.StartVersion(_assembly, _directory.Path, arguments);
+    }
+
+    /// <summary>A new gateway's id begins with the host name, which does not belong in the manual.</summary>
+    private void WriteFixedId()
+    {
+        var id = $"gateway-{Interlocked.Increment(ref _pictured)}";
+        var regions = _arguments.SkipWhile(argument => argument != "--regions").ElementAtOrDefault(1) ?? "";
+        foreach (var region in regions.Split(','))
+        {
+            var directory = System.IO.Directory.CreateDirectory(Path.Combine(_data, region));
+            File.WriteAllText(Path.Combine(directory.FullName, "gateway-id"), id);
+        }
     }
 }

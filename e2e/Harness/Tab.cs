@@ -135,6 +135,26 @@ internal sealed partial class Tab : IAsyncDisposable
         ? Page.ScreenshotAsync(new() { Path = Path.Combine(Paths.Screenshots, $"{name}.png"), Animations = ScreenshotAnimations.Disabled, FullPage = fullPage })
         : Task.CompletedTask;
 
+    /// <summary>Saves a picture of the manual, as <see cref="Look.UpdatesImages"/> describes.</summary>
+    /// <param name="part">The part of the page to show; null for the whole window.</param>
+    public async Task KeepAsync(string name, ILocator? part = null)
+    {
+        if (!Look.WantsPictures)
+        {
+            return;
+        }
+
+        // An equivalent command contains the path of the test's data directory.
+        await Page.EvaluateAsync("document.querySelectorAll('details.same').forEach(details => details.open = false)");
+        var path = Path.Combine(Paths.Screenshots, $"readme-{name}.png");
+        var shot = part?.ScreenshotAsync(new() { Path = path, Animations = ScreenshotAnimations.Disabled });
+        await (shot ?? ShootAsync($"readme-{name}"));
+        if (Look.UpdatesImages)
+        {
+            File.Copy(path, Path.Combine(Paths.Repository, "docs", "images", $"{name}.png"), overwrite: true);
+        }
+    }
+
     /// <summary>Runs an action while the page can open no new connection, so that it cannot reconnect before the action ends.</summary>
     public async Task WhileOfflineAsync(Func<Task> action)
     {
