@@ -183,8 +183,11 @@ public sealed class RedisStreamActionTests(GuardedFixture gateways)
 
         await redis.SayAsync("XGROUP CREATE s h 0");
         Assert.Equal(
-            "Each of the 2 groups is deleted, with 17 unread and 3 pending entries in total.",
-            (await ConsequencesAsync(system, DeleteKey, "s", new()))[0]);
+            [
+                "The stream is deleted with all its entries: 10.",
+                "Each of the 2 groups is deleted, with 17 unread and 3 pending entries in total.",
+            ],
+            (await ConsequencesAsync(system, DeleteKey, "s", new())).Take(2));
         var removal = new SystemActionRequest { Element = "2-0", Remove = true };
         Assert.Equal(
             "Groups that lose deleted entries: 2 of 2.", (await ConsequencesAsync(system, EditKey, "s", removal))[0]);
@@ -192,7 +195,7 @@ public sealed class RedisStreamActionTests(GuardedFixture gateways)
         await redis.ExecuteAsync("EVAL", "for i = 1, 58 do redis.call('XGROUP', 'CREATE', 's', 'x' .. i, 0) end", 0);
         Assert.StartsWith(
             "Each of the 60 groups is deleted, with 597 unread",
-            (await ConsequencesAsync(system, DeleteKey, "s", new()))[0]);
+            (await ConsequencesAsync(system, DeleteKey, "s", new()))[1]);
         Assert.EndsWith("at least 50 of 60.", (await ConsequencesAsync(system, EditKey, "s", removal))[0]);
     }
 

@@ -96,6 +96,12 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
         var stream = type == SystemKeyTypes.Stream ? await GroupsAtRiskAsync(server, key, action, request) : null;
         var lossGuard = new LossGuard(request.Preview);
         var losses = stream is null ? [] : await LossesAsync(stream, action, request, lossGuard);
+        if (action == SystemActions.DeleteKey && losses is not [])
+        {
+            // A group's loss is only a part of the effect.
+            losses.Insert(0, $"The stream is deleted with all its entries: {state[1]}.");
+        }
+
         var plan = new Plan([change], ApplyAsync)
         {
             // With the content in an append's preview, a repeated request cannot append twice.
