@@ -98,6 +98,22 @@ public sealed class SchemaTests(OneNode gateway) : SystemTest(gateway), IClassFi
     }
 
     [Fact]
+    public async Task TopicWithoutSubjects_OffersTheSubjectOfItsNewestRecords()
+    {
+        _kafka.Create("events");
+        _registry.Register("Order", 1, 5, Order);
+        await _kafka.ProduceAsync("events", [(null, "\0\0\0\0\u0005\u0002")]);
+        await OpenAsync($"/queues/topic?system={Name}&topic=events");
+
+        Click("records-produce");
+        See("produce-value-schema-version");
+        Confirm(("produce-value", """{"id":7}"""));
+
+        See("produce-result", "0:1");
+        Assert.Equal(["AAAAAAUC", "AAAAAAUO"], await StoredAsync("events"));
+    }
+
+    [Fact]
     public async Task ResentRecord_IsEditedAsJson_AndKeepsItsSchema()
     {
         await Api.ProduceRecordsAsync(Name, "orders", [new(Json("""{"id":1}""")) { Schema = new(Version: 1) }]);
@@ -121,10 +137,10 @@ public sealed class SchemaTests(OneNode gateway) : SystemTest(gateway), IClassFi
         See("topic-schema", "Order");
     }
 
-    private async Task<List<string?>> StoredAsync()
+    private async Task<List<string?>> StoredAsync(string topic = "orders")
     {
         var all = new TailOptions("earliest") { Until = "end", Encoding = RecordEncodings.Base64 };
-        var records = Api.TailRecordsAsync(Name, "orders", all).SelectMany(message => message.Records);
+        var records = Api.TailRecordsAsync(Name, topic, all).SelectMany(message => message.Records);
         return await records.Select(record => record.Value?.GetString()).ToListAsync();
     }
 }

@@ -149,6 +149,33 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task NewestRecords_WhoseSchemaIsHiddenFromTheRegistrysUser_AreNotTakenForPlain()
+    {
+        await ProduceAsync(strict: false, Bytes("000000000502"), Bytes("000000000502"));
+
+        Assert.Contains("newest records seem to have one", await RejectedAsync(Bytes("01")));
+        Assert.Null((await ProduceAsync(strict: true, Bytes("0000000000000001"))).Warning);
+    }
+
+    [Fact]
+    public async Task SubjectsOfTheNewestRecords_AreListed_AndSelectTheirProtobufMessage()
+    {
+        const string File = "syntax=\"proto3\"; message Created {} message Paid { int32 amount = 1; }";
+        _registry.Register("Paid", 1, 5, File, "PROTOBUF");
+        _registry.Register("Secret", 1, 6, "\"string\"");
+        var paid = Encoded("{'amount':2}") with { Schema = new(Subject: "Paid") };
+
+        Assert.Null((await ProduceAsync(strict: true, paid)).Warning);
+
+        var listed = await gateways.Admin.ListTopicSubjectsAsync(_system.Name, _topic);
+        Assert.Equal("Paid", Assert.Single(listed.Subjects).Name);
+        Assert.Contains("amount", (await gateways.Admin.GetTopicSubjectAsync(_system.Name, _topic, "Paid")).Example);
+        var hidden = await Assert.ThrowsAsync<QuorateException>(
+            () => gateways.Admin.GetTopicSubjectAsync(_system.Name, _topic, "Secret"));
+        Assert.Equal(ErrorCodes.NotFound, hidden.Code);
+    }
+
+    [Fact]
     public async Task SubjectOfTheKeysRecord_DoesNotApplyToValues()
     {
         _registry.Register($"{_topic}-R", 1, 5, (Fields + "[]}").Replace('\'', '"'));
@@ -213,7 +240,7 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
 
         await ProduceAsync(strict: false, customer, customer, address);
 
-        Assert.Contains("newest records are Customer", await RejectedAsync(address));
+        Assert.Contains("newest records are Customer, apart from single records", await RejectedAsync(address));
         Assert.Equal("Customer", (await SubjectAsync()).NewestMessage);
     }
 

@@ -90,6 +90,13 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
 
         if (subjects is [] && !followsRecords && part.Choice is null)
         {
+            // Large 64-bit numbers also begin like an id.
+            if (frame is null && part.Data!.Length != sizeof(long) && _messages!.HaveUnknownSchemas(part.IsKey))
+            {
+                report(new("has no schema id, but the topic's newest records seem to have one. "
+                    + "The gateway cannot decode them, and the registry's user may lack a permission"));
+            }
+
             return;
         }
 
@@ -232,11 +239,13 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         _messages ??= await lookups!.MessagesAsync(topic, isStrict);
         var types = hasSubject ? _messages.Of(part.IsKey) : _messages.AllTypes(part.IsKey);
         var used = types.Intersect(file.Messages).ToList();
-        var isUnnamed = part.Choice is { Message: null };
+        var isUnnamed = part.Choice is { Message: null }
+            && RegistrySubjects.MessageOf(part.Choice.Subject, file.Messages) is null;
         if (used is [_, ..] && !used.Contains(message))
         {
-            report(new(
-                $"is the Protobuf message {message}, but the topic's newest records are {string.Join(", ", used)}"));
+            var others = _messages.AllTypes(part.IsKey).Count > used.Count ? ", apart from single records" : "";
+            var newest = string.Join(", ", used) + others;
+            report(new($"is the Protobuf message {message}, but the topic's newest records are {newest}"));
         }
         else if (isUnnamed && used.Count != 1 && file.HasSeveralRoots)
         {

@@ -72,7 +72,9 @@ internal sealed class RegistryClient(ConnectionString address)
 
             if (root is null)
             {
-                return new(null, null, $"The Schema Registry has no schema {id.Value}.") { IsRejected = true };
+                // Karapace also responds with 404 if the user may not read the schema.
+                var doubt = _credentials.IsAnonymous ? "" : ", or the gateway's user may not read it";
+                return new(null, null, $"The Schema Registry has no schema {id.Value}{doubt}.") { IsRejected = true };
             }
 
             type = TypeOf(root);
@@ -137,19 +139,18 @@ internal sealed class RegistryClient(ConnectionString address)
         string[] usual = [$"{topic}-value", $"{topic}-key"];
         var ofTopic = (listed ?? []).Where(name => IsOfTopic(name, topic)).Order(StringComparer.Ordinal);
         var names = usual.Union(ofTopic).ToList();
-        var subjects = new List<TopicSubject>();
-        foreach (var name in names.Take(MaxSubjects))
-        {
-            // Karapace checks the permission first, so it also denies a subject that does not exist. A user that may
-            // read neither the list nor the value's subject still gets the error.
-            var isExpected = listed?.Contains(name) ?? name == usual[0];
-            if (await registry.FindAsync<List<int>>(VersionsPath(name), "", !isExpected) is [_, ..] versions)
-            {
-                subjects.Add(new(name, [.. versions.Order()]));
-            }
-        }
 
-        return new(HasRegistry: true, subjects, Math.Max(0, names.Count - MaxSubjects));
+        // Karapace checks the permission first, so it also denies a subject that does not exist. A user that may
+        // read neither the list nor the value's subject still gets the error.
+        return await FindSubjectsAsync(registry, names, name => listed?.Contains(name) ?? name == usual[0]);
+    }
+
+    /// <summary>Lists those of the given subjects that exist, and that the registry's user may read.</summary>
+    /// <exception cref="RegistryException">The registry did not return them.</exception>
+    public async Task<TopicSubjects> FindSubjectsAsync(List<string> names, CancellationToken cancel)
+    {
+        using var registry = new RegistryRequests(address, _credentials, cancel);
+        return await FindSubjectsAsync(registry, names, isExpected: _ => false);
     }
 
     /// <summary>
@@ -157,6 +158,22 @@ internal sealed class RegistryClient(ConnectionString address)
     /// </summary>
     public static bool IsOfTopic(string? subject, string topic) =>
         subject?.StartsWith($"{topic}-", StringComparison.Ordinal) == true && subject.LastIndexOf('-') == topic.Length;
+
+    /// <param name="isExpected">Whether the denial of a subject is an error.</param>
+    private static async Task<TopicSubjects> FindSubjectsAsync(
+        RegistryRequests registry, List<string> names, Func<string, bool> isExpected)
+    {
+        var subjects = new List<TopicSubject>();
+        foreach (var name in names.Take(MaxSubjects))
+        {
+            if (await registry.FindAsync<List<int>>(VersionsPath(name), "", !isExpected(name)) is [_, ..] versions)
+            {
+                subjects.Add(new(name, [.. versions.Order()]));
+            }
+        }
+
+        return new(HasRegistry: true, subjects, Math.Max(0, names.Count - MaxSubjects));
+    }
 
     private static string VersionsPath(string subject) => $"subjects/{Uri.EscapeDataString(subject)}/versions";
 

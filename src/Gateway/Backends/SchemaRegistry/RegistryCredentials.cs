@@ -24,6 +24,8 @@ internal sealed class RegistryCredentials(ConnectionString address, TimeProvider
         _ => "the user and password in the option 'registry'",
     };
 
+    public bool IsAnonymous => _fixedToken is null && _userInfo.Length == 0;
+
     private string Basic => Convert.ToBase64String(Encoding.UTF8.GetBytes(_userInfo));
 
     /// <exception cref="RegistryException">The token endpoint did not issue a token.</exception>

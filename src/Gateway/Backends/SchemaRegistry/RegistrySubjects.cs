@@ -19,6 +19,9 @@ internal sealed class RegistrySubjects(
 
     public Task<TopicSubjects> ListAsync(string topic) => AskAsync(cancel => registry.ListSubjectsAsync(topic, cancel));
 
+    public Task<TopicSubjects> FindAllAsync(List<string> subjects) =>
+        AskAsync(cancel => registry.FindSubjectsAsync(subjects, cancel));
+
     /// <param name="version">Null for the latest.</param>
     /// <returns>Null if the registry has no such subject or version.</returns>
     public Task<SubjectVersion?> FindAsync(string subject, int? version) =>
@@ -35,6 +38,7 @@ internal sealed class RegistrySubjects(
         }
 
         RequireMessage(schema, message, "message");
+        message ??= MessageOf(found.Subject, schema.Messages);
         try
         {
             schema = (await LoadWithReferencesAsync(new($"{found.Id}", found.Subject))).Schema ?? schema;
@@ -61,6 +65,10 @@ internal sealed class RegistrySubjects(
         var lookup = await LoadAsync(id);
         return lookup.LacksReferences ? await LoadAsync(id with { NeedsReferences = true }) : lookup;
     }
+
+    /// <summary>Finds the Protobuf message after which a subject is named, with or without its topic.</summary>
+    public static string? MessageOf(string? subject, IReadOnlyList<string> messages) =>
+        messages.FirstOrDefault(message => message == subject?.Split('-')[^1]);
 
     /// <exception cref="InvalidArgumentException">The schema has no such message.</exception>
     public static void RequireMessage(IRecordSchema schema, string? message, string field)

@@ -120,8 +120,12 @@ internal sealed class SchemaBatch(RegistrySubjects? registry, string topic)
             _chosen[source] = await LoadAsync(subjects, source, part.SchemaField);
         }
 
-        RegistrySubjects.RequireMessage(_chosen[source].Schema, choice.Message, $"{part.SchemaField}.message");
-        return _chosen[source] with { Message = choice.Message };
+        var chosen = _chosen[source];
+        RegistrySubjects.RequireMessage(chosen.Schema, choice.Message, $"{part.SchemaField}.message");
+        return chosen with
+        {
+            Message = choice.Message ?? RegistrySubjects.MessageOf(choice.Subject, chosen.Schema.Messages),
+        };
     }
 
     private static async Task<Chosen> LoadAsync(RegistrySubjects subjects, SchemaChoice source, string field)

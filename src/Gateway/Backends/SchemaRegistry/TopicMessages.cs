@@ -11,6 +11,9 @@ internal sealed record TopicMessages(List<SampledData> Keys, List<SampledData> V
 {
     public bool IsEmpty => Keys.Count + Values.Count == 0;
 
+    /// <summary>The subjects that <c>RecordNameStrategy</c> gives to the values and the keys.</summary>
+    public List<string> RecordNames => [.. AllTypes(keys: false).Union(AllTypes(keys: true))];
+
     /// <summary>
     /// Whether at least half of the data has a schema. A few test messages, or binary values that happen to fit a
     /// schema, do not change what consumers expect.
@@ -19,6 +22,15 @@ internal sealed record TopicMessages(List<SampledData> Keys, List<SampledData> V
     {
         var data = DataOf(keys);
         return data.Count > 0 && 2 * data.Count(each => each.Type is not null) >= data.Count;
+    }
+
+    /// <summary>Whether at least half of the data repeats the ids of schemas that do not decode it.</summary>
+    public bool HaveUnknownSchemas(bool keys)
+    {
+        var data = DataOf(keys);
+        var ids = data.Where(each => each.Type is null).Select(each => each.SchemaId).OfType<string>();
+        var repeats = ids.CountBy(id => id).Select(each => each.Value).Where(count => count > 1);
+        return data.Count > 0 && 2 * repeats.Sum() >= data.Count;
     }
 
     /// <summary>Whether several records exist, and none refers to a schema.</summary>

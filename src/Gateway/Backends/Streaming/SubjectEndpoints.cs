@@ -17,7 +17,8 @@ internal static class SubjectEndpoints
     };
 
     private static readonly ParameterDoc MessageDoc = new(
-        "message", ParameterLocation.Query, "The Protobuf message of the example. Default: the first.");
+        "message", ParameterLocation.Query,
+        "The Protobuf message of the example. Default: the one that the subject names, or else the first.");
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -28,7 +29,7 @@ internal static class SubjectEndpoints
             .WithMetadata(VersionDoc, MessageDoc);
     }
 
-    /// <summary>Lists the subjects that are named after a topic, with their versions.</summary>
+    /// <summary>Lists the subjects that are named after a topic or its records, with their versions.</summary>
     private static async Task<Ok<TopicSubjects>> ListTopicSubjects(
         SegmentName name, SegmentName topic, SystemSet systems)
     {
@@ -37,7 +38,15 @@ internal static class SubjectEndpoints
             return TypedResults.Ok(new TopicSubjects(HasRegistry: false, [], 0));
         }
 
-        return TypedResults.Ok(await registry.ListAsync(topic.Value));
+        var ofTopic = await registry.ListAsync(topic.Value);
+        if (ofTopic.Subjects.Any(subject => subject.Name != $"{topic.Value}-key"))
+        {
+            return TypedResults.Ok(ofTopic);
+        }
+
+        var sample = await SampleAsync(name, topic, systems);
+        var ofRecords = await registry.FindAllAsync(sample.RecordNames);
+        return TypedResults.Ok(ofRecords with { Subjects = [.. ofRecords.Subjects, .. ofTopic.Subjects] });
     }
 
     /// <summary>Returns a version of one of a topic's subjects, with an example of its data.</summary>
@@ -51,23 +60,31 @@ internal static class SubjectEndpoints
         }
 
         // The permission for a topic must not reveal the subjects of other topics.
-        var registry = systems.Require(name.Value).Attached.Find<RegistrySubjects>();
-        if (registry is null || !RegistryClient.IsOfTopic(subject.Value, topic.Value))
+        var registry = systems.Require(name.Value).Attached.Find<RegistrySubjects>() ?? throw NotFound();
+        if (!RegistryClient.IsOfTopic(subject.Value, topic.Value))
         {
-            throw NotFound();
+            var sample = await SampleAsync(name, topic, systems);
+            if (!sample.RecordNames.Contains(subject.Value))
+            {
+                throw NotFound();
+            }
         }
 
         var found = await registry.FindAsync(subject.Value, (int?)version) ?? throw NotFound();
         found = await registry.DescribeAsync(found, QueryFilters.Text(context, MessageDoc.Name));
-        if (found.Messages.Count > 1 && systems.Require(name.Value).Attached.Find<TopicLookups>() is { } lookups)
+        if (found.Messages.Count > 1)
         {
-            var used = await lookups.MessagesAsync(topic.Value, isStrict: true);
+            var used = await SampleAsync(name, topic, systems);
             var newest = used.Of(keys: subject.Value == $"{topic.Value}-key").FirstOrDefault(found.Messages.Contains);
-            found = found with { NewestMessage = newest };
+            found = found with { NewestMessage = RegistrySubjects.MessageOf(subject.Value, found.Messages) ?? newest };
         }
 
         return TypedResults.Ok(found);
     }
+
+    /// <summary>Every system with a registry has these lookups.</summary>
+    private static Task<TopicMessages> SampleAsync(SegmentName name, SegmentName topic, SystemSet systems) =>
+        systems.Require(name.Value).Attached.Find<TopicLookups>()!.MessagesAsync(topic.Value, isStrict: true);
 
     private static RefusedRequestException NotFound() =>
         new(new ProblemResult(ApiProblems.NotFound, "The topic has no such subject or version in a Schema Registry."));

@@ -7,7 +7,9 @@ namespace Quorate.Contracts;
 /// <param name="Version">A version of the subject. Default: the latest.</param>
 /// <param name="Id">The schema's number in the registry. A record's <c>schemaId</c> is accepted as it is shown.</param>
 /// <param name="SchemaGuid">The schema's GUID in the registry. The record then carries it in a header.</param>
-/// <param name="Message">The full name of a Protobuf message. Default: the schema's first message.</param>
+/// <param name="Message">
+/// The full name of a Protobuf message. Default: the message that the subject names, or else the schema's first.
+/// </param>
 public sealed record SchemaChoice(
     string? Subject = null, int? Version = null, int? Id = null, string? SchemaGuid = null, string? Message = null);
 
@@ -15,6 +17,7 @@ public sealed record SchemaChoice(
 /// <param name="HasRegistry">False if the connection string names no registry.</param>
 /// <param name="Subjects">
 /// The subjects that are named after the topic: with <c>-value</c>, with <c>-key</c>, or with a record's name.
+/// If its values have none, also those that are named after the types of its newest records.
 /// </param>
 /// <param name="Omitted">The number of further subjects that are named after the topic and a record.</param>
 public sealed record TopicSubjects(bool HasRegistry, IReadOnlyList<TopicSubject> Subjects, int Omitted);
@@ -40,7 +43,10 @@ public sealed record SubjectVersion(
     string? Example,
     string? Error)
 {
-    /// <summary>Which of several Protobuf messages the topic's newest record has. Absent if it is unknown.</summary>
+    /// <summary>
+    /// Which of several Protobuf messages the subject names, or else the topic's newest record has.
+    /// Absent if it is unknown.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? NewestMessage { get; init; }
 }
