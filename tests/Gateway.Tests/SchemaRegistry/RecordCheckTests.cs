@@ -176,6 +176,18 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task KeyAndValue_WithOneSchema_AreCheckedSeparately()
+    {
+        Register("'long'");
+        _registry.Register($"{_topic}-key", 1, 6, "\"long\"");
+        var ofKeys = new SchemaChoice($"{_topic}-key");
+
+        var finding = await RejectedAsync(Encoded("1") with { Schema = ofKeys, Key = Json("1"), KeySchema = ofKeys });
+
+        Assert.StartsWith("'records[0].value' has a schema that was not found", finding);
+    }
+
+    [Fact]
     public async Task SubjectOfTheKeysRecord_DoesNotApplyToValues()
     {
         _registry.Register($"{_topic}-R", 1, 5, (Fields + "[]}").Replace('\'', '"'));

@@ -12,7 +12,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
 {
     private const int MaxSchemas = 32;
 
-    private readonly Dictionary<SchemaId, (SchemaLookup? Lookup, bool IsForeign)> _schemas = [];
+    private readonly Dictionary<(bool IsKey, SchemaId Id), (SchemaLookup? Lookup, bool IsForeign)> _schemas = [];
     private TopicSubjects? _subjects;
     private TopicMessages? _messages;
     private TimeSpan _timeLeft = lookups?.Deadlines.Of(JsonRecordSchema.MaxCheckTime) ?? default;
@@ -109,15 +109,15 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
             return;
         }
 
-        if (!_schemas.ContainsKey(id) && _schemas.Count < MaxSchemas)
+        if (!_schemas.ContainsKey((part.IsKey, id)) && _schemas.Count < MaxSchemas)
         {
             // Binary data can resemble an id. Failed lookups of such ids would throttle those of real schemas.
             var isKnown = subjects is [] || await IsOfTopicAsync(part, subjects, id);
             var loaded = isKnown || part.Choice is not null ? await lookups!.SchemaAsync(id, isStrict) : null;
-            _schemas[id] = (loaded, !isKnown);
+            _schemas[(part.IsKey, id)] = (loaded, !isKnown);
         }
 
-        if (!_schemas.TryGetValue(id, out var found) || _timeLeft <= TimeSpan.Zero)
+        if (!_schemas.TryGetValue((part.IsKey, id), out var found) || _timeLeft <= TimeSpan.Zero)
         {
             report(RecordFault.Unchecked($"The request has more than {MaxSchemas} schemas, or takes too long."));
             return;
@@ -151,7 +151,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
     /// <summary>Producers can have changed to another naming strategy, and left the topic's subject behind.</summary>
     private async Task<bool> IsOfTopicAsync(Part part, List<TopicSubject> subjects, SchemaId id)
     {
-        if (await lookups!.IsVersionAsync(topic, subjects, id, isStrict))
+        if (await lookups!.IsVersionAsync(subjects, id, isStrict))
         {
             return true;
         }
@@ -174,12 +174,12 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
             return false;
         }
 
-        if (!_schemas.ContainsKey(id) && _schemas.Count < MaxSchemas)
+        if (!_schemas.ContainsKey((part.IsKey, id)) && _schemas.Count < MaxSchemas)
         {
-            _schemas[id] = (await lookups!.SchemaAsync(id, isStrict), IsForeign: false);
+            _schemas[(part.IsKey, id)] = (await lookups!.SchemaAsync(id, isStrict), IsForeign: false);
         }
 
-        return _schemas.GetValueOrDefault(id).Lookup?.Schema is not null;
+        return _schemas.GetValueOrDefault((part.IsKey, id)).Lookup?.Schema is not null;
     }
 
     /// <summary>A subject that is named after a record has no link to its topics. Only their records show it.</summary>

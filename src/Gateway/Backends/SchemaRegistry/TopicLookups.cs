@@ -37,8 +37,11 @@ internal sealed class TopicLookups(
     public Task<SchemaLookup> SchemaAsync(SchemaId id, bool isStrict) =>
         ShareAsync(id, isStrict, () => registry.LoadWithReferencesAsync(id));
 
-    public Task<bool> IsVersionAsync(string topic, List<TopicSubject> subjects, SchemaId id, bool isStrict) =>
-        ShareAsync((topic, subjects[0].Name, id), isStrict, () => FindVersionAsync(subjects, id));
+    public Task<bool> IsVersionAsync(List<TopicSubject> subjects, SchemaId id, bool isStrict)
+    {
+        var names = string.Join('\n', subjects.Select(each => each.Name));
+        return ShareAsync((names, id), isStrict, () => FindVersionAsync(subjects, id));
+    }
 
     public async Task<TopicMessages> MessagesAsync(string topic, bool isStrict)
     {
