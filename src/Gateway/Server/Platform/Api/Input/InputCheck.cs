@@ -233,6 +233,7 @@ internal sealed class InputCheck : IJsonBodyCheck
             }
         }
 
-        return unknown.ConvertAll(member => member.Parent + member.Name);
+        unknown.RemoveAll(member => member.WasReturned && member.Schema.ReadBackNames.Contains(member.Name));
+        return unknown is [] ? null : unknown.ConvertAll(member => member.Parent + member.Name);
     }
 }

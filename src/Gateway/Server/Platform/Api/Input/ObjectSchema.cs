@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Gateway.Api.Input;
 
@@ -37,6 +38,9 @@ internal sealed class ObjectSchema
             Member.Of(property, item => new(item, [.. returned[NameOf(property)]], shapes)))];
         Names = Array.ConvertAll(_members, member => member.Name);
         _variants = ObjectVariant.AllOf(type, Names);
+        var hidden = type?.GetProperties(BindingFlags.NonPublic | BindingFlags.Instance) ?? [];
+        var named = hidden.Select(property => property.GetCustomAttribute<JsonPropertyNameAttribute>()?.Name);
+        ReadBackNames = [.. named.OfType<string>()];
         _ignoresCase = !CaseSensitiveTypes.Contains(type);
         Selects = type is null || SelectingTypes.Contains(type);
         _shapes = SelectingTypes.Contains(type) ? [] : shapes;
@@ -53,6 +57,9 @@ internal sealed class ObjectSchema
 
     /// <summary>The members that only the matching responses have.</summary>
     public IReadOnlySet<string> ResponseNames { get; }
+
+    /// <summary>The members that a handler reads only from a response that is sent back. They are not public.</summary>
+    public string[] ReadBackNames { get; }
 
     /// <summary>The members one level down.</summary>
     public OtherInput[] NestedNames { get; }
