@@ -90,6 +90,20 @@ public sealed class TopicActionTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Deletion_InOnePartition_NamesAGroupThatHasCommittedOnlyInAnother()
+    {
+        _topic = await _kafka.CreateAsync(partitions: 2);
+        await _kafka.ProduceAsync(_topic, 4);
+        await _kafka.ProduceAsync(_topic, 3, partition: 1);
+        await _kafka.CommitAsync(_topic, 4);
+        await _system.AsTeamAsync(_topic);
+
+        var preview = await PreviewAsync(DeleteRecords, new(To: "latest", Partition: 1));
+
+        Says(preview, "keeps 0 records there", $"'{_kafka.Group}' has not read up to 3");
+    }
+
+    [Fact]
     public async Task ShownPosition_SelectsItsPartitionsAndOffsets()
     {
         _topic = await _kafka.CreateAsync(partitions: 2);

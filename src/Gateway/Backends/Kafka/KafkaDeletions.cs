@@ -48,10 +48,13 @@ internal sealed class KafkaDeletions(
         // A later epoch shows that a new leader has replaced the records that the preview counted.
         var (epochs, _) = await log.ReadEpochsAsync(
             topic, kept.ToDictionary(each => each.Key.Partition.Value, each => each.Value));
-        var readers = await groups.ReadAsync(topic, source);
+
+        // A group that has committed only in other partitions also reads this one.
+        var whole = request.Partition is null ? source : await checks.RequireSourceAsync(topic, null);
+        var readers = await groups.ReadAsync(topic, whole) with { Source = source };
         guard.Require(readers, kept);
         var count = kept.Sum(each => each.Value - source.Ranges[each.Key].Low);
-        var total = source.Ranges.Values.Sum(range => range.High - range.Low);
+        var total = kept.Keys.Sum(partition => source.Ranges[partition].High - source.Ranges[partition].Low);
         var changes = kept.OrderBy(each => each.Key.Partition.Value).Select(
             each => new SystemChange(
                 $"{topic}:{each.Key.Partition.Value}", $"{source.Ranges[each.Key].Low}", $"{each.Value}"));
@@ -63,7 +66,7 @@ internal sealed class KafkaDeletions(
             Consequences =
             [
                 $"Kafka permanently deletes {OffsetRequests.Records(count)} in {Partitions([.. kept.Keys])}, and keeps "
-                    + $"{OffsetRequests.Records(total - count)}. Records that arrive after the preview stay.",
+                    + $"{OffsetRequests.Records(total - count)} there. Records that arrive after the preview stay.",
                 .. readers.Unread(kept),
                 .. StreamsWarningOf(topic),
                 CountsOffsets,

@@ -50,8 +50,11 @@ internal sealed class RedisPendingActions(RedisServers redis, RedisTopology topo
             throw Plan.Refuse("The selected entries were deleted from the stream and cannot be claimed. Acknowledge them instead.");
         }
 
+        var verb = to is null ? "acknowledges" : "claims";
+        var many = entries.Count == 1 ? "1 entry" : $"{entries.Count} entries";
         return new Plan(entries.ConvertAll(entry => new SystemChange(entry.Id, entry.Consumer, request.To)), ApplyAsync)
         {
+            Consequences = [$"The action {verb} {many}."],
             Seen = entries.ConvertAll(entry => $"{entry.Id} {entry.Deliveries} {entry.Consumer}"),
             Skipped = [.. deleted.Select(id => new SystemGap(id, "The entry was deleted from the stream. Acknowledge it instead."))],
         }.Leaving(remaining, "pending entries");
