@@ -17,7 +17,7 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
         ([panel, text]) => document.querySelector(`[data-testid=overview-panel][data-key=${panel}] [data-testid=overview-figure]`)?.textContent.startsWith(text)
         """;
 
-    /// <summary>Prints the delays for docs/internals/benchmarks.md. <c>QUORATE_MEASURE=true</c> times 40 changes instead of 4.</summary>
+    /// <summary>Prints the delays. <c>QUORATE_MEASURE=true</c> times 40 changes instead of 4.</summary>
     [BrowserFact]
     public async Task Overview_withThousandsOfLocksAndQueues_followsEachChange_andGroupsTheIdleQueues()
     {

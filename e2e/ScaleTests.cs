@@ -60,7 +60,7 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
         }
     }
 
-    /// <summary>For docs/internals/benchmarks.md: every page, then the lists again while 30 other tabs show them.</summary>
+    /// <summary>Times every page, then the lists again while 30 other tabs show them.</summary>
     private async Task MeasureAsync(Gateway gateway, Tab tab)
     {
         (string Path, string Ready)[] lists = [("/locks", "lock-row"), ("/queues", "queue-row"), ("/kv", "kv-row"), ("/", "overview-region")];
