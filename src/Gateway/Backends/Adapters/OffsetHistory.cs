@@ -120,9 +120,17 @@ internal sealed class OffsetHistory(ClusterClient cluster, SystemView system, Co
     /// <summary>Whether a change of the group's offsets in the topic is recorded.</summary>
     public bool Has(string group, string topic) => Find(group, topic) is not null;
 
-    /// <summary>Whether the last recorded change has set this offset.</summary>
-    public bool HasSet(string group, string topic, int partition, string? offset) =>
-        offset is not null && Find(group, topic)?.After.GetValueOrDefault(partition) == offset;
+    /// <summary>Whether the last recorded change has set or replaced this offset.</summary>
+    /// <remarks>A slow poll can read the offset of a reset, and finish after that reset has been undone.</remarks>
+    public bool Explains(string group, string topic, int partition, string? offset)
+    {
+        if (offset is null || Find(group, topic) is not { } last)
+        {
+            return false;
+        }
+
+        return last.After.GetValueOrDefault(partition) == offset || last.Before.GetValueOrDefault(partition) == offset;
+    }
 
     /// <summary>Forgets a change only after its undo has succeeded, so that a failed undo can be repeated.</summary>
     /// <param name="undone">The part of a change that is undone.</param>

@@ -83,8 +83,8 @@ internal sealed class LagJudge
             track.Stall = _stalls.GetValueOrDefault(track.Key);
             judged.Add(track.Judge(reader, now, IsReset));
 
-            bool IsReset(SystemPosition part) =>
-                resets?.HasSet(reader.Name, reader.Reads, part.Partition, PartitionProgress.DeliveredOf(part)) == true;
+            bool IsReset(SystemPosition part) => resets is not null
+                && resets.Explains(reader.Name, reader.Reads, part.Partition, PartitionProgress.DeliveredOf(part));
         }
 
         Observed = _tracks.ToDictionary(each => each.Key, each => each.Value.Longest with { Server = _server });

@@ -1,0 +1,36 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Systems;
+using Quorate.Gateway.Tests.Hosting;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+[Collection(GuardedFixture.Name)]
+public sealed class UndoneResetTests(GuardedFixture gateways)
+{
+    [Fact]
+    public async Task ResetThatASlowPollReportsAfterItsUndo_IsNoProgressOfAStoppedGroup()
+    {
+        await using var kafka = TestKafka.Start();
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}");
+        var history = gateways.Plain.Service<SystemSet>().OffsetHistoryOf(system.Watch.View);
+        var judge = new LagJudge();
+        var reset = new OffsetChange(At(1), null, new() { [0] = "0" }, new() { [0] = "100" });
+        var undo = new OffsetChange(At(2), null, reset.After, reset.Before);
+        Assert.Equal(SystemStates.Stopped, StateAt(second: 0, commit: 0));
+
+        await history.ApplyAsync("billing", new() { ["orders"] = reset }, () => Task.CompletedTask);
+        await history.UndoAsync("billing", "orders", reset, undo, () => Task.CompletedTask);
+
+        Assert.Equal(SystemStates.Stopped, StateAt(second: 5, commit: 100));
+        Assert.Equal(SystemStates.Stopped, StateAt(second: 10, commit: 0));
+
+        string StateAt(int second, long commit)
+        {
+            var position = new SystemPosition(0, commit, 100 + second, Cursor: $"{commit}");
+            var group = new SystemLag("billing", "group", SystemStates.Ok, "orders", "records", 0, [position]);
+            return judge.Judge([group], At(second), history)[0].State;
+        }
+    }
+
+    private static DateTimeOffset At(int second) => DateTimeOffset.UnixEpoch.AddSeconds(second);
+}
