@@ -90,7 +90,9 @@ public sealed class RedisTests(OneNode gateway) : SystemTest(gateway), IClassFix
         See("stream-pending-entry", "healthy");
 
         Check("pick", "1-1");
-        Act("act-ack-entries");
+        Click("act-ack-entries");
+        See("act-consequence", "The action acknowledges 1 entry.");
+        Confirm();
         See("stream-none-pending");
 
         Act("act-reset-offsets", ("act-field", "latest"));

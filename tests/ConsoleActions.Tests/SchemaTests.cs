@@ -1,3 +1,5 @@
+using Confluent.Kafka.Admin;
+using Quorate.Client;
 using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.ConsoleActions.Tests;
@@ -111,6 +113,31 @@ public sealed class SchemaTests(OneNode gateway) : SystemTest(gateway), IClassFi
 
         See("produce-result", "0:1");
         Assert.Equal(["AAAAAAUC", "AAAAAAUO"], await StoredAsync("events"));
+    }
+
+    [Fact]
+    public async Task TopicWhoseRecordsCannotBeRead_SaysThatItsSubjectsAreUnknown_AndStillAcceptsARecord()
+    {
+        const string Cause = "newest records could not be read";
+        _kafka.Create("events");
+        _registry.Register("Order", 1, 5, Order);
+        await _kafka.ProduceAsync("events", [(null, "\0\0\0\0\u0005\u0002")]);
+        _kafka.Revoke("topic", AclOperation.Read);
+
+        var hidden = await Assert.ThrowsAsync<QuorateException>(
+            () => Api.GetTopicSubjectAsync(Name, "events", "Order"));
+        Assert.Contains(Cause, hidden.Message);
+
+        await OpenAsync($"/queues/topic?system={Name}&topic=events&view=schemas");
+        See("topic-schemas-warning", Cause);
+        SeeNo("empty-state");
+
+        await OpenAsync($"/queues/topic?system={Name}&topic=events");
+        Click("records-produce");
+        See("produce-schema-warning", Cause);
+        Confirm(("produce-value", "{}"));
+        See("produce-result", "0:1");
+        See("produce-warning", Cause);
     }
 
     [Fact]

@@ -176,6 +176,16 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task SubjectWithTheNameOfAFormat_IsNotListedForAnUnnamedType()
+    {
+        _registry.Register("numbers", 1, 5, "\"long\"");
+        _registry.Register(SchemaTypes.Avro, 1, 6, "\"string\"");
+        await ProduceAsync(strict: false, Bytes("000000000502"));
+
+        Assert.Empty((await gateways.Admin.ListTopicSubjectsAsync(_system.Name, _topic)).Subjects);
+    }
+
+    [Fact]
     public async Task KeyAndValue_WithOneSchema_AreCheckedSeparately()
     {
         Register("'long'");
@@ -254,6 +264,21 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
 
         Assert.Contains("newest records are Customer, apart from single records", await RejectedAsync(address));
         Assert.Equal("Customer", (await SubjectAsync()).NewestMessage);
+    }
+
+    [Fact]
+    public async Task RepeatedMessageOfAnotherFile_IsNotCalledASingleRecord()
+    {
+        Register("syntax='proto3'; message Address {} message Customer {}", "PROTOBUF");
+        _registry.Register("other", 1, 6, "message Invoice {}", "PROTOBUF");
+        var customer = Encoded("{}") with { Schema = new(Message: "Customer") };
+        var invoice = Bytes("000000000600");
+        await ProduceAsync(strict: false, customer, customer, invoice, invoice);
+
+        var finding = await RejectedAsync(Bytes("000000000500"));
+
+        Assert.Contains("newest records are Invoice, Customer", finding);
+        Assert.DoesNotContain("single records", finding);
     }
 
     [Fact]

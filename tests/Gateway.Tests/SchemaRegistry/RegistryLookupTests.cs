@@ -120,7 +120,7 @@ public sealed class RegistryLookupTests : RegistryTestBase
     }
 
     [Theory]
-    [InlineData(404, """{"error_code":40403,"message":"Schema 1 not found"}""", "has no schema 1")]
+    [InlineData(404, """{"error_code":40403,"message":"Schema 1 not found"}""", "has no schema 1, or the gateway's user may not")]
     [InlineData(404, """{"error_code":404,"message":"HTTP 404 Not Found"}""", "Check the URL")]
     [InlineData(404, "<html>", "Check the URL")]
     [InlineData(200, "<html>", "Check the URL")]

@@ -237,14 +237,14 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         ProtoSchema file, string message, Part part, bool hasSubject, Action<RecordFault> report)
     {
         _messages ??= await lookups!.MessagesAsync(topic, isStrict);
-        var types = hasSubject ? _messages.Of(part.IsKey) : _messages.AllTypes(part.IsKey);
+        var types = hasSubject ? [.. _messages.Of(part.IsKey)] : _messages.AllTypes(part.IsKey);
         var used = types.Intersect(file.Messages).ToList();
         var isUnnamed = part.Choice is { Message: null }
             && RegistrySubjects.MessageOf(part.Choice.Subject, file.Messages) is null;
         if (used is [_, ..] && !used.Contains(message))
         {
-            var others = _messages.AllTypes(part.IsKey).Count > used.Count ? ", apart from single records" : "";
-            var newest = string.Join(", ", used) + others;
+            var hasStrays = _messages.AllTypes(part.IsKey).Count > types.Count;
+            var newest = string.Join(", ", types) + (hasStrays ? ", apart from single records" : "");
             report(new($"is the Protobuf message {message}, but the topic's newest records are {newest}"));
         }
         else if (isUnnamed && used.Count != 1 && file.HasSeveralRoots)

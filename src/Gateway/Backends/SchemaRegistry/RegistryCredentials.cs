@@ -38,7 +38,7 @@ internal sealed class RegistryCredentials(ConnectionString address, TimeProvider
 
         if (address.RegistryTokenEndpoint is null)
         {
-            return _userInfo.Length == 0 ? null : new("Basic", Basic);
+            return IsAnonymous ? null : new("Basic", Basic);
         }
 
         var issued = _issued;

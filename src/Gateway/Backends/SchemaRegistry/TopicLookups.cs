@@ -63,7 +63,8 @@ internal sealed class TopicLookups(
         }
     }
 
-    private static TopicMessages Unread(string why) => new([], [], $"Its newest records could not be read. {why}");
+    private static TopicMessages Unread(string why) =>
+        new([], [], $"The topic's newest records could not be read. {why}");
 
     private static SampledData SampleOf(DecodedData? decoded)
     {
@@ -87,8 +88,8 @@ internal sealed class TopicLookups(
         try
         {
             var sample = await DecodeAsync(topic, await readNewest(topic));
-            await RequireRegistryAsync(sample.Keys, $"{topic}-key");
-            await RequireRegistryAsync(sample.Values, $"{topic}-value");
+            await RequireRegistryAsync(sample.UsualUndecodedIds(keys: true), $"{topic}-key");
+            await RequireRegistryAsync(sample.UsualUndecodedIds(keys: false), $"{topic}-value");
             return sample;
         }
         catch (SystemFailure failure)
@@ -132,11 +133,9 @@ internal sealed class TopicLookups(
 
     /// <summary>Data whose schema the registry has failed to return must not count as plain.</summary>
     /// <exception cref="RefusedRequestException">The registry neither returns nor denies the usual schema.</exception>
-    private async Task RequireRegistryAsync(List<SampledData> data, string subject)
+    private async Task RequireRegistryAsync(IEnumerable<string> ids, string subject)
     {
-        var undecoded = data.Where(each => each.Type is null).Select(each => each.SchemaId).OfType<string>();
-        var usual = undecoded.CountBy(id => id).Where(each => 2 * each.Value >= data.Count);
-        foreach (var id in usual.Select(each => each.Key))
+        foreach (var id in ids)
         {
             await registry.LoadAsync(new(id, Guid.TryParse(id, out _) ? null : subject));
         }

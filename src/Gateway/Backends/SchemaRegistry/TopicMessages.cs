@@ -9,10 +9,12 @@ internal sealed record SampledData(string? Type, string? SchemaId);
 /// <param name="Failure">Why the records could not be read.</param>
 internal sealed record TopicMessages(List<SampledData> Keys, List<SampledData> Values, string? Failure = null)
 {
+    private static readonly string[] Formats = [SchemaTypes.Avro, SchemaTypes.Json, SchemaTypes.Protobuf];
+
     public bool IsEmpty => Keys.Count + Values.Count == 0;
 
     /// <summary>The subjects that <c>RecordNameStrategy</c> gives to the values and the keys.</summary>
-    public List<string> RecordNames => [.. AllTypes(keys: false).Union(AllTypes(keys: true))];
+    public List<string> RecordNames => [.. AllTypes(keys: false).Union(AllTypes(keys: true)).Except(Formats)];
 
     /// <summary>
     /// Whether at least half of the data has a schema. A few test messages, or binary values that happen to fit a
@@ -28,10 +30,13 @@ internal sealed record TopicMessages(List<SampledData> Keys, List<SampledData> V
     public bool HaveUnknownSchemas(bool keys)
     {
         var data = DataOf(keys);
-        var ids = data.Where(each => each.Type is null).Select(each => each.SchemaId).OfType<string>();
-        var repeats = ids.CountBy(id => id).Select(each => each.Value).Where(count => count > 1);
+        var repeats = CountUndecodedIds(keys).Select(each => each.Value).Where(count => count > 1);
         return data.Count > 0 && 2 * repeats.Sum() >= data.Count;
     }
+
+    /// <summary>The ids that at least half of the data has, although their schemas do not decode it.</summary>
+    public IEnumerable<string> UsualUndecodedIds(bool keys) =>
+        CountUndecodedIds(keys).Where(each => 2 * each.Value >= DataOf(keys).Count).Select(each => each.Key);
 
     /// <summary>Whether several records exist, and none refers to a schema.</summary>
     public bool ArePlain(bool keys) => DataOf(keys).Count > 1 && DataOf(keys).TrueForAll(each => each.SchemaId is null);
@@ -49,6 +54,12 @@ internal sealed record TopicMessages(List<SampledData> Keys, List<SampledData> V
         var types = TypesOf(keys).GroupBy(name => name).ToList();
         var repeated = types.FindAll(type => type.Count() > 1);
         return (repeated is [] ? types : repeated).Select(type => type.Key);
+    }
+
+    private IEnumerable<KeyValuePair<string, int>> CountUndecodedIds(bool keys)
+    {
+        var undecoded = DataOf(keys).Where(each => each.Type is null);
+        return undecoded.Select(each => each.SchemaId).OfType<string>().CountBy(id => id);
     }
 
     private IEnumerable<string> TypesOf(bool keys) => DataOf(keys).Select(each => each.Type).OfType<string>();

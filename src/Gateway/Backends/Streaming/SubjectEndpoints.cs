@@ -46,7 +46,11 @@ internal static class SubjectEndpoints
 
         var sample = await SampleAsync(name, topic, systems);
         var ofRecords = await registry.FindAllAsync(sample.RecordNames);
-        return TypedResults.Ok(ofRecords with { Subjects = [.. ofRecords.Subjects, .. ofTopic.Subjects] });
+        return TypedResults.Ok(ofRecords with
+        {
+            Subjects = [.. ofRecords.Subjects, .. ofTopic.Subjects],
+            Warning = sample.Failure,
+        });
     }
 
     /// <summary>Returns a version of one of a topic's subjects, with an example of its data.</summary>
@@ -66,26 +70,40 @@ internal static class SubjectEndpoints
             var sample = await SampleAsync(name, topic, systems);
             if (!sample.RecordNames.Contains(subject.Value))
             {
-                throw NotFound();
+                throw NotFound(sample.Failure);
             }
         }
 
         var found = await registry.FindAsync(subject.Value, (int?)version) ?? throw NotFound();
         found = await registry.DescribeAsync(found, QueryFilters.Text(context, MessageDoc.Name));
-        if (found.Messages.Count > 1)
+        if (found.Messages.Count <= 1)
         {
-            var used = await SampleAsync(name, topic, systems);
-            var newest = used.Of(keys: subject.Value == $"{topic.Value}-key").FirstOrDefault(found.Messages.Contains);
-            found = found with { NewestMessage = RegistrySubjects.MessageOf(subject.Value, found.Messages) ?? newest };
+            return TypedResults.Ok(found);
         }
 
-        return TypedResults.Ok(found);
+        var message = RegistrySubjects.MessageOf(subject.Value, found.Messages);
+        if (message is null)
+        {
+            var used = await SampleAsync(name, topic, systems);
+            message = used.Of(keys: subject.Value == $"{topic.Value}-key").FirstOrDefault(found.Messages.Contains);
+        }
+
+        return TypedResults.Ok(found with { NewestMessage = message });
     }
 
     /// <summary>Every system with a registry has these lookups.</summary>
     private static Task<TopicMessages> SampleAsync(SegmentName name, SegmentName topic, SystemSet systems) =>
         systems.Require(name.Value).Attached.Find<TopicLookups>()!.MessagesAsync(topic.Value, isStrict: true);
 
-    private static RefusedRequestException NotFound() =>
-        new(new ProblemResult(ApiProblems.NotFound, "The topic has no such subject or version in a Schema Registry."));
+    /// <param name="sampleFailure">Why the topic's newest records could not be read.</param>
+    private static RefusedRequestException NotFound(string? sampleFailure = null)
+    {
+        var detail = "The topic has no such subject or version in a Schema Registry.";
+        if (sampleFailure is not null)
+        {
+            detail = $"The subject is not named after the topic. {sampleFailure}";
+        }
+
+        return new(new ProblemResult(ApiProblems.NotFound, detail));
+    }
 }

@@ -20,7 +20,12 @@ public sealed record SchemaChoice(
 /// If its values have none, also those that are named after the types of its newest records.
 /// </param>
 /// <param name="Omitted">The number of further subjects that are named after the topic and a record.</param>
-public sealed record TopicSubjects(bool HasRegistry, IReadOnlyList<TopicSubject> Subjects, int Omitted);
+public sealed record TopicSubjects(bool HasRegistry, IReadOnlyList<TopicSubject> Subjects, int Omitted)
+{
+    /// <summary>Why the newest records could not be read. The list then lacks their subjects.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warning { get; init; }
+}
 
 /// <param name="Versions">In ascending order.</param>
 public sealed record TopicSubject(string Name, IReadOnlyList<int> Versions);
