@@ -9,6 +9,8 @@ public sealed class ScreenshotTests(Chromium browser)
     /// <summary>Seconds of the demo that the pictures in README.md should show.</summary>
     private const int SecondsOfLife = 20;
 
+    private const int PointsInThreeMinutes = 36;
+
     private static readonly (string Name, string Path, string Ready)[] Pages =
     [
         ("overview", "/", "event-row"),
@@ -126,6 +128,12 @@ public sealed class ScreenshotTests(Chromium browser)
         await tab.KeepAsync("consequences");
     }
 
+    private static async Task<int> CountPointsAsync(Gateway gateway)
+    {
+        var overview = await gateway.Client.GetOverviewAsync();
+        return overview.Queues.Trend!.Values.Count(value => value is not null);
+    }
+
     private async Task OverviewImageAsync()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync(
@@ -138,10 +146,10 @@ public sealed class ScreenshotTests(Chromium browser)
             await gateway.Client.PutAlertRuleAsync(rule, new(ProblemSeverities.Warning, "None.", Enabled: false));
         }
 
-        foreach (var gaps in (int[])[16, 12, 8, 4, 0])
+        // In a window of three minutes, the demo's start is only a small part. Each wait has its own deadline.
+        for (var points = 2; points <= PointsInThreeMinutes; points += 2)
         {
-            await Deadlines.EventuallyAsync(
-                async () => (await gateway.Client.GetOverviewAsync()).Queues.Trend!.Values.Count(value => value is null) <= gaps, "the demo fills the charts");
+            await Deadlines.EventuallyAsync(async () => await CountPointsAsync(gateway) >= points, "the charts fill");
         }
 
         await tab.KeepAsync("overview");
