@@ -705,7 +705,7 @@ class SchemaChoice(TypedDict):
     id: NotRequired[int | None]
     #: The schema's GUID in the registry. The record then carries it in a header.
     schemaGuid: NotRequired[str | None]
-    #: The full name of a Protobuf message. Default: the message that the subject names, or else the schema's first.
+    #: The full name of a Protobuf message. Default: the schema's first message.
     message: NotRequired[str | None]
 
 

@@ -676,7 +676,7 @@ export interface SchemaChoice {
   id?: number | null;
   /** The schema's GUID in the registry. The record then carries it in a header. */
   schemaGuid?: string | null;
-  /** The full name of a Protobuf message. Default: the message that the subject names, or else the schema's first. */
+  /** The full name of a Protobuf message. Default: the schema's first message. */
   message?: string | null;
 }
 

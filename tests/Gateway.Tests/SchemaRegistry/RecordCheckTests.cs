@@ -158,18 +158,20 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task SubjectsOfTheNewestRecords_AreListed_AndSelectTheirProtobufMessage()
+    public async Task SubjectsOfTheNewestRecords_AreListed_AndNameTheirProtobufMessage()
     {
         const string File = "syntax=\"proto3\"; message Created {} message Paid { int32 amount = 1; }";
         _registry.Register("Paid", 1, 5, File, "PROTOBUF");
         _registry.Register("Secret", 1, 6, "\"string\"");
-        var paid = Encoded("{'amount':2}") with { Schema = new(Subject: "Paid") };
+        var paid = Encoded("{'amount':2}") with { Schema = new(Subject: "Paid", Message: "Paid") };
 
+        // The default is the file's first message, as in 0.7.0.
+        Assert.Contains("is encoded as Created", await RejectedAsync(Encoded("{}") with { Schema = new("Paid") }));
         Assert.Null((await ProduceAsync(strict: true, paid)).Warning);
 
         var listed = await gateways.Admin.ListTopicSubjectsAsync(_system.Name, _topic);
         Assert.Equal("Paid", Assert.Single(listed.Subjects).Name);
-        Assert.Contains("amount", (await gateways.Admin.GetTopicSubjectAsync(_system.Name, _topic, "Paid")).Example);
+        Assert.Equal("Paid", (await gateways.Admin.GetTopicSubjectAsync(_system.Name, _topic, "Paid")).NewestMessage);
         var hidden = await Assert.ThrowsAsync<QuorateException>(
             () => gateways.Admin.GetTopicSubjectAsync(_system.Name, _topic, "Secret"));
         Assert.Equal(ErrorCodes.NotFound, hidden.Code);

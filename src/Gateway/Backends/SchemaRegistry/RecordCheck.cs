@@ -240,7 +240,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         var types = hasSubject ? [.. _messages.Of(part.IsKey)] : _messages.AllTypes(part.IsKey);
         var used = types.Intersect(file.Messages).ToList();
         var isUnnamed = part.Choice is { Message: null }
-            && RegistrySubjects.MessageOf(part.Choice.Subject, file.Messages) is null;
+            && RegistrySubjects.MessageOf(part.Choice.Subject, file.Messages) != message;
         if (used is [_, ..] && !used.Contains(message))
         {
             var hasStrays = _messages.AllTypes(part.IsKey).Count > types.Count;

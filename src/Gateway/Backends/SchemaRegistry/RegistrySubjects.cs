@@ -38,7 +38,6 @@ internal sealed class RegistrySubjects(
         }
 
         RequireMessage(schema, message, "message");
-        message ??= MessageOf(found.Subject, schema.Messages);
         try
         {
             schema = (await LoadWithReferencesAsync(new($"{found.Id}", found.Subject))).Schema ?? schema;

@@ -120,12 +120,8 @@ internal sealed class SchemaBatch(RegistrySubjects? registry, string topic)
             _chosen[source] = await LoadAsync(subjects, source, part.SchemaField);
         }
 
-        var chosen = _chosen[source];
-        RegistrySubjects.RequireMessage(chosen.Schema, choice.Message, $"{part.SchemaField}.message");
-        return chosen with
-        {
-            Message = choice.Message ?? RegistrySubjects.MessageOf(choice.Subject, chosen.Schema.Messages),
-        };
+        RegistrySubjects.RequireMessage(_chosen[source].Schema, choice.Message, $"{part.SchemaField}.message");
+        return _chosen[source] with { Message = choice.Message };
     }
 
     private static async Task<Chosen> LoadAsync(RegistrySubjects subjects, SchemaChoice source, string field)

@@ -17,8 +17,7 @@ internal static class SubjectEndpoints
     };
 
     private static readonly ParameterDoc MessageDoc = new(
-        "message", ParameterLocation.Query,
-        "The Protobuf message of the example. Default: the one that the subject names, or else the first.");
+        "message", ParameterLocation.Query, "The Protobuf message of the example. Default: the first.");
 
     public static void Map(IEndpointRouteBuilder routes)
     {

@@ -7,9 +7,7 @@ namespace Quorate.Contracts;
 /// <param name="Version">A version of the subject. Default: the latest.</param>
 /// <param name="Id">The schema's number in the registry. A record's <c>schemaId</c> is accepted as it is shown.</param>
 /// <param name="SchemaGuid">The schema's GUID in the registry. The record then carries it in a header.</param>
-/// <param name="Message">
-/// The full name of a Protobuf message. Default: the message that the subject names, or else the schema's first.
-/// </param>
+/// <param name="Message">The full name of a Protobuf message. Default: the schema's first message.</param>
 public sealed record SchemaChoice(
     string? Subject = null, int? Version = null, int? Id = null, string? SchemaGuid = null, string? Message = null);
 
