@@ -115,6 +115,25 @@ public sealed class NotificationRoundTests : IAsyncLifetime
         Assert.Equal([("acknowledge", worse), ("acknowledge", id), ("resolve", worse), ("resolve", id)], Paged().Skip(3));
     }
 
+    [Theory]
+    [InlineData(JobsFailed, "cache/bull:mail", "cache/bull:mail", true)]
+    [InlineData(JobsFailed, "cache/bull:mail", "bull:mail", true)]
+    [InlineData(JobsFailed, "cache/bull:mail", "other/bull:mail", false)]
+    [InlineData(ReaderStuck, "bus/billing/orders", "billing", true)]
+    [InlineData(ReaderStuck, "bus/billing/orders", "orders", false)]
+    public async Task Silence_NamesTheSubjectOrItsObject(string rule, string subject, string named, bool covers)
+    {
+        var silence = new SilenceRequest(rule, 30L * 24 * 3_600_000, named);
+        var request = JsonSerializer.Serialize(silence, ContractJson.Options);
+        (await _round.Cluster.Api.PostAsync(Routes.Silences, request)).Ok();
+
+        Begin(rule, subject);
+        await _round.RunAsync(90);
+
+        Assert.Single(_round.Incidents);
+        Assert.Equal(covers, _round.Chat.Count == 0);
+    }
+
     [Fact]
     public async Task Alert_WhoseRuleBecomesMoreSevere_IsSentAgain_AndNeedsANewAcknowledgement()
     {

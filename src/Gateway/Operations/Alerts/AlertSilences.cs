@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Alerts;
 internal sealed class AlertSilences(AlertLedger ledger, IIncidentLookup incidents, TimeProvider time)
 {
     public static bool Matches(SilenceView silence, AlertView alert) =>
-        silence.Rule == alert.Rule && (silence.Subject is null || silence.Subject == alert.Problem.Subject);
+        silence.Rule == alert.Rule && (silence.Subject is null || IsNameOf(alert.Problem, silence.Subject));
 
     /// <summary>
     /// A problem that returns at the end of the window fires only after its delay, so the silence is kept for longer.
@@ -28,6 +28,10 @@ internal sealed class AlertSilences(AlertLedger ledger, IIncidentLookup incident
         return alert => byRule[alert.Rule].Concat(byAlert[alert.Id]).Where(silence => Covers(silence, alert))
             .MaxBy(silence => silence.Until);
     }
+
+    /// <summary>Before an alert exists, a caller knows the object's name, but not the alert's subject.</summary>
+    private static bool IsNameOf(HealthProblem problem, string subject) =>
+        subject == problem.Subject || subject == problem.Target.Name;
 
     private static bool Covers(SilenceView silence, AlertView alert) => silence.Severity is { } worst
         ? ProblemGrouping.Order(alert.Problem.Severity) >= ProblemGrouping.Order(worst)
