@@ -18,6 +18,7 @@ public sealed class JobRulesTests
     private readonly HealthJudge _judge = new();
     private readonly List<AlertView> _open = [];
     private DateTimeOffset _now = Start;
+    private JobRules.Facts? _facts;
 
     [Fact]
     public void FailedJobs_FireImmediately_AndResolveWhenNoneIsLeft()
@@ -100,6 +101,17 @@ public sealed class JobRulesTests
     }
 
     [Fact]
+    public void FailedTasks_ThatAreNoLongerWatched_EndWithoutAClaimOfRecovery()
+    {
+        var watched = Celery with { States = [JobStates.Ready, JobStates.Failed] };
+        _open.Add(UnknownRuleTests.Firing(ProblemKinds.JobsFailed, "shop/bull:a/b", Start));
+
+        var problem = Assert.Single(Poll(1, _ => watched));
+        Assert.Empty(Poll(1, _ => Celery with { States = [JobStates.Ready] }));
+        Assert.Equal(AlertEndings.Unobserved, _facts!.EndingOf(problem)!.Code);
+    }
+
+    [Fact]
     public void Restart_KeepsAnAlertOnWaitingJobs_UntilTheyDecrease()
     {
         _open.Add(UnknownRuleTests.Firing(ProblemKinds.JobsBehind, "shop/bull:a/b", Start.AddMinutes(-3)));
@@ -165,7 +177,8 @@ public sealed class JobRulesTests
             var rows = _trends.Observe(reading, []);
             var view = new SystemView("shop", "redis", "redis://shop", SystemFreshness.Live, _now, [], [], true, none, none, 0);
             var queues = _waits.Observe([new SystemPicture(view, rows.ToLookup(_ => SystemFacets.Queues))]);
-            problems = _judge.Judge(new(_now, new JobRules.Facts(queues, new())) { Open = _open }).View.Items;
+            _facts = new(queues, new());
+            problems = _judge.Judge(new(_now, _facts) { Open = _open }).View.Items;
         }
 
         return problems;

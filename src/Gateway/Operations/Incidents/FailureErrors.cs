@@ -28,7 +28,7 @@ internal static class FailureErrors
         _ => false,
     };
 
-    /// <returns>Null if the system is unavailable or busy.</returns>
+    /// <returns>Null if the system is unavailable or busy, or lists no failed jobs.</returns>
     public static async Task<(List<AlertError> Errors, string? Policy)?> ReadAsync(
         MonitoredRegion region, HealthProblem problem, CancellationToken cancel)
     {
@@ -53,8 +53,9 @@ internal static class FailureErrors
             var groups = await watch.UseAsync(system => GroupsAsync(system.Get<IJobCatalog>(), problem), cancel);
             return ([.. groups.Where(group => group.Error != "").Take(MaxErrors).Select(ErrorOf)], watch.View.Payloads);
         }
-        catch (RefusedRequestException)
+        catch (Exception error) when (error is RefusedRequestException or InvalidArgumentException)
         {
+            // After an edit of the system, the queue can lack the state 'failed' until its alert ends.
             return null;
         }
     }

@@ -1,9 +1,11 @@
 using System.Text.Json;
+using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Incidents;
 using static Quorate.Gateway.Tests.Systems.WatchedCelery;
 
 namespace Quorate.Gateway.Tests.Systems;
 
-/// <summary>Which chords the watch lists, and which permissions it needs.</summary>
+/// <summary>Which chords the watch lists, which permissions it needs, and how its alerts end.</summary>
 [Collection(GuardedFixture.Jobs)]
 [Trait("Category", "Slow")]
 public sealed class CeleryWatchTests(GuardedFixture gateways)
@@ -39,6 +41,28 @@ public sealed class CeleryWatchTests(GuardedFixture gateways)
             await Eventually.HoldsAsync(
                 async () => (long)await redis.ExecuteAsync("EXISTS", $"celery-task-meta-{label}-body") == 1);
         }
+    }
+
+    [RedisFact]
+    public async Task AlertOnFailedTasks_Ends_WhenTheGatewayMayNoLongerWatch()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("SADD _kombu.binding.mail mail::mail");
+        await StoreFailureAsync(redis, "bad", Extended());
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=watch-celery");
+        var subject = $"{system.Name}/{Mail}";
+        await gateways.Time.UntilAsync(system.RowAsync<SystemQueue>(Mail, row => row.Jobs!.Failed == 1));
+        await gateways.Time.UntilAsync(async () => (await gateways.Admin.ListAlertsAsync()).Items.Any(IsOfQueue));
+        var problem = (await gateways.Admin.ListAlertsAsync()).Items.First(IsOfQueue).Problem;
+
+        await gateways.Admin.PutSystemAsync(system.Name, $"redis://{redis.Address}");
+
+        await gateways.Time.UntilAsync(system.RowAsync<SystemQueue>(Mail, row => row.Jobs!.Failed is null));
+        await gateways.Time.UntilAsync(async () => !(await gateways.Admin.ListAlertsAsync()).Items.Any(IsOfQueue));
+        var region = gateways.Plain.Service<IReadOnlyList<MonitoredRegion>>()[0];
+        Assert.Null(await FailureErrors.ReadAsync(region, problem, default));
+
+        bool IsOfQueue(AlertView alert) => alert.Problem.Subject == subject && alert.State != AlertStates.Pending;
     }
 
     [RedisFact]

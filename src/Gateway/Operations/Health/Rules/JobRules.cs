@@ -109,6 +109,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
 
     private static bool IsUnattended(JobQueueView jobs) => jobs is { Ready: > 0, Workers: 0, IsPaused: not true };
 
+    /// <summary>A Celery queue has the state <c>failed</c> only while the gateway may watch it.</summary>
+    private static bool IsNoLongerWatched(HealthProblem problem, JobQueueView? jobs) =>
+        problem.Kind == ProblemKinds.JobsFailed && jobs is { States: [_, ..] }
+        && !jobs.States.Contains(JobStates.Failed);
+
     private static string NameOf(JobQueueFacts queue) => $"Job queue '{queue.Row.Name}' in {queue.Row.System}";
 
     private static string ReadyOf(JobQueueFacts queue) => Many(queue.Jobs.Ready ?? 0, "ready job");
@@ -135,6 +140,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
                 return jobs?.AreRetriesUnknown == true || Systems.IsUnknown(problem);
             }
 
+            if (IsNoLongerWatched(problem, jobs))
+            {
+                return false;
+            }
+
             var count = problem.Kind == ProblemKinds.JobsFailed ? jobs?.Failed : jobs?.Ready;
             return (jobs is not null && count is null) || Systems.IsUnknown(problem);
         }
@@ -153,6 +163,11 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
                 return new(
                     AlertEndings.Cleared,
                     "The jobs had stopped failing. They had succeeded, were removed, or were waiting for a later retry.");
+            }
+
+            if (IsNoLongerWatched(problem, jobs))
+            {
+                return new(AlertEndings.Unobserved, "The gateway no longer watched Celery. Failed tasks can remain.");
             }
 
             return Systems.EndingOf(problem);
