@@ -193,9 +193,15 @@ internal static class SystemEndpoints
 
     private static void RequireKept(string name, SystemSet systems)
     {
-        if (!SystemSet.IsName(name) || systems.Find(name) is { View.IsKept: false })
+        if (!SystemSet.IsName(name))
         {
-            throw new InvalidArgumentException("name", $"'name' must have {SystemSet.NameRule}, and must not be a system in the gateway's configuration.");
+            throw new InvalidArgumentException("name", $"'name' must have {SystemSet.NameRule}.");
+        }
+
+        if (systems.Find(name) is { View.IsKept: false })
+        {
+            throw new InvalidArgumentException(
+                "name", $"'name' must not be a system in the gateway's configuration. Change 'Systems:{name}' there.");
         }
     }
 
