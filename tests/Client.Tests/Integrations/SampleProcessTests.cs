@@ -34,7 +34,17 @@ public sealed class SampleProcessTests(ClusterFixture cluster) : IClassFixture<C
 
         Assert.Contains("exit code 0", said);
         Assert.NotEmpty(data.GetDirectories("n1"));
+
+        // Aspire stops the cluster after the app host has exited, and a stopping gateway saves files.
+        await Eventually.HoldsAsync(() => !HasProcess(data.FullName));
         data.Delete(recursive: true);
+    }
+
+    private static bool HasProcess(string argument)
+    {
+        var start = new ProcessStartInfo("pgrep", ["-f", argument]) { RedirectStandardOutput = true };
+        using var search = Process.Start(start)!;
+        return search.StandardOutput.ReadToEnd() != "";
     }
 
     private static string Built(string project, string assembly)
