@@ -141,7 +141,9 @@ public sealed class ScreenshotTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/");
 
         // The demo stages more faults than the README's picture should show.
-        foreach (var rule in (string[])[ProblemKinds.RunsFailed, ProblemKinds.DeadLetters, ProblemKinds.ConflictsOpen])
+        string[] hiddenRules =
+            [ProblemKinds.RunsFailed, ProblemKinds.DeadLetters, ProblemKinds.ConflictsOpen, ProblemKinds.JobsPaused];
+        foreach (var rule in hiddenRules)
         {
             await gateway.Client.PutAlertRuleAsync(rule, new(ProblemSeverities.Warning, "None.", Enabled: false));
         }
