@@ -22,7 +22,7 @@ public sealed class SampleProcessTests(ClusterFixture cluster) : IClassFixture<C
         Environment = { ["QUORATE_URL"] = cluster.Address.ToString(), ["ConnectionStrings__quorate"] = cluster.Address.ToString() },
     }));
 
-    [Fact]
+    [ServerFact("ps")]
     [Trait("Category", "Extended")]
     public async Task AppHost_StartsACluster_AndHandsItToAService()
     {
@@ -36,15 +36,12 @@ public sealed class SampleProcessTests(ClusterFixture cluster) : IClassFixture<C
         Assert.NotEmpty(data.GetDirectories("n1"));
 
         // Aspire stops the cluster after the app host has exited, and a stopping gateway saves files.
-        await Eventually.HoldsAsync(() => !HasProcess(data.FullName));
+        await Eventually.HoldsAsync(async () =>
+        {
+            var commandLines = await LocalServer.RunAsync("ps", "-eww", "-o", "args=");
+            return !commandLines.Contains(data.FullName, StringComparison.Ordinal);
+        });
         data.Delete(recursive: true);
-    }
-
-    private static bool HasProcess(string argument)
-    {
-        var start = new ProcessStartInfo("pgrep", ["-f", argument]) { RedirectStandardOutput = true };
-        using var search = Process.Start(start)!;
-        return search.StandardOutput.ReadToEnd() != "";
     }
 
     private static string Built(string project, string assembly)
