@@ -61,8 +61,6 @@ public sealed class UpgradeTests : IAsyncLifetime
         var steps = new List<(string Name, string Token, DateTimeOffset Measured)>();
         await WriteAndVerifyAsync("before-upgrade");
 
-        // A killed 0.7.0 leaves its newest samples in the buffer. This version stores those in blocks.
-        await gateway.StopAsync();
         await gateway.RestartAsync(Paths.GatewayAssembly);
         await WriteAndVerifyAsync("after-upgrade");
 
@@ -87,17 +85,12 @@ public sealed class UpgradeTests : IAsyncLifetime
             var points = new List<SeriesPoint>();
             await EventuallyAsync(async () => (points = await PointsAsync(began, began.AddMinutes(5))).Count > 2, "measurements are archived");
 
-            // 0.7.0 stores its first batch immediately, and defers the later ones.
+            // A gateway stores its first batch immediately, and defers the later ones.
             steps.Add((step, issued.Token, points[^1].At));
 
             foreach (var (name, token, measured) in steps)
             {
-                // 0.7.0 cannot read the table of blocks. It must leave that table intact for the next upgrade.
-                if (step != "after-downgrade" || name != "after-upgrade")
-                {
-                    Assert.NotEmpty(await PointsAsync(measured, measured.AddSeconds(1)));
-                }
-
+                Assert.NotEmpty(await PointsAsync(measured, measured.AddSeconds(1)));
                 using var http = QuorumWait.ClientFor(gateway.Address);
                 Assert.Equal(name, (await new QuorateClient(http, token).GetKeyAsync(name)).Value?.GetString());
                 Assert.Contains(name, await gateway.Http.GetStringAsync("/api/v1/annotations"));

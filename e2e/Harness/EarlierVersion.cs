@@ -8,7 +8,7 @@ namespace Quorate.EndToEnd.Harness;
 internal sealed record EarlierVersion(string Number, string Commit, int Format)
 {
     /// <summary>The latest release.</summary>
-    public static EarlierVersion Release { get; } = new("0.7.0", "58568ef5", 10);
+    public static EarlierVersion Release { get; } = new("0.8.0", "ffe40aa3", 10);
 
     /// <summary>The last release with log format 9.</summary>
     public static EarlierVersion Version050 { get; } = new("0.5.0", "22b8693e", 9);

@@ -4,7 +4,7 @@ namespace Quorate.Gateway.Tests.Compatibility.Names;
 public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<ObservedGateway>
 {
     /// <summary>Changes only in the commit of a release, which moves the lines of unreleased.txt to released.txt.</summary>
-    private const string ReleasedChecksum = "6a99ed22a23afdd6a57d55ed57e8027d35cc230ceee2a7601a00d7c9cf77788f";
+    private const string ReleasedChecksum = "6cdba08f9630f34da6b44be59063a9436393c08b8ef923a86c8401930b8a2e68";
 
     private static readonly string[] Kinds =
         ["setting", "flag", "variable", "exit", "metric", "telemetry", "hub", "topic", "python", "typescript", "testid"];
