@@ -72,6 +72,18 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
         Assert.Equal("invited", await SignInAsync(gateway, Routes.Credentials, ("code", Text(facts, "invitation")!), ("password", Text(facts, "password")!)));
     }
 
+    [Fact]
+    public async Task SessionThatVersion080SignedOut_StaysEnded()
+    {
+        var data = releases["0.8-ffe40aa3"];
+        var browser = data.Gateway.Browser();
+        browser.DefaultRequestHeaders.Add("Cookie", Text(data.Facts, "signedOutCookie"));
+
+        using var response = await browser.GetAsync(Routes.Identity);
+
+        Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
+    }
+
     [Theory]
     [MemberData(nameof(Releases))]
     public async Task OpenRunsAndProposals_Continue(string release)

@@ -36,11 +36,16 @@ public sealed class ReleasedBehaviorTests
     [RedisFact]
     public Task Version070() => AssertSameBehaviorAsync("0.7-58568ef5");
 
-    [Fact]
-    public async Task Version070_ReadingsInTheArchiveAndItsBuffer_AreCharted()
+    [RedisFact]
+    public Task Version080() => AssertSameBehaviorAsync("0.8-ffe40aa3");
+
+    [Theory]
+    [InlineData("0.7-58568ef5")]
+    [InlineData("0.8-ffe40aa3")]
+    public async Task ReadingsInTheArchiveAndItsBuffer_AreCharted(string release)
     {
         const string Recording = "readings-history.json";
-        await using var data = new ReleasedData("0.7-58568ef5", "readings");
+        await using var data = new ReleasedData(release, "readings");
         var gateway = await data.StartAsync(
             data.Unpack("readings"), "--Cluster:Embedded:Nodes=1", "--Archive:IntervalMs=200");
         await gateway.AwaitQuorumAsync();

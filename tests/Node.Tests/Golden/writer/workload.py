@@ -53,7 +53,20 @@ def people(gateway: Gateway) -> dict[str, Any]:
         raise RuntimeError("The passkey was rejected.")
 
     passkey = {"id": PASSKEY_ID.hex(), "user": challenge["options"]["user"]["id"], "x": PASSKEY_X.hex(), "y": PASSKEY_Y.hex(), "d": f"{1:064x}"}
-    return {"password": PASSWORD, "cookie": cookie, "invitation": codes["invited"], "passkey": passkey}
+    secrets = {"password": PASSWORD, "cookie": cookie, "invitation": codes["invited"], "passkey": passkey}
+    return secrets | {"signedOutCookie": signed_out(gateway)}
+
+
+def signed_out(gateway: Gateway) -> str:
+    """Returns the cookie of a session that was signed out."""
+    gateway.call("PUT", "access/accounts/signed-out", {"roles": ["shop"]})
+    code = gateway.call("POST", "access/accounts/signed-out/invitations")["path"].rsplit("/", 1)[1]
+    cookie = gateway.submit("/sign-in/credentials", code=code, password=PASSWORD).headers["Set-Cookie"].split(";")[0]
+    browser = gateway.using(None)
+    browser.send("GET", "access/me", headers={"Cookie": cookie})
+    browser.send("POST", "/sign-out", headers={"Cookie": cookie, "Origin": gateway.url})
+    browser.send("GET", "access/me", headers={"Cookie": cookie}, status=401)
+    return cookie
 
 
 def attestation(origin: str, options: dict[str, Any]) -> str:
