@@ -5,6 +5,17 @@ internal static class LeaderWords
     public static string Leader(SystemLeader row, Text text) =>
         row.Topic is { Leaders: > 1 } topic ? text["Map.Brokers", topic.Leaders] : RowWords.Leader(row.Leader, text);
 
+    /// <summary>Only the term that begins the log is the initial election. A restart has the same cause.</summary>
+    public static string Cause(LeaderTerm term, Text text)
+    {
+        if (term is { Cause: ElectionCauses.Bootstrap, Index: > 1 })
+        {
+            return text["Cause.start"];
+        }
+
+        return text.Word("Cause", term.Cause);
+    }
+
     /// <summary>The cause of the last change or, where that is unknown, what was observed.</summary>
     public static string? Cause(SystemLeader row, Text text)
     {
@@ -20,6 +31,7 @@ internal static class LeaderWords
         {
             { Cause: SystemStates.Unreachable } when isTopic => text.Count("Moved.Down", change.Partitions, former),
             { Cause: SystemStates.Unreachable } => text["Moved.Unreachable", former],
+            { Cause: ElectionCauses.Bootstrap, Former: not null } => text["Cause.start"],
             { Cause: { } cause } => text.Word("Cause", cause),
             _ when isTopic && (former == "" || isBack || row.Topic!.Leaderless > 0) =>
                 text.Count("Moved.Changed", change.Partitions),

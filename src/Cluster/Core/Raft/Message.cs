@@ -67,6 +67,7 @@ public sealed record TimeoutNow(GroupId Group, NodeId From, NodeId To, Term Term
 /// <summary>How an election came about; recorded with the term it began.</summary>
 public enum ElectionCause : byte
 {
+    /// <summary>The winner had not heard from a leader since its start, which may be a restart.</summary>
     Bootstrap = 1,
     Timeout = 2,
     ConnectionLost = 3,

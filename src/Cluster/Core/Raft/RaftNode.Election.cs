@@ -56,14 +56,19 @@ public sealed partial class RaftNode
     /// <returns>
     /// False when this node leads, has no vote, or, with <see cref="RaftConfig.LeaseReads"/>, may not break the lease of a leader.
     /// </returns>
-    public bool Campaign()
+    public bool Campaign() => Campaign(ElectionCause.Operator);
+
+    /// <summary>As <see cref="Campaign()"/>, for a node that has just started and has no leader to wait for.</summary>
+    public bool CampaignAtStart() => Campaign(ElectionCause.Bootstrap);
+
+    private bool Campaign(ElectionCause cause)
     {
         if (Role == RaftRole.Leader || !Membership.IsVoter(Id) || (_config.LeaseReads && InLease()))
         {
             return false;
         }
 
-        StartElection(ElectionCause.Operator, force: !_config.LeaseReads);
+        StartElection(cause, force: !_config.LeaseReads);
         return true;
     }
 
@@ -86,7 +91,7 @@ public sealed partial class RaftNode
         }
         else if (_electionElapsed >= _electionTimeout + (Leader.IsNone ? 0 : GraceTicks) && MayStand)
         {
-            StartPreVote(_ticksSinceLeader < 0 && _log.LastIndex == LogIndex.Zero ? ElectionCause.Bootstrap : ElectionCause.Timeout);
+            StartPreVote(_ticksSinceLeader < 0 ? ElectionCause.Bootstrap : ElectionCause.Timeout);
         }
     }
 

@@ -30,7 +30,7 @@ public partial class TermChart
         ? Text["Leaders.GapEnded", Text.Milliseconds(gap.Duration.TotalMilliseconds), term.Leader, Format.Number(term.Term)]
         : Text["Leaders.GapLasts", Text.Milliseconds(gap.Duration.TotalMilliseconds)];
 
-    private string Words(LeaderTerm term) => Text["Leaders.BarWords", Format.Number(term.Term), term.Leader, Clock.Second(term.From), Text.Word("Cause", term.Cause)];
+    private string Words(LeaderTerm term) => Text["Leaders.BarWords", Format.Number(term.Term), term.Leader, Clock.Second(term.From), LeaderWords.Cause(term, Text)];
 
     /// <summary>In the right half, where words hang to the left.</summary>
     private static bool IsLate(Stretch place) => place.Left > 50;

@@ -44,6 +44,7 @@ internal static class MessageTemplates
         ["key.more_changed"] = "More keys changed in this minute than are listed.",
         ["leader.elected"] = "{node} became the leader in term {term} ({cause:w}).",
         ["leader.elected_after_gap"] = "{node} became the leader in term {term} ({cause:w}) after {leaderlessMs:ms} without a leader.",
+        ["leader.elected_after_start"] = "{node} became the leader in term {term} (first election after its start).",
         ["leader.changed"] = "Leader change in {system}: {changes}.",
         ["leader.changed_many"] = "Leader change in {system}: {changes}, and {more:n} more.",
         ["link.cut"] = "Fault injection cut the link between {from} and {to}.",

@@ -26,7 +26,7 @@ public partial class LeadersSection(ShownRegion shown)
             }
 
             var last = Store.Terms[0];
-            var words = Text["Leaders.LastChange", Clock.Second(last.From), last.Leader, Text.Word("Cause", last.Cause)];
+            var words = Text["Leaders.LastChange", Clock.Second(last.From), last.Leader, LeaderWords.Cause(last, Text)];
             return last.LeaderlessMs is { } gap ? Text["Leaders.LastGap", words, Text.Milliseconds(gap)] : words;
         }
     }

@@ -1,6 +1,7 @@
 using Quorate.Core.Raft;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine.Quotas;
+using Quorate.Core.StateMachine.Terms;
 using Quorate.Gateway.Live;
 
 namespace Quorate.Gateway.Cluster;
@@ -16,7 +17,7 @@ internal static class ClusterNotices
             term.Cause is ElectionCause.Bootstrap or ElectionCause.Transfer ? Notice.Info : Notice.Warning,
             term.Leader.Value,
             CodedMessage.Of(
-                term.LeaderlessMs < 0 ? "leader.elected" : "leader.elected_after_gap",
+                CodeOf(term),
                 ("node", term.Leader),
                 ("term", term.Term),
                 ("cause", Cause(term.Cause)),
@@ -29,6 +30,13 @@ internal static class ClusterNotices
         StateEvent.MembershipChanged { Membership: var membership } => new(
             "system.membership.changed", Notice.Info, "cluster", CodedMessage.Of("membership.changed", ("members", membership))),
         _ => null,
+    };
+
+    private static string CodeOf(TermRecord term) => term switch
+    {
+        { Cause: ElectionCause.Bootstrap, Index: > 1 } => "leader.elected_after_start",
+        { LeaderlessMs: < 0 } => "leader.elected",
+        _ => "leader.elected_after_gap",
     };
 
     private static string CodeOf(QuotaLevel level) => level switch

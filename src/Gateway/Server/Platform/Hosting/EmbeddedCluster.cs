@@ -48,10 +48,10 @@ public sealed class EmbeddedCluster : IDisposable
         }
 
         TellPeers();
-        if (_nodes is [{ Host.Membership.Voters.Count: 1 } only])
+        if (_nodes is [{ Host: { Membership.Voters.Count: 1 } only }])
         {
             // There is no other leader that it could hear from within an election timeout.
-            _ = new InProcessNodeLink(only).CampaignAsync(CancellationToken.None);
+            _ = only.AskAsync(raft => raft.CampaignAtStart());
         }
     }
 
