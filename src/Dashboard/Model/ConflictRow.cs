@@ -18,6 +18,10 @@ public sealed record ConflictRow(ConflictView? Logged, SystemConflict? Found) : 
 
     public DateTimeOffset? DetectedAt => Logged?.DetectedAt ?? Found!.DetectedAt;
 
+    /// <summary>Whether the conflict's time is that of its last write, because its detection is not known.</summary>
+    internal static bool IsDatedByWrite(ConflictView? conflict) =>
+        conflict is not null && conflict.Versions.Any(version => version.At >= conflict.DetectedAt);
+
     /// <summary>The version that had the document's key until a later write replaced it: the latest one. Null for a conflict in another state.</summary>
     internal static ConflictVersionView? OverwrittenWinner(ConflictView conflict) => conflict.Status != ConflictStatuses.Overwritten
         ? null

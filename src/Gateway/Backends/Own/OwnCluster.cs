@@ -1,4 +1,3 @@
-using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Locks;
@@ -132,13 +131,13 @@ internal sealed class OwnCluster(
     }
 
     private IEnumerable<SystemRow> Conflicts() =>
-        from conflict in cluster.Peek(state => state.Regions.Conflicts.Open == 0 ? [] : state.Regions.Conflicts.All().ToList())
-        where conflict.Status == ConflictStatus.Open
+        from found in cluster.Peek(state => ConflictViews.Detected(state, areOpen: true))
+        let conflict = found.Conflict
         let writers = conflict.Versions.Versions.Select(version => version.Region).Distinct().ToList()
         select new SystemConflict($"{conflict.Collection}/{conflict.Key}", "document", SystemStates.Conflict, writers)
         {
             ConflictId = conflict.Id,
-            DetectedAt = Times.Of(conflict.At),
+            DetectedAt = found.At,
         };
 
     private List<SystemRow> Scan(Func<ClusterState, string?, IEnumerable<SystemRow>> range)

@@ -17,8 +17,9 @@ internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Op
             return before;
         }
 
-        var resolved = cluster.Peek(state => state.Regions.Conflicts.All().ToList()).Where(conflict => conflict.Status != ConflictStatus.Open);
-        return new(region, counts, open, [.. resolved.OrderByDescending(each => each.At).Take(FacetSummarizer.ListedRows).Select(each => RowOf(each, region))]);
+        var resolved = cluster.Peek(state => ConflictViews.Detected(state, areOpen: false));
+        var newest = resolved.OrderByDescending(each => (each.At, each.Conflict.At)).Take(FacetSummarizer.ListedRows);
+        return new(region, counts, open, [.. newest.Select(each => RowOf(each.Conflict, each.At, region))]);
     }
 
     private static ConflictCounts CountsOf(ConflictTable table)
@@ -27,7 +28,7 @@ internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Op
         return new(automatic + table.Found(ConflictStrategy.Manual), automatic);
     }
 
-    private static OverviewRow RowOf(Conflict conflict, string? region) => new(
+    private static OverviewRow RowOf(Conflict conflict, DateTimeOffset detectedAt, string? region) => new(
         conflict.Id,
         $"{conflict.Collection}/{conflict.Key}",
         "document",
@@ -38,5 +39,5 @@ internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Op
         Problem: null,
         Value: null,
         string.Join(", ", conflict.Versions.Versions.Select(version => version.Region).Distinct()),
-        Times.Of(conflict.At));
+        detectedAt);
 }

@@ -17,7 +17,10 @@ public static partial class Routes
 /// <param name="Strategy">One of <see cref="ConflictStrategies"/>: the collection's conflict strategy.</param>
 /// <param name="Winner">The region whose version is visible or was chosen; null if all versions were kept (<c>Fork</c>) or a new value was written.</param>
 /// <param name="Status">One of <see cref="ConflictStatuses"/>.</param>
-/// <param name="DetectedAt">When the later of the versions was written.</param>
+/// <param name="DetectedAt">
+/// When these versions met in this region. After a resolution or a later write, that time is no longer known, and this
+/// is when the latest version was written.
+/// </param>
 /// <param name="Settlements">The resolution history, oldest first.</param>
 /// <param name="Current">The current document; null if it does not exist.</param>
 /// <param name="CanUndo">Whether there is a resolution to undo and the document has not been written since.</param>

@@ -1,5 +1,5 @@
-using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Regions;
 using static Quorate.Contracts.ProblemTarget;
 using static Quorate.Gateway.Health.Finding;
 
@@ -57,14 +57,13 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
 
     private IEnumerable<(AlertDocument Document, DateTimeOffset At)> BlockedIn(Region served)
     {
-        var open = served.Cluster.Peek(state => state.Regions.Conflicts.Open == 0
-            ? []
-            : state.Regions.Conflicts.All().Where(conflict => conflict.Status == ConflictStatus.Open).ToList());
+        var open = served.Cluster.Peek(state => ConflictViews.Detected(state, areOpen: true));
         var place = regions.Options.AreOff ? "" : $"&{RegionSet.Parameter}={Uri.EscapeDataString(served.Id)}";
         return
-            from conflict in open.OrderBy(conflict => conflict.At)
+            from found in open.OrderBy(found => found.Conflict.At)
+            let conflict = found.Conflict
             let url = $"/conflicts/detail?conflict={conflict.Id}{place}"
-            select (new AlertDocument(conflict.Collection, conflict.Key, conflict.Id, url), Times.Of(conflict.At));
+            select (new AlertDocument(conflict.Collection, conflict.Key, conflict.Id, url), found.At);
     }
 
     public sealed record Facts(IReadOnlyList<IGrouping<string, AlertDocument>> Collections) : AreaFacts

@@ -25,7 +25,7 @@ internal static class ConflictViews
             Strategy: ConflictStrategyNames.Of(conflict.Strategy),
             Winner: winner?.Region ?? (conflict.Live is null ? conflict.Last?.Settlement.Chosen : null),
             Status: Of(conflict.Status),
-            DetectedAt: Times.Of(conflict.At),
+            DetectedAt: DetectedAt(state, conflict),
             Settlements: [.. conflict.Settlements.Select(record => Of(record, conflict, preview))],
             Current: collection?.Get(conflict.Key) is { Value.IsEmpty: false } current
                 ? DocumentViews.Of(state.Documents, collection, current, preview)
@@ -34,6 +34,34 @@ internal static class ConflictViews
         {
             Rev = RevOf(state, conflict),
         };
+    }
+
+    /// <summary>
+    /// When the conflicting versions met in this region, which follows their writes by as long as the regions were
+    /// partitioned. A resolution replaces that time in the state, so only the time of the last write remains.
+    /// </summary>
+    public static DateTimeOffset DetectedAt(ClusterState state, Conflict conflict)
+    {
+        var changedAt = state.Documents.Changes.ChangedAt(conflict);
+        if (conflict.Settlements.Count == 0 && changedAt is { } at && at > conflict.At)
+        {
+            return Times.Of(at);
+        }
+
+        return Times.Of(conflict.At);
+    }
+
+    /// <summary>The conflicts with the time of their detection.</summary>
+    public static List<(Conflict Conflict, DateTimeOffset At)> Detected(ClusterState state, bool areOpen)
+    {
+        var conflicts = state.Regions.Conflicts;
+        if (areOpen && conflicts.Open == 0)
+        {
+            return [];
+        }
+
+        var wanted = conflicts.All().Where(conflict => (conflict.Status is ConflictStatus.Open) == areOpen);
+        return [.. wanted.Select(conflict => (conflict, DetectedAt(state, conflict)))];
     }
 
     /// <summary>Null if the collection is dropped, or if the log format does not let a resolution name a deletion.</summary>

@@ -51,6 +51,10 @@ public sealed class ChangeIndex
     public ChangePosition HorizonOf(string collection) =>
         _horizons.TryGet(collection, out var horizon) ? horizon.Position : default;
 
+    /// <summary>When a conflict last changed in this region; null if it has no mark.</summary>
+    public HlcTimestamp? ChangedAt(Conflict conflict) =>
+        _byName.GetValueOrDefault((conflict.Collection, conflict.Key, conflict.Id))?.At;
+
     /// <summary>The changes after a position, oldest first. The state must not change meanwhile.</summary>
     public IEnumerable<CollectionChange> After(DocumentCollection collection, ChangePosition position)
     {
