@@ -23,6 +23,16 @@ public class OpenIncidentListTests : ConsoleContext
     }
 
     [Fact]
+    public void Row_OfAReopenedIncident_HasTheAgeOfItsPresentProblem()
+    {
+        var row = Row(Quorum);
+
+        var page = Show(Listed(row with { Incident = row.Incident with { Start = row.Incident.Start.AddHours(-1) } }));
+
+        Assert.StartsWith("3\u202fmin", Query(page, "tbody td.end time")[0].TextContent);
+    }
+
+    [Fact]
     public void Row_HasItsKeyFactAndItsChannels_ButNoRuleId()
     {
         var stuck = Alert(ProblemKinds.LockAwaited, "report");

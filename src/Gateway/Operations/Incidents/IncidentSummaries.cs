@@ -8,8 +8,8 @@ internal sealed class IncidentSummaries(IncidentTracker tracker, IncidentStore s
     /// <returns>While an alert fires, all resolved problems are among the consequences.</returns>
     public ProblemGroup Of(Incident incident, ProblemGroup whole, List<AlertView> alerts)
     {
-        var firing =
-            alerts.Where(alert => alert.ResolvedAt is null).Select(alert => Incident.KeyOf(alert.Problem)).ToHashSet();
+        var firing = alerts.Where(alert => alert.ResolvedAt is null)
+            .ToLookup(alert => Incident.KeyOf(alert.Problem), alert => alert.Problem.Since);
         var nodes = whole.Nodes.Union(incident.Nodes).Order(StringComparer.Ordinal).ToList();
         if (whole.Only(Fires) is not { } current)
         {
@@ -18,12 +18,18 @@ internal sealed class IncidentSummaries(IncidentTracker tracker, IncidentStore s
 
         return current with
         {
-            Consequences = [.. current.Consequences, .. whole.All.Where(problem => !Fires(problem))],
+            Members = [.. current.Members.Select(SinceItsReturn)],
+            Consequences =
+                [.. current.Consequences.Select(SinceItsReturn), .. whole.All.Where(problem => !Fires(problem))],
             KnownNodes =
                 NamesNodes(current) ? nodes.FindAll(node => IsDown(incident, current.Cause.Region!, node)) : [],
         };
 
         bool Fires(HealthProblem problem) => firing.Contains(Incident.KeyOf(problem));
+
+        // The title is in the present tense, so the earlier occurrences of a problem do not count for its age.
+        HealthProblem SinceItsReturn(HealthProblem problem) =>
+            problem with { Since = firing[Incident.KeyOf(problem)].Min() };
     }
 
     private static bool NamesNodes(ProblemGroup group) => group.Cause.Info.About == ProblemObject.Log;

@@ -33,7 +33,8 @@ public static class IncidentStates
 /// <param name="Start">When its first problem began.</param>
 /// <param name="End">When its last alert was resolved; null while it is open.</param>
 /// <param name="Group">
-/// Its problems, grouped as on the overview. While it is open, resolved problems count only as related.
+/// Its problems, grouped as on the overview. While it is open, resolved problems count only as related, and a problem
+/// that has returned is dated at its return.
 /// </param>
 /// <param name="IsCauseKnown">Whether the group's first problem names a cause. Otherwise it is only the worst symptom.</param>
 /// <param name="AlertCount">The number of its alerts.</param>

@@ -88,7 +88,6 @@ public partial class ProblemList
     {
         Key = row.Incident.Id,
         Severity = row.Severity,
-        Since = row.Incident.Start,
         Items = [.. row.Incident.Group.Items.Select(problem => problem with { IncidentId = row.Incident.Id })],
     };
 
