@@ -15,7 +15,7 @@ public sealed record RegionTimeline(string Asked, TimelineView Found, IReadOnlyL
         return before?.Asked != asked ? new RegionTimeline(asked, found, items, found.NextCursor)
             : isMore ? new RegionTimeline(asked, found, [.. before.Entries, .. items], found.NextCursor)
             : before.Entries is [var newest, ..] && items.Any(entry => entry.Id == newest.Id)
-                ? before with { Found = found, Entries = [.. items.TakeWhile(entry => entry.Id != newest.Id), .. before.Entries] }
+                ? before with { Found = found, Entries = Merge(items, before.Entries) }
             : new RegionTimeline(asked, found, items, found.NextCursor);
     }
 
@@ -48,4 +48,8 @@ public sealed record RegionTimeline(string Asked, TimelineView Found, IReadOnlyL
                 from + (place * step), at[place].Sum(stretch => stretch.Entries), at[place].MaxBy(stretch => SeverityNames.Parse(stretch.Severity))?.Severity ?? ProblemSeverities.Info)),
         ];
     }
+
+    /// <summary>A new entry can be older than the known ones, as the start of an alert is.</summary>
+    private static List<EventView> Merge(IEnumerable<EventView> read, IEnumerable<EventView> known) =>
+        [.. read.UnionBy(known, entry => entry.Id).OrderByDescending(entry => entry.At)];
 }

@@ -156,7 +156,7 @@ public sealed class Text(TimeProvider? time = null)
         {
             double? value = double.TryParse(given.GetValueOrDefault("value"), CultureInfo.InvariantCulture, out var number) ? number : null;
             var problem = new HealthProblem(kind, "", given.GetValueOrDefault("subject"), default, value, given.GetValueOrDefault("detail"), english, "");
-            message = CodedMessage.Of(message.Code, ("problem", Of(problem with { Cause = given.GetValueOrDefault("cause") })));
+            message = message.With("problem", Of(problem with { Cause = given.GetValueOrDefault("cause") }));
         }
 
         return message?.Render(

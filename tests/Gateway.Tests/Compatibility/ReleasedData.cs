@@ -74,8 +74,17 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
             var response = responses[path] = JsonNode.Parse(text)!;
 
             // An alert that fires after the start is dated back to its cause, which can be within the recorded period.
-            response["items"]?.AsArray().RemoveAll(item => item!["topic"]?.GetValue<string>() == "system.alert.fired"
-                && !recorded!["items"]!.AsArray().Any(known => JsonNode.DeepEquals(known, item)));
+            var added = response["items"]?.AsArray().RemoveAll(
+                item => item!["topic"]?.GetValue<string>() == "system.alert.fired"
+                    && !recorded!["items"]!.AsArray().Any(known => JsonNode.DeepEquals(known, item)));
+            if (added > 0 && response["stretches"] is not null)
+            {
+                // The timeline also counts that alert.
+                foreach (var name in (string[])["total", "worries", "stretches"])
+                {
+                    response[name] = recorded![name]!.DeepClone();
+                }
+            }
 
             // The list of kinds covers the whole archive, including this process's alerts and its notice of a low disk.
             response["kinds"]?.AsArray().RemoveAll(kind => kind!.GetValue<string>() is "disk" or "alert"

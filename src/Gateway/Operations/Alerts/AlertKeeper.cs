@@ -16,7 +16,7 @@ namespace Quorate.Gateway.Alerts;
 internal sealed partial class AlertKeeper(
     Region region, RegionSet regions, AlertLedger ledger, ProblemNotebook notebook, AlertSilences silences,
     IIncidentLookup incidents, ChannelRouting routing, ArchiveIntake archive, GatewayId gateway, MonitoringFaults faults,
-    GatewayRegistry gateways, TimeProvider time)
+    GatewayRegistry gateways, AlertTimeline timeline, TimeProvider time)
 {
     /// <summary>What ends sooner is not worth calling pending.</summary>
     public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
@@ -298,13 +298,20 @@ internal sealed partial class AlertKeeper(
             await LastResolved.TryPutAsync(Cluster, "", new Stamp(end), expected: -1, cancel);
         }
 
-        if (await ledger.SaveAsync(name, after, revision, cancel) && !ledger.IsUnsaved(name)
-            && moved is { State: not AlertStates.Pending })
+        var isAccepted = await ledger.SaveAsync(name, after, revision, cancel);
+        if (!isAccepted || moved is not { State: not AlertStates.Pending })
+        {
+            return;
+        }
+
+        // The timeline needs no quorum, so it shows an outage while that lasts.
+        timeline.Add(moved, after!.FiredAt);
+        if (!ledger.IsUnsaved(name))
         {
             var fires = moved.ResolvedAt is null;
             var outcome = AlertOutcome.Of(moved);
             archive.Add(fires ? [] : [RecordRow.Of(RecordKinds.Alert, region.Id, time.GetUtcNow(), moved.Id, outcome)]);
-            archive.Add(region.Id, AlertTimeline.EntryOf(moved), isMark: fires);
+            archive.Add(region.Id, AlertEntries.Of(moved, after.FiredAt), isMark: fires);
         }
     }
 

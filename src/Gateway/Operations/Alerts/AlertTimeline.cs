@@ -4,52 +4,64 @@ using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.Alerts;
 
-/// <summary>Adds the alerts of the other gateways to this gateway's timeline.</summary>
+/// <summary>Adds the start and the end of each alert to this gateway's timeline, once.</summary>
 internal sealed class AlertTimeline(ChangeFeed feed, TimelineStore timeline, GatewayId gateway, TimeProvider time)
 {
     private static readonly TimeSpan MaxMissedAge = TimeSpan.FromDays(1);
 
+    private readonly Lock _gate = new();
     private HashSet<(string Id, string State)>? _seen;
 
-    /// <summary>The entry for the start of a firing alert, or for the end of a resolved one.</summary>
-    public static EventView EntryOf(AlertView alert)
+    /// <summary>Adds the start of a firing alert, or the end of a resolved one, unless the timeline has it.</summary>
+    /// <param name="firedAt">Null if it is unknown.</param>
+    public void Add(AlertView alert, DateTimeOffset? firedAt)
     {
-        var fires = alert.ResolvedAt is null;
-        var problem = AlertOutcome.Of(alert).Problem;
-        var state = fires ? "fired" : "resolved";
-        return CodedMessage.Of($"alert.{state}", problem).ToEvent(
-            alert.ResolvedAt ?? problem.Since, $"system.alert.{state}", fires ? problem.Severity : ProblemSeverities.Info,
-            problem.Subject, problem.Kind);
+        var problem = alert.Problem;
+        lock (_gate)
+        {
+            var known = timeline.All().Where(entry => entry.Who == problem.Kind && entry.Subject == problem.Subject)
+                .Where(entry => entry.Kind == "alert").ToList();
+            var lastEnd = known.Find(entry => entry.Topic == AlertEntries.Resolved)?.At;
+            if (lastEnd >= (alert.ResolvedAt ?? firedAt ?? problem.Since))
+            {
+                return;
+            }
+
+            if (alert.ResolvedAt is null && lastEnd > problem.Since && firedAt is { } returnedAt)
+            {
+                // Some rules date a problem that returns before its earlier end.
+                alert = alert with { Problem = problem with { Since = returnedAt } };
+            }
+
+            if (alert.ResolvedAt is not null || !IsStartOf(known.FirstOrDefault(), problem))
+            {
+                feed.Report(AlertEntries.Of(alert, firedAt));
+            }
+        }
     }
 
+    /// <summary>Adds the alerts of the other gateways.</summary>
     /// <param name="recorded">The alerts of the recent incidents. Only the first call reads them.</param>
     public void Follow(RegionAlerts region, IEnumerable<AlertView> recorded)
     {
         var missed = _seen is null ? Missed(region.Region, recorded) : [];
         var changed = region.Alerts
             .Where(alert => alert.Record.Gateway != gateway.Value && _seen?.Contains(KeyOf(alert)) != true)
-            .Select(alert => new Change(alert.Record.View, alert.Record.View.ResolvedAt ?? alert.Record.FiredAt))
+            .Select(alert => new Change(alert.Record.View, alert.Record.FiredAt))
             .Concat(missed).OrderBy(change => change.At).ToList();
         _seen = [.. region.Alerts.Select(KeyOf)];
-        if (changed.Count == 0)
-        {
-            return;
-        }
-
-        // After a restart, the timeline already has most of them.
-        var known = timeline.All().GroupBy(entry => (entry.Topic, entry.Subject, entry.Who))
-            .ToDictionary(same => same.Key, same => same.Max(entry => entry.At));
         foreach (var change in changed)
         {
-            var entry = EntryOf(change.Alert);
-            var key = (entry.Topic, entry.Subject, entry.Who);
-            if (known.GetValueOrDefault(key) < entry.At)
-            {
-                known[key] = change.At ?? time.GetUtcNow();
-                feed.Report(entry with { At = known[key] });
-            }
+            Add(change.Alert, change.FiredAt);
         }
     }
+
+    /// <summary>
+    /// Gateways without a quorum date one problem differently. A start that was added after the problem began is
+    /// therefore its own. The id of an entry is the time at which it was added.
+    /// </summary>
+    private static bool IsStartOf(EventView? last, HealthProblem problem) => last?.Topic == AlertEntries.Fired
+        && (last.At >= problem.Since || last.Id >= problem.Since.ToUnixTimeMilliseconds());
 
     private static (string, string) KeyOf(TrackedAlert alert) => (alert.Current.Id, alert.Current.State);
 
@@ -62,10 +74,13 @@ internal sealed class AlertTimeline(ChangeFeed feed, TimelineStore timeline, Gat
         var later = recorded.Where(each => each.ResolvedAt?.ToUnixTimeMilliseconds() > timeline.LastIdAtStart);
         foreach (var alert in later.Where(each => each.Problem.Region == region && each.ResolvedAt > from))
         {
-            yield return new(alert with { State = AlertStates.Firing, ResolvedAt = null }, alert.Problem.Since);
-            yield return new(alert, alert.ResolvedAt);
+            yield return new(alert with { State = AlertStates.Firing, ResolvedAt = null }, FiredAt: null);
+            yield return new(alert, FiredAt: null);
         }
     }
 
-    private sealed record Change(AlertView Alert, DateTimeOffset? At);
+    private sealed record Change(AlertView Alert, DateTimeOffset? FiredAt)
+    {
+        public DateTimeOffset At => Alert.ResolvedAt ?? FiredAt ?? Alert.Problem.Since;
+    }
 }

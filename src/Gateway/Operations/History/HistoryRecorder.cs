@@ -47,14 +47,13 @@ internal sealed class HistoryRecorder(
         }
     }
 
-    /// <summary>The timeline has the cluster's own events already. It lacks alerts and repairs.</summary>
+    /// <summary>The timeline has the cluster's own events already. It lacks repairs.</summary>
     private void AddToTimeline(string regionId, EventView change)
     {
         var isRepair = AuditedAction.Of(change) is { Error: null, Operation: "actOnSystem" or "forceReleaseLock" };
-        if (regionId == region.Id && (isRepair || change.Kind == "alert"))
+        if (regionId == region.Id && isRepair)
         {
-            // An alert is dated at the start of its problem, but the timeline is in the order of its entries.
-            feed.Report(isRepair ? change : change with { At = time.GetUtcNow() });
+            feed.Report(change);
         }
     }
 

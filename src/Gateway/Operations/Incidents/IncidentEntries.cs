@@ -1,3 +1,4 @@
+using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Incidents;
@@ -30,7 +31,7 @@ internal static class IncidentEntries
     public static IEnumerable<IncidentEntry> Of(AlertView alert)
     {
         var problem = alert.Problem;
-        yield return OfStart(CodedMessage.Of("alert.fired", problem), problem, problem.Since);
+        yield return Of(AlertEntries.OfStart(alert, firedAt: null), problem.Region!);
         if (problem.RenewedAt is { } renewedAt)
         {
             // The figures of the new fault are from a later time, so its entry has none.
@@ -41,10 +42,7 @@ internal static class IncidentEntries
 
         if (alert.ResolvedAt is { } end)
         {
-            yield return Of(
-                CodedMessage.Of("alert.resolved", AlertOutcome.Of(alert).Problem)
-                    .ToEvent(end, "system.alert.resolved", ProblemSeverities.Info, problem.Subject, problem.Kind),
-                problem.Region!);
+            yield return Of(AlertEntries.OfEnd(alert, end), problem.Region!);
         }
     }
 
@@ -78,5 +76,5 @@ internal static class IncidentEntries
     public static bool IsKeyWrite(IncidentEntry entry) => entry.Event.Topic == KeyTopic || entry.OperationId is "putKey" or "deleteKey";
 
     private static IncidentEntry OfStart(CodedMessage message, HealthProblem problem, DateTimeOffset at) =>
-        Of(message.ToEvent(at, "system.alert.fired", problem.Severity, problem.Subject, problem.Kind), problem.Region!);
+        Of(message.ToEvent(at, AlertEntries.Fired, problem.Severity, problem.Subject, problem.Kind), problem.Region!);
 }

@@ -66,7 +66,7 @@ internal static partial class IncidentReport
                 timeline.Entries.Where(entry => entry.Kind != IncidentEntryKinds.Note).OrderBy(entry => !entry.IsRelated)
                     .Select(entry => Row(
                         Time(entry.Event.At), RelationOf(entry), entry.Kind, entry.Event.Region, entry.System, entry.Actor,
-                        WordsOf(entry) + MeasurementOf(entry.Event, details)))),
+                        WordsOf(entry)))),
             .. Section("Notes", details.Notes.Count == 0 ? ["None."] : details.Notes.SelectMany(Quote).Skip(1)),
             .. limits.Any(limit => limit is not null) ? Section("Limits of this report", limits.OfType<string>().Select(limit => $"- {limit}")) : [],
         ];
@@ -98,20 +98,6 @@ internal static partial class IncidentReport
         var action => action.ToEnglish(entry.Count, entry.Unit) + (action.Error is null ? "." : $" ({action.Error}).")
             + (action.Reason is null ? "" : $" Reason: {action.Reason}"),
     };
-
-    /// <summary>The entry of an alert's end has the figures of its peak, and that of its start can be late.</summary>
-    private static string MeasurementOf(EventView item, IncidentDetails details)
-    {
-        var alerts = details.Alerts.Where(each => each.Problem.Kind == item.Who && each.Problem.Subject == item.Subject);
-        var peak = alerts.FirstOrDefault(alert => alert.Problem.Since == item.At || alert.ResolvedAt == item.At)?.Peak;
-        if (peak is null || item.Code is not ("alert.fired" or "alert.resolved"))
-        {
-            return "";
-        }
-
-        var isPeak = item.Code == "alert.resolved" || item.Message == peak.Message;
-        return isPeak ? $" Measured at {Time(peak.At)}." : " Measured when the alert fired.";
-    }
 
     private static string PeriodOf(IncidentEpisode episode) => episode.End is { } end
         ? Invariant($"{Time(episode.Start)} to {Time(end)} ({(end - episode.Start).TotalSeconds:N0} seconds)")

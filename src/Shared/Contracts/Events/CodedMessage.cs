@@ -8,7 +8,8 @@ namespace Quorate.Contracts;
 /// <param name="Arguments">The values in the message, by name. Numbers are unformatted.</param>
 public sealed partial record CodedMessage(string Code, IReadOnlyDictionary<string, string> Arguments)
 {
-    private const string Reason = "reason";
+    /// <summary>The arguments that append a sentence to any message. Each has a template of its name.</summary>
+    private static readonly string[] Appended = ["measuredAt", "measuredWhen", "reason"];
 
     /// <summary>Creates a message without the arguments that are null.</summary>
     internal static CodedMessage Of(string code, params (string Name, object? Value)[] arguments) => new(
@@ -19,6 +20,20 @@ public sealed partial record CodedMessage(string Code, IReadOnlyDictionary<strin
         code, ("problem", problem.Message), ("kind", problem.Kind), ("subject", problem.Subject), ("value", problem.Value),
         ("detail", problem.Detail), ("cause", problem.Cause));
 
+    internal CodedMessage With(string name, string value) =>
+        this with { Arguments = new Dictionary<string, string>(Arguments) { [name] = value } };
+
+    /// <summary>Adds the time of the message's figures, unless that is the time of its event.</summary>
+    internal CodedMessage Measured(DateTimeOffset at, DateTimeOffset eventAt)
+    {
+        if ((at - eventAt).Duration() < TimeSpan.FromSeconds(1))
+        {
+            return this;
+        }
+
+        return With("measuredAt", at.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture));
+    }
+
     /// <summary>The text for the API. A message that does not fit its template is reported as its code and arguments.</summary>
     internal string ToEnglish() => Render(MessageTemplates.English.GetValueOrDefault, FormatPlain) ?? $"{Code} {string.Join(' ', Arguments)}";
 
@@ -26,16 +41,16 @@ public sealed partial record CodedMessage(string Code, IReadOnlyDictionary<strin
         new(0, at, topic, severity, subject, ToEnglish(), who) { Code = Code, Arguments = Arguments };
 
     /// <summary>
-    /// Fills the template of the code, and appends the argument <c>reason</c> if there is one. <c>{name}</c> inserts an argument, and <c>{name:w}</c> the
+    /// Fills the template of the code, and those of the <see cref="Appended"/> arguments. <c>{name}</c> inserts an argument, and <c>{name:w}</c> the
     /// template <c>word.</c> followed by the argument. <c>:n</c>, <c>:b</c> and <c>:ms</c> format a count, bytes and milliseconds.
     /// </summary>
     /// <returns>Null if the template or an argument is missing, as with a message from a newer gateway.</returns>
     internal string? Render(Func<string, string?> templates, Func<long, string, string> formatNumber)
     {
         var template = templates(Code);
-        if (template is not null && Arguments.ContainsKey(Reason))
+        if (template is not null)
         {
-            template = $"{template} {templates(Reason)}";
+            template = string.Join(' ', Appended.Where(Arguments.ContainsKey).Select(templates).Prepend(template));
         }
 
         return template is null || Placeholder().Matches(template).Any(match => !Arguments.ContainsKey(match.Groups["name"].Value))

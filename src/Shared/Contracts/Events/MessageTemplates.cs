@@ -7,6 +7,8 @@ internal static class MessageTemplates
     public static readonly IReadOnlyDictionary<string, string> English = new Dictionary<string, string>
     {
         ["reason"] = "Reason: {reason}",
+        ["measuredAt"] = "Measured at {measuredAt}.",
+        ["measuredWhen"] = "Measured when {measuredWhen:w}.",
         ["alert.fired"] = "{problem}",
         ["alert.renewed"] = "A further fault began in '{subject}'.",
         ["alert.resolved"] = "Resolved: {problem}",
@@ -90,6 +92,7 @@ internal static class MessageTemplates
         ["word.transfer"] = "leadership transfer",
         ["word.operator"] = "requested by an operator",
         ["word.unknown"] = "unknown cause",
+        ["word.fired"] = "the alert fired",
         ["word.resigned"] = "resigned",
         ["word.expired"] = "lease expired",
         ["word.session_ended"] = "session ended",

@@ -19,8 +19,10 @@ internal static class TimelineFeature
     private static Ok<TimelineView> GetTimeline(PageQuery page, TimelineQuery query, TimelineStore timeline, TimeProvider time, HttpContext context)
     {
         var all = timeline.All().Where(context.Rights().Sees).ToList();
-        var found = all.Where(query.Matches).ToList();
-        var behind = page.AfterNumber is { } after ? found.Where(entry => entry.Id < after) : found;
+
+        // An entry can be added long after it happened, as the start of an alert is.
+        var found = all.Where(query.Matches).OrderByDescending(entry => entry.At).ToList();
+        var behind = page.AfterNumber is { } after ? found.SkipWhile(entry => entry.Id != after).Skip(1) : found;
         var items = page.Cut([.. behind.Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
         return TypedResults.Ok(new TimelineView(
             items.Items,

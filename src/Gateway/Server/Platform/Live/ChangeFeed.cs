@@ -110,6 +110,9 @@ public sealed partial class ChangeFeed : IDisposable
         Report(view with { Code = notice.Coded?.Code, Arguments = notice.Coded?.Arguments });
     }
 
+    /// <summary>Whether the timeline has such an entry, which may be from an earlier run.</summary>
+    internal bool HasReported(Func<EventView, bool> matches) => _timeline.All().Any(matches);
+
     internal void Report(EventView view)
     {
         if (_timeline.Add(view) is { } entry)

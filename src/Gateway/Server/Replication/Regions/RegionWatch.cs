@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
@@ -87,14 +88,10 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
     {
         foreach (var region in regions.Served.Where(region => !region.Cluster.IsReplaying))
         {
-            var pulled = region.Cluster.Peek(state => state.Regions.DeletionGuards.Active.ToDictionary(guard => guard.Collection, guard => guard.Held, StringComparer.Ordinal));
-            foreach (var (collection, held) in pulled.Where(guard => _guarded.Add((region.Id, guard.Key))))
+            var pulled = region.Cluster.Peek(state => state.Regions.DeletionGuards.Active.ToDictionary(guard => guard.Collection, StringComparer.Ordinal));
+            foreach (var guard in pulled.Values.Where(guard => _guarded.Add((region.Id, guard.Collection))))
             {
-                Report(
-                    "system.brake.pulled",
-                    "critical",
-                    collection,
-                    CodedMessage.Of("deletion_guard.blocked", ("collection", collection), ("region", region.Id), ("count", held)));
+                ReportBlocked(region.Id, guard);
             }
 
             foreach (var gone in _guarded.Where(item => item.Region == region.Id && !pulled.ContainsKey(item.Collection)).ToList())
@@ -104,6 +101,22 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
                 Report("system.brake.released", "info", gone.Collection, cleared);
             }
         }
+    }
+
+    /// <summary>A gateway that starts finds guards that have blocked for long, and may have reported them.</summary>
+    private void ReportBlocked(string region, DeletionGuard guard)
+    {
+        const string Topic = "system.brake.pulled";
+        var now = time.GetUtcNow();
+        var since = Times.Of(guard.Since) ?? now;
+        if (feed.HasReported(entry => entry.Topic == Topic && entry.Subject == guard.Collection && entry.At == since))
+        {
+            return;
+        }
+
+        var message = CodedMessage.Of(
+            "deletion_guard.blocked", ("collection", guard.Collection), ("region", region), ("count", guard.Held));
+        feed.Report(since, new Notice(Topic, "critical", guard.Collection, message.Measured(now, since)));
     }
 
     private void Report(string topic, string severity, string subject, CodedMessage message) =>
