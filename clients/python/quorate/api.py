@@ -242,7 +242,7 @@ class ConflictView(TypedDict):
     #: The region whose version is visible or was chosen; null if all versions were kept (`Fork`) or a new value was written.
     winner: str | None
     status: Literal["open", "automatic", "overwritten", "resolved", "undone"]
-    #: When the later of the versions was written.
+    #: When these versions met in this region. After a resolution or a later write, that time is no longer known, and this is when the latest version was written.
     detectedAt: str
     #: The resolution history, oldest first.
     settlements: list[SettlementView]
