@@ -207,7 +207,10 @@ public sealed partial class QuorateNode : IDisposable
         var founders = _identity.IsFounder ? _identity.Founding?.Founders.Select(founder => new NodeId(founder.Name)) : null;
         var options = _options.ToHostOptions(_identity.Member, [.. founders ?? []]) with { Snapshots = _policy };
         var host = new RaftHost(
-            options, _log!, _snapshots!, _fsync, message => transport.TrySend(message), transport.Flush, () => _peers.Cards, _logger);
+            options, _log!, _snapshots!, _fsync, message => transport.TrySend(message), transport.Flush, () => _peers.Cards, _logger)
+        {
+            ReadContacts = transport.ReadContacts,
+        };
         host.Cluster = _identity.ClusterId;
         if (!_identity.IsMember)
         {

@@ -15,6 +15,7 @@ public sealed partial class TcpNodeLink
     private readonly LinkNews _news = new();
     private Socket? _socket;
     private bool _stopped;
+    private byte _version;
 
     private void Run()
     {
@@ -58,7 +59,8 @@ public sealed partial class TcpNodeLink
             {
                 Contracts.Dialer.Connect(socket, _address);
                 var stream = _tls.Over(socket);
-                Handshake.Dial(stream, ConnectionPurpose.Client, _options.Client, Id, _options.Secret);
+                var accepted = Handshake.Dial(stream, ConnectionPurpose.Client, _options.Client, Id, _options.Secret);
+                _version = accepted.Observes ? ClientProtocol.Version : ClientProtocol.WithoutObservations;
                 return stream;
             });
             socket.SendTimeout = socket.ReceiveTimeout = (int)ClientProtocol.SilenceLimit.TotalMilliseconds;
@@ -75,13 +77,13 @@ public sealed partial class TcpNodeLink
     private void Serve(Stream stream)
     {
         var output = new TcpLinkOutput(stream, _tls is null ? _socket : null, $"link {Id} send", _options.QueuedRequestBytes, _socket!.Dispose);
-        output.TryWrite(new ClientRequest.Hello(ClientProtocol.Version));
+        output.TryWrite(new ClientRequest.Hello(_version));
         output.Flush();
         try
         {
             var frames = new FrameReader(stream, ClientProtocol.MaxReplyBytes, _tls is null ? _socket : null);
             var first = ReadReply(frames) ?? throw new EndOfStreamException("the node closed the connection");
-            if (first is not ClientReply.Welcome { Version: ClientProtocol.Version })
+            if (first is not ClientReply.Welcome welcome || welcome.Version != _version)
             {
                 throw new FormatException("the node uses a different version of the client protocol");
             }

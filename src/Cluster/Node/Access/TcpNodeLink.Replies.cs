@@ -51,6 +51,7 @@ public sealed partial class TcpNodeLink
 
         var before = _status;
         MayBeRestarting = status.Failure == NodeStatus.ShuttingDown;
+        Volatile.Write(ref _reportedAtMs, Environment.TickCount64);
         _status = status;
         if (status.Failure is not null)
         {

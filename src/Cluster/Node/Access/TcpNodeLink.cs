@@ -21,6 +21,7 @@ public sealed partial class TcpNodeLink : INodeLink
     private ILinkEvents? _events;
     private volatile TcpLinkOutput? _output;
     private volatile NodeStatus? _status;
+    private long _reportedAtMs;
     private long _lastQuestion;
 
     // What is followed: the count of requests, and the last entry handed on for the latest of them.
@@ -57,6 +58,9 @@ public sealed partial class TcpNodeLink : INodeLink
 
     /// <summary>Why there is no connection; null while there is one, and before the first attempt has ended.</summary>
     public string? LastError { get; private set; }
+
+    /// <summary>The time since <see cref="Status"/> arrived.</summary>
+    internal TimeSpan StatusAge => TimeSpan.FromMilliseconds(Environment.TickCount64 - Volatile.Read(ref _reportedAtMs));
 
     /// <summary>The clients at the node's last roll call; null while it is down, or if it holds none.</summary>
     internal IReadOnlyList<string>? PresentClients { get; private set; }

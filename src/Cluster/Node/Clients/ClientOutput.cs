@@ -178,6 +178,11 @@ internal sealed class ClientOutput
             Volatile.Write(ref _reportDue, false);
             _reportedAt = now;
             var status = _status();
+            if (Version < ClientProtocol.Version)
+            {
+                status = status with { Observations = null };
+            }
+
             ClientReplyCodec.Write(writer, new ClientReply.Report(Version > ClientProtocol.WithoutDiskSize ? status : status with { Disk = status.Disk with { TotalBytes = 0 }, CertificateEndsAt = null }));
         }
     }

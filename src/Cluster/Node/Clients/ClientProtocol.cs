@@ -29,7 +29,10 @@ namespace Quorate.Node.Clients;
 /// </summary>
 internal static class ClientProtocol
 {
-    public const byte Version = 3;
+    public const byte Version = 4;
+
+    /// <summary>The version of 0.8.0. A client uses it unless the node's handshake announces observations.</summary>
+    public const byte WithoutObservations = 3;
 
     /// <summary>Nodes are upgraded before gateways, and so still speak this version, whose reports end before the size of the disk.</summary>
     public const byte WithoutDiskSize = 2;

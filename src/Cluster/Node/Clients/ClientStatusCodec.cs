@@ -39,10 +39,15 @@ internal static class ClientStatusCodec
         writer.VarInt(status.Disk.KeptBytes);
         writer.OptionalInt64(status.ClockAheadMs);
         writer.String(status.Cluster.Value ?? "");
-        if (status.Disk.TotalBytes > 0 || status.CertificateEndsAt is not null)
+        if (status.Disk.TotalBytes > 0 || status.CertificateEndsAt is not null || status.Observations is not null)
         {
             writer.VarInt(status.Disk.TotalBytes);
             writer.VarInt(status.CertificateEndsAt?.ToUnixTimeSeconds() ?? 0);
+        }
+
+        if (status.Observations is { } observed)
+        {
+            NodeObservationsCodec.Write(writer, observed);
         }
     }
 
@@ -54,6 +59,7 @@ internal static class ClientStatusCodec
         {
             Disk = status.Disk with { TotalBytes = AtMost(ref reader, long.MaxValue) },
             CertificateEndsAt = AtMost(ref reader, DateTimeOffset.MaxValue.ToUnixTimeSeconds()) is > 0 and var end ? DateTimeOffset.FromUnixTimeSeconds(end) : null,
+            Observations = reader.Remaining == 0 ? null : NodeObservationsCodec.Read(ref reader),
         };
     }
 
@@ -169,7 +175,7 @@ internal static class ClientStatusCodec
 
     private static TimeSpan? ReadDuration(ref ByteReader reader) => reader.OptionalInt64() is { } ticks ? new TimeSpan(ticks) : null;
 
-    private static long AtMost(ref ByteReader reader, long limit)
+    internal static long AtMost(ref ByteReader reader, long limit)
     {
         var value = reader.VarInt();
         return value >= 0 && value <= limit ? value : throw new FormatException($"{value} is not from 0 to {limit}");

@@ -45,6 +45,9 @@ public sealed record NodeStatus(
 
     /// <summary>When the certificate ends that it shows now; null without TLS, and within its own process.</summary>
     public DateTimeOffset? CertificateEndsAt { get; init; }
+
+    /// <summary>Null for a node of 0.8.0 or earlier, and for a log backend.</summary>
+    internal NodeObservations? Observations { get; init; }
 }
 
 /// <param name="RoundTrip">From sending entries to the peer until it acknowledged them, its fsync included.</param>

@@ -260,7 +260,7 @@ public sealed partial class RaftHost
             SnapshotIndex: _snapshots.Latest?.Index ?? node.Snapshot.Index,
             Membership: _named.Of == node.Membership ? _named.Names : (_named = (node.Membership, node.Membership.Named())).Names,
             SinceLeader: node.TicksSinceLeader < 0 ? null : TimeSpan.FromMilliseconds((double)node.TicksSinceLeader * _options.Raft.TickMs),
-            Members: node.Role == RaftRole.Leader ? Named(node.Members) : [],
+            Members: node.Role == RaftRole.Leader ? Named(CurrentMembers(node)) : [],
             RoundTrips: node.Role == RaftRole.Leader ? Named(_roundTrips) : [],
             StartedAt: _startedAt,
             Fsync: default,
@@ -272,6 +272,12 @@ public sealed partial class RaftHost
             Mark: _applier.Mark,
             Disk: _log.Space,
             ClockAheadMs: node.ClockAheadMs,
-            Cluster: Cluster);
+            Cluster: Cluster)
+        {
+            Observations = NodeObservations.Of(node, _options.Raft, _snapshots.LengthOf),
+        };
     }
+
+    internal static IEnumerable<MemberProgress> CurrentMembers(RaftNode node) =>
+        node.Members.Where(member => !NodeObservations.IsReplaced(node.Membership, member.Id));
 }

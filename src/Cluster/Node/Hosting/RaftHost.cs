@@ -114,6 +114,9 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
     internal bool HasItsPlace => _options.Raft.Id is var self
         && (Membership.IsVoter(self) || (Membership.Contains(self) && Wanted.Any(node => node.Id == self.Name.Value && !node.Voter)));
 
+    /// <summary>Returns what the transport receives from each peer.</summary>
+    internal Func<IReadOnlyList<PeerContact>> ReadContacts { get; init; } = () => [];
+
     public bool HasRoom => _log.HasRoom;
 
     public LeaseTime? NextDue => _applier.NextDue;
@@ -335,7 +338,12 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
     public NodeStatus DetailedStatus()
     {
         var status = _status;
-        return status with { Fsync = _fsync.Figures(), Failure = status.Failure ?? _shutdown };
+        return status with
+        {
+            Fsync = _fsync.Figures(),
+            Failure = status.Failure ?? _shutdown,
+            Observations = status.Observations! with { Contacts = ReadContacts() },
+        };
     }
 
     /// <summary>Reports to the connected gateways that the coming stop is orderly.</summary>

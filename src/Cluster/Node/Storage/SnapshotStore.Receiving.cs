@@ -43,7 +43,8 @@ public sealed partial class SnapshotStore
         return done ? Complete(_incoming) : new SnapshotProgress(_incoming.Length, Installed: false);
     }
 
-    private long? LengthOf(SnapshotMeta meta)
+    /// <returns>Null if the store does not have that snapshot.</returns>
+    internal long? LengthOf(SnapshotMeta meta)
     {
         lock (_gate)
         {

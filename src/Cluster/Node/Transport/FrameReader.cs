@@ -22,6 +22,9 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
     private int _end;
     private bool _isIdle;
 
+    /// <summary>Called when bytes have arrived, with the bytes of the awaited frame if that is still incomplete, or else 0.</summary>
+    public Action<int>? Received { get; init; }
+
     /// <summary>Whether the next <see cref="Read"/> has all it needs and will not wait.</summary>
     public bool HasNext =>
         _end - _start >= PrefixSize && _end - _start - PrefixSize >= BinaryPrimitives.ReadUInt32LittleEndian(_buffer.AsSpan(_start));
@@ -61,6 +64,7 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
             }
 
             _end += read;
+            Received?.Invoke(HasNext ? 0 : _end - _start);
         }
 
         return true;

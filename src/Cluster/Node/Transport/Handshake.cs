@@ -58,7 +58,7 @@ public enum HandshakeRefusal : byte
 ///   card of the sender                        ────────▶
 ///                                             ◀────────  verdict, nonce
 ///   proofs, one for each secret               ────────▶
-///                                             ◀────────  verdict, proof, where other nodes listen
+///                                             ◀────────  verdict, proof, where other nodes listen, features
 /// </code>
 /// A proof is HMAC-SHA256 over everything said so far with the cluster secret as its key (challenge and response, both ways;
 /// the side is part of it, so that a proof cannot be reflected). Without a secret there are none. Who dials proves himself first: a stranger gets nothing to try secrets on.
@@ -70,6 +70,9 @@ internal static class Handshake
     private const byte Version = 3;
     private const int NonceBytes = 16;
     private const byte Welcome = 0;
+
+    /// <summary>A bit of the features. Releases up to 0.8.0 send no features, and ignore those that they receive.</summary>
+    private const byte ObservesPeers = 1;
 
     /// <summary>Room for the names of more founders than any cluster has.</summary>
     private const int MaxWordBytes = 16 << 10;
@@ -91,15 +94,18 @@ internal static class Handshake
         public NodeId From => Card.Id;
     }
 
+    /// <param name="Others">Where other nodes listen, as far as the other side is connected with them.</param>
+    /// <param name="Observes">Whether the other side reads probes, and reports its observations to clients.</param>
+    internal sealed record Acceptance(IReadOnlyList<PeerAddress> Others, bool Observes);
+
     /// <summary>The part of a client.</summary>
     /// <exception cref="HandshakeException">The other side refused, or could not prove that it knows the secret.</exception>
-    public static void Dial(Stream stream, ConnectionPurpose purpose, NodeId from, NodeId to, ClusterSecret? secret) =>
+    public static Acceptance Dial(Stream stream, ConnectionPurpose purpose, NodeId from, NodeId to, ClusterSecret? secret) =>
         Dial(stream, purpose, PeerCard.Of(from), to, secret);
 
     /// <summary>The part of the one who dialled.</summary>
-    /// <returns>Where other nodes listen, as far as the other side is connected with them.</returns>
     /// <exception cref="HandshakeException">The other side refused, or could not prove that it knows the secret.</exception>
-    public static IReadOnlyList<PeerAddress> Dial(Stream stream, ConnectionPurpose purpose, PeerCard from, NodeId to, ClusterSecret? secret)
+    public static Acceptance Dial(Stream stream, ConnectionPurpose purpose, PeerCard from, NodeId to, ClusterSecret? secret)
     {
         if (NameOf(stream) is { } name && !to.IsNone && name.Id != to.Name.Value)
         {
@@ -151,7 +157,8 @@ internal static class Handshake
             addresses[i] = new PeerAddress(EntryCodec.ReadNode(ref verdict), verdict.String());
         }
 
-        return addresses;
+        var features = verdict.Remaining > 0 ? verdict.Byte() : 0;
+        return new Acceptance(addresses, Observes: (features & ObservesPeers) != 0);
     }
 
     /// <summary>The part of the one who listens.</summary>
@@ -201,11 +208,8 @@ internal static class Handshake
         writer.Clear();
         writer.Byte(Welcome);
         writer.Bytes(Proof(Welcome));
-        if (hello.Purpose == ConnectionPurpose.Peer && others is not null)
-        {
-            Write(writer, others());
-        }
-
+        Write(writer, hello.Purpose == ConnectionPurpose.Peer && others is not null ? others() : []);
+        writer.Byte(ObservesPeers);
         Send(stream, writer);
         return hello;
 

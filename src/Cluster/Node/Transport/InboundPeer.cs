@@ -1,9 +1,11 @@
 using System.Net.Sockets;
+using Quorate.Contracts;
 
 namespace Quorate.Node.Transport;
 
 /// <summary>The connection on which one peer sends to this node, read by the thread that accepted it.</summary>
-internal sealed class InboundPeer(PeerCard card, Socket socket, DateTimeOffset since)
+/// <param name="back">The connection on which this node sends to the peer.</param>
+internal sealed class InboundPeer(PeerCard card, Socket socket, DateTimeOffset since, PeerConnection back)
 {
     private long _messages;
     private long _bytes;
@@ -21,28 +23,28 @@ internal sealed class InboundPeer(PeerCard card, Socket socket, DateTimeOffset s
 
     public bool ClosedByUs => _closedByUs;
 
+    public ContactMeter Contact => back.Contact;
+
     /// <summary>Reads until the connection ends.</summary>
     /// <param name="drained">Called after the last of the messages that have arrived together.</param>
     /// <exception cref="FormatException">A frame that is too large, or not a message of this peer to <paramref name="self"/>.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
     public void ReadAll(Stream stream, int maxFrameBytes, NodeId self, Action<Message> received, Action drained)
     {
-        var reader = new FrameReader(stream, maxFrameBytes, stream is NetworkStream ? socket : null);
+        var reader = new FrameReader(stream, maxFrameBytes, stream is NetworkStream ? socket : null)
+        {
+            Received = partialBytes => Contact.OnBytes(BootClock.Now, partialBytes),
+        };
         while (reader.Read() is { } frame)
         {
-            var message = MessageCodec.Read(frame);
-            if (message.From != Card.Id || message.To.Name != self.Name)
-            {
-                throw new FormatException($"a message from '{message.From}' to '{message.To}' on the connection of '{Card.Id}' to '{self}'");
-            }
-
-            Interlocked.Increment(ref _messages);
             Interlocked.Add(ref _bytes, frame.Length + FrameReader.PrefixSize);
-
-            // What is meant for another data directory under this name is nothing that this one may answer.
-            if (message.To == self)
+            if (frame.Span[0] == PeerProbe.Tag)
             {
-                received(message);
+                back.OnProbe(PeerProbe.Read(frame));
+            }
+            else
+            {
+                Deliver(MessageCodec.Read(frame), self, received);
             }
 
             if (!reader.HasNext)
@@ -55,6 +57,23 @@ internal sealed class InboundPeer(PeerCard card, Socket socket, DateTimeOffset s
     public void Close()
     {
         _closedByUs = true;
+        Contact.OnDisconnected();
         socket.Dispose();
+    }
+
+    private void Deliver(Message message, NodeId self, Action<Message> received)
+    {
+        if (message.From != Card.Id || message.To.Name != self.Name)
+        {
+            throw new FormatException($"a message from '{message.From}' to '{message.To}' on the connection of '{Card.Id}' to '{self}'");
+        }
+
+        Interlocked.Increment(ref _messages);
+
+        // What is meant for another data directory under this name is nothing that this one may answer.
+        if (message.To == self)
+        {
+            received(message);
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using Quorate.Contracts;
 using Quorate.Core.Clocks;
 using Quorate.Core.Codec;
 using Quorate.Node.Diagnostics;
@@ -32,6 +33,7 @@ internal sealed class PeerConnection
     private bool _isolated;
     private bool _closedByUs;
     private bool _isThere;
+    private volatile bool _sendsProbes;
     private long _queuedBytes;
     private long _dropped;
     private long _sentMessages;
@@ -44,6 +46,7 @@ internal sealed class PeerConnection
         NodeId peer, IReadOnlyList<EndPoint> addresses, bool isolated, TransportOptions options, TransportHandlers handlers, TlsFiles? tls, TimeProvider time, ILogger logger, Action<NodeId> disconnected)
     {
         Peer = peer;
+        Contact = new ContactMeter(peer, BootClock.Now);
         _addresses = addresses;
         Address = addresses[0];
         _isolated = isolated;
@@ -58,6 +61,8 @@ internal sealed class PeerConnection
     }
 
     public NodeId Peer { get; }
+
+    public ContactMeter Contact { get; }
 
     public bool IsConnected => Volatile.Read(ref _connected);
 
@@ -109,6 +114,15 @@ internal sealed class PeerConnection
         }
 
         _output?.Flush();
+    }
+
+    public void OnProbe(PeerProbe probe)
+    {
+        var isAnswerDue = Contact.OnProbe(probe, BootClock.Now);
+        if (isAnswerDue)
+        {
+            _output?.Flush();
+        }
     }
 
     /// <summary>Looks at the connection now; called when the peer's own connection to this node has broken.</summary>
@@ -221,7 +235,7 @@ internal sealed class PeerConnection
         {
             // On Linux the send timeout bounds connecting as well.
             socket.SendTimeout = socket.ReceiveTimeout = (int)_options.HandshakeTimeout.TotalMilliseconds;
-            var (stream, others) = HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
+            var (stream, accepted) = HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
             {
                 Contracts.Dialer.Connect(socket, Address);
                 var stream = _tls.Over(socket);
@@ -242,7 +256,8 @@ internal sealed class PeerConnection
 
             _news.Up();
             TransportLog.Connected(_logger, _options.Node, Peer, ShownAddress);
-            _handlers.Told(others);
+            _sendsProbes = accepted.Observes;
+            _handlers.Told(accepted.Others);
             return stream;
         }
         catch
@@ -297,18 +312,25 @@ internal sealed class PeerConnection
 
         foreach (var message in sending)
         {
-            Encode(writer, message);
+            Encode(writer, message, MessageCodec.Write);
+        }
+
+        // A probe leaves with Raft's messages, or with the check of an idle connection. It wakes no thread here.
+        var probe = _sendsProbes ? Contact.TakeProbe(BootClock.Now) : null;
+        if (probe is not null)
+        {
+            Encode(writer, probe.Value, static (to, due) => due.Write(to));
         }
     }
 
     /// <summary>A peer says nothing on this connection after the handshake: readable without bytes means closed or reset.</summary>
     private bool IsClosedByPeer() => _socket!.Poll(0, SelectMode.SelectRead) && _socket.Available == 0;
 
-    private static void Encode(ByteWriter writer, Message message)
+    private static void Encode<T>(ByteWriter writer, T content, Action<ByteWriter, T> write)
     {
         var start = writer.Length;
         writer.UInt32(0);
-        MessageCodec.Write(writer, message);
+        write(writer, content);
         writer.PatchUInt32(start, (uint)(writer.Length - start - FrameReader.PrefixSize));
     }
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Quorate.Contracts;
 using Quorate.Node.Diagnostics;
 
 namespace Quorate.Node.Transport;
@@ -236,7 +237,7 @@ public sealed partial class TcpTransport
     private void Receive(Socket socket, Stream stream, PeerCard card)
     {
         var peer = card.Id.Name;
-        var inbound = new InboundPeer(card, socket, _time.GetUtcNow());
+        InboundPeer inbound;
         lock (_gate)
         {
             if (_disposed || _isolated || !_outbound.TryGetValue(peer, out var back))
@@ -246,6 +247,8 @@ public sealed partial class TcpTransport
 
             // A peer that dials again has given its older connection up.
             CloseInbound(peer);
+            inbound = new InboundPeer(card, socket, _time.GetUtcNow(), back);
+            inbound.Contact.OnConnected(BootClock.Now);
             _inbound[peer] = inbound;
             back.Hurry();
         }
@@ -318,6 +321,7 @@ public sealed partial class TcpTransport
             if (_inbound.GetValueOrDefault(inbound.Peer) == inbound)
             {
                 _inbound.Remove(inbound.Peer);
+                inbound.Contact.OnDisconnected();
             }
 
             if (!inbound.ClosedByUs && _outbound.TryGetValue(inbound.Peer, out var link))

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net.Sockets;
+using Quorate.Contracts;
 using Quorate.Node.Diagnostics;
 
 namespace Quorate.Node.Transport;
@@ -69,6 +70,13 @@ public sealed partial class TcpTransport : IDisposable
     }
 
     public bool IsConnectedTo(NodeId peer) => Volatile.Read(ref _outbound).TryGetValue(peer, out var link) && link.IsConnected;
+
+    /// <summary>What this node receives from each peer.</summary>
+    internal IReadOnlyList<PeerContact> ReadContacts()
+    {
+        var now = BootClock.Now;
+        return Array.ConvertAll(_flushed, link => link.Contact.Read(now));
+    }
 
     /// <summary>Queues a message for <c>message.To</c> until <see cref="Flush"/>. Returns at once and never throws; false: dropped (no connection, queue full, unknown peer).</summary>
     public bool TrySend(Message message) =>
