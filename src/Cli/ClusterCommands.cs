@@ -14,8 +14,8 @@ internal static class ClusterCommands
         }
 
         call.PrintTable(
-            cluster, ["NODE", "ADDRESS", "ROLE", "HEALTH", "APPLIED", "BEHIND"],
-            cluster.Nodes.Select(node => new object?[] { node.Id, node.Address, node.Role, node.Health, node.AppliedIndex, node.LagEntries }), Summary(cluster));
+            cluster, ["NODE", "ADDRESS", "ROLE", "HEALTH", "APPLIED", "BEHIND", "CONDITION", "IF_STOPPED"],
+            cluster.Nodes.Select(RowOf), Summary(cluster));
         call.Exit = cluster.HasQuorum ? Exit.Done : Exit.Unavailable;
     });
 
@@ -42,6 +42,32 @@ internal static class ClusterCommands
     }
 
     public static string Summary(Topology cluster) => cluster.Consortium is { } view ? ConsortiumCommands.Summary(view with { HasQuorum = cluster.HasQuorum }) :
-        $"{cluster.HealthyVoters} of {cluster.Voters} voters are healthy; "
-        + (cluster.HasQuorum ? $"{cluster.Leader} is the leader, and {cluster.FaultTolerance} more can fail." : "there is no quorum.");
+        RaftSummary(cluster);
+
+    private static string RaftSummary(Topology cluster)
+    {
+        if (cluster.UnreachableLeader is { } leader)
+        {
+            return $"{leader} is the leader, but the gateway does not reach it, and so rejects writes.";
+        }
+
+        var voters = $"{cluster.HealthyVoters} of {cluster.Voters} voters are healthy; ";
+        if (!cluster.HasQuorum)
+        {
+            return voters + "there is no quorum.";
+        }
+
+        var bound = cluster.IsToleranceAtMost ? " Some links are not measured, so it can be fewer." : "";
+        var faults = cluster.Links.Where(link => !link.CarriesElection && IsHealthy(link.From) && IsHealthy(link.To))
+            .Select(link => $" The link from {link.From} to {link.To} is {(link.IsSlow ? "too slow for an election" : "down")}.");
+        return $"{voters}{cluster.Leader} is the leader, and {cluster.FaultTolerance} more can fail.{bound}{string.Concat(faults)}";
+
+        bool IsHealthy(string id) => cluster.Nodes.Any(node => node.Id == id && node.Condition == NodeConditions.Healthy);
+    }
+
+    private static object?[] RowOf(NodeView node) =>
+    [
+        node.Id, node.Address, node.Role, node.Health, node.IsStatusUnknown ? null : node.AppliedIndex, node.LagEntries,
+        node.Condition, node.IfStopped?.Effect,
+    ];
 }

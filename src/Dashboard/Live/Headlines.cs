@@ -16,6 +16,7 @@ internal static class Headlines
         return clusters.Exists(cluster => !cluster.HasQuorum) ? WithoutQuorum(regions, text)
             : clusters is [{ Consortium: { } consortium }] ? ConsensusWords.Sentence(consortium, text).Sentence
             : nodes.Count(node => node.Health != NodeHealths.Healthy) is > 0 and var unwell ? text.Count("Topology.Unwell", unwell, nodes.Count)
+            : clusters.Exists(cluster => cluster.IsToleranceAtMost) ? text.Count("Topology.Unmeasured", nodes.Count)
             : text.Count(clusters.TrueForAll(cluster => cluster.FaultTolerance > 0) ? "Topology.Tolerant" : "Topology.Fragile", nodes.Count);
     }
 
@@ -56,6 +57,6 @@ internal static class Headlines
             : null;
 
     private static string WithoutQuorum(IReadOnlyList<LiveStore> regions, Text text) => regions.Count == 1
-        ? text["Quorum.None"]
+        ? (regions[0].Topology is { } only ? ConditionWords.OfGateway(only, text) : null) ?? text["Quorum.None"]
         : text["Quorum.StoppedIn", string.Join(text["Quorum.Comma"], regions.Where(region => region.Topology?.HasQuorum is not true).Select(region => region.Region))];
 }

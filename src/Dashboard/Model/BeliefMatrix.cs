@@ -39,6 +39,12 @@ public sealed record BeliefMatrix(IReadOnlyList<BeliefRow> Rows)
 
     private static BeliefRow Row(NodeBelief belief, Expected expected)
     {
+        if (belief.IsStatusUnknown)
+        {
+            var none = new BeliefCell("");
+            return new BeliefRow(belief.Node, Reachable: false, none, none, none, none, none, none, none);
+        }
+
         return new BeliefRow(
             belief.Node,
             belief.Reachable,

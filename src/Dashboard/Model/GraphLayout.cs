@@ -3,8 +3,19 @@ namespace Quorate.Dashboard.Model;
 public readonly record struct GraphPoint(double X, double Y);
 
 /// <summary>Both directions between two nodes as one line; the worse state shows.</summary>
-/// <param name="RoundTripMs">Measured on the link from the leader, if either is.</param>
-public sealed record GraphEdge(string A, string B, string State, double? RoundTripMs);
+/// <param name="RoundTripMs">Of an append from the leader, or else of a probe.</param>
+public sealed record GraphEdge(string A, string B, string State, double? RoundTripMs)
+{
+    /// <summary>The state of an edge with a direction that no node has measured, and none that is down.</summary>
+    internal const string Unmeasured = "unknown";
+
+    internal bool IsSlow { get; init; }
+
+    /// <summary>The direction that is down, if the other one is up.</summary>
+    internal LinkEnds? OnlyDown { get; init; }
+
+    internal bool IsFaulty => IsSlow || State is LinkStates.Down or LinkStates.Cut;
+}
 
 /// <summary>Nodes on a circle in the order of their ids: a node keeps its place whatever its role.</summary>
 public static class GraphLayout
@@ -54,13 +65,36 @@ public static class GraphLayout
     public static IReadOnlyList<GraphEdge> Edges(IReadOnlyList<LinkView> links) =>
         [.. links
             .GroupBy(link => string.CompareOrdinal(link.From, link.To) < 0 ? (link.From, link.To) : (link.To, link.From))
-            .Select(pair => new GraphEdge(pair.Key.Item1, pair.Key.Item2, Worst(pair), pair.Max(link => link.RoundTripMs)))];
+            .Select(pair => EdgeOf(pair.Key.Item1, pair.Key.Item2, [.. pair]))];
+
+    /// <summary>Also has the unmeasured links. In Byzantine mode, it has only those of the gateway's own member.</summary>
+    internal static IReadOnlyList<GraphEdge> Edges(Topology topology)
+    {
+        if (topology.Consortium is { } view)
+        {
+            return Edges([.. topology.Links.Where(link => link.From == view.Member || link.To == view.Member)]);
+        }
+
+        var unmeasured = topology.UnmeasuredLinks?.Select(link => new LinkView(link.From, link.To, GraphEdge.Unmeasured, null));
+        return Edges([.. topology.Links, .. unmeasured ?? []]);
+    }
+
+    private static GraphEdge EdgeOf(string a, string b, List<LinkView> ways)
+    {
+        var state = Worst(ways);
+        var isSlow = state == LinkStates.Up && ways.Exists(link => link.IsSlow);
+        var probe = ways.Max(link => link.ProbeRoundTripMs);
+        var trip = isSlow ? probe : ways.Max(link => link.RoundTripMs) ?? probe;
+        var down = ways.Exists(link => link.State == LinkStates.Up) ? ways.Find(link => link.State == LinkStates.Down) : null;
+        return new(a, b, state, trip) { IsSlow = isSlow, OnlyDown = down is null ? null : new(down.From, down.To) };
+    }
 
     private static string Worst(IEnumerable<LinkView> links)
     {
         var states = links.Select(link => link.State).ToHashSet();
         return states.Contains(LinkStates.Cut) ? LinkStates.Cut
             : states.Contains(LinkStates.Down) ? LinkStates.Down
+            : states.Contains(GraphEdge.Unmeasured) ? GraphEdge.Unmeasured
             : LinkStates.Up;
     }
 }

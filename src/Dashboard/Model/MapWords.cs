@@ -7,6 +7,7 @@ internal static class MapWords
     public static string? IfStopped(SystemMember row, Text text) => row.IfStopped switch
     {
         null => null,
+        { NeedsUnmeasuredLinks: true } => text["Stop.UnmeasuredElection"],
         { Rejecting: { } rejecting } impact => Rejections(impact, rejecting, text),
         { Partitions: { } count } impact => text.Count($"Stop.{impact.Effect}", count),
         var impact => text.Word("Stop", impact.Effect),
@@ -19,9 +20,11 @@ internal static class MapWords
         var replicas = known.Count(row => row.Type == "replica");
         return (cluster?.FaultTolerance ?? known.Min(row => row.FaultTolerance)) switch
         {
+            _ when cluster is not null && ConditionWords.OfGateway(cluster, text) is not null => text["Map.ToleranceUnknown"],
             _ when cluster is { HasQuorum: false } => text.Word("UnknownReason", UnknownReasons.NoQuorum),
             _ when known is [] => text["Map.ToleranceUnknown"],
             0 => text["Map.NoneCanFail"],
+            { } count when IsAtMost(known, cluster) => text["Map.AtMostCanFail", count],
             { } count => text["Map.CanFail", count],
             _ when known.Exists(row => row.RejectsWrites is not null) => text["Systems.RejectsWrites"],
             _ when replicas > 0 => text.Count("Map.Replicas", replicas),
@@ -41,6 +44,9 @@ internal static class MapWords
 
         return names is [] ? null : text["Map.Affected", string.Join(text["Quorum.Comma"], names)];
     }
+
+    private static bool IsAtMost(List<SystemMember> rows, Topology? cluster) =>
+        cluster?.IsToleranceAtMost ?? rows.Exists(row => row.IfStopped is { NeedsUnmeasuredLinks: true });
 
     /// <summary>Begins with all partitions that reject writes, and then lists each effect.</summary>
     private static string Rejections(StopImpact impact, int rejecting, Text text)

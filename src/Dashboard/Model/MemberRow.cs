@@ -6,6 +6,9 @@ namespace Quorate.Dashboard.Model;
 /// <param name="LagEntries">Entries it still has to apply; null when unknown.</param>
 public sealed record MemberRow(string Id, string State, string? Health, long? LagEntries, string Address, string Region)
 {
+    /// <summary>Null while the topology does not know the node.</summary>
+    internal NodeView? Node { get; init; }
+
     /// <summary>On the way in or out.</summary>
     public bool IsMoving => State is MemberStates.Joining or MemberStates.Leaving;
 
@@ -26,5 +29,5 @@ public sealed record MemberRow(string Id, string State, string? Health, long? La
     };
 
     public static MemberRow Of(MemberView member, NodeView? node) =>
-        new(member.Id, member.State, node?.Health, node?.LagEntries, member.Address, member.Region);
+        new(member.Id, member.State, node?.Health, node?.LagEntries, member.Address, member.Region) { Node = node };
 }

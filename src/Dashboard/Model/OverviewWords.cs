@@ -80,12 +80,19 @@ internal static class OverviewWords
     }
 
     /// <returns>Null if the group has no failed nodes.</returns>
-    public static string? NodesDown(this Text text, ProblemGroupView group) => group.Nodes.Count switch
+    public static string? NodesDown(this Text text, ProblemGroupView group)
     {
-        0 => null,
-        1 => text["Board.NodesDown.one", group.Nodes[0]],
-        _ => text["Board.NodesDown.other", text.Join(group.Nodes)],
-    };
+        var sentences = group.Nodes.GroupBy(node => group.NodeFaults?.GetValueOrDefault(node)).Select(SentenceOf).ToList();
+        return sentences is [] ? null : string.Join(' ', sentences);
+
+        string SentenceOf(IGrouping<string?, string> same)
+        {
+            var number = same.Count() == 1 ? "one" : "other";
+            return same.Key is { } fault
+                ? text[$"Board.NodesAre.{number}", text.Join([.. same]), text.Word("Condition", fault)]
+                : text[$"Board.NodesDown.{number}", text.Join([.. same])];
+        }
+    }
 
     /// <summary>The problem's region as a prefix. An external system's problem has none, because its region only monitors it.</summary>
     public static string? Place(this Text text, HealthProblem problem) =>
@@ -96,6 +103,8 @@ internal static class OverviewWords
     /// <summary>A row's worst problem or, if it has none, its state.</summary>
     public static string State(this Text text, string facet, OverviewRow row) => (row.State, row.Problem) switch
     {
+        (not SystemStates.Unknown, _) when row.Condition is { } condition and not NodeConditions.Healthy =>
+            text.Word("Condition", condition),
         (SystemStates.Alerting, ProblemKinds.JobsFailed or ProblemKinds.DeadLetters)
             when row.Failures is { IsWave: true } && FailureWords.Wave(row.Failures, text) is { } wave => wave,
         (SystemStates.Alerting, { } kind) =>
@@ -106,7 +115,7 @@ internal static class OverviewWords
         _ when TrendWords.State(facet, row.System, row.State, row.GrowthPerSecond, text) is { } direction => direction,
         (SystemStates.Ok, _) when facet == SystemFacets.Members && row.Type == ConsortiumRowNames.Member && row.System == SystemView.Own =>
             text.Word("Standing", MemberStandings.Voting),
-        (SystemStates.Ok, _) when facet == SystemFacets.Members => text.Word("Health", NodeHealths.Healthy),
+        (SystemStates.Ok, _) when facet == SystemFacets.Members => text.Word("Condition", NodeConditions.Healthy),
         (SystemStates.Ok, _) when facet == SystemFacets.Lag && row is { System: SystemView.Own, Type: "follower" } =>
             text["Follower.in_sync"],
         (SystemStates.Stopped, _) when row.System == SystemView.Own => text["Follower.disconnected"],

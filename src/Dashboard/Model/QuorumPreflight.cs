@@ -9,17 +9,40 @@ namespace Quorate.Dashboard.Model;
 public sealed record QuorumPreflight(
     int Voters, int HealthyBefore, int HealthyAfter, bool WritesGoOn, int Survives, bool LosesLeader, bool AffectsQuorum)
 {
+    /// <summary>Whether the outcome depends on links that are not measured, or on a node that the gateway does not reach.</summary>
+    internal bool IsUnproven { get; init; }
+
+    /// <summary>Whether enough voters would remain, but could not elect a leader.</summary>
+    internal bool LacksLinks { get; init; }
+
     public Severity Severity => !WritesGoOn ? Severity.Critical
         : HealthyAfter < Voters ? Severity.Warning
         : Severity.Healthy;
 
     /// <summary>The consequence in a few words, for a table.</summary>
-    public string Verdict(Text text) => text[!WritesGoOn ? "Preflight.Stop" : LosesLeader ? "Preflight.Election" : "Preflight.GoOn"];
+    public string Verdict(Text text) => text[this switch
+    {
+        { IsUnproven: true, LosesLeader: true } => "Stop.needs_leader",
+        { IsUnproven: true } => "Stop.Unknown",
+        { WritesGoOn: false } => "Preflight.Stop",
+        { LosesLeader: true } => "Preflight.Election",
+        _ => "Preflight.GoOn",
+    }];
 
     /// <summary>The consequence in one sentence.</summary>
     public string Words(Text text)
     {
-        if (!AffectsQuorum)
+        if (IsUnproven)
+        {
+            return text["Preflight.Unproven"];
+        }
+
+        if (LacksLinks)
+        {
+            return text["Preflight.LacksLinks", HealthyAfter, Voters];
+        }
+
+        if (!AffectsQuorum && WritesGoOn)
         {
             return text["Preflight.NoEffect", HealthyAfter, Voters];
         }
@@ -39,23 +62,23 @@ public sealed record QuorumPreflight(
     {
         var counting = VoterGroups.Counting(topology);
         var counts = counting.Contains(node.Id);
-        var before = topology.HasQuorum ? topology.HealthyVoters : counting.Count;
-        var removes = action is FaultActions.Stop or FaultActions.Isolate;
-        var change = (node.Voter, removes, counts) switch
+        var before = counting.Count;
+        var outlook = QuorumOutlook.Of(topology);
+        if (action is FaultActions.Stop or FaultActions.Isolate)
         {
-            (true, true, true) => -1,
-            (true, false, false) => 1,
-            _ => 0,
-        };
-        var after = Math.Clamp(before + change, 0, topology.Voters);
-        var majority = (topology.Voters / 2) + 1;
-        return new QuorumPreflight(
-            topology.Voters,
-            before,
-            after,
-            after >= majority,
-            Math.Max(0, after - majority),
-            removes && node.Id == topology.Leader,
-            change != 0);
+            var effect = outlook.IfStopped(node).Effect;
+            var remaining = counts ? before - 1 : before;
+            var writesGoOn = effect != StopEffects.WritesStop;
+            var survives = Math.Max(outlook.Without(node.Id).Margin, 0);
+            return new(topology.Voters, before, remaining, writesGoOn, survives, node.Id == topology.Leader, counts)
+            {
+                IsUnproven = effect == StopEffects.NeedsLeader || topology.UnreachableLeader is not null,
+                LacksLinks = !writesGoOn && remaining >= outlook.Needed,
+            };
+        }
+
+        var returns = node.Voter && !counts;
+        var after = Math.Min(returns ? before + 1 : before, topology.Voters);
+        return new(topology.Voters, before, after, after >= outlook.Needed, Math.Max(after - outlook.Needed, 0), false, returns);
     }
 }

@@ -19,6 +19,11 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
             return consensus with { Brief = consensus.Severity == Severity.Critical ? text["Quorum.None"] : Degraded(text) };
         }
 
+        if (ConditionWords.OfGateway(topology, text) is { } fault)
+        {
+            return new QuorumSentence(Severity.Critical, fault);
+        }
+
         if (!topology.HasQuorum)
         {
             return WithoutQuorum(topology, text);
@@ -26,6 +31,11 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
 
         var voters = text["Quorum.Voters", topology.HealthyVoters, topology.Voters];
         var tolerance = topology.FaultTolerance == 0 ? text["Quorum.NoTolerance"] : text.Count("Quorum.Survives", topology.FaultTolerance);
+        if (topology.IsToleranceAtMost)
+        {
+            tolerance = text["Scope.Because", tolerance, text["Quorum.LinksUnmeasured"]];
+        }
+
         var leader = topology.LeaderSince is { } since
             ? text["Quorum.LeaderSince", topology.Leader, clock.Minute(since)]
             : text["Quorum.Leader", topology.Leader];
@@ -117,6 +127,7 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
     private static Severity SeverityOf(Topology topology)
     {
         var degraded = topology.HealthyVoters < topology.Voters
+            || topology is { Engine: null, Voters: > 2, FaultTolerance: 0 }
             || topology.Nodes.Any(node => node.Health != NodeHealths.Healthy);
         return degraded ? Severity.Warning : Severity.Healthy;
     }

@@ -13,11 +13,14 @@ public sealed record RegionRow(
     public bool IsAtLeast { get; init; }
 
     /// <summary>Further voters that may fail before writes stop.</summary>
-    public int Survives => Leader is null ? 0 : Math.Max(0, HealthyVoters - (Voters / 2) - 1);
+    public int Survives => Leader is null ? 0 : FaultTolerance ?? Math.Max(0, HealthyVoters - (Voters / 2) - 1);
+
+    /// <summary>Null for a region of 0.8.0, which does not report it.</summary>
+    internal int? FaultTolerance { get; init; }
 
     public Severity Severity => Voters == 0 ? Severity.Unknown
         : Leader is null ? Severity.Critical
-        : HealthyVoters < Voters ? Severity.Warning
+        : HealthyVoters < Voters || (Voters > 2 && Survives == 0) ? Severity.Warning
         : Severity.Healthy;
 
     /// <summary>The gateway's own region says more of itself, and more often, than regions say of each other.</summary>
@@ -35,10 +38,16 @@ public sealed record RegionRow(
         double? Behind(string id) => regions.Links.Where(link => link.To == id).Max(link => (double?)link.LagSeconds);
 
         RegionRow Own(double? behind) => new(
-            own, topology.Leader, topology.LeaderSince, topology.Term, topology.Voters, topology.HasQuorum ? topology.HealthyVoters : VoterGroups.Counting(topology).Count, sample?.WritesPerSecond, sample?.WriteP99Ms, behind);
+            own, topology.Leader, topology.LeaderSince, topology.Term, topology.Voters, topology.HasQuorum ? topology.HealthyVoters : VoterGroups.Counting(topology).Count, sample?.WritesPerSecond, sample?.WriteP99Ms, behind)
+        {
+            FaultTolerance = topology.FaultTolerance,
+        };
     }
 
     private static RegionRow Other(RegionView region, double? behind) => region.Quorum is { } quorum
         ? new RegionRow(region.Id, quorum.Leader, null, quorum.Term, quorum.Voters, quorum.HealthyVoters, quorum.WritesPerSecond, quorum.WriteP99Ms, behind)
+        {
+            FaultTolerance = quorum.FaultTolerance,
+        }
         : new RegionRow(region.Id, null, null, 0, 0, 0, null, null, behind);
 }

@@ -55,6 +55,8 @@ internal static class RowWords
     public static string Of(SystemRow row, Text text, DateTimeOffset now) => row switch
     {
         { IsDormant: true, State: not SystemStates.Unknown } => text["Dormant.Word"],
+        { Condition: { } condition and not NodeConditions.Healthy, State: not SystemStates.Unknown } =>
+            NodeOf(row) is { } node ? ConditionWords.Of(node, text) : text.Word("Condition", condition),
         _ when DirectionOf(row, text, now) is { } word => word,
         SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
             when Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted =>
@@ -70,8 +72,8 @@ internal static class RowWords
             row.State == SystemStates.Ok ? MemberStandings.Voting
             : member.Node?.Health == NodeHealths.Stopped ? MemberStandings.Stopped
             : MemberStandings.Unreachable),
-        SystemMember { Node: { } node } => text.Word("Health", node.Health),
-        SystemMember { State: SystemStates.Ok } => text.Word("Health", NodeHealths.Healthy),
+        SystemMember { Node: { } node } => ConditionWords.Of(node, text),
+        SystemMember { State: SystemStates.Ok } => text.Word("Condition", NodeConditions.Healthy),
         SystemLag { Follower: { } replica } => text[$"Follower.{replica.State}"],
         SystemLag { System: SystemView.Own, State: SystemStates.Stopped } => text["Follower.disconnected"],
         SystemLock { State: SystemStates.Ok } held => held.Holders.Count > 0 ? text["Lock.State.held"] : text["Lock.State.free"],
@@ -92,6 +94,8 @@ internal static class RowWords
             SystemFacets.Of(row.GetType()), row.System, row.State, TrendWords.TrendOf(row)?.GrowthPerSecond, text),
         _ => null,
     };
+
+    private static NodeView? NodeOf(SystemRow row) => (row as SystemMember)?.Node ?? (row as SystemLag)?.Node;
 
     private static string Note(long? lost, string? caveat, Text text) =>
         lost > 0 ? $" ({text["Group.LostShort", Format.Number(lost)]})" : caveat is null ? "" : $" ({text.Word("PartCaveat", caveat)})";

@@ -45,7 +45,7 @@ public sealed record ScopeHealth(string Severity, string Sentence)
         return summary.Facet switch
         {
             SystemFacets.Leaders or SystemFacets.Lag when isConsortium => text["Consensus.Degraded"],
-            SystemFacets.Members when down == count => Share("Scope.Down"),
+            SystemFacets.Members when down - summary.NotReachable == count => Share("Scope.Down"),
             SystemFacets.Leaders when leaderless == count => Share("Scope.Leaderless"),
             SystemFacets.Conflicts => text.Count("Conflicts.Headline", count),
             var facet => Share($"Scope.Troubled.{facet}"),

@@ -24,11 +24,13 @@ public static class SeverityNames
 
     public static string IconName(this Severity severity) => severity == Severity.Healthy ? "check" : severity.Name();
 
-    public static Severity Of(NodeView node) => node.Health switch
+    public static Severity Of(NodeView node) => node.Condition switch
     {
-        NodeHealths.Healthy => Severity.Healthy,
-        NodeHealths.Lagging or NodeHealths.Stopped => Severity.Warning,
-        NodeHealths.Isolated or NodeHealths.Unreachable => Severity.Critical,
+        NodeConditions.Healthy => Severity.Healthy,
+        NodeConditions.CatchingUp => Severity.Info,
+        NodeConditions.Behind or NodeConditions.NotReachable => Severity.Warning,
+        NodeConditions.Down when node.Health == NodeHealths.Stopped => Severity.Warning,
+        NodeConditions.Down or NodeConditions.Partitioned or NodeConditions.NoQuorum => Severity.Critical,
         _ => Severity.Unknown,
     };
 

@@ -107,7 +107,7 @@ public partial class TextTests
             or "SystemCause" or "SystemAdvice" or "Ending" or "RepairUnit";
 
     /// <summary>Read through <see cref="Text.Word"/>.</summary>
-    private static bool IsContractValue(string key) => key.Split('.')[0] is "Role" or "Health" or "Link" or "Mode" or "Cause" or "Member";
+    private static bool IsContractValue(string key) => key.Split('.')[0] is "Role" or "Condition" or "Link" or "Mode" or "Cause" or "Member";
 
     /// <summary>A key stands in the source whole, without its plural's end, or up to a part that is filled in.</summary>
     private static IEnumerable<string> Mentions(string key)

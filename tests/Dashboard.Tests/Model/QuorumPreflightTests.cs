@@ -63,7 +63,9 @@ public class QuorumPreflightTests
     [InlineData(5, 3, 2, false)]
     public void Of_OtherSizes_CountTheMajority(int voters, int healthy, int after, bool writesGoOn)
     {
-        var cluster = Examples.Cluster() with { Voters = voters, HealthyVoters = healthy };
+        var nodes = Enumerable.Range(1, voters)
+            .Select(number => Examples.Node($"n{number}", health: number <= healthy ? NodeHealths.Healthy : NodeHealths.Stopped));
+        var cluster = Examples.Cluster() with { Leader = "n1", Voters = voters, HealthyVoters = healthy, Nodes = [.. nodes] };
         var result = QuorumPreflight.Of(cluster, Examples.Node("n1"), FaultActions.Stop);
 
         Assert.Equal((after, writesGoOn), (result.HealthyAfter, result.WritesGoOn));

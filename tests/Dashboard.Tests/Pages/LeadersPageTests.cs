@@ -150,7 +150,7 @@ public class LeadersPageTests : ConsoleContext
 
         Choose(page, "transfer-target", "n3");
 
-        Assert.Contains("The state of n3 is “down”. The transfer will probably fail", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("The state of n3 is “down”. The gateway will reject the transfer", Find(page, "confirm-consequences").TextContent);
     }
 
     [Fact]

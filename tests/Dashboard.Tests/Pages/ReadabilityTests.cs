@@ -93,6 +93,6 @@ public class ReadabilityTests : ConsoleContext
         var text = new Text { Language = language };
 
         Assert.All(
-            ["Health.stopped", "Health.unreachable", "SystemState.unreachable", "Blobs.away"], key => Assert.Equal(text["RowProblem.node_away"], text[key]));
+            ["Condition.down", "SystemState.unreachable", "Blobs.away"], key => Assert.Equal(text["RowProblem.node_away"], text[key]));
     }
 }

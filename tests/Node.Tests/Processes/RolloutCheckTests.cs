@@ -12,7 +12,7 @@ public sealed class RolloutCheckTests
     [InlineData(3, "012", "01", "", null)]
     [InlineData(5, "01234", "0134", "", null)]
     [InlineData(5, "012", "12", "01234", null)]
-    [InlineData(3, "012", "02", "", "restarting q-2 would lose the quorum, because these voters are down: q-1.")]
+    [InlineData(3, "012", "02", "", "restarting q-2 would lose the quorum, because these voters are behind, partitioned or down: q-1.")]
     [InlineData(3, "012", "12", "", "down: q-0.")]
     [InlineData(5, "01234", "034", "", "down: q-1, q-2.")]
     [InlineData(1, "012", "012", "", "the voters q-1, q-2.")]

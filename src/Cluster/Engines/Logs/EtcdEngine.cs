@@ -39,7 +39,10 @@ public sealed class EtcdEngine : ILogEngine
     {
         var voters = Array.FindAll(await _etcd.MembersAsync(cancel), each => !each.Member.IsLearner);
         var copies = Array.ConvertAll(voters, each =>
-            new LogCopy(each.Member.Name, each.Host, each.Status?.Leader == each.Member.ID, each.Status?.Leader > 0 || each.IsStatusDenied));
+            new LogCopy(each.Member.Name, each.Host, each.Status?.Leader == each.Member.ID, each.Status?.Leader > 0 || each.IsStatusDenied)
+            {
+                Fault = each.Status?.Leader == 0 ? Contracts.NodeConditions.Partitioned : null,
+            });
         string?[] limitations =
         [
             Array.Exists(voters, each => each.IsStatusDenied) ? EtcdMember.StatusDenied : null,

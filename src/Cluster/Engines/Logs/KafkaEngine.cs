@@ -83,7 +83,10 @@ public sealed class KafkaEngine : ILogEngine
                 where partition.PartitionId == 0
                 from id in partition.Replicas.Order()
                 let broker = cluster.Brokers.Find(each => each.BrokerId == id)
-                select new LogCopy($"broker-{id}", broker is null ? "" : $"{broker.Host}:{broker.Port}", id == partition.Leader, broker is not null && partition.InSyncReplicas.Contains(id))],
+                select new LogCopy($"broker-{id}", broker is null ? "" : $"{broker.Host}:{broker.Port}", id == partition.Leader, broker is not null && partition.InSyncReplicas.Contains(id))
+                {
+                    Fault = broker is null || partition.InSyncReplicas.Contains(id) ? null : Contracts.NodeConditions.Behind,
+                }],
             _needed);
     }
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using Quorate.Contracts;
 using Quorate.Node.Access;
+using Quorate.Node.Health;
 using Quorate.Node.Transport;
 using Command = System.CommandLine.Command;
 
@@ -98,7 +100,8 @@ internal sealed class PreflightCommand
 
         // Ordinals have no leading zeros, so a longer name comes later.
         var pods = settings.Peers.Keys.Select(peer => peer.Value).OrderBy(pod => pod.Length).ThenBy(pod => pod, StringComparer.Ordinal);
-        var objection = await ObjectionAsync(cluster, [.. pods], restartsNodes: !hasSamePods && !parsed.GetValue(_noRestart));
+        var electionTimeout = TimeSpan.FromMilliseconds(settings.Node.ElectionTimeoutMaxMs);
+        var objection = await ObjectionAsync(cluster, [.. pods], restartsNodes: !hasSamePods && !parsed.GetValue(_noRestart), electionTimeout);
         if (objection is not null)
         {
             return NodeCommandLine.Complain(ExitCode.Fault, $"{objection} Nothing was changed.");
@@ -131,7 +134,7 @@ internal sealed class PreflightCommand
         return (Path.GetFileName(file), actual.Equals(hash, StringComparison.OrdinalIgnoreCase));
     }
 
-    private static async Task<string?> ObjectionAsync(ClusterClient cluster, string[] pods, bool restartsNodes)
+    private static async Task<string?> ObjectionAsync(ClusterClient cluster, string[] pods, bool restartsNodes, TimeSpan electionTimeout)
     {
         if (!await UntilAsync(() => cluster.HasCaughtUp, LoadLimit))
         {
@@ -139,6 +142,7 @@ internal sealed class PreflightCommand
                 + "only a backup leads back to an earlier version.";
         }
 
+        var assessed = ClusterAssessment.None;
         if (await UntilAsync(() => Evaluate() is null, Patience))
         {
             return null;
@@ -153,7 +157,9 @@ internal sealed class PreflightCommand
                 return "the cluster has lost its leader.";
             }
 
-            var healthy = leader.Members.Where(member => member.RecentlyActive).Select(member => member.Id).Append(leader.Id).ToList();
+            assessed = assessed.Next([.. cluster.Links.Select(NodeReport.Of)], electionTimeout, BootClock.Now);
+            var outlook = assessed.Outlook();
+            var healthy = outlook.Able.Select(node => new NodeId(node)).ToList();
             var voters = leader.Membership.All().Where(leader.Membership.IsVoter).ToList();
             var wanted = cluster.Peek(state => state.Nodes.All().Where(node => node is { Voter: true, Retired: false }).ToList());
 
@@ -163,7 +169,13 @@ internal sealed class PreflightCommand
             {
                 Joining = wanted.Select(node => node.Id).ToHashSet(),
             };
-            return check.Objection(restartsNodes);
+            var objection = check.Objection(restartsNodes);
+            if (objection is null && restartsNodes && outlook.Margin == 0 && outlook.Able.Count > outlook.Needed)
+            {
+                return $"restarting {leader.Id} would lose the quorum, because the other voters lack working links to each other.";
+            }
+
+            return objection;
         }
     }
 

@@ -6,7 +6,7 @@ namespace Quorate.Node.Commands;
 /// </summary>
 /// <param name="Pods">The nodes after the rollout, by ordinal.</param>
 /// <param name="Voters">The current voters.</param>
-/// <param name="Healthy">The voters that respond to the leader, and the leader.</param>
+/// <param name="Healthy">The voters that could take over now, and the leader.</param>
 internal sealed record RolloutCheck(IReadOnlyList<string> Pods, IReadOnlySet<string> Voters, IReadOnlySet<string> Healthy)
 {
     /// <summary>The members that are to be voters. A rollout waits for each of their pods until it has its vote.</summary>
@@ -36,7 +36,7 @@ internal sealed record RolloutCheck(IReadOnlyList<string> Pods, IReadOnlySet<str
             var remaining = voters.Count(voter => voter != pod && up.Contains(voter));
             if (down.Count > 0 && remaining <= voters.Count / 2)
             {
-                return $"restarting {pod} would lose the quorum, because these voters are down: {string.Join(", ", down)}. "
+                return $"restarting {pod} would lose the quorum, because these voters are behind, partitioned or down: {string.Join(", ", down)}. "
                     + "Repair them first. If the repair needs this change, upgrade with nodes.updateStrategy=OnDelete, "
                     + "and delete their pods.";
             }

@@ -36,10 +36,6 @@ public partial class NodeGraph(Browser browser)
         ? GraphLayout.PlaceNarrow(Topology.Nodes, (CardWidth / 2) + 2, (CardHeight / 2) + 2)
         : GraphLayout.Place(Topology.Nodes, Width, Height, (CardWidth / 2) + 2, (CardHeight / 2) + 2);
 
-    /// <summary>A member of a consortium observes only its own connections.</summary>
-    private IReadOnlyList<LinkView> ObservedLinks =>
-        Topology.Consortium is { } view ? [.. Topology.Links.Where(link => link.From == view.Member || link.To == view.Member)] : Topology.Links;
-
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
         if (firstRender && await browser.IsNarrowAsync() != _narrow)
@@ -73,17 +69,17 @@ public partial class NodeGraph(Browser browser)
         Topology.Consortium is { } view && view.Members.FirstOrDefault(member => member.Name == node.Id) is { } known ? view.StandingOf(known) : null;
 
     private string Position(NodeView node) => Topology.Consortium is not null ? Format.Name(node.Organization ?? "") :
-        Topology.Engine is null ? Text["Graph.TermApplied", Format.Number(node.Term), Format.Number(node.AppliedIndex)] : node.Address;
+        Topology.Engine is null && !node.IsStatusUnknown ? Text["Graph.TermApplied", Format.Number(node.Term), Format.Number(node.AppliedIndex)] : node.Address;
 
     private string Health(NodeView node) => StandingOf(node) is { } standing ? Text.Word("Standing", standing) :
-        Text.Word("Health", node.Health) + LagSuffix(node);
+        ConditionWords.Of(node, Text) + LagSuffix(node);
 
     /// <summary>Only the evaluation can show that a node is healthy.</summary>
     private string SeverityOf(NodeView node) => StandingOf(node) is { } standing and not MemberStandings.Voting ? MemberStandings.SeverityOf(standing) :
         (node.Health == NodeHealths.Healthy ? RowSeverities.Unknown : SeverityNames.Of(node).Name());
 
     private string EdgeLabel(GraphEdge edge) =>
-        edge.State != LinkStates.Up ? Text.Word("Link", edge.State)
+        edge.State != LinkStates.Up || edge.IsSlow ? ConditionWords.Of(edge, Text)
         : edge.RoundTripMs is { } trip && Topology.Nodes.Count <= MaxLabelled ? Text.Milliseconds(trip)
         : "";
 

@@ -14,6 +14,7 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
 
     private readonly Dictionary<string, List<KeyValue>> _keys = [];
     private readonly PatroniClusters _patroni = new(address, connection, budget);
+    private readonly EtcdProgress _progress = new();
     private Dictionary<string, DateTimeOffset?> _ends = [];
     private string _lastLease = "";
 
@@ -29,7 +30,8 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         // One member without space makes the whole cluster reject writes.
         var isFull = alarms.Exists(alarm => alarm.Contains("NOSPACE"));
         var isWritable = leader is not null && alarms is [] && !Array.Exists(members, each => each.IsStatusDenied);
-        var voting = Array.FindAll(members, each => !each.Member.IsLearner && each.Status?.Leader == leader?.Member.ID);
+        var conditions = _progress.Observe(members, leader, reading.At);
+        var voting = Array.FindAll(members, each => !each.Member.IsLearner && each.Status?.Leader == leader?.Member.ID && KeepsUp(each));
         var spare = voting.Length - ((members.Count(each => !each.Member.IsLearner) / 2) + 1);
         var isProven = isWritable && spare >= 0;
         foreach (var each in members)
@@ -37,9 +39,15 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             var (name, status) = (NameOf(each.Member), each.Status);
             var own = alarms.FindAll(alarm => alarm.Contains($"memberID:{each.Member.ID} "));
             var role = each.Member.IsLearner ? NodeRoles.Learner : each == leader ? NodeRoles.Leader : each.IsStatusDenied ? "unknown" : NodeRoles.Follower;
-            var state = !each.IsReachable ? SystemStates.Unreachable : own.Exists(alarm => alarm.Contains("NOSPACE")) ? SystemStates.Full : SystemStates.Ok;
+            var state = NodeConditions.StateOf(conditions[each] ?? NodeConditions.Healthy, hasQuorum: true);
+            if (each.IsReachable && own.Exists(alarm => alarm.Contains("NOSPACE")))
+            {
+                state = SystemStates.Full;
+            }
+
             reading.Rows.Add(new SystemMember(name, role, state, each.Host, null, status?.Version, status?.DbSize)
             {
+                Condition = state == SystemStates.Full ? null : conditions[each],
                 RejectsWrites = state == SystemStates.Full ? $"{name} is out of space (NOSPACE)." : null,
                 Cause = state == SystemStates.Full ? SystemCauses.NoSpace : null,
                 IfStopped = isProven && each.IsReachable ? IfStopped(voting.Contains(each), each == leader, spare) : null,
@@ -60,7 +68,7 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         }
 
         var voters = Array.FindAll(members, each => !each.Member.IsLearner);
-        string[] inSync = [.. voters.Where(each => each.Status?.Leader > 0).Select(each => NameOf(each.Member))];
+        string[] inSync = [.. voters.Where(each => each.Status?.Leader > 0 && KeepsUp(each)).Select(each => NameOf(each.Member))];
         var log = SystemLeader.Of("log", "raft", leader?.Member.Name, inSync, voters.Length, (long?)leader?.Status?.RaftTerm);
         if (inSync is [])
         {
@@ -78,6 +86,8 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         reading.Rows.Add(isDenied ? unread : isFull && leader is not null ? full : log);
         reading.Gaps.UnionWith(isDenied ? [new("Status", EtcdMember.StatusDenied, IsDenied: true)] : []);
         await ReadLocksAsync(reading);
+
+        bool KeepsUp(EtcdMember member) => conditions[member] == NodeConditions.Healthy;
     }
 
     /// <summary>etcd confirms its quorum before it checks a permission, so a denial proves the quorum too.</summary>
@@ -97,7 +107,7 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             return new(StopEffects.WritesStop);
         }
 
-        return new(isLeader ? StopEffects.Election : StopEffects.WritesContinue);
+        return isLeader ? new(StopEffects.Election) { NeedsUnmeasuredLinks = true } : new(StopEffects.WritesContinue);
     }
 
     private static string NameOf(Member member) => member.Name.Length > 0 ? member.Name : $"{member.ID:x}";

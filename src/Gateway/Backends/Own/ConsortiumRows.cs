@@ -14,6 +14,8 @@ internal sealed class ConsortiumRows
         let row = new SystemMember(member.Name, ConsortiumRowNames.Member, state, member.Address ?? "", member.Organization, Bytes: now.State.Bytes)
         {
             Node = now.Nodes.FirstOrDefault(node => node.Id == member.Name),
+            Condition = view.ConditionOf(member) == NodeConditions.NotReachable ? NodeConditions.NotReachable : null,
+            Links = NodeRows.LinksOf(member.Name, now),
         }
         select WithStanding(row, view.StandingOf(member), SystemStates.Unreachable);
 

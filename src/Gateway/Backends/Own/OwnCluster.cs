@@ -31,6 +31,8 @@ internal sealed class OwnCluster(
     /// <summary>Why the mirror may be out of date; null while it is current.</summary>
     public UnknownScope? Unknown => topology.Current switch
     {
+        { UnreachableLeader: { } leader } now => new(
+            SystemView.Own, null, UnknownReasons.Stale, $"This gateway does not reach the leader, {leader}.", now.LeaderlessSince),
         { HasQuorum: false } now => new(SystemView.Own, null, UnknownReasons.NoQuorum, "The cluster has no quorum.", now.LeaderlessSince),
         _ when cluster.IsReplaying => new(SystemView.Own, null, UnknownReasons.Connecting, "The gateway is still loading the state.", null),
         _ => null,
@@ -60,24 +62,15 @@ internal sealed class OwnCluster(
         SystemFacets.Locks => Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
         SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),
         SystemFacets.Lag =>
-            WithTrends([.. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)]),
+            WithTrends([.. NodeRows.LagOf(topology.Current), .. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)]),
         _ => Conflicts(),
     };
 
-    private static IEnumerable<SystemRow> Members(Topology now) =>
-        now.Nodes.Select(node => new SystemMember(node.Id, node.Role, StateOf(node, now), node.Address, node.Region, Bytes: now.State.Bytes) { Node = node });
+    private static IEnumerable<SystemRow> Members(Topology now) => now.Nodes.Select(node => NodeRows.MemberOf(node, now));
 
-    /// <summary>Without a quorum every running node is isolated from a leader, but only the stopped and unreachable nodes have failed.</summary>
-    private static string StateOf(NodeView node, Topology now) => node.Health switch
-    {
-        NodeHealths.Stopped or NodeHealths.Unreachable => SystemStates.Unreachable,
-        _ when !now.HasQuorum => SystemStates.NoQuorum,
-        NodeHealths.Healthy => SystemStates.Ok,
-        NodeHealths.Lagging => SystemStates.CatchingUp,
-        _ => SystemStates.Unreachable,
-    };
-
-    private SystemLeader WithTimeline(Topology now) => timeline.AddTo(Leader(now), now);
+    private SystemLeader WithTimeline(Topology now) => now.UnreachableLeader is { } leader
+        ? new(Log, "raft", SystemStates.Unknown, leader, [], now.Voters, now.Term)
+        : timeline.AddTo(Leader(now), now);
 
     private static SystemLeader Leader(Topology now) => SystemLeader.Of(
         Log, "raft", now.Leader, now.HasQuorum ? [.. VoterGroups.Counting(now).Order(StringComparer.Ordinal)] : [], now.Voters, now.Term);

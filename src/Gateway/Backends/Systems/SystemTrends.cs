@@ -17,7 +17,7 @@ internal sealed class SystemTrends
     /// <returns>Null if the lag is unknown or only a bound.</returns>
     public static TrendReading? ReadingOf(SystemLag reader, long? appended, int generation = 0)
     {
-        if (reader.State == SystemStates.Unknown || reader.IsCountCapped)
+        if (reader.State == SystemStates.Unknown || reader.IsCountCapped || reader is { Node: not null, Parts: [] })
         {
             return null;
         }

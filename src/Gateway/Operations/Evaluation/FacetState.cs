@@ -78,7 +78,7 @@ internal sealed record FacetState(
             MergeProblems(regions.SelectMany(region => region.Problems)),
             [.. systems.Where(system => Home(system.Region, system.Name) == system.Region).OrderBy(system => system.Name != SystemView.Own)]);
 
-        static bool IsShared(SystemRow row) => row is { System: not SystemView.Own } or SystemConflict or SystemLag { Follower: null };
+        static bool IsShared(SystemRow row) => row is { System: not SystemView.Own } or SystemConflict or SystemLag { Follower: null, Node: null };
         string? Home(string? region, string system) => homes.GetValueOrDefault((region, system), region);
         bool IsSuperseded(string? region, string system) => unreachable.Contains(region) && Home(region, system) != region;
     }
@@ -132,6 +132,7 @@ internal sealed record FacetState(
         RecordedAt = RecordedAt,
         Topologies = Topologies,
         Dormant = Dormancy.Summarize(Rows),
+        NotReachable = Rows.Count(row => row is { State: SystemStates.Unreachable, Condition: NodeConditions.NotReachable }),
     };
 
     private static bool IsVisible(Rights rights, string system) => system == SystemView.Own || rights.ReadsPartOf(system);

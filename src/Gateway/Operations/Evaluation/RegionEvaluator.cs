@@ -145,9 +145,15 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         var (verdicts, watches) = (VerdictsOf(facet), systems.All);
 
         // The states of nodes and leaders come from the nodes themselves, and need neither a quorum nor the mirror.
-        var isObserved = facet is SystemFacets.Members or SystemFacets.Leaders && unknown?.Reason != UnknownReasons.Stale;
+        var isObserved = facet is SystemFacets.Members or SystemFacets.Leaders && (own.Unknown is not null || unknown is null);
         var rows = Evaluate(own.Rows(facet).Select(row => row with { System = SystemView.Own }), isObserved ? null : unknown, verdicts).ToList();
         var scopes = new List<UnknownScope?> { unknown ?? FailedRule(facet) };
+        if (isObserved && unknown?.Reason == UnknownReasons.Stale)
+        {
+            // Only the mirror is stale while the gateway does not reach the leader.
+            scopes.Clear();
+        }
+
         foreach (var watch in watches.Skip(1))
         {
             scopes.Add(UnknownOf(watch, facet));
@@ -179,6 +185,9 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             var isKnown = link is null
                 ? unknown is null or { Reason: UnknownReasons.Partial }
                 : link.State == SystemStates.Stopped || (HasQuorum(link.Name) && HasQuorum(link.Reads));
+
+            // The nodes report their lag themselves, so it needs neither a quorum nor the mirror.
+            isKnown |= read is SystemLag { Node: not null } && own.Unknown is not null;
             yield return isKnown ? row : FacetState.AsLastKnown(row);
         }
     }

@@ -14,8 +14,8 @@ internal sealed class Restarts
     /// <param name="areAnnounced">False if the nodes do not announce a shutdown, so that any stop can be a restart.</param>
     public IReadOnlyDictionary<string, DateTimeOffset> OfNodes(Topology topology, bool areAnnounced, DateTimeOffset now) => Keep(
         from node in topology.Nodes
-        where node.Health is NodeHealths.Unreachable or NodeHealths.Isolated
-        where node.MayBeRestarting || _since.ContainsKey(node.Id) || (!areAnnounced && node.Health == NodeHealths.Unreachable)
+        where node.Condition != NodeConditions.Healthy
+        where node.MayBeRestarting || _since.ContainsKey(node.Id) || (!areAnnounced && ClusterFacts.IsSilent(node))
         select node.Id,
         now);
 

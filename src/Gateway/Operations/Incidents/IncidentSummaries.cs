@@ -11,9 +11,12 @@ internal sealed class IncidentSummaries(IncidentTracker tracker, IncidentStore s
         var firing = alerts.Where(alert => alert.ResolvedAt is null)
             .ToLookup(alert => Incident.KeyOf(alert.Problem), alert => alert.Problem.Since);
         var nodes = whole.Nodes.Union(incident.Nodes).Order(StringComparer.Ordinal).ToList();
+        var failures = nodes.SelectMany(node => FailuresOf(incident, whole.Cause.Region, node))
+            .Select(alert => alert.Problem)
+            .ToList();
         if (whole.Only(Fires) is not { } current)
         {
-            return Resolved(incident, whole, alerts, NamesNodes(whole) ? nodes : []);
+            return Resolved(incident, whole, alerts, NamesNodes(whole) ? nodes : []) with { NodeProblems = failures };
         }
 
         return current with
@@ -21,6 +24,7 @@ internal sealed class IncidentSummaries(IncidentTracker tracker, IncidentStore s
             Members = [.. current.Members.Select(SinceItsReturn)],
             Consequences =
                 [.. current.Consequences.Select(SinceItsReturn), .. whole.All.Where(problem => !Fires(problem))],
+            NodeProblems = failures,
             KnownNodes =
                 NamesNodes(current) ? nodes.FindAll(node => IsDown(incident, current.Cause.Region!, node)) : [],
         };

@@ -122,6 +122,9 @@ internal sealed class IncidentViews(IncidentTracker tracker, IncidentStore store
             [.. group.Members.Take(OverviewComposer.ListedProblems)],
             group.Consequences.Count,
             [.. group.Consequences.OrderBy(problem => problem.Kind != ProblemKinds.NodeAway).Take(OverviewComposer.ListedProblems)],
-            group.Nodes);
+            group.Nodes)
+        {
+            NodeFaults = group.NodeFaults,
+        };
     }
 }

@@ -27,7 +27,7 @@ internal static class FacetSummarizer
             rows.Count(row => RowSeverities.IsTroubled(row.Severity)),
             facet switch
             {
-                SystemFacets.Members => known.Count(row => row.State == SystemStates.Unreachable),
+                SystemFacets.Members => known.Count(IsDown),
                 SystemFacets.Leaders => known.Count(row => row is SystemLeader { Leader: null }),
                 SystemFacets.Conflicts => known.Count,
                 SystemFacets.Lag => worstLag,
@@ -39,6 +39,7 @@ internal static class FacetSummarizer
             IsAtLeast = facet == SystemFacets.Lag && IsWorstLagABound(active, worstLag),
             Growth = growth is [] ? null : growth.Sum(),
             Inactive = Math.Max(depth - (queues.Sum(queue => queue.Unconsumed) ?? 0), 0),
+            NotReachable = known.Count(row => row is SystemMember { Condition: NodeConditions.NotReachable }),
             DeadLetters = known.Sum(DeadLettersOf) ?? 0,
             DormantDeadLetters = known.Where(HasDormantFailures).Sum(DeadLettersOf) ?? 0,
             DeadLettersUnavailable = known.Count(row => row is SystemQueue { Jobs.Failed: null }),
@@ -124,11 +125,16 @@ internal static class FacetSummarizer
             _ => null,
         })
     {
+        Condition = row.Condition,
+        Links = (row as SystemMember)?.Links,
         DeadLetters = DeadLettersOf(row),
         Failures = (row as SystemQueue)?.Failures,
         IsAtLeast = row is SystemLag { IsAtLeast: true, BehindSeconds: > 0 } or SystemQueue { IsAtLeast: true },
         GrowthPerSecond = ((row as SystemQueue)?.Trend ?? (row as SystemLag)?.Trend)?.GrowthPerSecond,
     };
+
+    private static bool IsDown(SystemRow row) =>
+        row is { State: SystemStates.Unreachable, Condition: not NodeConditions.NotReachable };
 
     private static bool HasDormantFailures(SystemRow row) =>
         row.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) == true;

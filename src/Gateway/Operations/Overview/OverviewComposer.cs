@@ -38,6 +38,7 @@ internal static class OverviewComposer
         var (nodes, leaders, locks) = (Facet(SystemFacets.Members), Facet(SystemFacets.Leaders), Facet(SystemFacets.Locks));
         var (queues, conflicts, lag) = (Facet(SystemFacets.Queues), Facet(SystemFacets.Conflicts), Facet(SystemFacets.Lag));
         var (down, leaderless) = ((int)(nodes.Sum(each => each.Amount) ?? 0), (int)(leaders.Sum(each => each.Amount) ?? 0));
+        var notReachable = (int)(nodes.Sum(each => each.NotReachable) ?? 0);
         var (dead, uncounted) = (queues.Sum(each => each.DeadLetters), (int)(queues.Sum(each => each.DeadLettersUnavailable) ?? 0));
         var severities = problems.Select(group => group.Severity).Concat(sources.SelectMany(source => source.Facets.Values, (_, totals) => totals.Severity));
         return new OverviewView(
@@ -47,7 +48,7 @@ internal static class OverviewComposer
             snapshot.IsEmpty,
             problems,
             [.. sources.Zip(leadership, (source, led) => SourceOf(source, led.Terms))],
-            nodes.Fill(new OverviewTopology(nodes.Total, nodes.Known - down, down)),
+            nodes.Fill(new OverviewTopology(nodes.Total, nodes.Known - down - notReachable, down) { NotReachable = notReachable }),
             leaders.Fill(new OverviewLeaders(leaders.Total, leaders.Known - leaderless, leaderless, changes)
             {
                 IsAtLeast = trends.HasGap && elected.Contains(null),
@@ -116,6 +117,7 @@ internal static class OverviewComposer
                each.Nodes)
            {
                Newest = ProblemRecency.Newest(each.Members) is [_, ..] newest ? newest : null,
+               NodeFaults = each.NodeFaults,
            },
     ];
 

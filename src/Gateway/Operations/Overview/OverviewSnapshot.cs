@@ -131,6 +131,9 @@ internal sealed record FacetTotals(
 
     public long DormantDeadLetters { get; init; }
 
+    /// <summary>The nodes that do not respond to the gateway, but are not known to be down.</summary>
+    public int NotReachable { get; init; }
+
     /// <summary>The job queues whose number of failed jobs is not available.</summary>
     public int DeadLettersUnavailable { get; init; }
 

@@ -46,7 +46,12 @@ public sealed record NodeBelief(
     long AppliedIndex,
     long LastIndex,
     IReadOnlyList<string> Voters,
-    IReadOnlyList<string> Learners);
+    IReadOnlyList<string> Learners)
+{
+    /// <summary>Whether the node has not responded since this gateway started. The values are then empty or 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStatusUnknown { get; init; }
+}
 
 /// <param name="Target">The id of the voter that should become leader. Null: the leader chooses the most up-to-date voter.</param>
 /// <example>{ "target": "n2" }</example>

@@ -25,10 +25,14 @@ public static partial class Routes
 /// <param name="Leader">The id of the leader; null while no leader has a quorum.</param>
 /// <param name="Term">The highest term any node reports.</param>
 /// <param name="LeaderSince">When the current leader was elected.</param>
-/// <param name="HasQuorum">Whether a majority of voters is reachable and agrees on the leader.</param>
+/// <param name="HasQuorum">Whether this gateway reaches a leader that a majority of voters follows.</param>
 /// <param name="Voters">Number of voting members.</param>
-/// <param name="HealthyVoters">Voters that are running and in contact with the leader.</param>
-/// <param name="FaultTolerance">How many more voters may fail before writes stop; 0 when the next failure stops them or they have stopped.</param>
+/// <param name="HealthyVoters">The voters that could take over now, and the leader.</param>
+/// <param name="FaultTolerance">
+/// How many more voters may fail before writes stop; 0 when the next failure can stop them or they have stopped. It
+/// considers the links that an election needs.
+/// </param>
+/// <param name="Links">The links that the nodes have measured. The others are in <c>unmeasuredLinks</c>.</param>
 /// <param name="FaultInjectionEnabled">Whether nodes can be stopped and isolated through <c>/api/v1/lab</c>.</param>
 public sealed record Topology(
     DateTimeOffset At,
@@ -48,6 +52,21 @@ public sealed record Topology(
 {
     /// <summary>Deprecated: the same as <c>faultInjectionEnabled</c>.</summary>
     public bool LaboratoryEnabled => FaultInjectionEnabled;
+
+    /// <summary>The links about which no node reports, as between two followers of 0.8.0. Absent without any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LinkEnds>? UnmeasuredLinks { get; init; }
+
+    /// <summary>Whether <c>faultTolerance</c> is an upper bound, because it relies on unmeasured links.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsToleranceAtMost { get; init; }
+
+    /// <summary>
+    /// A leader that has a quorum, but does not respond to this gateway; otherwise absent. This gateway then rejects
+    /// writes, and <c>hasQuorum</c> is false.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? UnreachableLeader { get; init; }
 
     /// <summary>The size of the replicated state and its quota.</summary>
     public StateRoom State { get; init; } = StateRoom.Unknown;
@@ -127,9 +146,12 @@ public sealed record EnvironmentBadge(string Name, string Color);
 
 /// <summary>One node.</summary>
 /// <param name="Role">One of <see cref="NodeRoles"/>.</param>
-/// <param name="Health">One of <see cref="NodeHealths"/>.</param>
-/// <param name="LastContactMs">Milliseconds since this node's last contact with the leader (0 on the leader itself); null if unknown.</param>
-/// <param name="LagEntries">Entries committed by the leader that this node has not applied yet; null when either is unknown.</param>
+/// <param name="Health">One of <see cref="NodeHealths"/>. <c>condition</c> is more specific.</param>
+/// <param name="LastContactMs">
+/// Milliseconds since this node's last contact with the leader (0 on the leader itself) or, if it does not respond,
+/// with any peer; null if unknown.
+/// </param>
+/// <param name="LagEntries">The entries of the leader's log that this node lacks, also while it is down; null if unknown.</param>
 /// <param name="UptimeMs">Milliseconds since the node started; null while it is stopped.</param>
 /// <param name="FsyncP99Ms">99th percentile of the log's fsync over the last 10 seconds; null before the first.</param>
 /// <param name="KeyCount">The number of keys at the node's applied index; null if the gateway cannot inspect the node's state.</param>
@@ -166,13 +188,60 @@ public sealed record NodeView(
     long? ClockOffsetMs = null,
     DiskView? Disk = null,
     long? WallClockAheadMs = null,
-    DateTimeOffset? CertificateEndsAt = null)
+    DateTimeOffset? CertificateEndsAt = null) : INodeState
 {
+    private readonly bool? _canTakeOver;
+
     /// <summary>The time that the cluster writes down keeps within so much of a majority's wall clocks, milliseconds.</summary>
     public const long ClockBudgetMs = 1000;
 
     /// <summary>Whether the node's wall clock differs from the others by more than the allowed offset.</summary>
     public bool IsClockOff => Math.Abs(WallClockAheadMs ?? 0) > ClockBudgetMs;
+
+    /// <summary>The node's state. The current values are <see cref="NodeConditions"/>.</summary>
+    public string Condition
+    {
+        get => field ?? NodeConditions.OfHealth(Health);
+        init;
+    }
+
+    /// <summary>When the condition began; absent for a healthy node, and if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ConditionSince { get; init; }
+
+    /// <summary>Whether the node is a voter that keeps up with the leader, and so counts for the fault tolerance.</summary>
+    public bool CanTakeOver
+    {
+        get => _canTakeOver ?? (Voter && Health == NodeHealths.Healthy);
+        init => _canTakeOver = value;
+    }
+
+    /// <summary>
+    /// The effect of stopping the node: <c>writes_continue</c>, <c>election</c>, <c>writes_stop</c>, or
+    /// <c>needs_leader</c> if the outcome of the election is not proven. Absent if the node is down, or if it is unknown.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StopImpact? IfStopped { get; init; }
+
+    /// <summary>The last entry of the leader's log that the node has; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? MatchIndex { get; init; }
+
+    /// <summary>The age of the oldest entry that the node lacks, in seconds; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? LagSeconds { get; init; }
+
+    /// <summary>Whether <c>lagSeconds</c> is only a lower bound.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLagAtLeast { get; init; }
+
+    /// <summary>The snapshot that the node is receiving; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SnapshotTransfer? Snapshot { get; init; }
+
+    /// <summary>Whether the node has not responded since this gateway started. Its term and indexes are then 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStatusUnknown { get; init; }
 
     /// <summary>
     /// Whether the node is unreachable after an orderly shutdown, or after a stop that this gateway could not classify.
@@ -212,7 +281,22 @@ public static class DiskStates
 /// <summary>The connection over which <paramref name="From"/> sends to <paramref name="To"/>.</summary>
 /// <param name="State">One of <see cref="LinkStates"/>.</param>
 /// <param name="RoundTripMs">Last measured append round trip, known on links from the leader.</param>
-public sealed record LinkView(string From, string To, string State, double? RoundTripMs);
+public sealed record LinkView(string From, string To, string State, double? RoundTripMs)
+{
+    /// <summary>The round trip of the probes that the two nodes exchange, in milliseconds; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? ProbeRoundTripMs { get; init; }
+
+    /// <summary>Whether the link is up, but too slow for an election.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSlow { get; init; }
+
+    /// <summary>When the link began to be down or slow; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Since { get; init; }
+
+    internal bool CarriesElection => State == LinkStates.Up && !IsSlow;
+}
 
 public sealed record RegionNodes(string Id, IReadOnlyList<string> Nodes);
 
@@ -232,10 +316,10 @@ public static class NodeHealths
 {
     public const string Healthy = "healthy";
 
-    /// <summary>In contact, but more than a second of entries behind the leader.</summary>
+    /// <summary>In contact with the leader, but behind or catching up.</summary>
     public const string Lagging = "lagging";
 
-    /// <summary>Running, but has not heard from a leader for longer than the election timeout.</summary>
+    /// <summary>Running, but without contact with a leader.</summary>
     public const string Isolated = "isolated";
 
     /// <summary>Does not answer the gateway.</summary>

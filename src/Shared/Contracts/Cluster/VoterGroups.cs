@@ -12,7 +12,7 @@ public static class VoterGroups
         var voters = topology.Nodes.Where(node => node.Voter).ToList();
         if (topology.HasQuorum)
         {
-            return voters.Where(node => node.Health is NodeHealths.Healthy or NodeHealths.Lagging).Select(node => node.Id).ToHashSet();
+            return voters.Where(node => node.CanTakeOver).Select(node => node.Id).ToHashSet();
         }
 
         var running = voters.Where(node => node.Health is not (NodeHealths.Stopped or NodeHealths.Unreachable)).Select(node => node.Id).ToHashSet();
@@ -25,7 +25,7 @@ public static class VoterGroups
         var next = new Queue<string>(reached);
         while (next.TryDequeue(out var node))
         {
-            foreach (var link in topology.Links.Where(link => link.From == node && link.State == LinkStates.Up && among.Contains(link.To)))
+            foreach (var link in topology.Links.Where(link => link.From == node && among.Contains(link.To) && Works(link)))
             {
                 if (reached.Add(link.To))
                 {
@@ -35,5 +35,8 @@ public static class VoterGroups
         }
 
         return reached;
+
+        bool Works(LinkView link) => link.CarriesElection
+            && !topology.Links.Any(back => back.From == link.To && back.To == link.From && !back.CarriesElection);
     }
 }

@@ -16,12 +16,27 @@ internal static class MemberStandings
     {
         _ when view.EvidenceAgainst(member).Any() => DoubleSigned,
         _ when view.HasDiverged(member) => Diverged,
-        { InjectedFault: NodeHealths.Stopped } => Stopped,
+        { IsConnected: false, InjectedFault: NodeHealths.Stopped } => Stopped,
         { IsConnected: false } => Unreachable,
         { Phase: MemberPhases.Starting or MemberPhases.CatchingUp } => CatchingUp,
         { IsHealthy: true } => Voting,
         _ => MissingVotes,
     };
+
+    /// <returns>One of <see cref="NodeConditions"/>.</returns>
+    public static string ConditionOf(this ConsortiumView view, ConsortiumMemberView member) => member switch
+    {
+        { IsHealthy: true } => NodeConditions.Healthy,
+        { IsConnected: false } when view.IsAlone() || view.VotesThroughPeers(member) => NodeConditions.NotReachable,
+        { IsConnected: false } => NodeConditions.Down,
+        _ when !view.HasQuorum => NodeConditions.NoQuorum,
+        { Phase: MemberPhases.Starting or MemberPhases.CatchingUp } => NodeConditions.CatchingUp,
+        _ => NodeConditions.Behind,
+    };
+
+    /// <summary>Other members relay the votes of a member that this gateway does not reach.</summary>
+    private static bool VotesThroughPeers(this ConsortiumView view, ConsortiumMemberView member) =>
+        view.HasQuorum && member.MissedVotes == 0 && member.LastVoteHeight >= view.Height - 1;
 
     public static IEnumerable<DoubleSigningView> EvidenceAgainst(this ConsortiumView view, ConsortiumMemberView member) =>
         view.Evidence.Where(evidence => evidence.Key == member.Key);

@@ -1,10 +1,20 @@
 namespace Quorate.Contracts;
 
-/// <summary>The advice for each of <see cref="SystemCauses"/>.</summary>
+/// <summary>The advice for each of <see cref="SystemCauses"/>, and for the causes of problems with nodes.</summary>
 internal static class CauseAdvice
 {
+    /// <summary>A link between two voters is down, or too slow for an election.</summary>
+    public const string LinkBroken = "link_broken";
+
+    /// <summary>The cluster has a quorum, but the gateway does not reach its leader.</summary>
+    public const string LeaderNotReachable = "leader_not_reachable";
+
     private static readonly Dictionary<string, string> Advice = new()
     {
+        [NodeConditions.Partitioned] = "The node is running. Check the network between it and the other nodes, in both directions.",
+        [NodeConditions.NotReachable] = "Check the network between the gateway and the node, and that the node is running.",
+        [LinkBroken] = "Check the network between these nodes, in both directions. Do not stop the leader until it is repaired.",
+        [LeaderNotReachable] = "Check the network between the gateway and the leader. Meanwhile, use another gateway.",
         [SystemCauses.OutOfMemory] = "Raise maxmemory, or free memory by draining queues and deleting keys.",
         [SystemCauses.SaveFailed] = "Read the Redis log, and fix the disk space or the permissions of its data directory. Writes resume after the next save.",
         [SystemCauses.TooFewReplicas] = "Restore the replicas, or lower min-replicas-to-write.",

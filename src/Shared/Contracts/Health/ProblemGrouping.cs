@@ -24,6 +24,19 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
     /// </summary>
     public IReadOnlyList<string>? KnownNodes { get; init; }
 
+    /// <summary>The problems of <see cref="KnownNodes"/>, which can belong to an older incident.</summary>
+    public IReadOnlyList<HealthProblem> NodeProblems { get; init; } = [];
+
+    /// <summary>The fault of each of <see cref="Nodes"/> that is not down; null if all are down.</summary>
+    public IReadOnlyDictionary<string, string>? NodeFaults
+    {
+        get
+        {
+            var running = Nodes.Where(node => FaultOf(node) != NodeConditions.Down).ToDictionary(node => node, FaultOf);
+            return running.Count == 0 ? null : running;
+        }
+    }
+
     /// <summary>The most of its nodes, or else of its members, that failed together; null if all did.</summary>
     public int? MostAtOnce { get; init; }
 
@@ -53,12 +66,8 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
         return rest.Count == 0 ? null : ProblemGrouping.LedByFirst(rest);
     }
 
-    private string NodesDown => Nodes switch
-    {
-        [var only] => $"{only} is down",
-        { Count: <= NamedNodes } nodes => $"{string.Join(", ", nodes.SkipLast(1))} and {nodes[^1]} are down",
-        var nodes => $"{string.Join(", ", nodes.Take(NamedNodes))} and {nodes.Count - NamedNodes} more nodes are down",
-    };
+    private string NodesDown => string.Join(
+        ", and ", Nodes.GroupBy(FaultOf).Select(same => $"{SubjectOf([.. same])} {NodeWords.Of(same.Key)}"));
 
     private string InTurn => MostAtOnce switch
     {
@@ -66,6 +75,24 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
         1 => " in turn",
         var most => Invariant($" in turn, up to {most} at a time"),
     };
+
+    private static string SubjectOf(List<string> nodes) => nodes switch
+    {
+        [var only] => $"{only} is",
+        { Count: <= NamedNodes } => $"{string.Join(", ", nodes.SkipLast(1))} and {nodes[^1]} are",
+        _ => $"{string.Join(", ", nodes.Take(NamedNodes))} and {nodes.Count - NamedNodes} more nodes are",
+    };
+
+    private string FaultOf(string node)
+    {
+        var problems = Consequences.Concat(NodeProblems).Where(ProblemGrouping.IsFailedNode);
+        return problems.Where(problem => problem.Subject == node).MaxBy(problem => problem.Since) switch
+        {
+            { Kind: ProblemKinds.MemberMissingVotes } => NodeWords.NotVoting,
+            { Cause: { } condition } => condition,
+            _ => NodeConditions.Down,
+        };
+    }
 
     private static string Located(HealthProblem problem) => problem.Region is { } region ? $"{region}: {problem.Message}" : problem.Message;
 }

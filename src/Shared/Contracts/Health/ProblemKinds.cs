@@ -89,6 +89,12 @@ public static class ProblemKinds
         IsObserved = true)]
     public const string NodeAway = "node_away";
 
+    /// <summary>A node is in contact with the leader, but stays behind. Value: seconds. Detail: the entries.</summary>
+    [Rule(ProblemObject.Node, Warning, 30, "node.condition is behind",
+        "Check the node's disk and CPU, and the bandwidth from the leader. Do not stop other voters until it has caught up.",
+        Series = "quorate_node_lag_entries{node}", ReleasedAs = NodeAway, IsObserved = true, WorsensTo = [NodeAway])]
+    public const string NodeBehind = "node_behind";
+
     /// <summary>A connected member does not vote. Subject: the member. Value: consecutive blocks without its vote.</summary>
     [Rule(ProblemObject.Member, Warning, 5, "member.is_connected_and_not_voting",
         "Have the member check its log, disk and load. If it does not resume, vote to remove it.",

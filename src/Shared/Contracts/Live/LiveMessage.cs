@@ -188,7 +188,11 @@ public sealed record MetricsPayload(IReadOnlyList<MetricsSample> Samples);
 /// <param name="Status">The newest state of the log and its followers.</param>
 /// <param name="Samples">Oldest first.</param>
 /// <param name="Regions">The regions and the links between them as they are now; null when there is only one.</param>
-public sealed record LagPayload(SyncStatus Status, IReadOnlyList<SyncSample> Samples, RegionsView? Regions = null);
+public sealed record LagPayload(SyncStatus Status, IReadOnlyList<SyncSample> Samples, RegionsView? Regions = null)
+{
+    /// <summary>The lag of each follower and learner of the Raft cluster, without its trend.</summary>
+    public IReadOnlyList<SystemLag> Nodes { get; init; } = [];
+}
 
 /// <param name="Items">Conflicts that changed (delta) or the newest 100 (snapshot), as lists show them.</param>
 /// <param name="Open">Open conflicts in the gateway's own region.</param>

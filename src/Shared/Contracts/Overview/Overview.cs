@@ -61,6 +61,12 @@ public sealed record ProblemGroupView(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<HealthProblem>? Newest { get; init; }
+
+    /// <summary>
+    /// The fault of each of <c>nodes</c> that is not down, such as <c>partitioned</c>. Absent if all are down.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? NodeFaults { get; init; }
 }
 
 /// <summary>A region's cluster or an attached system.</summary>
@@ -123,6 +129,17 @@ public sealed record OverviewRow(
     string? Detail,
     DateTimeOffset? Since)
 {
+    /// <summary>For a node of Quorate or etcd, a more specific state; otherwise absent. See <see cref="NodeConditions"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Condition { get; init; }
+
+    /// <summary>
+    /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c> or <c>down</c>.
+    /// Unmeasured links are omitted. Absent for other rows.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Links { get; init; }
+
     /// <summary>The dead letters of a queue, or the failed jobs of a job queue; absent if the object has no such number.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? DeadLetters { get; init; }

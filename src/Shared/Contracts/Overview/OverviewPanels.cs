@@ -28,7 +28,12 @@ public abstract record OverviewPanel
 }
 
 /// <param name="Nodes">The number of nodes, brokers and servers, including unknown ones.</param>
-public sealed record OverviewTopology(int Nodes, int Up, int Down) : OverviewPanel;
+public sealed record OverviewTopology(int Nodes, int Up, int Down) : OverviewPanel
+{
+    /// <summary>The nodes that do not respond to the gateway, but are not known to be down. Absent without any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int NotReachable { get; init; }
+}
 
 /// <param name="Partitions">The number of logs, shards and partitions, including unknown ones.</param>
 /// <param name="Changes">The number of leader changes observed since <c>from</c>. Simultaneous changes in one system count once.</param>

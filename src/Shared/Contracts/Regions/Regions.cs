@@ -65,11 +65,16 @@ public sealed record RegionView(
 /// <summary>The write availability and performance of a region's cluster.</summary>
 /// <param name="Leader">The leader's id; null while no leader has a quorum.</param>
 /// <param name="HealthyVoters">
-/// The number of voters in contact with the leader. Without a leader: the size of the largest group of running voters that reach each other.
+/// The voters that could take over now, and the leader. Without a leader: the size of the largest group of running voters that reach each other.
 /// </param>
 /// <param name="WritesPerSecond">Commands committed per second since the previous sample, measured over at least 1 second.</param>
 /// <param name="WriteP99Ms">The 99th percentile latency of writes through this gateway over the last 10 seconds; null if there were none.</param>
-public sealed record RegionQuorumView(string? Leader, long Term, int Voters, int HealthyVoters, double WritesPerSecond, double? WriteP99Ms);
+public sealed record RegionQuorumView(string? Leader, long Term, int Voters, int HealthyVoters, double WritesPerSecond, double? WriteP99Ms)
+{
+    /// <summary>How many more voters may fail before writes stop. Absent if the region's release does not report it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? FaultTolerance { get; init; }
+}
 
 /// <summary>What an agent does, in the order of a reconnect.</summary>
 public static class RegionPhases

@@ -30,6 +30,10 @@ public sealed record FacetSummary(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DormantSummary? Dormant { get; init; }
 
+    /// <summary>The rows in the state <c>unreachable</c> that are not known to be down. Absent without any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int NotReachable { get; init; }
+
     /// <summary>When the archived rows were evaluated. Absent without <c>at</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? RecordedAt { get; init; }

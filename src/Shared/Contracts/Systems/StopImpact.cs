@@ -2,11 +2,15 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>What the last poll proves about stopping one member of an attached system.</summary>
+/// <summary>What the last observation proves about stopping one node or member.</summary>
 /// <param name="Effect">The worst effect. The current effects are <see cref="StopEffects"/>.</param>
 /// <param name="Partitions">The number of Kafka partitions with this effect; otherwise null.</param>
 public sealed record StopImpact(string Effect, int? Partitions = null)
 {
+    /// <summary>Whether the election needs links between the other voters, which etcd does not report.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NeedsUnmeasuredLinks { get; init; }
+
     /// <summary>All Kafka partitions that then reject writes with acks=all; absent if none does.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Rejecting { get; init; }
@@ -42,7 +46,7 @@ public static class StopEffects
     /// <summary>Writes stop until a replica is promoted. An automatic failover is not proven.</summary>
     public const string NeedsPromotion = "needs_promotion";
 
-    /// <summary>Partitions need a new leader. Whether they then accept writes is not proven.</summary>
+    /// <summary>The log or partitions need a new leader. Whether they then accept writes is not proven.</summary>
     public const string NeedsLeader = "needs_leader";
 
     public const string WritesStop = "writes_stop";

@@ -106,6 +106,10 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FollowerView? Follower { get; init; }
 
+    /// <summary>The details of a follower or learner of Quorate's Raft cluster; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodeView? Node { get; init; }
+
     /// <summary>The trend of <c>behind</c>. Archived rows have none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowTrend? Trend { get; init; }

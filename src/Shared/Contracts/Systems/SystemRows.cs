@@ -94,6 +94,13 @@ public abstract record SystemRow(string Name, string Type, string State)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LastState { get; init; }
 
+    /// <summary>
+    /// For a node of Quorate or etcd, a more specific state; otherwise absent. The current values are
+    /// <see cref="NodeConditions"/>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Condition { get; init; }
+
     /// <summary>Why the object rejects writes, which makes the row critical; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RejectsWrites { get; init; }
@@ -126,7 +133,7 @@ public sealed record SystemMember(string Name, string Type, string State, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServerStatistics? Statistics { get; init; }
 
-    /// <summary>The effect of stopping a member of an attached system; absent unless it is proven.</summary>
+    /// <summary>The effect of stopping the member; absent if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StopImpact? IfStopped { get; init; }
 
@@ -141,6 +148,13 @@ public sealed record SystemMember(string Name, string Type, string State, string
     /// <summary>The number of partitions that a Kafka broker leads; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? LedPartitions { get; init; }
+
+    /// <summary>
+    /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c> or <c>down</c>.
+    /// Unmeasured links are omitted. Absent for other rows.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Links { get; init; }
 
     /// <summary>The details of a Quorate node; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -58,10 +58,14 @@ public partial class BeliefsTable(TimeProvider time)
     }
 
     private static Severity SeverityOf(BeliefMatrix matrix) =>
-        matrix.Disagreements > 0 ? Severity.Critical : matrix.Silent > 0 ? Severity.Warning : Severity.Healthy;
+        matrix.Disagreements > 0 || LacksLeader(matrix) ? Severity.Critical : matrix.Silent > 0 ? Severity.Warning : Severity.Healthy;
 
     private string Verdict(BeliefMatrix matrix) =>
         matrix.Disagreements > 0 ? Text.Count("Beliefs.Disagreements", matrix.Disagreements)
         : matrix.Silent > 0 ? Text.Count("Beliefs.Silent", matrix.Silent)
-        : Text["Beliefs.Agree"];
+        : Text[LacksLeader(matrix) ? "SystemState.leaderless" : "Beliefs.Agree"];
+
+    /// <summary>Nodes that all lack a leader agree with each other, but that is no sign of health.</summary>
+    private static bool LacksLeader(BeliefMatrix matrix) =>
+        matrix.Silent == 0 && matrix.Rows.All(row => row.Leader.Value == "");
 }

@@ -23,8 +23,11 @@ public partial class BoardPanel
         return true;
     }
 
-    /// <summary>Ignores the trend, which has one point for several seconds.</summary>
+    /// <summary>Ignores the trend, which has one point for several seconds, and the links, which compare by reference.</summary>
     private static bool HasSameFigures(OverviewPanel panel, OverviewPanel other) =>
-        panel.Rows.SequenceEqual(other.Rows) && panel.Unknown.SequenceEqual(other.Unknown)
+        panel.Rows.Select(WithoutLinks).SequenceEqual(other.Rows.Select(WithoutLinks))
+        && panel.Unknown.SequenceEqual(other.Unknown)
         && panel with { Rows = other.Rows, Unknown = other.Unknown, Trend = other.Trend } == other;
+
+    private static OverviewRow WithoutLinks(OverviewRow row) => row.Links is null ? row : row with { Links = null };
 }

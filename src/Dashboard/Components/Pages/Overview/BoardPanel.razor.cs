@@ -52,7 +52,8 @@ public partial class BoardPanel
             OverviewTopology { Nodes: > 0 } nodes => Summary(
                 Text["Overview.HealthyOf", Format.Number(nodes.Up), Format.Number(nodes.Nodes)],
                 null,
-                nodes.Down > 0 ? Text["Board.NodesUpAndDown", Format.Number(nodes.Down)] : Text["Board.NodesUp"]),
+                nodes.Down > 0 ? Text["Board.NodesUpAndDown", Format.Number(nodes.Down)] : Text["Board.NodesUp"],
+                nodes.NotReachable > 0 ? Text["Board.NodesNotReachable", nodes.NotReachable] : null),
             OverviewLeaders { Rows: [{ Type: ConsortiumRowNames.Consensus, State: not SystemStates.Unknown } only] } => only.Detail is null
                 ? Summary(Text["Consensus.HaltedShort"], "critical", Text["Overview.WritesStopped"])
                 : Summary(Text["Consensus.RotatingShort"], null, Text["Consensus.RotatingNote"]),

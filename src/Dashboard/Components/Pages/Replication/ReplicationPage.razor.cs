@@ -86,6 +86,11 @@ public partial class ReplicationPage
     private string? Headline(FacetSummary summary)
     {
         var shown = TrendWords.AsShown(_worst, _rows);
+        if (shown is SystemLag { Node: { Condition: NodeConditions.CatchingUp } node })
+        {
+            return Text["Lag.NodeIs", node.Id, ConditionWords.Of(node, Text)];
+        }
+
         if (TrendWords.Growing(shown, Text) is { } growing)
         {
             return growing;
@@ -102,7 +107,7 @@ public partial class ReplicationPage
         return stores is null ? summary.Total == 0 ? null : well
             : IsConsortium ? Text["Consensus.AllCurrent"]
             : ShowsRegions ? Headlines.Regions(stores, Text)
-            : Headlines.Followers(stores, Text, _rows) ?? Headlines.Regions(stores, Text);
+            : Headlines.Followers(stores, Text, _rows) ?? Headlines.Regions(stores, Text) ?? (summary.Total == 0 ? null : well);
     }
 
     private async Task TriggerAsync(string? region)

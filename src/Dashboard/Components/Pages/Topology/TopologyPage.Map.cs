@@ -45,9 +45,9 @@ public partial class TopologyPage
         }
 
         // Only the evaluation can show that a node is healthy.
-        var isDown = node.Health is NodeHealths.Stopped or NodeHealths.Unreachable;
-        var state = isDown ? SystemStates.Unreachable : SystemStates.Unknown;
-        return new(node.Id, node.Role, state, node.Address) { System = SystemView.Own, Node = node };
+        var isHealthy = node.Condition == NodeConditions.Healthy;
+        var state = isHealthy ? SystemStates.Unknown : NodeConditions.StateOf(node.Condition, hasQuorum: true);
+        return new(node.Id, node.Role, state, node.Address) { System = SystemView.Own, Node = node, Condition = node.Condition };
     }
 
     private string AddressOf(SystemMember row)

@@ -55,9 +55,17 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
 
     private static TimeSpan? Uptime(NodeView node) => node.UptimeMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
 
+    /// <summary>A node that has not responded since the gateway started has no known term or index.</summary>
+    private static NodeView? Reported(NodeView? node) => node is { IsStatusUnknown: false } ? node : null;
+
+    private IReadOnlyList<RegionLinkView> RegionLinks => ShowsOwn && !IsPast ? Store.Regions?.Links ?? [] : [];
+
+    private string LinkWords(string from, string to) =>
+        ConditionWords.Of(Opened.Topology!.Links.FirstOrDefault(link => link.From == from && link.To == to), Text);
+
     /// <summary>The topology is pushed and can be newer than the row, which then no longer applies.</summary>
     private SystemMember? RowOf(NodeView node) =>
-        _rows.FirstOrDefault(row => row.Node is { } read && (read.Region, read.Id, read.Health) == (node.Region, node.Id, node.Health));
+        _rows.FirstOrDefault(row => row.Node is { } read && (read.Region, read.Id, read.Health, read.Condition) == (node.Region, node.Id, node.Health, node.Condition));
 
     /// <summary>The table reports a failure, because it calls the same route.</summary>
     private async Task ReadRowsAsync()
@@ -74,7 +82,7 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
 
     /// <summary>Whether it is safe to stop it, for whoever does so on its machine; null for a node that does not run.</summary>
     private QuorumPreflight? IfStopped(NodeView node) =>
-        node.Health is not (NodeHealths.Stopped or NodeHealths.Unreachable) && Clusters.FirstOrDefault(cluster => cluster.Nodes.Any(each => (each.Region, each.Id) == (node.Region, node.Id))) is { } view
+        node.Role != NodeRoles.Offline && Clusters.FirstOrDefault(cluster => cluster.Nodes.Any(each => (each.Region, each.Id) == (node.Region, node.Id))) is { } view
             ? QuorumPreflight.Of(view, node, FaultActions.Stop)
             : null;
 
@@ -94,6 +102,7 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
     private string? Affected()
     {
         List<string?> parts = [Summary?.Troubled > 0 ? MapWords.Affected(_rows, Text) : null];
+        parts.Add(ShowsOwn ? BrokenLink() : null);
         var isReported = Summary is { Troubled: 0, Problems: [{ Kind: ProblemKinds.GatewayMissing }, ..] };
         if (!isReported && Gateways.Find(gateway => gateway.State == GatewayStates.Missing) is { } missing)
         {
@@ -101,6 +110,27 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
         }
 
         return parts.Exists(part => part is not null) ? string.Join(" · ", parts.OfType<string>()) : null;
+    }
+
+    /// <summary>The first broken link that the state of no node explains; null if there is none.</summary>
+    private string? BrokenLink()
+    {
+        if (RegionLinks.FirstOrDefault(link => link.State is RegionLinkStates.Cut or RegionLinkStates.Down) is { } regions)
+        {
+            return Text["Map.LinkDown", regions.From, regions.To];
+        }
+
+        foreach (var cluster in Clusters)
+        {
+            var healthy = cluster.Nodes.Where(node => node.Condition == NodeConditions.Healthy).Select(node => node.Id).ToList();
+            var broken = cluster.Links.FirstOrDefault(link => !link.CarriesElection && healthy.Contains(link.From) && healthy.Contains(link.To));
+            if (broken is not null)
+            {
+                return Text[broken.IsSlow ? "Map.LinkSlow" : "Map.LinkDown", broken.From, broken.To];
+            }
+        }
+
+        return null;
     }
 
     private string? Headline(FacetSummary summary)

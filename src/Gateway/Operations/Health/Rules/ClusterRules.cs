@@ -28,13 +28,6 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
     /// <summary>Whether the gateway has just started, and has not yet seen all voters healthy.</summary>
     public bool IsConnecting { get; init; }
 
-    public IEnumerable<NodeView> FailedVoters =>
-        Topology.Nodes.Where(node => node is { Voter: true, Health: not (NodeHealths.Healthy or NodeHealths.Lagging) });
-
-    /// <summary>Whether the leader reaches a node that this gateway does not.</summary>
-    public bool IsOnlyUnreachableHere(NodeView node) => node.Health == NodeHealths.Unreachable
-        && Topology.Links.Any(link => link.From == Topology.Leader && link.To == node.Id && link.State == LinkStates.Up);
-
     /// <summary>Lets a finding wait while all of these nodes may be restarting.</summary>
     public Finding Excuse(Finding finding, params List<NodeView> nodes) =>
         Topology.HasQuorum && nodes.Count > 0 && nodes.TrueForAll(node => Restarting.ContainsKey(node.Id))
@@ -62,6 +55,8 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
                 new(AlertEndings.Removed, $"{id} was no longer a member."),
             { Kind: ProblemKinds.NodeAway } when node?.Health is NodeHealths.Healthy or NodeHealths.Lagging =>
                 new(AlertEndings.Cleared, $"{node.Id} is back."),
+            { Kind: ProblemKinds.NodeBehind } when node?.Condition == NodeConditions.Healthy =>
+                new(AlertEndings.Cleared, $"{node.Id} had then caught up."),
             { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum => new(AlertEndings.Cleared, "The quorum is back."),
             { Kind: ProblemKinds.NoSpareVoter } when Topology is { HasQuorum: true, FaultTolerance: > 0 } =>
                 new(AlertEndings.Cleared, $"{Topology.HealthyVoters} of {Topology.Voters} voters were then healthy."),
@@ -72,9 +67,12 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
     /// <summary>A node that is down reports neither its disk nor its clock.</summary>
     public override bool IsUnknown(HealthProblem problem) =>
         problem is { Info.About: ProblemObject.Node, Kind: not ProblemKinds.NodeAway }
-        && Topology.Nodes.Any(node => node.Id == problem.Subject && IsDown(node));
+        && Topology.Nodes.Any(node => node.Id == problem.Subject && IsSilent(node));
 
-    public static bool IsDown(NodeView node) => node.Health is NodeHealths.Unreachable or NodeHealths.Stopped;
+    public static bool IsDown(NodeView node) => node.Condition == NodeConditions.Down;
+
+    /// <summary>Whether the node does not respond to this gateway.</summary>
+    public static bool IsSilent(NodeView node) => node.Condition is NodeConditions.Down or NodeConditions.NotReachable;
 }
 
 /// <summary>The quorum, the nodes and the replicated state.</summary>
@@ -86,7 +84,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     /// The leader confirms the loss of a node after its election timeout. Both alerts must fire together, or people
     /// would receive two messages.
     /// </summary>
-    private static readonly TimeSpan MaxConfirmation = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan MaxConfirmation = TimeSpan.FromSeconds(15);
 
     private readonly Restarts _restarts = new();
     private DateTimeOffset? _spareLostAt;
@@ -99,9 +97,9 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         _spareLostAt = LacksSpare(topology) ? _spareLostAt ?? now : null;
         _startedAt ??= now;
 
-        // An embedded node that was stopped is known to be down.
+        // A node that has responded and then gone is not still starting.
         _hasConnected |= (topology.HasQuorum && topology.HealthyVoters == topology.Voters)
-            || topology.Nodes.Any(node => node.Health == NodeHealths.Stopped);
+            || topology.Nodes.Any(node => ClusterFacts.IsDown(node) && !node.IsStatusUnknown);
 
         // A winner that never heard from a leader has just started, as all nodes do in a restart of the cluster.
         var elections = cluster.Peek(state => state.Terms.All()
@@ -117,7 +115,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         {
             Restarting = _restarts.OfNodes(topology, areAnnounced, now),
             IsConnecting = !_hasConnected && now - _startedAt < FirstConnection,
-            Gateway = topology.Nodes.Any(node => node.Health == NodeHealths.Unreachable) ? gateway.Value : null,
+            Gateway = topology.Nodes.Any(ClusterFacts.IsSilent) ? gateway.Value : null,
             SpareLostAt = now - _spareLostAt < MaxConfirmation ? _spareLostAt : null,
             LeadersLost = elections.FindAll(at => now - at < HealthRules.Recently),
             BackedUpAt = Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? Times.Of(firstTerm?.From),
@@ -132,6 +130,9 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
 
     [Finds(ProblemKinds.NodeAway)]
     public static IEnumerable<Finding> NodesAway(ClusterFacts facts) => LostNodes(facts).Select(facts.ExcuseStart);
+
+    [Finds(ProblemKinds.NodeBehind)]
+    public static IEnumerable<Finding> NodesBehind(ClusterFacts facts) => NodeFindings.Behind(facts.Topology);
 
     /// <summary>
     /// If the leader fails, the spare voter is lost before the election ends. Its alert then fires with the node's.
@@ -152,7 +153,14 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         { Consortium: { } view } => [new(WholeCluster, ConsortiumRules.WhyHalted(view))],
         { Engine: { } engine } =>
             [new(WholeCluster, $"Writes are blocked by the log backend at {engine.Address}.", Detail: engine.Failure)],
-        { Nodes: [_, ..] nodes } when nodes.All(node => node.Health == NodeHealths.Unreachable) =>
+        { UnreachableLeader: { } leader } =>
+        [
+            new(WholeCluster, $"Gateway {facts.Gateway} does not reach the leader, {leader}, so it rejects writes.")
+            {
+                Cause = CauseAdvice.LeaderNotReachable,
+            },
+        ],
+        { Nodes: [_, ..] nodes } when nodes.All(node => node.Condition == NodeConditions.NotReachable || node.IsStatusUnknown) =>
             [new(WholeCluster, $"Gateway {facts.Gateway} reaches no node, so it rejects writes.")],
         _ => [new(WholeCluster, "The cluster has no quorum, so writes are rejected.")],
     };
@@ -161,34 +169,12 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     private static IEnumerable<Finding> LostSpare(ClusterFacts facts) => facts.Topology switch
     {
         { Consortium: { } view } => ConsortiumRules.NoToleranceLeft(view),
-        { HasQuorum: true, FaultTolerance: 0, Voters: > 2 and var voters, HealthyVoters: var healthy }
-            when !facts.FailedVoters.Any(facts.IsOnlyUnreachableHere) =>
-        [
-            facts.Excuse(
-                new(WholeCluster, $"One more failure will stop writes: {healthy} of {voters} voters are healthy.", healthy)
-                {
-                    SuspectedAt = facts.SpareLostAt,
-                },
-                [.. facts.FailedVoters]),
-        ],
+        { HasQuorum: true, FaultTolerance: 0, Voters: > 2 } => [NodeFindings.NoSpare(facts)],
         _ => [],
     };
 
-    /// <summary>Without a quorum no node hears from a leader. That is one problem, and not one for each node.</summary>
     private static IEnumerable<Finding> LostNodes(ClusterFacts facts) =>
-        facts.Topology.Consortium is { } view ? ConsortiumRules.MembersAway(view) :
-        from node in facts.Topology.Nodes
-        let words = node.Health switch
-        {
-            _ when facts.IsOnlyUnreachableHere(node) => $"is unreachable from gateway {facts.Gateway}",
-            NodeHealths.Unreachable => "is down (not responding)",
-            NodeHealths.Stopped => "is down (stopped)",
-            NodeHealths.Isolated when facts.Topology.HasQuorum => "is partitioned from the leader",
-            _ => null,
-        }
-        where words is not null
-        let grace = facts.IsOnlyUnreachableHere(node) ? MaxConfirmation : default
-        select facts.Excuse(new(Named(node.Id), $"{node.Id} {words}.", Detail: node.Health) { Grace = grace }, node);
+        facts.Topology.Consortium is { } view ? ConsortiumRules.MembersAway(view) : NodeFindings.Away(facts);
 
     [Finds(ProblemKinds.LeadersLost)]
     public static IEnumerable<Finding> LeadersLost(ClusterFacts facts) => facts.LeadersLost is { Count: > 0 } lost

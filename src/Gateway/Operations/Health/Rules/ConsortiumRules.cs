@@ -47,11 +47,23 @@ internal sealed class ConsortiumRules(ITopologySource topology, IConsortium? con
     }
 
     public static IEnumerable<Finding> MembersAway(ConsortiumView view) =>
-        from member in view.Members
-        where member is { IsConnected: false } or { InjectedFault: NodeHealths.Stopped }
-        let health = member.InjectedFault == NodeHealths.Stopped ? NodeHealths.Stopped : NodeHealths.Unreachable
-        let cause = health == NodeHealths.Stopped ? "stopped" : "not responding"
-        select new Finding(Named(member.Name), $"{Title(member)} is down ({cause}), so its votes are missing.", Detail: health);
+        view.Members.Where(member => !member.IsConnected).Select(member => Away(view, member));
+
+    private static Finding Away(ConsortiumView view, ConsortiumMemberView member)
+    {
+        var isStopped = member.InjectedFault == NodeHealths.Stopped;
+        var health = isStopped ? NodeHealths.Stopped : NodeHealths.Unreachable;
+        if (view.ConditionOf(member) == NodeConditions.NotReachable)
+        {
+            return new(Named(member.Name), $"{Title(member)} is not reachable from this gateway.", Detail: health)
+            {
+                Cause = NodeConditions.NotReachable,
+            };
+        }
+
+        var cause = isStopped ? "stopped" : "not responding";
+        return new(Named(member.Name), $"{Title(member)} is down ({cause}), so its votes are missing.", Detail: health);
+    }
 
     [Finds(ProblemKinds.MemberMissingVotes)]
     public static IEnumerable<Finding> MissingVotes(ConsortiumFacts facts) =>

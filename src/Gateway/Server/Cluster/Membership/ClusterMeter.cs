@@ -34,12 +34,21 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
         State("quorate_lock_waiters", state => state.Locks.Waiters, "Requests waiting for a lock.");
         State("quorate_messages", state => state.Queues.Range("").Sum(queue => queue.Length), "Messages in all queues, excluding dead letters.");
         State("quorate_sessions", state => state.Sessions.Count, "Open client sessions.");
-        Node("quorate_node_up", node => node.Role == NodeRoles.Offline ? 0 : 1, "1 while the node responds.");
+        Node("quorate_node_up", node => node.Health is NodeHealths.Unreachable or NodeHealths.Stopped ? 0 : 1, "1 while the node responds.");
+        meter.CreateObservableGauge(
+            "quorate_node_condition",
+            () => topology.Current.Nodes.SelectMany(Conditions),
+            description: "1 for the node's present condition, and 0 for the others.");
+        Node("quorate_node_lag_entries", node => node.LagEntries, "Entries of the leader's log that the node lacks. Absent if unknown.");
+        meter.CreateObservableGauge(
+            "quorate_node_lag_seconds",
+            () => topology.Current.Nodes.Where(node => node.LagSeconds is not null).Select(TimeLag),
+            description: "Age of the oldest entry that the node lacks, or a lower bound after a compaction. Absent if unknown.");
         Node("quorate_node_is_leader", node => node.Role == NodeRoles.Leader ? 1 : 0, "1 while the node is the leader.");
-        Node("quorate_node_term", node => node.Term, "The node's current Raft term.");
-        Node("quorate_node_commit_index", node => node.CommitIndex, "Highest log index that the node knows to be committed.");
-        Node("quorate_node_applied_index", node => node.AppliedIndex, "Highest log index that the node has applied.");
-        Node("quorate_node_snapshot_index", node => node.SnapshotIndex, "Last log index in the node's newest snapshot.");
+        Node("quorate_node_term", node => Reported(node)?.Term, "The node's current Raft term.");
+        Node("quorate_node_commit_index", node => Reported(node)?.CommitIndex, "Highest log index that the node knows to be committed.");
+        Node("quorate_node_applied_index", node => Reported(node)?.AppliedIndex, "Highest log index that the node has applied.");
+        Node("quorate_node_snapshot_index", node => Reported(node)?.SnapshotIndex, "Last log index in the node's newest snapshot.");
         Node("quorate_node_fsync_p99_seconds", node => (node.FsyncP99Ms ?? 0) / 1000, "99th percentile of the log's fsync time over 10 seconds.");
         Node(
             "quorate_node_clock_ahead_seconds", node => (node.WallClockAheadMs ?? 0) / 1000.0,
@@ -51,9 +60,21 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
         void State(string name, Func<Core.StateMachine.ClusterState, long> value, string description) =>
             meter.CreateObservableGauge(name, () => cluster.Peek(value), description: description);
 
-        void Node(string name, Func<NodeView, double> value, string description) => meter.CreateObservableGauge(
+        void Node(string name, Func<NodeView, double?> value, string description) => meter.CreateObservableGauge(
             name,
-            () => topology.Current.Nodes.Select(node => new Measurement<double>(value(node), new KeyValuePair<string, object?>("node", node.Id))),
+            () => topology.Current.Nodes.Where(node => value(node) is not null)
+                .Select(node => new Measurement<double>(value(node)!.Value, LabelOf(node))),
             description: description);
     }
+
+    private static KeyValuePair<string, object?> LabelOf(NodeView node) => new("node", node.Id);
+
+    private static NodeView? Reported(NodeView node) => node.IsStatusUnknown ? null : node;
+
+    private static IEnumerable<Measurement<double>> Conditions(NodeView node) => NodeConditions.All.Select(
+        condition => new Measurement<double>(node.Condition == condition ? 1 : 0, LabelOf(node), new("condition", condition)));
+
+    /// <summary>For a node that has been down since before a compaction, a bound is all that is ever known.</summary>
+    private static Measurement<double> TimeLag(NodeView node) =>
+        new Estimate(node.LagSeconds!.Value, node.IsLagAtLeast).ToExportedMeasurement(exportsBound: true, LabelOf(node));
 }

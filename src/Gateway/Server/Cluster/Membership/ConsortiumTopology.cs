@@ -8,11 +8,16 @@ internal static class ConsortiumTopology
     {
         var own = ofLink.Nodes[0];
         var hasQuorum = ofLink.HasQuorum && view.HasQuorum;
-        var healthy = view.Members.Where(member => HealthOf(member, view) == NodeHealths.Healthy).Select(member => member.Name).ToList();
+        var healthy = view.Members.Where(member => member.IsHealthy).Select(member => member.Name).ToList();
 
         // Proposers change with every block. Clients take a leader as the sign that writes are accepted, so the name stays the same while it can.
         var leader = !hasQuorum ? null : healthy.Find(name => name == view.Member) ?? healthy.FirstOrDefault() ?? view.Member ?? own.Id;
         NodeView[] nodes = [.. view.Members.Select(NodeOf)];
+
+        // A member observes only its own connections.
+        var pairs = view.Members.SelectMany(one => view.Members.Where(other => other != one), (one, other) => (From: one, To: other))
+            .ToLookup(pair => pair.From.Key == view.Key || pair.To.Key == view.Key);
+        var unmeasured = pairs[false].Select(pair => new LinkEnds(pair.From.Name, pair.To.Name)).ToList();
         return ofLink with
         {
             Leader = leader,
@@ -22,7 +27,9 @@ internal static class ConsortiumTopology
             HealthyVoters = healthy.Count,
             FaultTolerance = hasQuorum ? view.FaultTolerance ?? 0 : 0,
             Nodes = nodes,
-            Links = [.. from one in view.Members from other in view.Members where one != other select LinkOf(one, other, view.Member)],
+            Links = [.. pairs[true].Select(pair => LinkOf(pair.From, pair.To, view.Key))],
+            UnmeasuredLinks = unmeasured is [] ? null : unmeasured,
+            IsToleranceAtMost = false,
             Regions = [new RegionNodes(own.Region, [.. nodes.Select(node => node.Id)])],
             Partitions = [new PartitionView(0, leader)],
             Consortium = view,
@@ -30,13 +37,17 @@ internal static class ConsortiumTopology
 
         NodeView NodeOf(ConsortiumMemberView member)
         {
-            var (health, height) = (HealthOf(member, view), member.Height ?? 0);
-            var role = health is NodeHealths.Stopped or NodeHealths.Unreachable ? NodeRoles.Offline
+            var condition = view.ConditionOf(member);
+            var health = HealthOf(member, condition);
+            var height = member.Height ?? 0;
+            var role = !member.IsConnected ? NodeRoles.Offline
                 : member.Name == leader ? NodeRoles.Leader
                 : NodeRoles.Follower;
             return new(
                 member.Name, member.Address ?? "", own.Region, role, Voter: true, health, own.Term, height, height, height, 0, null, null, null, null, null)
             {
+                Condition = condition,
+                CanTakeOver = member.IsHealthy,
                 Organization = member.Organization,
                 Weight = member.Weight,
                 Stake = view.Stake is { } stake ? stake.Members.FirstOrDefault(each => each.Name == member.Name)?.Stake ?? 0 : null,
@@ -51,23 +62,25 @@ internal static class ConsortiumTopology
             .Concat(view.Stake?.Members.Select(member => $"{member.Stake}:{member.Unbonding}") ?? [])
             .Append($"{view.Phase}:{view.FaultTolerance}:{view.Evidence.Count}:{view.Divergences.Count}:{view.Anchoring}"));
 
-    private static string HealthOf(ConsortiumMemberView member, ConsortiumView view) => member switch
+    /// <summary>Fault injection only names the cause of a fault that has been observed.</summary>
+    private static string HealthOf(ConsortiumMemberView member, string condition) => (condition, member.InjectedFault) switch
     {
-        { InjectedFault: NodeHealths.Stopped or NodeHealths.Isolated } => member.InjectedFault,
-        { IsHealthy: true } => NodeHealths.Healthy,
-        { IsConnected: false } or { Phase: MemberPhases.Diverged or MemberPhases.Failed } => NodeHealths.Unreachable,
-        { Phase: MemberPhases.CatchingUp } when view.HasQuorum => NodeHealths.Lagging,
+        (NodeConditions.Down or NodeConditions.NotReachable, NodeHealths.Stopped) => NodeHealths.Stopped,
+        (not NodeConditions.Healthy, NodeHealths.Isolated) => NodeHealths.Isolated,
 
         // It is connected, but its votes are missing or cannot be trusted.
-        _ => NodeHealths.Isolated,
+        (NodeConditions.Behind, _) => NodeHealths.Isolated,
+        _ => NodeConditions.HealthOf(condition),
     };
 
-    /// <summary>A member knows only its own connections. Two members that it reaches are assumed to reach each other.</summary>
-    private static LinkView LinkOf(ConsortiumMemberView from, ConsortiumMemberView to, string? own) => new(
-        from.Name,
-        to.Name,
-        from.InjectedFault == NodeHealths.Isolated || to.InjectedFault == NodeHealths.Isolated ? LinkStates.Cut
-        : from.IsConnected && to.IsConnected ? LinkStates.Up
-        : LinkStates.Down,
-        from.Name == own ? to.RoundTripMs : null);
+    private static LinkView LinkOf(ConsortiumMemberView from, ConsortiumMemberView to, string ownKey)
+    {
+        var state = from.IsConnected && to.IsConnected ? LinkStates.Up : LinkStates.Down;
+        if (state == LinkStates.Down && (from.InjectedFault == NodeHealths.Isolated || to.InjectedFault == NodeHealths.Isolated))
+        {
+            state = LinkStates.Cut;
+        }
+
+        return new(from.Name, to.Name, state, from.Key == ownKey ? to.RoundTripMs : null);
+    }
 }

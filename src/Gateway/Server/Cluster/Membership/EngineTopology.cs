@@ -1,4 +1,5 @@
 using Quorate.Engines.Links;
+using Quorate.Engines.Logs;
 
 namespace Quorate.Gateway.Cluster;
 
@@ -8,28 +9,30 @@ internal static class EngineTopology
     /// <param name="ofLink">With the link as its only node.</param>
     public static Topology Of(Topology ofLink, LogLink link)
     {
-        var (health, own) = (link.Health, ofLink.Nodes[0] with { Disk = null, UptimeMs = null, LastContactMs = null, LagEntries = null });
-        NodeView[] nodes = [.. health.Copies.Select(copy => own with
+        var health = link.Health;
+        var own = ofLink.Nodes[0] with
         {
-            Id = copy.Id,
-            Address = copy.Address,
-            Role = !copy.IsInSync ? NodeRoles.Offline : copy.Leads ? NodeRoles.Leader : NodeRoles.Follower,
-            Health = copy.IsInSync ? NodeHealths.Healthy : NodeHealths.Unreachable,
-        }).DefaultIfEmpty(own)];
-        var inSync = nodes.Count(node => node.Health == NodeHealths.Healthy);
-        var leader = ofLink.HasQuorum ? Array.Find(nodes, node => node.Role == NodeRoles.Leader)?.Id ?? own.Id : null;
+            Disk = null, UptimeMs = null, LastContactMs = null, LagEntries = null, LagSeconds = null, MatchIndex = null,
+            IfStopped = null,
+        };
+        NodeView[] copies = [.. health.Copies.Select(copy => NodeOf(copy, own, ofLink.HasQuorum))];
+        var leader = ofLink.HasQuorum ? Array.Find(copies, node => node.Role == NodeRoles.Leader)?.Id ?? own.Id : null;
+
+        // The backend does not report the links between its servers.
+        var links = copies.SelectMany(one => copies.Where(other => other != one), (one, other) => new LinkEnds(one.Id, other.Id)).ToList();
+        var outlook = QuorumOutlook.Of(leader, health.Needed, copies, [], links);
+        NodeView[] nodes = [.. copies.Select(node => WithStopImpact(node, outlook)).DefaultIfEmpty(own)];
         return ofLink with
         {
             Leader = leader,
             LeaderSince = null,
             Voters = nodes.Length,
-            HealthyVoters = inSync,
-            FaultTolerance = ofLink.HasQuorum ? Math.Max(inSync - health.Needed, 0) : 0,
+            HealthyVoters = nodes.Count(node => node.Health == NodeHealths.Healthy),
+            FaultTolerance = Math.Max(outlook.Margin, 0),
+            IsToleranceAtMost = !outlook.IsProven,
             Nodes = nodes,
-            Links = [.. from one in nodes
-                        from other in nodes
-                        where one != other
-                        select new LinkView(one.Id, other.Id, one.Health == NodeHealths.Healthy && other.Health == NodeHealths.Healthy ? LinkStates.Up : LinkStates.Down, null)],
+            Links = [],
+            UnmeasuredLinks = links is [] ? null : links,
             Regions = [new RegionNodes(own.Region, [.. nodes.Select(node => node.Id)])],
             Partitions = [new PartitionView(0, leader)],
             Engine = new EngineView(link.Address, health.Needed, link.RoundTrip.Figures().P99?.TotalMilliseconds, link.Failure, link.SnapshotFailure,
@@ -44,4 +47,28 @@ internal static class EngineTopology
             },
         };
     }
+
+    private static NodeView NodeOf(LogCopy copy, NodeView own, bool hasQuorum)
+    {
+        var condition = copy.IsInSync ? NodeConditions.Healthy : copy.Fault ?? NodeConditions.Down;
+        if (condition == NodeConditions.Partitioned && !hasQuorum)
+        {
+            condition = NodeConditions.NoQuorum;
+        }
+
+        var role = copy.Leads ? NodeRoles.Leader : NodeRoles.Follower;
+        return own with
+        {
+            Id = copy.Id,
+            Address = copy.Address,
+            Role = condition == NodeConditions.Down ? NodeRoles.Offline : role,
+            Health = NodeConditions.HealthOf(condition),
+            Condition = condition,
+            ConditionSince = null,
+            CanTakeOver = copy.IsInSync,
+        };
+    }
+
+    private static NodeView WithStopImpact(NodeView node, QuorumOutlook outlook) =>
+        node.Condition == NodeConditions.Down ? node : node with { IfStopped = outlook.IfStopped(node) };
 }

@@ -1,12 +1,18 @@
+using System.Diagnostics;
 using Quorate.Core.Raft;
 
 namespace Quorate.Gateway.Cluster;
 
 /// <summary>Changes of leader that an operator asks for.</summary>
-internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadership> logger)
+internal sealed partial class Leadership(ClusterClient cluster, ITopologySource topology, ILogger<Leadership> logger)
 {
     /// <summary>Several elections fit into it.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(2);
+
+    /// <summary>A node that has just returned needs 2 seconds to count as healthy.</summary>
+    private static readonly TimeSpan TargetLimit = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Hands leadership over.</summary>
     /// <param name="target">Null lets the leader choose.</param>
@@ -30,9 +36,14 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
             return Failed($"Node '{target}' cannot be reached.");
         }
 
-        LogTransfer(logger, leader.Id.Value, target ?? "the most up-to-date voter", reason ?? "none given");
+        if (await SuccessorAsync(leader.Id.Value, target, cancel) is not { } successor)
+        {
+            return Failed(WhyUnfit(target));
+        }
+
+        LogTransfer(logger, leader.Id.Value, successor, reason ?? "none given");
         using var next = new NextLeader(cluster, term);
-        if (!await leader.TransferLeadershipAsync(target is null ? NodeId.None : new NodeId(target), cancel))
+        if (!await leader.TransferLeadershipAsync(new NodeId(successor), cancel))
         {
             return Failed("The target is not a voter, or the leader has just lost its leadership.");
         }
@@ -50,10 +61,12 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
     /// <exception cref="NoQuorumException">No voter can be reached, or none won.</exception>
     public async Task<TransferLeadershipResponse> HoldElectionAsync(string? reason, CancellationToken cancel)
     {
+        var outlook = QuorumOutlook.Of(topology.Current);
         var candidate = cluster.Links
             .Select(link => (Link: link, link.Status))
             .Where(node => node.Status is { Failure: null, Role: not RaftRole.Leader } status && status.Membership.IsVoter(node.Link.Id))
-            .OrderByDescending(node => node.Status!.LastIndex)
+            .OrderByDescending(node => outlook.CanLead(node.Link.Id.Value))
+            .ThenByDescending(node => node.Status!.LastIndex)
             .Select(node => node.Link)
             .FirstOrDefault() ?? throw new NoQuorumException(mayHaveHappened: false);
 
@@ -63,6 +76,35 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
         return await next.WaitAsync(cluster.Deadlines.Of(Limit), cancel)
             ?? throw new NoQuorumException(mayHaveHappened: true);
     }
+
+    /// <returns>The target or, without one, the fit voter with the longest log. Null if that cannot take over.</returns>
+    private async Task<string?> SuccessorAsync(string leader, string? target, CancellationToken cancel)
+    {
+        var started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            var current = topology.Current;
+            var outlook = QuorumOutlook.Of(current);
+            var voters = current.Nodes.Where(node => node.Voter && node.Id != leader && node.Id == (target ?? node.Id)).ToList();
+            var best = voters.Where(node => outlook.CanLead(node.Id)).MaxBy(node => node.MatchIndex);
+            var mayRecover = voters.Exists(node => node.Condition is not (NodeConditions.Behind or NodeConditions.Down));
+            if (best is not null || !mayRecover || Stopwatch.GetElapsedTime(started) > TargetLimit)
+            {
+                return best?.Id;
+            }
+
+            await Task.Delay(Poll, cancel);
+        }
+    }
+
+    private string WhyUnfit(string? target) => topology.Current.Nodes.FirstOrDefault(node => node.Id == target) switch
+    {
+        null => "No other voter could take over now.",
+        { Voter: false } => "The target is not a voter.",
+        { Condition: not NodeConditions.Healthy } node => $"Node '{target}' cannot take over, because it is {NodeWords.Of(node.Condition)}.",
+        { CanTakeOver: false } => $"Node '{target}' cannot take over, because it does not accept entries now.",
+        _ => $"Node '{target}' cannot take over, because it lacks working links to a majority of the voters.",
+    };
 
     private static TransferOutcome Failed(string detail) => new(new ProblemResult(ClusterProblems.TransferFailed, detail));
 

@@ -154,24 +154,28 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
 
     private MemberChange Change(string id, Membership before, Membership after, NodeId? healthyToo, bool dryRun)
     {
-        var healthy = topology.Current.Nodes
-            .Where(node => node.Health is NodeHealths.Healthy or NodeHealths.Lagging)
-            .Select(node => new NodeId(node.Id))
-            .Concat(healthyToo is { } joining ? [joining] : [])
-            .ToHashSet();
-        var (from, to) = (Quorum(before, healthy), Quorum(after, healthy));
+        var current = topology.Current;
+        var outlook = QuorumOutlook.Of(current);
+        if (healthyToo is { } joining && !before.IsVoter(joining))
+        {
+            outlook = outlook with { Able = [.. outlook.Able, joining.Value] };
+        }
+
+        // A voter whose data directory is lost still counts towards the majority, until a learner has replaced it.
+        var replaced = current.Nodes.Where(node => node.Voter && before.Learners.Contains(new NodeId(node.Id))).ToList();
+        var from = Quorum(before, outlook, replaced.Count);
+        var to = Quorum(after, outlook, replaced.Count(node => node.Id != id));
         var warnings = Warnings(id, from, to).ToList();
         return new MemberChange(id, dryRun, from, to, warnings.ConvertAll(warning => warning.ToEnglish())) { CodedWarnings = warnings };
     }
 
-    private static QuorumView Quorum(Membership membership, HashSet<NodeId> healthy)
+    private static QuorumView Quorum(Membership membership, QuorumOutlook outlook, int replacedVoters)
     {
-        var majority = (membership.Voters.Count / 2) + 1;
+        var voters = membership.Voters.Select(node => node.Value).ToList();
+        var majority = ((voters.Count + replacedVoters) / 2) + 1;
+        var remaining = outlook.Able.Except(voters).Aggregate(outlook, (rest, node) => rest.Without(node));
         return new QuorumView(
-            [.. membership.Voters.Select(node => node.Value)],
-            [.. membership.Learners.Select(node => node.Value)],
-            majority,
-            membership.Voters.Count(healthy.Contains) - majority);
+            voters, [.. membership.Learners.Select(node => node.Value)], majority, (remaining with { Needed = majority }).Margin);
     }
 
     private IEnumerable<CodedMessage> Warnings(string id, QuorumView before, QuorumView after)

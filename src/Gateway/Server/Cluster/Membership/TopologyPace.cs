@@ -42,10 +42,11 @@ internal sealed class TopologyPace
         topology.Term,
         topology.HasQuorum,
         topology.HealthyVoters,
+        topology.FaultTolerance,
         topology.Loading is null,
         topology.State.Level,
         topology.State.QuotaBytes,
         ConsortiumTopology.Fingerprint(topology.Consortium),
-        string.Join(',', topology.Nodes.Select(node => $"{node.Id}:{node.Role}:{node.Health}")),
-        string.Join(',', topology.Links.Select(link => link.State)));
+        string.Join(',', topology.Nodes.Select(node => $"{node.Id}:{node.Role}:{node.Health}:{node.Condition}")),
+        string.Join(',', topology.Links.Select(link => link.IsSlow ? "slow" : link.State)));
 }

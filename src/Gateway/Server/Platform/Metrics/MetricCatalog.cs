@@ -29,6 +29,7 @@ internal sealed class MetricCatalog
         ("quorate_task_queue_", ["task_queue"]),
         ("quorate_procedure_", ["procedure"]),
         ("quorate_ignored_input_", ["operation", "in"]),
+        ("quorate_node_condition", ["node", "condition"]),
         ("quorate_node_", ["node"]),
         ("quorate_member_", ["member", "organization"]),
         ("quorate_link_", ["link"]),
@@ -52,6 +53,7 @@ internal sealed class MetricCatalog
         ["severity"] = [ProblemSeverities.Critical, ProblemSeverities.Warning, ProblemSeverities.Info],
         ["part"] = ["queue", "network", "apply"],
         ["in"] = ["body", "query"],
+        ["condition"] = NodeConditions.All,
     };
 
     /// <summary>The other labels whose values users cannot extend. A metric always has a series for each of their values.</summary>

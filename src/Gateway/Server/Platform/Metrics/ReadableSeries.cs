@@ -34,7 +34,7 @@ internal static partial class ReadableSeries
     private static readonly HashSet<string> Neutral =
     [
         "follower", "from", "gateway", "in", "kind", "layer", "le", "member", "node", "operation", "organization", "part", "region", "severity",
-        "facet", "state", "status", "strategy", "to", "type",
+        "condition", "facet", "state", "status", "strategy", "to", "type",
     ];
 
     /// <summary>The metrics of the runtime and the web server. Their labels name no object.</summary>

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
@@ -19,8 +20,12 @@ internal static class ReplicationFeature
         .AddTopic(provider =>
         {
             var (sync, regions) = (provider.GetRequiredService<SyncMonitor>(), provider.GetRequiredService<RegionMonitor>());
+            var topology = provider.GetRequiredService<ITopologySource>();
             return new RingTopic<SyncSample>(Topics.Lag, KeptSamples, samples => new LagPayload(
-                sync.Status(), [.. samples.Where(sample => sample != LagSampler.Tick)], regions.IsOn ? regions.Current : null));
+                sync.Status(), [.. samples.Where(sample => sample != LagSampler.Tick)], regions.IsOn ? regions.Current : null)
+            {
+                Nodes = NodeRows.LagOf(topology.Current),
+            });
         })
         .AddInstruments<SyncMeter>();
 }

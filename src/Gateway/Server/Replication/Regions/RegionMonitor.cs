@@ -109,7 +109,10 @@ internal sealed class RegionMonitor
         var topology = _services.Of(region).GetRequiredService<ITopologySource>().Current;
         var rate = _rates[region.Id] = WriteRate.After(_rates.GetValueOrDefault(region.Id), region.Cluster.Commands, now);
         return new RegionQuorumView(
-            topology.Leader, topology.Term, topology.Voters, VoterGroups.Counting(topology).Count, rate.PerSecond, region.Cluster.WriteLatency.Figures().P99?.TotalMilliseconds);
+            topology.Leader, topology.Term, topology.Voters, VoterGroups.Counting(topology).Count, rate.PerSecond, region.Cluster.WriteLatency.Figures().P99?.TotalMilliseconds)
+        {
+            FaultTolerance = topology.FaultTolerance,
+        };
     }
 
     private static double? Seconds(RegionStatus? status, long operations) =>

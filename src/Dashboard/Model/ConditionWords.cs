@@ -1,0 +1,52 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>The words for the conditions of nodes, and for the links between them.</summary>
+internal static class ConditionWords
+{
+    public static string Of(NodeView node, Text text) => node switch
+    {
+        { Condition: NodeConditions.CatchingUp, Snapshot: { } snapshot } => Of(snapshot, text),
+        _ => text.Word("Condition", node.Condition),
+    };
+
+    public static string Of(SnapshotTransfer snapshot, Text text) => snapshot.TotalBytes is { } total
+        ? text["Snapshot.Progress", Format.Bytes(snapshot.ReceivedBytes), Format.Bytes(total)]
+        : text["Snapshot.Unmeasured"];
+
+    /// <summary>Why a gateway rejects writes although the cluster may have a quorum; null in every other case.</summary>
+    public static string? OfGateway(Topology topology, Text text)
+    {
+        if (topology.UnreachableLeader is { } leader)
+        {
+            return text["Quorum.LeaderNotReachable", leader];
+        }
+
+        var reachesNone = topology.Nodes.Count > 0 && topology.Nodes.All(node => node.Condition == NodeConditions.NotReachable);
+        return reachesNone ? text["Quorum.NoneReachable"] : null;
+    }
+
+    public static string Of(LinkView? link, Text text)
+    {
+        if (link is null)
+        {
+            return text["Link.Unmeasured"];
+        }
+
+        var state = link.IsSlow ? text["Link.Slow"] : text.Word("Link", link.State);
+        var trip = link.IsSlow ? link.ProbeRoundTripMs : link.RoundTripMs ?? link.ProbeRoundTripMs;
+        return trip is null ? state : state + text["Quorum.Comma"] + text.Milliseconds(trip);
+    }
+
+    public static string Of(GraphEdge edge, Text text) => edge switch
+    {
+        { State: GraphEdge.Unmeasured } => text["Link.Unmeasured"],
+        { OnlyDown: { } way } => text["Link.OneWay", way.From, way.To],
+        { IsSlow: true } => text["Link.Slow"] + text["Quorum.Comma"] + text.Milliseconds(edge.RoundTripMs),
+        { State: LinkStates.Up, RoundTripMs: { } trip } => text.Milliseconds(trip),
+        _ => text.Word("Link", edge.State),
+    };
+
+    /// <summary>A link between regions is never shown as up without evidence.</summary>
+    public static string StateOf(RegionLinkView link) =>
+        link is { State: RegionLinkStates.Up, IsAtLeast: true } ? GraphEdge.Unmeasured : link.State;
+}
