@@ -42,6 +42,8 @@ internal sealed class VirtualSnapshots
         return null;
     }
 
+    public long? LengthOf(SnapshotMeta meta) => _kept.Find(snapshot => snapshot.Meta.Index == meta.Index)?.Bytes.Length;
+
     public (ReadOnlyMemory<byte> Data, bool Done)? ReadChunk(SnapshotMeta meta, long offset, int maxLength)
     {
         var snapshot = _kept.Find(candidate => candidate.Meta.Index == meta.Index && candidate.Meta.Term == meta.Term);

@@ -13,6 +13,10 @@ internal sealed class VirtualNetwork(World world, SeededRandom random)
     private readonly Dictionary<(NodeId, NodeId), int> _connections = [];
     private readonly Dictionary<(NodeId From, NodeId To), long> _ways = [];
     private readonly Dictionary<NodeId, long> _lag = [];
+    private readonly Dictionary<(NodeId From, NodeId To), Pipe> _pipes = [];
+
+    /// <summary>Called when a message arrives.</summary>
+    public Action<NodeId, NodeId> Delivered { get; set; } = (_, _) => { };
 
     /// <summary>No loss, no duplicates and short delays from now on.</summary>
     public bool IsHealed { get; set; }
@@ -38,6 +42,19 @@ internal sealed class VirtualNetwork(World world, SeededRandom random)
             Carry(message);
         }
     }
+
+    /// <summary>Carries a frame that is not a Raft message, in order with the messages.</summary>
+    public void SendFrame(NodeId from, NodeId to, int bytes, Action arrives)
+    {
+        if (!IsBlocked(from, to))
+        {
+            Carry((from, to), bytes, arrives);
+        }
+    }
+
+    /// <summary>Gives one direction a lasting delay and, optionally, a bandwidth.</summary>
+    public void Shape(NodeId from, NodeId to, long delay, long? bytesPerSecond) =>
+        _pipes[(from, to)] = new Pipe(delay, bytesPerSecond);
 
     public bool IsBlocked(NodeId from, NodeId to) => _blocked.Contains((from.Name, to.Name));
 
@@ -85,7 +102,24 @@ internal sealed class VirtualNetwork(World world, SeededRandom random)
     private void Carry(Message message)
     {
         var way = (message.From.Name, message.To.Name);
-        var arrival = world.Time.Now + Delay() + ExtraDelay(way);
+        Carry(way, _pipes.ContainsKey(way) ? BytesOf(message) : 0, () =>
+        {
+            Delivered(way.Item1, way.Item2);
+            world[message.To].Receive(message);
+        });
+    }
+
+    private static int BytesOf(Message message)
+    {
+        var writer = new ByteWriter();
+        MessageCodec.Write(writer, message);
+        return writer.Length;
+    }
+
+    private void Carry((NodeId, NodeId) way, int bytes, Action arrives)
+    {
+        var leavesAt = _pipes.GetValueOrDefault(way)?.Pass(world.Time.Now, bytes) ?? world.Time.Now;
+        var arrival = leavesAt + Delay() + ExtraDelay(way);
         if (!world.Swarm.Reorders)
         {
             arrival = Math.Max(arrival, _lastArrival.GetValueOrDefault(way) + 1);
@@ -97,7 +131,7 @@ internal sealed class VirtualNetwork(World world, SeededRandom random)
         {
             if (connection == _connections.GetValueOrDefault(Pair(way.Item1, way.Item2)))
             {
-                world[message.To].Receive(message);
+                arrives();
             }
         });
     }
@@ -113,4 +147,16 @@ internal sealed class VirtualNetwork(World world, SeededRandom random)
     }
 
     private static (NodeId, NodeId) Pair(NodeId a, NodeId b) => a.CompareTo(b) < 0 ? (a, b) : (b, a);
+
+    private sealed class Pipe(long delay, long? bytesPerSecond)
+    {
+        private long _freeAt;
+
+        /// <returns>When the last of the bytes has passed.</returns>
+        public long Pass(long now, int bytes)
+        {
+            _freeAt = Math.Max(_freeAt, now) + ((bytes * Duration.Second / bytesPerSecond) ?? 0);
+            return _freeAt + delay;
+        }
+    }
 }

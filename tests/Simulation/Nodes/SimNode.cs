@@ -77,6 +77,8 @@ internal sealed class SimNode
 
     public bool IsUp => Process is not null;
 
+    public bool IsPaused => _paused;
+
     /// <summary>What a node says that is asked whether there is a cluster.</summary>
     public Introduction Introduction => new(
         Id.Value, Member.Incarnation, IsUp ? ArrivalStage.Member : ArrivalStage.Empty, [], null, new ClusterId("c"),
