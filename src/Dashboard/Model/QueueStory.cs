@@ -25,9 +25,6 @@ public static class QueueStory
     /// <summary>Messages that wait for so long with nobody taking them need attention.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <summary>An occasional consumer has nothing in flight most of the time.</summary>
-    private static readonly TimeSpan Recently = TimeSpan.FromSeconds(30);
-
     /// <param name="trend">Of the ready messages. What is delayed does not count: its time has not come.</param>
     public static QueueMood MoodOf(QueueView view, RowTrend? trend, DateTimeOffset now)
     {
@@ -63,7 +60,7 @@ public static class QueueStory
         _ => $"Queue.Story.{mood}",
     };
 
-    /// <summary>Counts the consumers that have messages in flight, are waiting, or requested messages recently.</summary>
+    /// <summary>Counts the consumers that have messages in flight, are waiting, or were active recently.</summary>
     public static int ActiveConsumers(QueueView view, DateTimeOffset now) =>
-        view.Consumers.Count(consumer => consumer.InFlight > 0 || consumer.Waiting > 0 || now - consumer.LastSeen < Recently);
+        view.Consumers.Count(consumer => ConsumerPresence.IsPresent(consumer, now));
 }

@@ -174,6 +174,32 @@ public sealed class QueueTests
     }
 
     /// <summary>Passes a little more, because several entries share a millisecond.</summary>
+    [Theory]
+    [InlineData("ack", true)]
+    [InlineData("nack", true)]
+    [InlineData("extend", true)]
+    [InlineData("expiry", false)]
+    public void LastActiveAt_FollowsWhatTheConsumerDoes_AndLeavesItsRecordAlone(string step, bool isActivity)
+    {
+        var replica = Queue();
+        Send(replica, 1);
+        Receipt[] receipts = [Take(replica, 1).Single().Receipt];
+        var queue = replica.State.Queues.Get(Name)!;
+        var requestedAt = queue.Consumers().Single().LastSeen;
+
+        Pass(replica, isActivity ? 1000 : QueueSettings.Default.VisibilityMs);
+        replica.Apply(step switch
+        {
+            "nack" => new QueueNack(Name, receipts, 0),
+            "extend" => new QueueExtend(Name, receipts, null),
+            _ => new QueueAck(Name, receipts),
+        });
+
+        var consumer = queue.Consumers().Single();
+        Assert.Equal(requestedAt, consumer.LastSeen);
+        Assert.Equal(isActivity, queue.LastActiveAt(consumer) > requestedAt);
+    }
+
     private static void Pass(Replica replica, long ms) => replica.Advance(ms + 1);
 
     private static Replica Queue(QueueSettings? settings = null)

@@ -43,6 +43,26 @@ public sealed class TaskQueueTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task Worker_ThatRenewsOrEndsItsTask_IsSeenAgain()
+    {
+        await StartAsync("queue-slow", "first", "second");
+        var task = await Admin.TakeTaskAsync("queue-slow", new("slow", 600_000));
+
+        await AssertSeenAsync(() => Admin.RenewTaskAsync("queue-slow", new(task!.FencingToken)));
+        await AssertSeenAsync(() => Admin.CompleteTaskAsync("queue-slow", new(task!.FencingToken)));
+
+        async Task AssertSeenAsync(Func<Task> report)
+        {
+            var before = await LastSeenAsync();
+            await Eventually.HoldsAsync(() => DateTimeOffset.UtcNow > before.AddMilliseconds(50));
+            await report();
+            Assert.True(await LastSeenAsync() > before);
+        }
+
+        async Task<DateTimeOffset> LastSeenAsync() => (await Admin.GetTaskQueueAsync("queue-slow")).Workers[0].LastRequestAt;
+    }
+
+    [Fact]
     public async Task TasksWithoutAWorker_HaveAMetricAndAProblem_ThatOnlyTheirReadersSee()
     {
         await StartAsync("queue-alert/a", "first", "second");

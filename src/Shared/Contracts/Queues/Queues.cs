@@ -132,7 +132,14 @@ public sealed record QueueRates(double Enqueued, double Delivered, double Acked)
 /// <param name="InFlight">Messages delivered to the consumer and not yet settled.</param>
 /// <param name="Waiting">The consumer's waiting dequeue requests.</param>
 /// <param name="LastSeen">The time of the consumer's last dequeue request.</param>
-public sealed record QueueConsumerView(string Name, long InFlight, long Waiting, long Delivered, long Acked, DateTimeOffset LastSeen);
+public sealed record QueueConsumerView(string Name, long InFlight, long Waiting, long Delivered, long Acked, DateTimeOffset LastSeen)
+{
+    /// <summary>
+    /// When the consumer last requested, awaited, settled or extended a message. Absent in rows of earlier versions.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? LastActiveAt { get; init; }
+}
 
 /// <summary>Per-second samples of a queue.</summary>
 /// <param name="Samples">At most 300 samples, oldest first.</param>

@@ -37,6 +37,7 @@ public sealed partial class MessageQueue
     internal QueueResult Apply(QueueAck ack, in ApplyContext context)
     {
         var (held, stale) = Held(ack.Receipts, context);
+        NoteActivity(held, context);
         foreach (var message in held)
         {
             TakeBack(message, acked: true);
@@ -49,6 +50,7 @@ public sealed partial class MessageQueue
     internal QueueResult Apply(QueueNack nack, in ApplyContext context)
     {
         var (held, stale) = Held(nack.Receipts, context);
+        NoteActivity(held, context);
         foreach (var message in held)
         {
             GiveBack(message, nack.DelayMs, context);
@@ -62,6 +64,7 @@ public sealed partial class MessageQueue
     internal QueueResult Apply(QueueGiveBack back, in ApplyContext context)
     {
         var (held, stale) = Held(back.Receipts, context);
+        NoteActivity(held, context);
         foreach (var message in held)
         {
             TakeBack(message, acked: false);
@@ -80,6 +83,7 @@ public sealed partial class MessageQueue
     internal QueueResult Apply(QueueExtend extend, in ApplyContext context)
     {
         var (held, stale) = Held(extend.Receipts, context);
+        NoteActivity(held, context);
         var due = context.Lease.AddMs(extend.VisibilityMs ?? Settings.VisibilityMs);
         foreach (var message in held)
         {
@@ -139,6 +143,7 @@ public sealed partial class MessageQueue
     {
         _waits.Remove(wait.Ticket);
         _waitDue.Remove(wait.Until, wait.Ticket);
+        NoteActivity(wait.Consumer, context);
         context.Events.Add(new StateEvent.QueueWaitEnded(wait.Ticket, new QueueResult.Delivered(messages)));
     }
 
@@ -246,6 +251,7 @@ public sealed partial class MessageQueue
         while (_idle.TryTakeDue(_consumers.Count > MaxConsumers ? Clocks.LeaseTime.Never : context.Over.AddMs(-KeptConsumerMs), out var name))
         {
             _consumers.Remove(name);
+            _activeAt.Remove(name);
         }
     }
 }

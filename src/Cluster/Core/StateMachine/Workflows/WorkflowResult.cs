@@ -44,4 +44,7 @@ public sealed record WorkflowChanged(string Name) : StateEvent;
 /// <summary>A run has started, changed, or is gone.</summary>
 public sealed record RunChanged(string Workflow, string Id) : StateEvent;
 
+/// <summary>A worker renewed, completed, failed or returned a task that it holds.</summary>
+public sealed record TaskReported(string Queue, string Worker, HlcTimestamp At) : StateEvent;
+
 public sealed record TaskWaitEnded(long Ticket, CommandResult Result) : StateEvent, IWaitEnded;

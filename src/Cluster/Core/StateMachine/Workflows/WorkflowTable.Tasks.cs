@@ -62,6 +62,7 @@ public sealed partial class WorkflowTable
             return new WorkflowResult.LeaseLost();
         }
 
+        context.Events.Add(new TaskReported(report.Queue, run.Steps[task.Step].History[^1].Detail ?? "", context.Time));
         var change = Change(run, context);
         switch (report)
         {

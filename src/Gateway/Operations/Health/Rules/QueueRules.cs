@@ -8,7 +8,7 @@ using static System.FormattableString;
 namespace Quorate.Gateway.Health;
 
 /// <param name="OldestAt">When the next message was enqueued; null if none is ready.</param>
-/// <param name="LastTakenAt">When a consumer last requested messages; now while one waits, and null if none ever did.</param>
+/// <param name="LastTakenAt">When a consumer was last active; now while one holds or awaits a message.</param>
 /// <param name="Fill">The part of the nearer limit at which the queue rejects messages; 0 if it never does.</param>
 internal sealed record QueueFacts(
     string Name, long Ready, long Dead, DateTimeOffset? OldestAt, DateTimeOffset? LastTakenAt, double Fill = 0)
@@ -102,7 +102,7 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
         };
 
     private static bool IsUnattended(QueueFacts queue, DateTimeOffset now) =>
-        queue.Ready > 0 && (queue.LastTakenAt is not { } at || now - at >= Minute);
+        queue.Ready > 0 && !ConsumerPresence.IsPresent(queue.LastTakenAt, now);
 
     private QueueFacts? Of(MessageQueue queue, DateTimeOffset now, ClusterState state)
     {
@@ -111,15 +111,15 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
             return null;
         }
 
-        var lastSeen = queue.Consumers().Select(consumer => (LeaseTime?)consumer.LastSeen).Max();
-        DateTimeOffset? takenAt = lastSeen is { } last ? Times.Of(last, state.Calendar) : null;
+        var last = queue.Consumers().Select(consumer => (LeaseTime?)queue.LastActiveAt(consumer)).Max();
+        var activeAt = ConsumerPresence.ActiveAt(queue.InFlight, queue.Waiting, Times.Of(last, state.Calendar), now);
 
         // A queue that drops its oldest messages is meant to be full.
         var fill = queue.Settings is { Overflow: QueueOverflow.Reject } limits
             ? Math.Max((double)queue.Length / limits.MaxLength ?? 0, (double)queue.Bytes / limits.MaxBytes ?? 0)
             : 0;
         return new(
-            queue.Name, queue.Ready, queue.Dead, Times.Of(queue.OldestEnqueuedAt), queue.Waiting > 0 ? now : takenAt, fill)
+            queue.Name, queue.Ready, queue.Dead, Times.Of(queue.OldestEnqueuedAt), activeAt, fill)
         {
             DeadTimes = _deadLetters.Of(queue),
         };

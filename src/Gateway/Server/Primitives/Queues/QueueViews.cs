@@ -107,10 +107,14 @@ internal static class QueueViews
         [
             .. queue.Consumers()
                 .OrderByDescending(consumer => consumer.InFlight)
-                .ThenByDescending(consumer => consumer.LastSeen)
+                .ThenByDescending(consumer => waiting.ContainsKey(consumer.Name))
+                .ThenByDescending(queue.LastActiveAt)
                 .Take(ShownConsumers)
                 .Select(consumer => new QueueConsumerView(
-                    consumer.Name, consumer.InFlight, waiting.GetValueOrDefault(consumer.Name), consumer.Delivered, consumer.Acked, Times.Of(consumer.LastSeen, calendar))),
+                    consumer.Name, consumer.InFlight, waiting.GetValueOrDefault(consumer.Name), consumer.Delivered, consumer.Acked, Times.Of(consumer.LastSeen, calendar))
+                {
+                    LastActiveAt = Times.Of(queue.LastActiveAt(consumer), calendar),
+                }),
         ];
     }
 }

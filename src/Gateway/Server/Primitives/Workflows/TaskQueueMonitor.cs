@@ -14,10 +14,10 @@ internal sealed class TaskQueueMonitor(TimeProvider time) : IStateFollower
     /// <summary>Beyond this many workers of one queue, the least recent is evicted.</summary>
     private const int MaxRememberedWorkers = 1000;
 
-    /// <summary>How long a worker counts as present after it leased a task.</summary>
+    /// <summary>How long a worker counts as present after it leased, renewed or ended a task.</summary>
     private static readonly TimeSpan Presence = TimeSpan.FromMinutes(1);
 
-    /// <summary>Workers that hold tasks and lease none for this long are considered hung or dead.</summary>
+    /// <summary>Workers that hold tasks and lease, renew or end none for this long are considered hung or dead.</summary>
     private static readonly TimeSpan Stall = TimeSpan.FromMinutes(15);
 
     private readonly Dictionary<string, Dictionary<string, DateTimeOffset>> _leases = new(StringComparer.Ordinal);
@@ -32,6 +32,10 @@ internal sealed class TaskQueueMonitor(TimeProvider time) : IStateFollower
             if (change.Events[i] is RunChanged changed && change.State.Workflows.GetRun(changed.Workflow, changed.Id) is { } run)
             {
                 RememberLeases(run, seen);
+            }
+            else if (change.Events[i] is TaskReported report)
+            {
+                Remember(report.Queue, report.Worker, Times.Of(report.At));
             }
         }
     }
