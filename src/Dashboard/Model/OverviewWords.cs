@@ -108,8 +108,8 @@ internal static class OverviewWords
         (SystemStates.Alerting, ProblemKinds.JobsFailed or ProblemKinds.DeadLetters)
             when row.Failures is { IsWave: true } && FailureWords.Wave(row.Failures, text) is { } wave => wave,
         (SystemStates.Alerting, { } kind) =>
-            RowWords.Failures(kind, row.DeadLetters, text) ?? text.Word("RowProblem", kind),
-        (SystemStates.Pending, { } kind) => text["Scope.PendingAlert", text.Word("RowProblem", kind)],
+            RowWords.Failures(kind, row.DeadLetters, text) ?? RowWords.Problem(kind, row.Value, text),
+        (SystemStates.Pending, { } kind) => text["Scope.PendingAlert", RowWords.Problem(kind, row.Value, text)],
         (not SystemStates.Unknown, _) when row.Type == ConsortiumRowNames.Consensus => text.Word("ConsensusState", row.State),
         (SystemStates.Ok, _) when row.Severity == RowSeverities.Critical => text["Systems.RejectsWrites"],
         _ when TrendWords.State(facet, row.System, row.State, row.GrowthPerSecond, text) is { } direction => direction,

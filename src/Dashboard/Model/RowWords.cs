@@ -40,6 +40,14 @@ internal static class RowWords
         _ => null,
     };
 
+    /// <summary>The alert on a lock outlasts its waiters, and then reports only the hold.</summary>
+    /// <param name="waiters">Matters only for a lock.</param>
+    public static string Problem(string kind, double? waiters, Text text) =>
+        kind == ProblemKinds.LockAwaited && waiters == 0 ? text["Lock.LongHold"] : text.Word("RowProblem", kind);
+
+    public static string Problem(string kind, SystemRow row, Text text) =>
+        Problem(kind, (row as SystemLock)?.Waiters, text);
+
     public static string Kinds(RowDormancy dormant, Text text) =>
         string.Join(text["Quorum.Comma"], dormant.Problems.Select(kind => text.Word("RowProblem", kind)));
 
@@ -61,8 +69,8 @@ internal static class RowWords
         SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
             when Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted =>
             FailureWords.Brief(counted, queue.Failures, text, now),
-        { State: SystemStates.Alerting, Problems: [var kind, ..] } => text.Word("RowProblem", kind),
-        { State: SystemStates.Pending, Problems: [var kind, ..] } => text["Scope.PendingAlert", text.Word("RowProblem", kind)],
+        { State: SystemStates.Alerting, Problems: [var kind, ..] } => Problem(kind, row, text),
+        { State: SystemStates.Pending, Problems: [var kind, ..] } => text["Scope.PendingAlert", Problem(kind, row, text)],
         { State: SystemStates.Contended, Severity: not RowSeverities.Info, Problems: [var kind, ..] } => text.Word("RowProblem", kind),
         { State: SystemStates.Unknown or SystemStates.NoQuorum } => text.Word("SystemState", row.State),
         { RejectsWrites: not null, State: SystemStates.Ok or SystemStates.UnderReplicated } => text["Systems.RejectsWrites"],

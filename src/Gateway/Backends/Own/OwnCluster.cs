@@ -59,7 +59,10 @@ internal sealed class OwnCluster(
         SystemFacets.Members => Members(topology.Current),
         SystemFacets.Leaders => [WithTimeline(topology.Current)],
         not SystemFacets.Lag when cluster.IsReplaying => [],
-        SystemFacets.Locks => Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
+        SystemFacets.Locks => DeadlockRows.AddTo(
+            Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
+            cluster,
+            time.GetUtcNow()),
         SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),
         SystemFacets.Lag =>
             WithTrends([.. NodeRows.LagOf(topology.Current), .. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)]),

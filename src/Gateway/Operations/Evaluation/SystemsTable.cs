@@ -57,7 +57,11 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
             SystemLeader { Parts: { } parts } => [.. parts.SelectMany(SystemsTable<SystemLeader>.TextsOf)],
             SystemLag lag => [lag.Reads, .. lag.Consumers?.Select(consumer => consumer.Name) ?? []],
             SystemLeader leader => [leader.Leader],
-            SystemLock held => [.. held.Holders, held.FirstWaiter, .. held.Lock?.Waiters.Select(waiter => waiter.Owner) ?? []],
+            SystemLock held =>
+            [
+                .. held.Holders, held.FirstWaiter, .. held.Lock?.Waiters.Select(waiter => waiter.Owner) ?? [],
+                held.Deadlock is null ? null : "deadlock",
+            ],
             SystemQueue { Queue: { } queue } => [.. queue.Consumers.Select(consumer => consumer.Name)],
             SystemQueue { Jobs: { } jobs } => [jobs.Library, jobs.IsPaused == true ? "paused" : null],
             _ => (string?[])[],

@@ -11,7 +11,8 @@ internal static class FacetSummarizer
 
     public static FacetTotals Summarize(string facet, IEnumerable<SystemRow> all, UnknownScope? unknown)
     {
-        var rows = all.ToList();
+        // A free lock is listed only for its deadlock, and must not count as held.
+        var rows = all.Where(row => row is not SystemLock { Deadlock: not null, Holders: [], Waiters: 0 }).ToList();
         var known = rows.FindAll(row => row.State != SystemStates.Unknown);
         var active = rows.FindAll(row => !row.IsDormant);
         var worstLag = known.Where(row => !row.IsDormant).Max(ValueOf) ?? 0;
@@ -113,7 +114,7 @@ internal static class FacetSummarizer
         {
             SystemMember member => member.Address,
             SystemLeader leader => leader.Leader,
-            SystemLock { Holders: [var holder, ..] } => holder,
+            SystemLock held => JoinedNames.Of(held.Holders),
             SystemConflict conflict => string.Join(", ", conflict.Claims),
             SystemLag lag => lag.Reads,
             _ => null,

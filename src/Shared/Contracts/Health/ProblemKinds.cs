@@ -148,7 +148,7 @@ public static class ProblemKinds
         WorsensTo = [QueueUnattended, QueueAbandoned])]
     public const string QueueGrowing = "queue_growing";
 
-    /// <summary>Clients wait for a lock much longer than usual. Value: the waiters. Detail: the holder.</summary>
+    /// <summary>Clients wait for a lock much longer than usual. Value: the waiters. Detail: the holders.</summary>
     [Rule(ProblemObject.Lock, Warning, 10, "lock.times_the_usual_hold_or_wait >= 3",
         "Check whether the holder is still working. If it is not, force-release the lock.", Series = "quorate_lock_waiters",
         NeedsWrites = true)]

@@ -22,6 +22,10 @@ public sealed record WaitEdge(string Waiter, string Holder, string Lock, string 
 /// <param name="Cycle">The owners and locks of the cycle, beginning with the victim.</param>
 public sealed record PastDeadlock(DateTimeOffset At, long Index, string Victim, string Lock, IReadOnlyList<DeadlockStep> Cycle);
 
+/// <summary>A deadlock whose cycle contained a lock. It was broken when it was found.</summary>
+/// <param name="Index">The <c>index</c> of the deadlock in the wait-for graph, which has the cycle.</param>
+public sealed record RecentDeadlock(DateTimeOffset At, long Index);
+
 /// <summary><paramref name="Owner"/> waits for <paramref name="Lock"/>, held by <paramref name="HeldBy"/>.</summary>
 /// <param name="Mode">One of <see cref="LockModes"/>: the requested mode.</param>
 public sealed record DeadlockStep(string Owner, string Lock, string HeldBy, string Mode = "exclusive");

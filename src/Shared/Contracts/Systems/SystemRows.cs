@@ -209,6 +209,13 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
         init;
     }
 
+    /// <summary>
+    /// The last deadlock of a Quorate lock in the past 5 minutes; otherwise absent. The lock is then listed even if it
+    /// is free.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecentDeadlock? Deadlock { get; init; }
+
     /// <summary>When the longest current wait began. Attached systems do not record that.</summary>
     internal DateTimeOffset? WaitingSince => Lock?.Waiters.Min(waiter => (DateTimeOffset?)waiter.Since);
 

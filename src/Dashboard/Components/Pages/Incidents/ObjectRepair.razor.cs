@@ -211,7 +211,7 @@ public partial class ObjectRepair
         ],
         SystemQueue queue => [("depth", Text["Systems.Depth"], RowWords.Count(queue, queue.Depth))],
         SystemLock held =>
-            [("holder", Text["Lock.Holder"], Format.Name(string.Join(", ", held.Holders))), ("waiters", Text["Lock.Waiters"], Format.Number(held.Waiters))],
+            [("holder", Text["Lock.Holder"], Format.Name(JoinedNames.Of(held.Holders) ?? "")), ("waiters", Text["Lock.Waiters"], Format.Number(held.Waiters))],
         SystemLag lag =>
         [
             ("lag", Text["Systems.Behind"], RowWords.Behind(lag, Text)),

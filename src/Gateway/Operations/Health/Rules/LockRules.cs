@@ -6,11 +6,14 @@ using static Quorate.Gateway.Health.Finding;
 namespace Quorate.Gateway.Health;
 
 /// <param name="Since">When the first waiter arrived.</param>
-/// <param name="Holder">One of the holders; null if there is none.</param>
+/// <param name="Holder">The holder since <see cref="HeldSince"/>; null if there is none.</param>
 /// <param name="UsualWait">Null if too few clients have waited recently.</param>
 internal sealed record LockFacts(string Name, int Waiters, DateTimeOffset Since, string? Holder, TimeSpan? UsualWait = null)
 {
     private const int Enough = 3;
+
+    /// <summary>All holders, as <see cref="JoinedNames"/> lists them.</summary>
+    public string? Holders { get; init; } = Holder;
 
     public DateTimeOffset? HeldSince { get; init; }
 
@@ -69,7 +72,7 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
             let item = facts.Find(alert.Problem.Subject!)
             where item is { Holder: not null }
             where item.GaveUp > 0 || item.IsRetried
-                || (item.Holder == alert.Peak?.Detail && item.HeldSince <= alert.Peak?.At)
+                || (JoinedNames.Includes(alert.Peak?.Detail, item.Holder!) && item.HeldSince <= alert.Peak?.At)
             select FindingOf(item, alert.Problem.Since, double.MaxValue);
         var awaited =
             from item in facts.Locks
@@ -82,9 +85,9 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
     private static Finding FindingOf(LockFacts item, DateTimeOffset since, double times)
     {
         var message = item.Waiters == 0
-            ? $"Lock '{item.Name}' is still held by {item.Holder}. Its waiters gave up."
-            : $"{Waits(item.Waiters, "client")} for lock '{item.Name}'{(item.Holder is null ? "" : $", held by {item.Holder}")}.";
-        return new(Named(item.Name), message, item.Waiters, item.Holder, since, times);
+            ? $"Lock '{item.Name}' is still held by {item.Holders}. Its waiters gave up."
+            : $"{Waits(item.Waiters, "client")} for lock '{item.Name}'{(item.Holder is null ? "" : $", held by {item.Holders}")}.";
+        return new(Named(item.Name), message, item.Waiters, item.Holders, since, times);
     }
 
     private static LockFacts Of(string name, ClusterState state)
@@ -103,6 +106,7 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
         var since = waits.Count == 0 ? default : Times.Of(waits.Select(wait => wait.Since).Concat(attempts).Min());
         return new(name, waits.Count, since, hold?.Owner)
         {
+            Holders = JoinedNames.Of([.. item?.Holds.Select(each => each.Owner) ?? []]),
             HeldSince = Times.Of(hold?.AcquiredAt),
             UsualWait = LockFacts.Usual(LockTransitionKind.Waiting, LockTransitionKind.Granted, steps),
             UsualHold = LockFacts.Usual(LockTransitionKind.Granted, LockTransitionKind.Released, steps),
@@ -123,7 +127,7 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
         public override AlertEvidence? EvidenceOf(HealthProblem problem) =>
             Find(problem.Subject!) is not { } item ? null : AlertFigures.Of(
             Now,
-            AlertFigures.Text("holder", item.Holder),
+            AlertFigures.Text("holder", item.Holders),
             AlertFigures.Time("held_since", item.HeldSince),
             AlertFigures.Value("waiters", item.Waiters, "clients"),
             AlertFigures.Value("gave_up", item.GaveUp, "clients"));
