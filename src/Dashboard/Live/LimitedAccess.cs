@@ -28,6 +28,7 @@ internal static class LimitedAccess
     public static bool ReadsPanel(CurrentUser user, string facet, OverviewView? view) =>
         ReadsCluster(user) || view?.Sources.Any(source => source.System != SystemView.Own) == true || facet switch
         {
+            SystemFacets.Leaders => view?.Leaders.Elections is not null,
             SystemFacets.Locks => ReadsPartOf(user, AccessAreas.Locks),
             SystemFacets.Queues => ReadsPartOf(user, AccessAreas.Queues),
             SystemFacets.Conflicts => user.May(Permission.Read(AccessAreas.Documents)) && user.May(Permission.Read(AccessAreas.Blobs)),

@@ -16,6 +16,14 @@ internal static class LeaderWords
         return text.Word("Cause", term.Cause);
     }
 
+    /// <returns>Null unless a candidate is waiting.</returns>
+    public static string? Candidates(SystemElection? election) =>
+        election is null ? null : JoinedNames.Of(election.Waiting, election.WaitingCount);
+
+    /// <summary>The successor, and the number of candidates behind it.</summary>
+    public static string? NextCandidate(SystemElection? election) =>
+        election is { Waiting: [var next, ..] } ? JoinedNames.Of([next], election.WaitingCount) : null;
+
     /// <summary>The cause of the last change or, where that is unknown, what was observed.</summary>
     public static string? Cause(SystemLeader row, Text text)
     {
@@ -29,6 +37,7 @@ internal static class LeaderWords
         var isBack = change.Former == row.Leader || row.Timeline is [.., { State: SystemStates.Leaderless }, _];
         return change switch
         {
+            _ when row.Election?.TermEnd is { } end && text.Has($"Moved.Ended.{end}") => text[$"Moved.Ended.{end}", former],
             { Cause: SystemStates.Unreachable } when isTopic => text.Count("Moved.Down", change.Partitions, former),
             { Cause: SystemStates.Unreachable } => text["Moved.Unreachable", former],
             { Cause: ElectionCauses.Bootstrap, Former: not null } => text["Cause.start"],

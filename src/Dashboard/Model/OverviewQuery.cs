@@ -59,6 +59,8 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
         (SystemFacets.Queues, SystemView.Own) => Filtered(Addresses.Queue(row.Name), row.Region),
         (SystemFacets.Queues, _) when JobWords.IsLibrary(row.Type) => Filtered(Addresses.JobQueue(row.Id), Region),
         (SystemFacets.Conflicts, SystemView.Own) => Filtered(Addresses.Conflict(row.Id), Region),
+        (SystemFacets.Leaders, SystemView.Own) when row.Type == SystemElection.RowType =>
+            Filtered(Addresses.Election(row.Name), row.Region),
         (SystemFacets.Leaders, SystemView.Own) => Source(facet, row.System),
         _ => Filtered(Addresses.With(PageOf(facet), (SystemPlaces.OpenField, row.Id)), row.System == SystemView.Own ? row.Region : Region),
     };

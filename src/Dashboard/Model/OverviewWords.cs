@@ -111,6 +111,7 @@ internal static class OverviewWords
             RowWords.Failures(kind, row.DeadLetters, text) ?? RowWords.Problem(kind, row.Value, text),
         (SystemStates.Pending, { } kind) => text["Scope.PendingAlert", RowWords.Problem(kind, row.Value, text)],
         (not SystemStates.Unknown, _) when row.Type == ConsortiumRowNames.Consensus => text.Word("ConsensusState", row.State),
+        (SystemStates.Leaderless, _) when row.Type == SystemElection.RowType => text["Election.Vacant"],
         (SystemStates.Ok, _) when row.Severity == RowSeverities.Critical => text["Systems.RejectsWrites"],
         _ when TrendWords.State(facet, row.System, row.State, row.GrowthPerSecond, text) is { } direction => direction,
         (SystemStates.Ok, _) when facet == SystemFacets.Members && row.Type == ConsortiumRowNames.Member && row.System == SystemView.Own =>
@@ -123,6 +124,14 @@ internal static class OverviewWords
         var (state, _) when ConflictStatuses.All.Contains(state) => text.Word("Conflict.Status", state),
         var (state, _) => text.Word("SystemState", state),
     };
+
+    /// <returns>The row of a cluster in Byzantine mode, if all other rows are its elections; otherwise null.</returns>
+    public static OverviewRow? OnlyConsensus(OverviewLeaders leaders)
+    {
+        var others = leaders.Rows.Where(row => row.Type != SystemElection.RowType).ToList();
+        var isAlone = leaders.Elections is null || leaders.Partitions == leaders.Elections.Total + 1;
+        return isAlone && others is [{ Type: ConsortiumRowNames.Consensus } only] ? only : null;
+    }
 
     public static string Join(this Text text, IReadOnlyList<string> names) =>
         names is [var only] ? only : text["Board.And", string.Join(text["Board.Comma"], names.SkipLast(1)), names[^1]];

@@ -74,6 +74,7 @@ internal static class RowWords
         { State: SystemStates.Contended, Severity: not RowSeverities.Info, Problems: [var kind, ..] } => text.Word("RowProblem", kind),
         { State: SystemStates.Unknown or SystemStates.NoQuorum } => text.Word("SystemState", row.State),
         { RejectsWrites: not null, State: SystemStates.Ok or SystemStates.UnderReplicated } => text["Systems.RejectsWrites"],
+        { IsElection: true, State: SystemStates.Leaderless } => text["Election.Vacant"],
         SystemLeader { Type: ConsortiumRowNames.Consensus } => text.Word("ConsensusState", row.State),
         SystemMember { System: SystemView.Own, Type: ConsortiumRowNames.Member } member => text.Word(
             "Standing",

@@ -13,6 +13,7 @@ public sealed record ScopeHealth(string Severity, string Sentence)
     /// <param name="named">A sentence that names the unhealthy rows, and replaces their count.</param>
     internal static ScopeHealth? Of(FacetSummary summary, Text text, bool isConsortium, string? named = null)
     {
+        summary = WithoutElections(summary);
         var rows = summary.Troubled > 0
             ? named ?? Troubled(summary, text, isConsortium)
             : Worst(summary.Problems, summary.Unknown, text) ?? Undecided(summary, text);
@@ -34,6 +35,24 @@ public sealed record ScopeHealth(string Severity, string Sentence)
         scope.Reason == UnknownReasons.NoQuorum && (facet is SystemFacets.Members or SystemFacets.Leaders);
 
     public static string NameOf(UnknownScope scope, Text text) => scope.System != SystemView.Own ? scope.System : scope.Region ?? text["Scope.Cluster"];
+
+    /// <summary>An election is no partition. Its alert has the sentence for it.</summary>
+    private static FacetSummary WithoutElections(FacetSummary summary)
+    {
+        if (summary.Elections is not { } elections)
+        {
+            return summary;
+        }
+
+        var states = summary.States.ToDictionary();
+        states[SystemStates.Leaderless] = states.GetValueOrDefault(SystemStates.Leaderless) - elections.Vacant;
+        return summary with
+        {
+            Total = summary.Total - elections.Total,
+            Troubled = summary.Troubled - elections.Troubled,
+            States = states,
+        };
+    }
 
     private static ScopeHealth? Join(string severity, string?[] parts) =>
         parts.OfType<string>().ToList() is { Count: > 0 } said ? new ScopeHealth(severity, string.Join(" · ", said)) : null;

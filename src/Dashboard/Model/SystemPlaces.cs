@@ -77,6 +77,7 @@ public static class SystemPlaces
         SystemQueue { Jobs: not null } => Addresses.JobQueue(row.Id),
         SystemQueue { Type: "topic", System: not SystemView.Own } => TopicPlaces.Topic(row.System, row.Name),
         { System: not SystemView.Own } or SystemLag => null,
+        { IsElection: true } => Addresses.Election(row.Name),
         SystemMember => Addresses.Node(row.Name),
         SystemLock => Addresses.Lock(row.Name),
         SystemQueue => Addresses.Queue(row.Name),

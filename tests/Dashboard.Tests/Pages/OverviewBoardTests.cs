@@ -206,8 +206,17 @@ public class OverviewBoardTests : ConsoleContext
     }
 
     [Fact]
-    public void VacantElection_QualifiesTheLeadersPanel() => Assert.StartsWith(
-        "1 election without a leader", All(Show(Healthy with { Problems = [Group(ProblemKinds.ElectionVacant)] }), "overview-notes")[1].TextContent);
+    public void VacantElection_CountsInTheLeadersPanel_AndLeadsToItsPage()
+    {
+        var row = Row("scheduler") with { Type = "election", State = SystemStates.Leaderless, Region = null };
+
+        var page = Show(Healthy with { Leaders = new(2, 1, 1, 0) { Elections = new(1, 1, 0), Rows = [row] } });
+
+        Assert.Equal("1 of 2 led", All(page, "overview-figure")[1].TextContent);
+        Assert.StartsWith("1 election without a leader", All(page, "overview-notes")[1].TextContent);
+        var link = All(page, "overview-row").Single(each => each.GetAttribute("data-key") == "scheduler");
+        Assert.Equal("/elections?election=scheduler", link.GetAttribute("href"));
+    }
 
     [Fact]
     public void Wallboard_WithoutUpdates_IsCovered_UntilTheNextOne()

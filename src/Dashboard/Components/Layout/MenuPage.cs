@@ -143,6 +143,7 @@ public sealed record MenuPage(
         { Path: Addresses.Overview or Addresses.Approvals } => true,
         { Group: MenuGroup.Incidents, View: null or "incidents" or "history" } => LimitedAccess.ReadsAlerts(user),
         { Group: MenuGroup.AllSystems, View: null } when LimitedAccess.ReadsPartOf(user, AccessAreas.Systems) => true,
+        { Path: Addresses.Leaders } when LimitedAccess.ReadsPartOf(user, AccessAreas.Elections) => true,
         _ => LimitedAccess.ReadsPartOf(user, page.Area),
     };
 

@@ -50,16 +50,21 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
     /// <summary>Returns compressed JSON with the worst <see cref="MaxRows"/> rows. Each system that loses rows is listed as incomplete.</summary>
     public byte[] Pack(DateTimeOffset at)
     {
-        var rows = State.Rows.Count <= MaxRows ? State.Rows : [.. State.Rows.OrderByDescending(FacetState.Weight)];
+        var rows = WorstFirst(State.Rows.Where(row => !row.IsElection));
+        var elections = WorstFirst(State.Rows.Where(row => row.IsElection));
         var cap = FormattableString.Invariant($"Only the worst {MaxRows:N0} rows were archived.");
-        var capped = rows.Skip(MaxRows).Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at)).Distinct();
+        var capped = rows.Skip(MaxRows).Concat(elections.Skip(MaxRows))
+            .Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at)).Distinct();
         var stored = new Stored<object>(
             State.Facet,
             [.. rows.Take(MaxRows).Select(WithoutTrend).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
             [.. State.Unknown.Concat(capped).DistinctBy(scope => (scope.System, scope.Region))],
             [.. State.Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(MaxProblems)],
             State.Systems,
-            Topology);
+            Topology)
+        {
+            Elections = [.. elections.Take(MaxRows)],
+        };
         using var packed = new MemoryStream();
         using (var compressor = new GZipStream(packed, CompressionLevel.Optimal))
         {
@@ -67,6 +72,13 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         }
 
         return packed.ToArray();
+    }
+
+    /// <summary>Sorts only if rows will be dropped.</summary>
+    private static List<SystemRow> WorstFirst(IEnumerable<SystemRow> all)
+    {
+        var rows = all.ToList();
+        return rows.Count <= MaxRows ? rows : [.. rows.OrderByDescending(FacetState.Weight)];
     }
 
     private static SystemRow WithoutTrend(SystemRow row) => row switch
@@ -81,7 +93,8 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
     {
         using var json = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
         var stored = JsonSerializer.Deserialize<Stored<TRow>>(json, ContractJson.Options)!;
-        return new(new FacetState(stored.Facet, stored.Rows, stored.Unknown, stored.Problems, stored.Systems), stored.Topology);
+        List<TRow> rows = [.. stored.Rows.Concat(stored.Elections ?? []).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)];
+        return new(new FacetState(stored.Facet, rows, stored.Unknown, stored.Problems, stored.Systems), stored.Topology);
     }
 
     /// <summary>The stored format. Members can be added but not renamed.</summary>
@@ -91,5 +104,9 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         IReadOnlyList<UnknownScope> Unknown,
         IReadOnlyList<HealthProblem> Problems,
         IReadOnlyList<SystemView> Systems,
-        Topology? Topology);
+        Topology? Topology)
+    {
+        /// <summary>Apart from the rows, because version 0.8.0 would show them to every reader of the cluster.</summary>
+        public IReadOnlyList<TRow>? Elections { get; init; }
+    }
 }

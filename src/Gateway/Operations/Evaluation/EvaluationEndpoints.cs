@@ -48,9 +48,10 @@ internal static class EvaluationEndpoints
         systems.MapOperation(HttpMethods.Get, Routes.Systems, ListSystems).WithMetadata(new MergesRegions());
         systems.MapOperation(HttpMethods.Get, Routes.Systems + "/{name}", GetSystem, ApiProblems.InvalidArgument, SystemProblems.NotFound)
             .NeedsSomeObjects();
-        Map(Routes.FacetSummary, GetFacetSummary, FacetDoc, AccessAreas.Cluster, AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents);
+        Map(Routes.FacetSummary, GetFacetSummary, FacetDoc, AccessAreas.Cluster, AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents,
+            AccessAreas.Elections);
         Map(Routes.SystemRows(SystemFacets.Members), ListSystemMembers, IdDoc, AccessAreas.Cluster);
-        Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc, AccessAreas.Cluster)
+        Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc, AccessAreas.Cluster, AccessAreas.Elections)
             .WithMetadata(CollapseDoc, ExpandDoc).Ignores("topic topics");
         Map(Routes.SystemRows(SystemFacets.Locks), ListSystemLocks, IdDoc, AccessAreas.Locks);
         Map(Routes.SystemRows(SystemFacets.Queues), ListSystemQueues, IdDoc, AccessAreas.Queues)
@@ -105,7 +106,10 @@ internal static class EvaluationEndpoints
     private static Task<PageAnswer<SystemMember>> ListSystemMembers(TableQuery<SystemMember, SystemsTable<SystemMember>> query, HttpContext context) =>
         ListAsync(query, context);
 
-    /// <summary>Lists the leader and in-sync replicas of each partition, shard or cluster in all systems.</summary>
+    /// <summary>
+    /// Lists the leader and in-sync replicas of each partition, shard or cluster in all systems, and the elections of
+    /// applications that the caller may read.
+    /// </summary>
     private static Task<PageAnswer<SystemLeader>> ListSystemLeaders(TableQuery<SystemLeader, SystemsTable<SystemLeader>> query, HttpContext context) =>
         ListAsync(query, context);
 
@@ -223,7 +227,8 @@ internal static class EvaluationEndpoints
             return system;
         }
 
-        var rows = facets.ToDictionary(each => each.Facet, each => each.Rows.Where(row => row.System == system.Name && row.Region == system.Region).ToList());
+        var rights = context.Rights();
+        var rows = facets.ToDictionary(each => each.Facet, each => each.Rows.Where(IsCounted).ToList());
         var unknown = facets[0].Unknown.FirstOrDefault(scope => scope.System == system.Name && scope.Region == system.Region);
         return system with
         {
@@ -234,5 +239,8 @@ internal static class EvaluationEndpoints
             Troubled = rows.Where(each => each.Value.Count > 0)
                 .ToDictionary(each => each.Key, each => each.Value.Count(row => RowSeverities.IsTroubled(row.Severity))),
         };
+
+        bool IsCounted(SystemRow row) =>
+            row.System == system.Name && row.Region == system.Region && (!row.IsElection || rights.Sees(row));
     }
 }

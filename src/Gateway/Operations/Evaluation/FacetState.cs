@@ -20,10 +20,12 @@ internal sealed record FacetState(
     public IReadOnlyList<Topology>? Topologies { get; init; }
 
     /// <summary>Identifies a row among those of all regions.</summary>
-    /// <remarks>A region's nodes stay together, and partitions follow their topic in the order of their numbers.</remarks>
+    /// <remarks>A region's nodes stay together, and partitions follow their topic in the order of their numbers.
+    /// Elections follow the logs.</remarks>
     public static string KeyOf(SystemRow row) => row switch
     {
         SystemLeader { Parent: { } topic } => $"{KeyOf(topic)}\0{row.Name[(topic.Name.Length + 1)..].PadLeft(10, '0')}",
+        { IsElection: true } => $"{row.System}/~{row.Name}\0{row.Region}",
         { Region: null } => row.Id,
         SystemMember { System: SystemView.Own } => $"{row.System}/{row.Region}\0{row.Name}",
         _ => $"{row.Id}\0{row.Region}",
@@ -133,7 +135,16 @@ internal sealed record FacetState(
         Topologies = Topologies,
         Dormant = Dormancy.Summarize(Rows),
         NotReachable = Rows.Count(row => row is { State: SystemStates.Unreachable, Condition: NodeConditions.NotReachable }),
+        Elections = CountElections(),
     };
+
+    private ElectionCounts? CountElections()
+    {
+        var elections = Rows.Where(row => row.IsElection).ToList();
+        var vacant = elections.Count(row => row.State == SystemStates.Leaderless);
+        var troubled = elections.Count(row => RowSeverities.IsTroubled(row.Severity));
+        return elections.Count == 0 ? null : new(elections.Count, vacant, troubled);
+    }
 
     private static bool IsVisible(Rights rights, string system) => system == SystemView.Own || rights.ReadsPartOf(system);
 

@@ -102,6 +102,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     /// </summary>
     private static bool Contradicts(SystemRow row, Verdict verdict) => verdict.Problem.Kind switch
     {
+        ProblemKinds.ElectionVacant => row.State != SystemStates.Leaderless,
         _ when verdict.Fires => false,
         ProblemKinds.JobsGrowing or ProblemKinds.QueueGrowing => row is not SystemQueue { Trend.GrowthPerSecond: > 0 },
 
@@ -126,10 +127,11 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
 
         var firing = verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem.Severity).ToList();
         var state = row.State is not (SystemStates.Ok or SystemStates.CatchingUp) ? row.State : firing.Count > 0 ? SystemStates.Alerting : SystemStates.Pending;
+        var hasOwnSeverity = row.RejectsWrites is not null || row.IsElection;
         return row with
         {
             State = state,
-            Severity = RowSeverities.Worst(firing.Append(row.RejectsWrites is null ? RowSeverities.Of(state) : row.Severity)),
+            Severity = RowSeverities.Worst(firing.Append(hasOwnSeverity ? row.Severity : RowSeverities.Of(state))),
             Problems = [.. verdicts.OrderByDescending(verdict => verdict.Fires).Select(verdict => verdict.Problem.Kind).Distinct()],
         };
     }
@@ -147,6 +149,12 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         // The states of nodes and leaders come from the nodes themselves, and need neither a quorum nor the mirror.
         var isObserved = facet is SystemFacets.Members or SystemFacets.Leaders && (own.Unknown is not null || unknown is null);
         var rows = Evaluate(own.Rows(facet).Select(row => row with { System = SystemView.Own }), isObserved ? null : unknown, verdicts).ToList();
+        if (facet == SystemFacets.Leaders)
+        {
+            // Elections are replicated state, so they are only the last known ones without a quorum.
+            rows.AddRange(Evaluate(ElectionRows.Read(region.Cluster, time.GetUtcNow()), unknown, verdicts));
+        }
+
         var scopes = new List<UnknownScope?> { unknown ?? FailedRule(facet) };
         if (isObserved && unknown?.Reason == UnknownReasons.Stale)
         {
@@ -212,7 +220,10 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             .Where(verdict => verdict.Problem.Facet == facet || SourceOf(verdict) is not null
                 || (facet, verdict.Problem.Kind) is (SystemFacets.Locks, ProblemKinds.SystemConflict))
             .Where(verdict => verdict.Fires || now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
-            .ToLookup(verdict => SourceOf(verdict) ?? verdict.Problem.Target.Row);
+            .ToLookup(verdict => SourceOf(verdict) ?? RowOf(verdict.Problem));
+
+        static string? RowOf(HealthProblem problem) =>
+            problem.Kind == ProblemKinds.ElectionVacant ? SystemElection.IdOf(problem.Subject) : problem.Target.Row;
 
         // A stream or topic has the problems of the groups that read it.
         string? SourceOf(Verdict verdict) =>

@@ -56,7 +56,7 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
         {
             SystemLeader { Parts: { } parts } => [.. parts.SelectMany(SystemsTable<SystemLeader>.TextsOf)],
             SystemLag lag => [lag.Reads, .. lag.Consumers?.Select(consumer => consumer.Name) ?? []],
-            SystemLeader leader => [leader.Leader],
+            SystemLeader leader => [leader.Leader, .. leader.Election?.Waiting ?? []],
             SystemLock held =>
             [
                 .. held.Holders, held.FirstWaiter, .. held.Lock?.Waiters.Select(waiter => waiter.Owner) ?? [],

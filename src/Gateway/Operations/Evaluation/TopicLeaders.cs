@@ -5,11 +5,17 @@ namespace Quorate.Gateway.Evaluation;
 /// <summary>Replaces the partitions of each topic with one row.</summary>
 internal static class TopicLeaders
 {
+    /// <param name="rows">In the order of <see cref="FacetState.KeyOf"/>.</param>
     /// <param name="expanded">The id of the topic whose partitions follow its row.</param>
     public static List<SystemRow> Group(IEnumerable<SystemRow> rows, string? expanded)
     {
         var byKind = rows.Cast<SystemLeader>().ToLookup(row => row.Type == "partition");
-        var listed = byKind[false].ToList();
+        var listed = byKind[false].ToList<SystemRow>();
+        if (!byKind.Contains(true))
+        {
+            return listed;
+        }
+
         foreach (var parts in byKind[true].GroupBy(row => (row.Region, row.System, Name: SystemRights.ObjectOf(row))))
         {
             var topic = RowOf(parts.Key.Name, [.. parts]);

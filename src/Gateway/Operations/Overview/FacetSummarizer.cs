@@ -9,6 +9,20 @@ internal static class FacetSummarizer
 
     private const int ListedNodes = 12;
 
+    /// <returns>Null if none of the rows is an election.</returns>
+    public static FacetTotals? SummarizeElections(IEnumerable<SystemRow> rows, UnknownScope? unknown)
+    {
+        var elections = rows.Where(row => row.IsElection).ToList();
+        if (elections.Count == 0)
+        {
+            return null;
+        }
+
+        // One place in the panel remains for the cluster's log.
+        var totals = Summarize(SystemFacets.Leaders, elections, unknown);
+        return totals with { Rows = [.. totals.Rows.Take(ListedRows - 1)] };
+    }
+
     public static FacetTotals Summarize(string facet, IEnumerable<SystemRow> all, UnknownScope? unknown)
     {
         // A free lock is listed only for its deadlock, and must not count as held.
@@ -53,6 +67,7 @@ internal static class FacetSummarizer
     [
         .. rows.OrderByDescending(row => Rank(facet, row.Severity, row.Failures))
             .ThenBy(row => IsInternal(row.Type, row.Name))
+            .ThenBy(row => row.Type == SystemElection.RowType)
             .ThenByDescending(row => (facet == SystemFacets.Leaders ? 0 : row.Value, row.Since)).Take(ListedRows),
     ];
 
@@ -67,7 +82,7 @@ internal static class FacetSummarizer
         foreach (var row in rows)
         {
             var rank = Rank(facet, row.Severity, (row as SystemQueue)?.Failures);
-            var detected = (row as SystemConflict)?.DetectedAt?.UtcTicks ?? 0;
+            var detected = ChangedAt(row)?.UtcTicks ?? 0;
             var key = (rank, !IsInternal(row.Type, row.Name), ValueOf(row) ?? double.MinValue, detected);
             var place = worst.Count;
             while (place > 0 && worst[place - 1].Key.CompareTo(key) < 0)
@@ -100,6 +115,13 @@ internal static class FacetSummarizer
         _ => null,
     };
 
+    private static DateTimeOffset? ChangedAt(SystemRow row) => row switch
+    {
+        SystemConflict conflict => conflict.DetectedAt,
+        SystemLeader { IsElection: true } election => election.LastChange?.At,
+        _ => null,
+    };
+
     private static OverviewRow RowOf(SystemRow row) => new(
         (row as SystemConflict)?.ConflictId ?? row.Id,
         row.Name,
@@ -109,7 +131,7 @@ internal static class FacetSummarizer
         row.State,
         row.Severity,
         row.Problems is [var problem, ..] ? problem : null,
-        row is SystemLeader partition ? partition.InSync.Count : ValueOf(row),
+        row is SystemLeader led ? led.Election?.WaitingCount ?? led.InSync.Count : ValueOf(row),
         row switch
         {
             SystemMember member => member.Address,
@@ -122,8 +144,7 @@ internal static class FacetSummarizer
         row switch
         {
             SystemLock { Lock.Holders: [var first, ..] } => first.AcquiredAt,
-            SystemConflict conflict => conflict.DetectedAt,
-            _ => null,
+            _ => ChangedAt(row),
         })
     {
         Condition = row.Condition,

@@ -40,7 +40,8 @@ internal static class OverviewComposer
         var (down, leaderless) = ((int)(nodes.Sum(each => each.Amount) ?? 0), (int)(leaders.Sum(each => each.Amount) ?? 0));
         var notReachable = (int)(nodes.Sum(each => each.NotReachable) ?? 0);
         var (dead, uncounted) = (queues.Sum(each => each.DeadLetters), (int)(queues.Sum(each => each.DeadLettersUnavailable) ?? 0));
-        var severities = problems.Select(group => group.Severity).Concat(sources.SelectMany(source => source.Facets.Values, (_, totals) => totals.Severity));
+        var severities = problems.Select(group => group.Severity).Concat(sources.SelectMany(source => source.Facets.Values, (_, totals) => totals.Severity))
+            .Concat(leaders.Elections.Select(totals => totals.Severity));
         return new OverviewView(
             snapshot.At,
             trends.From,
@@ -52,6 +53,7 @@ internal static class OverviewComposer
             leaders.Fill(new OverviewLeaders(leaders.Total, leaders.Known - leaderless, leaderless, changes)
             {
                 IsAtLeast = trends.HasGap && elected.Contains(null),
+                Elections = leaders.CountElections(),
             }),
             locks.Fill(new OverviewLocks(locks.Sum(each => each.Known), locks.Sum(each => each.Amount)), trends.Line(each => each.Waiting, Enumerable.Sum)),
             queues.Fill(
@@ -140,7 +142,10 @@ internal static class OverviewComposer
 
     private sealed class FacetOfSources(string facet, List<SourceSummary> sources, Rights rights)
     {
-        private readonly List<FacetTotals> _counted = [.. Counted(facet, sources).Select(source => source.Facets[facet])];
+        private readonly List<FacetTotals> _counted =
+            [.. Counted(facet, sources).Select(source => source.Facets[facet]), .. ElectionsOf(facet, sources)];
+
+        public List<FacetTotals> Elections { get; } = [.. ElectionsOf(facet, sources)];
 
         public bool IsRestricted => !sources.TrueForAll(source => source.IsWhollyVisibleTo(rights, facet));
 
@@ -154,6 +159,13 @@ internal static class OverviewComposer
 
         public long? Sum(Func<FacetTotals, double> read) => _counted.Exists(each => each.HasFigures()) ? (long)_counted.Sum(read) : null;
 
+        public ElectionCounts? CountElections()
+        {
+            var total = Elections.Sum(each => each.Known + each.UnknownRows);
+            var vacant = (int)Elections.Sum(each => each.Amount);
+            return total == 0 ? null : new(total, vacant, Elections.Sum(each => each.Unhealthy));
+        }
+
         public OverviewLag WorstLag()
         {
             var lags = _counted.Where(each => each.HasFigures()).Select(each => each.WorstLag()).ToList();
@@ -165,7 +177,8 @@ internal static class OverviewComposer
         public T Fill<T>(T panel, OverviewTrend? trend = null)
             where T : OverviewPanel => (T)((OverviewPanel)panel with
             {
-                Severity = sources.Count == 0 ? RowSeverities.Unknown : RowSeverities.Worst(sources.Select(source => source.Facets[facet].Severity)),
+                Severity = sources.Count == 0 ? RowSeverities.Unknown : RowSeverities.Worst(
+                    sources.Select(source => source.Facets[facet]).Concat(Elections).Select(each => each.Severity)),
                 Unhealthy = _counted.Sum(each => each.Unhealthy),
                 UnknownRows = Total - Known,
                 Unknown =
@@ -177,6 +190,9 @@ internal static class OverviewComposer
                 Rows = FacetSummarizer.Worst(facet, _counted.SelectMany(each => each.Rows)),
                 Trend = IsRestricted ? null : trend,
             });
+
+        private static IEnumerable<FacetTotals> ElectionsOf(string facet, List<SourceSummary> sources) =>
+            sources.Select(source => source.Facets[facet].Elections).OfType<FacetTotals>();
 
         /// <summary>Every region has a copy of each document conflict, so only the known region with the most conflicts counts.</summary>
         private static IEnumerable<SourceSummary> Counted(string facet, List<SourceSummary> sources) => facet != SystemFacets.Conflicts

@@ -59,7 +59,8 @@ internal sealed partial class OverviewReading(
         var firing = facets.ToDictionary(
             facet => facet.Facet, facet => facet.Problems.Where(each => rights.Sees(each)).ToLookup(each => each.Target.System));
         var isEmpty = !hasData && external.Count == 0 && facets.All(facet => facet.Unknown.Count == 0)
-            && facets.All(facet => facet.Facet is not (SystemFacets.Locks or SystemFacets.Queues) || facet.Rows.Count == 0);
+            && facets.All(facet => facet.Facet is not (SystemFacets.Locks or SystemFacets.Queues) || facet.Rows.Count == 0)
+            && !rows[SystemFacets.Leaders].Any(source => source.Any(row => row.IsElection));
         return new OverviewSnapshot(
             at,
             isEmpty,
@@ -82,15 +83,19 @@ internal sealed partial class OverviewReading(
 
     private FacetTotals Total(FacetState facet, SourceSummary source, IEnumerable<SystemRow> rows, IEnumerable<HealthProblem> firing, Rights rights)
     {
+        var unknown = UnknownOf(facet, source);
+        var elections = FacetSummarizer.SummarizeElections(rows, unknown);
         if (!source.IsWhollyVisibleTo(rights, facet.Facet) && !source.IsPartlyVisibleTo(rights, facet.Facet))
         {
-            return FacetTotals.Hidden;
+            return FacetTotals.Hidden with { Elections = elections };
         }
 
-        var totals = FacetSummarizer.Summarize(facet.Facet, rows, UnknownOf(facet, source));
+        var others = rows.Where(row => !row.IsElection);
+        var totals = FacetSummarizer.Summarize(facet.Facet, others, unknown) with { Elections = elections };
 
         // Some problems concern no single row, such as a full quota.
-        var own = firing.Where(problem => source.System != SystemView.Own || problem.Region is null || problem.Region == source.Region);
+        var own = firing.Where(problem => source.System != SystemView.Own || problem.Region is null || problem.Region == source.Region)
+            .Where(problem => problem.Kind != ProblemKinds.ElectionVacant);
         totals = totals with { Severity = RowSeverities.Worst(own.Select(problem => problem.Severity).Append(totals.Severity)) };
         return (facet.Facet, source.System, totals.Unknown) is (SystemFacets.Conflicts, SystemView.Own, null)
             && conflictLogs.FirstOrDefault(each => each.Region == source.Region) is { } log

@@ -34,7 +34,18 @@ internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOn
         Problems = [.. Problems.Where(each => each.IsVisibleTo(rights))],
     };
 
-    private static FacetTotals Redact(SourceSummary source, string facet, Rights rights) => source.IsWhollyVisibleTo(rights, facet)
+    private static FacetTotals Redact(SourceSummary source, string facet, Rights rights)
+    {
+        var totals = RedactRows(source, facet, rights);
+        if (totals.Elections is null || rights.Reads(AccessAreas.Elections, null))
+        {
+            return totals;
+        }
+
+        return totals with { Elections = FacetTotals.Hidden };
+    }
+
+    private static FacetTotals RedactRows(SourceSummary source, string facet, Rights rights) => source.IsWhollyVisibleTo(rights, facet)
         ? source.Facets[facet]
         : FacetTotals.Hidden with
         {
@@ -139,6 +150,12 @@ internal sealed record FacetTotals(
 
     /// <summary>A hash that changes when any partition gets another leader.</summary>
     public int Leadership { get; init; }
+
+    /// <summary>
+    /// The elections of applications; null without any. The other members omit them, because they have permissions of
+    /// their own and are no part of the cluster's leadership over time.
+    /// </summary>
+    public FacetTotals? Elections { get; init; }
 
     /// <summary>The conflicts detected since the region began; null if this process does not serve the region.</summary>
     public ConflictCounts? Conflicts { get; init; }

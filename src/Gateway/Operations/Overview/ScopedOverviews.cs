@@ -36,6 +36,12 @@ internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory his
         }
 
         snapshot = await RecountAsync(snapshot.Redact(rights), at, IsPartlyVisible, row => rights.Sees(row) && view?.Matches(row) != false, cancel);
+        var readsSome = rights.PartsOf(AccessAreas.Elections, AccessLevels.Read).Count > 0;
+        if (readsSome && (view is { HasPrefixes: true } || !rights.Reads(AccessAreas.Elections, null)))
+        {
+            snapshot = await RecountElectionsAsync(snapshot, at, rights, view, cancel);
+        }
+
         var overview = OverviewComposer.Compose(snapshot, samples, filter with { View = view }, rights);
         return name is null ? overview : overview with { IsEmpty = false, IsNew = false, View = new(name, IsMissing: false) };
 
@@ -61,6 +67,35 @@ internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory his
         Conflicts = overview.Conflicts with { IsRestricted = true, Trend = null },
         Lag = overview.Lag with { IsRestricted = true, Trend = null },
     };
+
+    private async Task<OverviewSnapshot> RecountElectionsAsync(
+        OverviewSnapshot snapshot, DateTimeOffset at, Rights rights, ViewScope? view, CancellationToken cancel)
+    {
+        if (snapshot.Sources.All(source => source.Facets[SystemFacets.Leaders].Elections is null))
+        {
+            return snapshot;
+        }
+
+        var archived = await rows.ReadAsync(SystemFacets.Leaders, region: null, at, cancel);
+        var state = archived.Narrow(rights).Within(view);
+        return snapshot with { Sources = [.. snapshot.Sources.Select(Recount)] };
+
+        SourceSummary Recount(SourceSummary source)
+        {
+            var facets = source.Facets.ToDictionary();
+            var leaders = facets[SystemFacets.Leaders];
+            if (leaders.Elections is null)
+            {
+                return source;
+            }
+
+            var unknown = leaders.Unknown
+                ?? state.Unknown.FirstOrDefault(scope => scope.System == source.System && scope.Region == source.Region);
+            var elections = FacetSummarizer.SummarizeElections(state.Rows.Where(row => row.Region == source.Region), unknown);
+            facets[SystemFacets.Leaders] = leaders with { Unknown = unknown, Elections = elections };
+            return source with { Facets = facets };
+        }
+    }
 
     /// <summary>A snapshot's totals cannot be narrowed by name, so they are counted again from the rows that were archived with it.</summary>
     /// <param name="isNarrowed">Selects the facets of each source that are counted again.</param>

@@ -3,7 +3,7 @@ using Quorate.Gateway.Permissions;
 namespace Quorate.Gateway.Views;
 
 /// <summary>
-/// Decides what a saved view selects, for its overview and its channels alike. Prefixes select named objects. Nodes, leaders and the links between regions
+/// Decides what a saved view selects, for its overview and its channels alike. Prefixes select named objects. Nodes, logs and the links between regions
 /// serve all names, so only the regions and systems select them.
 /// </summary>
 internal sealed class ViewScope(SavedView definition)
@@ -35,7 +35,15 @@ internal sealed class ViewScope(SavedView definition)
     public bool Lists(AlertView alert) => alert is { State: not AlertStates.Resolved, Problem.Severity: ProblemSeverities.Critical } || Includes(alert.Problem);
 
     /// <summary>Applies only the prefixes.</summary>
-    public bool Matches(SystemRow row) => Matches(SystemFacets.Of(row.GetType()), row.System, row.Name, (row as SystemLag)?.Reads);
+    public bool Matches(SystemRow row)
+    {
+        if (row.IsElection)
+        {
+            return !HasPrefixes || Matches(row.Name);
+        }
+
+        return Matches(SystemFacets.Of(row.GetType()), row.System, row.Name, (row as SystemLag)?.Reads);
+    }
 
     /// <inheritdoc cref="Matches(SystemRow)"/>
     public bool Matches(string facet, OverviewRow row) => Matches(facet, row.System, row.Name, row.Detail);

@@ -113,9 +113,9 @@ public sealed record OverviewTerm(DateTimeOffset From, DateTimeOffset To, string
 /// </param>
 /// <param name="Severity">One of <see cref="RowSeverities"/>.</param>
 /// <param name="Problem">The kind of the object's worst health problem; null if it has none.</param>
-/// <param name="Value">A partition's in-sync replicas, a lock's waiters, a queue's depth, or a reader's lag in seconds; null if unknown.</param>
+/// <param name="Value">A partition's in-sync replicas, the waiters of a lock or an election, a queue's depth, or a reader's lag in seconds; null if unknown.</param>
 /// <param name="Detail">A node's address, a partition's leader, a lock's holders, a conflict's parties, or a reader's source.</param>
-/// <param name="Since">When the lock was acquired or the conflict was detected; null if unknown.</param>
+/// <param name="Since">When the lock was acquired, the conflict was detected or the election's leader changed; null if unknown.</param>
 public sealed record OverviewRow(
     string Id,
     string Name,

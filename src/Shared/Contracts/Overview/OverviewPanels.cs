@@ -35,10 +35,14 @@ public sealed record OverviewTopology(int Nodes, int Up, int Down) : OverviewPan
     public int NotReachable { get; init; }
 }
 
-/// <param name="Partitions">The number of logs, shards and partitions, including unknown ones.</param>
+/// <param name="Partitions">The number of logs, shards, partitions and elections, including unknown ones.</param>
 /// <param name="Changes">The number of leader changes observed since <c>from</c>. Simultaneous changes in one system count once.</param>
 public sealed record OverviewLeaders(int Partitions, int Led, int Leaderless, int Changes) : OverviewPanel
 {
+    /// <summary>The elections in these totals; absent without any. They do not count in <c>changes</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ElectionCounts? Elections { get; init; }
+
     /// <summary>Whether <c>changes</c> is only a lower bound, because a part of that time was not observed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtLeast { get; init; }

@@ -34,6 +34,10 @@ public sealed record FacetSummary(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int NotReachable { get; init; }
 
+    /// <summary>The elections among the leaders; absent without any. They count in the other members too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ElectionCounts? Elections { get; init; }
+
     /// <summary>When the archived rows were evaluated. Absent without <c>at</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? RecordedAt { get; init; }

@@ -90,6 +90,8 @@ public abstract record SystemRow(string Name, string Type, string State)
     /// <summary>Whether the whole object is dormant.</summary>
     internal bool IsDormant => Dormant is { IsActive: false };
 
+    internal bool IsElection => this is SystemLeader { Election: not null };
+
     /// <summary>The last known state of a row whose state is <c>unknown</c>; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LastState { get; init; }
@@ -161,13 +163,23 @@ public sealed record SystemMember(string Name, string Type, string State, string
     public NodeView? Node { get; init; }
 }
 
-/// <summary>The leader of a partition, shard or cluster.</summary>
+/// <summary>The leader of a partition, a shard, a cluster or an application's election.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="InSync">The in-sync replicas, including the leader.</param>
 /// <param name="Copies">The expected number of replicas.</param>
 /// <param name="Epoch">Increases with each new leader.</param>
 public sealed record SystemLeader(string Name, string Type, string State, string? Leader, IReadOnlyList<string> InSync, int Copies, long? Epoch) : SystemRow(Name, Type, State)
 {
+    /// <summary>An id that is unique within the row's list and region.</summary>
+    public override string Id => Election is null ? base.Id : SystemElection.IdOf(Name);
+
+    /// <summary>
+    /// The details of an application's election; otherwise absent. It has no replicas, and <c>epoch</c> is its fencing
+    /// token.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SystemElection? Election { get; init; }
+
     /// <summary>The last 12 periods that this gateway knows, oldest first; absent without any.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LeaderPeriod>? Timeline { get; init; }

@@ -1,6 +1,6 @@
 namespace Quorate.Dashboard.Components.Pages;
 
-/// <summary>Who leads each log, shard and topic, and what changed.</summary>
+/// <summary>Who leads each log, shard, topic and election, and what changed.</summary>
 public partial class LeadersPage
 {
     private const int SampledRows = 10;
@@ -13,6 +13,11 @@ public partial class LeadersPage
 
     [Inject]
     private ShownRegion Shown { get; set; } = default!;
+
+    /// <summary>An account that reads only elections receives no topology.</summary>
+    private string Topic => !LimitedAccess.ReadsCluster(User) && LimitedAccess.ReadsPartOf(User, AccessAreas.Elections)
+        ? Topics.Elections
+        : Topics.Topology;
 
     private DateTimeOffset Now => Summary?.RecordedAt ?? Clock.Now;
 
@@ -48,7 +53,11 @@ public partial class LeadersPage
         }
 
         var claim = Summary.Total == 0 ? null : Text["Facet.leaders.Well"];
-        if (Client.PointInTime is null && SystemPlaces.MatchesFeed(Navigation.Uri, Summary))
+        if (Summary.Elections is { Vacant: > 0 and var vacant })
+        {
+            claim = Text.Count("Board.Vacant", vacant);
+        }
+        else if (Summary.Elections is null && Client.PointInTime is null && SystemPlaces.MatchesFeed(Navigation.Uri, Summary))
         {
             claim = Others.Current(Topics.Topology) is { } stores ? Headlines.Leaders(stores, Text) : null;
         }
@@ -64,7 +73,10 @@ public partial class LeadersPage
     private async Task ReadSamplesAsync()
     {
         _latest = await ReadAsync("-lastChange");
-        _affected = Summary?.Troubled > 0 ? MapWords.Affected(await ReadAsync("-state"), Text) : null;
+
+        // The headline already names a single vacant election.
+        var isNamed = Summary is { Troubled: 1, Elections.Troubled: 1 };
+        _affected = Summary?.Troubled > 0 && !isNamed ? MapWords.Affected(await ReadAsync("-state"), Text) : null;
     }
 
     /// <summary>The table reports a failure, because it calls the same route.</summary>

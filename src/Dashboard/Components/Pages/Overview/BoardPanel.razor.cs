@@ -46,7 +46,13 @@ public partial class BoardPanel
             changes = Text["Gateways.Unobserved", changes];
         }
 
-        var vacant = view.Problems.Where(group => group.Items[0].Kind == ProblemKinds.ElectionVacant).Sum(group => group.Count);
+        if (changes is not null && view.Leaders.Elections is not null)
+        {
+            changes = Text["Board.ExceptElections", changes];
+        }
+
+        var vacant = view.Leaders.Elections?.Vacant ?? 0;
+        var vacancies = vacant > 0 ? Text.Count("Board.Vacant", vacant) : null;
         return Panel switch
         {
             OverviewTopology { Nodes: > 0 } nodes => Summary(
@@ -54,15 +60,15 @@ public partial class BoardPanel
                 null,
                 nodes.Down > 0 ? Text["Board.NodesUpAndDown", Format.Number(nodes.Down)] : Text["Board.NodesUp"],
                 nodes.NotReachable > 0 ? Text["Board.NodesNotReachable", nodes.NotReachable] : null),
-            OverviewLeaders { Rows: [{ Type: ConsortiumRowNames.Consensus, State: not SystemStates.Unknown } only] } => only.Detail is null
+            OverviewLeaders leaders when OverviewWords.OnlyConsensus(leaders) is { State: not SystemStates.Unknown } only => only.Detail is null
                 ? Summary(Text["Consensus.HaltedShort"], "critical", Text["Overview.WritesStopped"])
-                : Summary(Text["Consensus.RotatingShort"], null, Text["Consensus.RotatingNote"]),
-            OverviewLeaders { Leaderless: > 0 } leaders => Summary(
+                : Summary(Text["Consensus.RotatingShort"], null, Text["Consensus.RotatingNote"], vacancies),
+            OverviewLeaders leaders when leaders.Leaderless > vacant => Summary(
                 Text["Board.Leaderless", Format.Number(leaders.Leaderless)], "critical", changes),
-            OverviewLeaders { Led: > 0 } leaders => Summary(
+            OverviewLeaders leaders when leaders.Led + vacant > 0 => Summary(
                 Text["Board.Led", Format.Number(leaders.Led), Format.Number(leaders.Partitions)],
                 null,
-                vacant > 0 ? Text.Count("Board.Vacant", vacant) : null,
+                vacancies,
                 changes),
             OverviewLocks { Held: { } held } locks =>
                 Summary(Text["Board.Held", Format.Number(held)], null, Text["Board.Waiting", Format.Number(locks.Waiting)]),

@@ -61,7 +61,7 @@ internal sealed class ApplicationRules(
     public static IEnumerable<Finding> VacantElections(Facts facts) =>
         from election in facts.Vacant
         where election.Past is [.., { Cause: not TermEnd.Resigned }]
-        where !election.Name.StartsWith("_system/", StringComparison.Ordinal)
+        where !ElectionViews.IsInternal(election)
         let last = election.Past[^1]
         let since = DateTimeOffset.FromUnixTimeMilliseconds(last.To.UnixMs)
         let message = $"Election '{election.Name}' lost its leader {last.Leader} and has no candidate."

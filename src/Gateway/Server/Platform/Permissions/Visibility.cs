@@ -40,6 +40,7 @@ internal static class Visibility
     public static bool Sees(this Rights rights, SystemRow row) => row switch
     {
         { System: not SystemView.Own } => rights.ReadsIn(row.System, SystemRights.ObjectOf(row)),
+        { IsElection: true } => rights.Reads(AccessAreas.Elections, row.Name),
         SystemLock => rights.Reads(AccessAreas.Locks, row.Name),
         SystemQueue => rights.Reads(AccessAreas.Queues, row.Name),
         SystemConflict => rights.Reads(AccessAreas.Documents, null) && rights.Reads(AccessAreas.Blobs, null),

@@ -9,6 +9,9 @@ internal static class ElectionViews
     /// <summary>Past terms of an election in lists and live messages.</summary>
     public const int ListedTerms = 5;
 
+    /// <summary>Whether the election belongs to Quorate itself, and not to an application.</summary>
+    public static bool IsInternal(ElectionState state) => state.Name.StartsWith("_system/", StringComparison.Ordinal);
+
     /// <summary>As lists and live messages show an election: with its newest past terms.</summary>
     public static ElectionView Listed(ElectionState state, LeaseCalendar calendar) => Of(state, ListedTerms, calendar);
 
@@ -46,7 +49,7 @@ internal static class ElectionViews
 
     private static JsonElement? Json(ReadOnlyMemory<byte> value) => value.IsEmpty ? null : JsonElement.Parse(value.Span);
 
-    private static string Cause(TermEnd cause) => cause switch
+    public static string Cause(TermEnd cause) => cause switch
     {
         TermEnd.Resigned => TermEnds.Resigned,
         TermEnd.Expired => TermEnds.Expired,

@@ -1,0 +1,84 @@
+using Quorate.Core.StateMachine.Elections;
+using Quorate.Gateway.Elections;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Own;
+
+/// <summary>
+/// Lists the elections of applications as leaders. The rows are no part of a system's reading, so the rules and metrics
+/// about partitions never see them.
+/// </summary>
+internal static class ElectionRows
+{
+    private const int MaxListedCandidates = 10;
+
+    /// <summary>As long as the default of the rule <see cref="ProblemKinds.ElectionVacant"/>.</summary>
+    private static readonly TimeSpan LossIsNotable = TimeSpan.FromHours(24);
+
+    public static IEnumerable<SystemRow> Read(ClusterClient cluster, DateTimeOffset now)
+    {
+        if (cluster.IsReplaying)
+        {
+            return [];
+        }
+
+        var all = ObjectMetric.Scan(cluster, (state, after) => state.Elections.Range("", after), each => each.Name);
+        return all.Where(each => !ElectionViews.IsInternal(each)).Select(each => RowOf(each, now));
+    }
+
+    private static SystemLeader RowOf(ElectionState election, DateTimeOffset now)
+    {
+        var leader = election.Leader;
+        var last = election.Past is [.., var term] ? term : null;
+        var changedAt = Times.Of(leader?.From ?? last?.To);
+        var ended = leader is null || leader.From == last?.To ? last : null;
+        var waiting = election.Waiting.Take(MaxListedCandidates).Select(candidate => candidate.Name);
+        var row = SystemLeader.Of(
+            election.Name, SystemElection.RowType, leader?.Candidate.Name, [], 0, election.NewestToken);
+        return row with
+        {
+            System = SystemView.Own,
+            Severity = SeverityOf(election, now),
+            Election = new([.. waiting], election.Waiting.Count)
+            {
+                TermEnd = ended is null ? null : ElectionViews.Cause(ended.Cause),
+            },
+            LastChange = changedAt is { } at ? new(at, last?.Leader, null, 1) : null,
+            Timeline = TimelineOf(election),
+        };
+    }
+
+    /// <summary>
+    /// The cluster retains an election after its work has ended, so a vacancy is no fault in itself. Only its alert
+    /// makes it a warning.
+    /// </summary>
+    private static string SeverityOf(ElectionState election, DateTimeOffset now)
+    {
+        var isLost = election is { Leader: null, Past: [.., { Cause: not TermEnd.Resigned } last] }
+            && now - Times.Of(last.To) < LossIsNotable;
+        return isLost ? RowSeverities.Info : RowSeverities.Healthy;
+    }
+
+    private static List<LeaderPeriod> TimelineOf(ElectionState election)
+    {
+        List<LeaderPeriod> periods = [];
+        var past = election.Past;
+        for (var i = Math.Max(0, past.Count - LeaderPeriod.MaxKept); i < past.Count; i++)
+        {
+            periods.Add(new(Times.Of(past[i].From), SystemStates.Ok, past[i].Leader));
+            var nextFrom = i + 1 < past.Count ? past[i + 1].From : election.Leader?.From;
+            if (nextFrom != past[i].To)
+            {
+                periods.Add(new(Times.Of(past[i].To), SystemStates.Leaderless, null));
+            }
+        }
+
+        if (election.Leader is { } leader)
+        {
+            periods.Add(new(Times.Of(leader.From), SystemStates.Ok, leader.Candidate.Name));
+        }
+
+        periods.RemoveRange(0, Math.Max(0, periods.Count - LeaderPeriod.MaxKept));
+        return periods;
+    }
+}
