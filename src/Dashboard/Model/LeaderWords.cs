@@ -37,7 +37,8 @@ internal static class LeaderWords
         var isBack = change.Former == row.Leader || row.Timeline is [.., { State: SystemStates.Leaderless }, _];
         return change switch
         {
-            _ when row.Election?.TermEnd is { } end && text.Has($"Moved.Ended.{end}") => text[$"Moved.Ended.{end}", former],
+            _ when row.Election?.TermEnd is { } end && text.Has($"Moved.Ended.{end}") =>
+                text[$"Moved.Ended.{end}", former],
             { Cause: SystemStates.Unreachable } when isTopic => text.Count("Moved.Down", change.Partitions, former),
             { Cause: SystemStates.Unreachable } => text["Moved.Unreachable", former],
             { Cause: ElectionCauses.Bootstrap, Former: not null } => text["Cause.start"],

@@ -22,16 +22,19 @@ public sealed class ElectionRowTests
 
         await client.ResignAsync("log", new("w1"));
 
-        await Eventually.HoldsAsync(async () => await RowsAsync(client) is [_, { Leader: "w2", State: SystemStates.Ok }]);
+        await Eventually.HoldsAsync(async () =>
+            await RowsAsync(client) is [_, { Leader: "w2", State: SystemStates.Ok }]);
         var rows = await RowsAsync(client);
         Assert.Equal(["quorate/log", "quorate/elections/log"], rows.Select(row => row.Id));
         var election = rows[1].Election!;
         Assert.Equal(Enumerable.Range(3, 10).Select(number => $"w{number}"), election.Waiting);
-        Assert.Equal((12, TermEnds.Resigned, "w1"), (election.WaitingCount, election.TermEnd, rows[1].LastChange!.Former));
+        Assert.Equal((12, TermEnds.Resigned, "w1"),
+            (election.WaitingCount, election.TermEnd, rows[1].LastChange!.Former));
         Assert.Equal((await client.GetElectionAsync("log")).Leader!.Since, rows[1].LastChange!.At);
         Assert.Equal(["w1", "w2"], rows[1].Timeline!.Select(period => period.Leader));
 
-        await Eventually.HoldsAsync(async () => await client.GetOverviewAsync() is { Leaders: { Partitions: 2, Led: 2 } });
+        await Eventually.HoldsAsync(async () =>
+            await client.GetOverviewAsync() is { Leaders: { Partitions: 2, Led: 2 } });
         var overview = await client.GetOverviewAsync();
         Assert.Equal([rows[0].Leader, "w2"], overview.Leaders.Rows.Select(row => row.Detail));
         Assert.Equal(rows[0].Leader, overview.Sources[0].Terms[^1].Leader);
@@ -48,15 +51,19 @@ public sealed class ElectionRowTests
         await client.ResignAsync("done", new("w1"));
         await client.CampaignAsync("log", new("w1", TtlMs: 100));
 
-        await Eventually.HoldsAsync(async () => (await client.GetOverviewAsync()).Leaders.Elections == new ElectionCounts(2, 2, 1));
+        await Eventually.HoldsAsync(async () =>
+            (await client.GetOverviewAsync()).Leaders.Elections == new ElectionCounts(2, 2, 1));
 
         var rows = await RowsAsync(client);
-        Assert.Equal([SystemStates.Ok, SystemStates.Leaderless, SystemStates.Leaderless], rows.Select(row => row.State));
-        Assert.Equal([RowSeverities.Healthy, RowSeverities.Healthy, RowSeverities.Warning], rows.Select(row => row.Severity));
+        Assert.Equal([SystemStates.Ok, SystemStates.Leaderless, SystemStates.Leaderless],
+            rows.Select(row => row.State));
+        Assert.Equal([RowSeverities.Healthy, RowSeverities.Healthy, RowSeverities.Warning],
+            rows.Select(row => row.Severity));
         Assert.Equal([ProblemKinds.ElectionVacant], rows[2].Problems);
         Assert.Equal(TermEnds.Expired, rows[2].Election!.TermEnd);
         var overview = await client.GetOverviewAsync();
-        Assert.Equal((3, 1, RowSeverities.Warning), (overview.Leaders.Partitions, overview.Leaders.Led, overview.Leaders.Severity));
+        Assert.Equal((3, 1, RowSeverities.Warning),
+            (overview.Leaders.Partitions, overview.Leaders.Led, overview.Leaders.Severity));
         Assert.Equal(SystemStates.Ok, overview.Sources[0].Terms[^1].State);
         var problems = (await client.GetProblemsAsync()).Items.Where(problem => problem.Facet == SystemFacets.Leaders);
         Assert.Equal(ProblemKinds.ElectionVacant, Assert.Single(problems).Kind);
@@ -124,12 +131,14 @@ public sealed class ElectionRowTests
     [Fact]
     public async Task Election_IsListedInItsRegion_AndIsUnknownWithoutAQuorum()
     {
-        await using var gateway = await ClusterFixture.StartAsync("--Regions:Embedded=eu,us", "--Regions:NodesPerRegion=1");
+        await using var gateway =
+            await ClusterFixture.StartAsync("--Regions:Embedded=eu,us", "--Regions:NodesPerRegion=1");
         using var http = new HttpClient { BaseAddress = gateway.Address };
         var all = new QuorateClient(http).In("all");
         await all.In("eu").CampaignAsync("scheduler", new("w1", TtlMs: LongMs));
         await all.In("us").CampaignAsync("scheduler", new("w2", TtlMs: LongMs));
-        await Eventually.HoldsAsync(async () => (await all.GetOverviewAsync()).Leaders is { Led: 4, Elections.Total: 2 });
+        await Eventually.HoldsAsync(async () =>
+            (await all.GetOverviewAsync()).Leaders is { Led: 4, Elections.Total: 2 });
 
         await all.In("us").ActOnNodeAsync((await all.In("us").GetClusterAsync()).Leader!, "stop");
 
@@ -147,7 +156,8 @@ public sealed class ElectionRowTests
     public void SavedView_SelectsElectionsByPrefix(string name, bool isSelected)
     {
         var view = new Gateway.Views.ViewScope(new("team", [], [], ["orders/"]));
-        var row = SystemLeader.Of(name, "election", "w1", [], 0) with { System = SystemView.Own, Election = new([], 0) };
+        var row =
+            SystemLeader.Of(name, "election", "w1", [], 0) with { System = SystemView.Own, Election = new([], 0) };
 
         Assert.Equal(isSelected, view.Matches(row));
     }

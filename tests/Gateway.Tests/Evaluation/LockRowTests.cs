@@ -10,7 +10,8 @@ public sealed class LockRowTests
     [Theory]
     [InlineData(2, null, "r1, r2")]
     [InlineData(12, 12, "r1, r2, r3, r4, r5, r6, r7, r8, r9, r10, +2")]
-    public async Task LockWithSeveralHolders_NamesThem_InItsAlertAndOnTheOverview(int holders, int? permits, string names)
+    public async Task LockWithSeveralHolders_NamesThem_InItsAlertAndOnTheOverview(
+        int holders, int? permits, string names)
     {
         await using var gateway = await ClusterFixture.StartAsync();
         using var http = new HttpClient { BaseAddress = gateway.Address };
@@ -25,9 +26,11 @@ public sealed class LockRowTests
 
         var waiting = client.AcquireLockAsync("report", new("writer", TtlMs: LongMs, WaitMs: LongMs, Permits: permits));
 
-        await Eventually.HoldsAsync(async () => (await client.GetOverviewAsync()).Problems.Any(group => IsOurs(group.Items[0])));
+        await Eventually.HoldsAsync(async () =>
+            (await client.GetOverviewAsync()).Problems.Any(group => IsOurs(group.Items[0])));
         var problem = (await client.GetProblemsAsync()).Items.Single(IsOurs);
-        Assert.Equal(($"1 client is waiting for lock 'report', held by {names}.", names), (problem.Message, problem.Detail));
+        Assert.Equal(($"1 client is waiting for lock 'report', held by {names}.", names),
+            (problem.Message, problem.Detail));
         Assert.Equal(names, Assert.Single((await client.GetOverviewAsync()).Locks.Rows).Detail);
         await client.ForceReleaseLockAsync("report");
         await waiting;

@@ -59,7 +59,8 @@ public sealed class TaskQueueTests(GuardedFixture gateways)
             Assert.True(await LastSeenAsync() > before);
         }
 
-        async Task<DateTimeOffset> LastSeenAsync() => (await Admin.GetTaskQueueAsync("queue-slow")).Workers[0].LastRequestAt;
+        async Task<DateTimeOffset> LastSeenAsync() =>
+            (await Admin.GetTaskQueueAsync("queue-slow")).Workers[0].LastRequestAt;
     }
 
     [Fact]

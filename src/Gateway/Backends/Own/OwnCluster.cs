@@ -60,7 +60,8 @@ internal sealed class OwnCluster(
         SystemFacets.Leaders => [WithTimeline(topology.Current)],
         not SystemFacets.Lag when cluster.IsReplaying => [],
         SystemFacets.Locks => DeadlockRows.AddTo(
-            Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
+            Scan((state, after) =>
+                state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
             cluster,
             time.GetUtcNow()),
         SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),

@@ -93,7 +93,8 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
     {
         using var json = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
         var stored = JsonSerializer.Deserialize<Stored<TRow>>(json, ContractJson.Options)!;
-        List<TRow> rows = [.. stored.Rows.Concat(stored.Elections ?? []).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)];
+        List<TRow> rows =
+            [.. stored.Rows.Concat(stored.Elections ?? []).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)];
         return new(new FacetState(stored.Facet, rows, stored.Unknown, stored.Problems, stored.Systems), stored.Topology);
     }
 
@@ -106,7 +107,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         IReadOnlyList<SystemView> Systems,
         Topology? Topology)
     {
-        /// <summary>Apart from the rows, because version 0.8.0 would show them to every reader of the cluster.</summary>
+        /// <summary>Apart from the rows, because version 0.8.0 would ignore their permissions.</summary>
         public IReadOnlyList<TRow>? Elections { get; init; }
     }
 }

@@ -48,10 +48,11 @@ internal static class EvaluationEndpoints
         systems.MapOperation(HttpMethods.Get, Routes.Systems, ListSystems).WithMetadata(new MergesRegions());
         systems.MapOperation(HttpMethods.Get, Routes.Systems + "/{name}", GetSystem, ApiProblems.InvalidArgument, SystemProblems.NotFound)
             .NeedsSomeObjects();
-        Map(Routes.FacetSummary, GetFacetSummary, FacetDoc, AccessAreas.Cluster, AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents,
-            AccessAreas.Elections);
+        Map(Routes.FacetSummary, GetFacetSummary, FacetDoc,
+            AccessAreas.Cluster, AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents, AccessAreas.Elections);
         Map(Routes.SystemRows(SystemFacets.Members), ListSystemMembers, IdDoc, AccessAreas.Cluster);
-        Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc, AccessAreas.Cluster, AccessAreas.Elections)
+        Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc,
+            AccessAreas.Cluster, AccessAreas.Elections)
             .WithMetadata(CollapseDoc, ExpandDoc).Ignores("topic topics");
         Map(Routes.SystemRows(SystemFacets.Locks), ListSystemLocks, IdDoc, AccessAreas.Locks);
         Map(Routes.SystemRows(SystemFacets.Queues), ListSystemQueues, IdDoc, AccessAreas.Queues)

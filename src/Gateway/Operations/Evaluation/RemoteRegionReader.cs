@@ -69,7 +69,8 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
 
         // Every caller reads this sentence, and the total would reveal the number of elections.
         var total = summary.Elections is null ? FormattableString.Invariant($" of {summary.Total:N0}") : "";
-        var cap = FormattableString.Invariant($"Only the worst {MaxRows:N0}{total} rows are listed. Select the region to list all rows.");
+        var cap = FormattableString.Invariant(
+            $"Only the worst {MaxRows:N0}{total} rows are listed. Select the region to list all rows.");
         UnknownScope[] capped = summary.Total > MaxRows ? [new(SystemView.Own, region, UnknownReasons.Partial, cap, time.GetUtcNow())] : [];
         return new FacetState(facet, rows, [.. summary.Unknown, .. capped], summary.Problems, summary.Systems);
     }

@@ -90,8 +90,10 @@ internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory his
             }
 
             var unknown = leaders.Unknown
-                ?? state.Unknown.FirstOrDefault(scope => scope.System == source.System && scope.Region == source.Region);
-            var elections = FacetSummarizer.SummarizeElections(state.Rows.Where(row => row.Region == source.Region), unknown);
+                ?? state.Unknown.FirstOrDefault(
+                    scope => scope.System == source.System && scope.Region == source.Region);
+            var elections = FacetSummarizer.SummarizeElections(
+                state.Rows.Where(row => row.Region == source.Region), unknown);
             facets[SystemFacets.Leaders] = leaders with { Unknown = unknown, Elections = elections };
             return source with { Facets = facets };
         }

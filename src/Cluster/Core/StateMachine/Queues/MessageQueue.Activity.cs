@@ -1,5 +1,3 @@
-using Quorate.Core.Clocks;
-
 namespace Quorate.Core.StateMachine.Queues;
 
 /// <summary>What consumers do between two dequeue requests. It serves monitoring only.</summary>

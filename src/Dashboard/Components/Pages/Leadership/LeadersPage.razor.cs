@@ -57,7 +57,8 @@ public partial class LeadersPage
         {
             claim = Text.Count("Board.Vacant", vacant);
         }
-        else if (Summary.Elections is null && Client.PointInTime is null && SystemPlaces.MatchesFeed(Navigation.Uri, Summary))
+        else if (Summary.Elections is null && Client.PointInTime is null
+            && SystemPlaces.MatchesFeed(Navigation.Uri, Summary))
         {
             claim = Others.Current(Topics.Topology) is { } stores ? Headlines.Leaders(stores, Text) : null;
         }

@@ -60,7 +60,8 @@ public partial class BoardPanel
                 null,
                 nodes.Down > 0 ? Text["Board.NodesUpAndDown", Format.Number(nodes.Down)] : Text["Board.NodesUp"],
                 nodes.NotReachable > 0 ? Text["Board.NodesNotReachable", nodes.NotReachable] : null),
-            OverviewLeaders leaders when OverviewWords.OnlyConsensus(leaders) is { State: not SystemStates.Unknown } only => only.Detail is null
+            OverviewLeaders leaders when OverviewWords.OnlyConsensus(leaders)
+                is { State: not SystemStates.Unknown } only => only.Detail is null
                 ? Summary(Text["Consensus.HaltedShort"], "critical", Text["Overview.WritesStopped"])
                 : Summary(Text["Consensus.RotatingShort"], null, Text["Consensus.RotatingNote"], vacancies),
             OverviewLeaders leaders when leaders.Leaderless > vacant => Summary(
