@@ -158,6 +158,11 @@ public sealed class ObservedStateTests(Chromium browser)
         cluster[RelayedCluster.FromGateway, leader].Drop();
         await tab.ExpectQuorumAsync($"This gateway does not reach the leader, {leader}");
         await ShootAsync(cluster, "/topology", "leader-not-reachable");
+        await tab.GoAsync("/");
+        await Expect(tab.TestId("problem-row").First).ToContainTextAsync($"does not reach the leader, {leader}");
+        await ShootAsync(cluster, "/", "leader-not-reachable-overview");
+        await Expect(tab.Page.Locator("main"))
+            .Not.ToContainTextAsync(new Regex("no leader|no quorum|lost its quorum", RegexOptions.IgnoreCase));
     }
 
     [EarlierVersionFact]

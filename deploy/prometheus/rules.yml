@@ -154,6 +154,16 @@ groups:
           description: "Start the node or check its network. If the node is permanently lost, remove it."
           runbook: "docs/operations/runbook.md#node_away"
           runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_node_behind
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="node_behind"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="node_behind"} > 0)
+        annotations:
+          summary: "node_behind{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "node.condition is behind"
+          description: "Check the node's disk and CPU, and the bandwidth from the leader. Do not stop other voters until it has caught up."
+          runbook: "docs/operations/runbook.md#node_behind"
+          runbook_url: "{{ $labels.runbook_url }}"
       - alert: quorate_member_missing_votes
         expr: >-
           max without (instance, pod) (quorate_problem_objects{kind="member_missing_votes"} or ignoring (system, object, source, overflow, runbook_url)

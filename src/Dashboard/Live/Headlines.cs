@@ -56,7 +56,16 @@ internal static class Headlines
             ? text["Cache.Headline", CacheCharts.Percent(100 * regions.Sum(region => region.Cache?.Total.Reads * region.Cache?.Total.HitRate) / reads)]
             : null;
 
-    private static string WithoutQuorum(IReadOnlyList<LiveStore> regions, Text text) => regions.Count == 1
-        ? (regions[0].Topology is { } only ? ConditionWords.OfGateway(only, text) : null) ?? text["Quorum.None"]
-        : text["Quorum.StoppedIn", string.Join(text["Quorum.Comma"], regions.Where(region => region.Topology?.HasQuorum is not true).Select(region => region.Region))];
+    private static string WithoutQuorum(IReadOnlyList<LiveStore> regions, Text text)
+    {
+        if (regions is [var only])
+        {
+            return (only.Topology is { } topology ? ConditionWords.OfGateway(topology, text) : null) ?? text["Quorum.None"];
+        }
+
+        var stopped = regions.Where(region => region.Topology?.HasQuorum is not true).ToList();
+        var isCutOff = stopped.TrueForAll(region => region.Topology?.IsCutOff is true);
+        var names = string.Join(text["Quorum.Comma"], stopped.Select(region => region.Region));
+        return text[isCutOff ? "Quorum.CutOffIn" : "Quorum.StoppedIn", names];
+    }
 }

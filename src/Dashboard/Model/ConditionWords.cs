@@ -21,8 +21,7 @@ internal static class ConditionWords
             return text["Quorum.LeaderNotReachable", leader];
         }
 
-        var reachesNone = topology.Nodes.Count > 0 && topology.Nodes.All(node => node.Condition == NodeConditions.NotReachable);
-        return reachesNone ? text["Quorum.NoneReachable"] : null;
+        return topology.IsCutOff ? text["Quorum.NoneReachable"] : null;
     }
 
     public static string Of(LinkView? link, Text text)

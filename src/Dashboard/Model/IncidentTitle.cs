@@ -111,7 +111,7 @@ internal static class IncidentTitle
     private static string NameOf(HealthProblem problem) => problem switch
     {
         { Cause: SystemCauses.OutOfMemory or SystemCauses.RecordsLost or SystemCauses.NoResponse } => problem.Cause,
-        { Cause: CauseAdvice.LeaderNotReachable } => problem.Cause,
+        { Cause: CauseAdvice.LeaderNotReachable or CauseAdvice.NoNodeReachable } => problem.Cause,
         { Target.Aspect: ProblemTarget.Writes } => ProblemTarget.Writes,
         _ => problem.Kind,
     };

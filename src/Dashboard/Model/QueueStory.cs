@@ -17,6 +17,9 @@ public enum QueueMood
 
     /// <summary>It refuses, or drops, what does not fit.</summary>
     Full,
+
+    /// <summary>Consumers hold messages, and no message arrives or completes.</summary>
+    Busy,
 }
 
 /// <summary>Why a queue is as it is, for somebody who has five seconds.</summary>
@@ -47,7 +50,12 @@ public static class QueueStory
 
         var hasTraffic = rates.Enqueued > 0 || rates.Acked > 0 || rates.Delivered > 0;
         var isBetweenBatches = trend is { GrowthPerSecond: < 0 } or { InPerSecond: > 0 } or { OutPerSecond: > 0 };
-        return hasTraffic || isBetweenBatches ? QueueMood.Flowing : QueueMood.Idle;
+        if (hasTraffic || isBetweenBatches)
+        {
+            return QueueMood.Flowing;
+        }
+
+        return view.InFlight > 0 ? QueueMood.Busy : QueueMood.Idle;
     }
 
     /// <summary>Resource key of the sentence; what it says must not contradict the figures in it.</summary>

@@ -18,6 +18,9 @@ public sealed record RegionRow(
     /// <summary>Null for a region of 0.8.0, which does not report it.</summary>
     internal int? FaultTolerance { get; init; }
 
+    /// <summary>Whether the region's gateway lacks contact with a leader that may exist.</summary>
+    internal bool IsCutOff { get; init; }
+
     public Severity Severity => Voters == 0 ? Severity.Unknown
         : Leader is null ? Severity.Critical
         : HealthyVoters < Voters || (Voters > 2 && Survives == 0) ? Severity.Warning
@@ -41,6 +44,7 @@ public sealed record RegionRow(
             own, topology.Leader, topology.LeaderSince, topology.Term, topology.Voters, topology.HasQuorum ? topology.HealthyVoters : VoterGroups.Counting(topology).Count, sample?.WritesPerSecond, sample?.WriteP99Ms, behind)
         {
             FaultTolerance = topology.FaultTolerance,
+            IsCutOff = topology.IsCutOff,
         };
     }
 
@@ -48,6 +52,7 @@ public sealed record RegionRow(
         ? new RegionRow(region.Id, quorum.Leader, null, quorum.Term, quorum.Voters, quorum.HealthyVoters, quorum.WritesPerSecond, quorum.WriteP99Ms, behind)
         {
             FaultTolerance = quorum.FaultTolerance,
+            IsCutOff = quorum.IsCutOff,
         }
         : new RegionRow(region.Id, null, null, 0, 0, 0, null, null, behind);
 }

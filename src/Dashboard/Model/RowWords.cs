@@ -76,11 +76,8 @@ internal static class RowWords
         { RejectsWrites: not null, State: SystemStates.Ok or SystemStates.UnderReplicated } => text["Systems.RejectsWrites"],
         { IsElection: true, State: SystemStates.Leaderless } => text["Election.Vacant"],
         SystemLeader { Type: ConsortiumRowNames.Consensus } => text.Word("ConsensusState", row.State),
-        SystemMember { System: SystemView.Own, Type: ConsortiumRowNames.Member } member => text.Word(
-            "Standing",
-            row.State == SystemStates.Ok ? MemberStandings.Voting
-            : member.Node?.Health == NodeHealths.Stopped ? MemberStandings.Stopped
-            : MemberStandings.Unreachable),
+        SystemMember { System: SystemView.Own, Type: ConsortiumRowNames.Member, State: SystemStates.Ok } =>
+            text.Word("Standing", MemberStandings.Voting),
         SystemMember { Node: { } node } => ConditionWords.Of(node, text),
         SystemMember { State: SystemStates.Ok } => text.Word("Condition", NodeConditions.Healthy),
         SystemLag { Follower: { } replica } => text[$"Follower.{replica.State}"],

@@ -11,6 +11,10 @@ public class QueueStoryTests
     public void Mood_NothingMoves_IsIdle() => Assert.Equal(QueueMood.Idle, Mood(Examples.Queue("q"), Still, 0));
 
     [Fact]
+    public void Mood_AConsumerHoldsAMessage_IsBusy() =>
+        Assert.Equal(QueueMood.Busy, Mood(Examples.Queue("q") with { InFlight = 1 }, Still, 0));
+
+    [Fact]
     public void Mood_AsMuchGoesAsComes_IsFlowing() =>
         Assert.Equal(QueueMood.Flowing, Mood(Examples.Queue("q", ready: 5), new QueueRates(10, 10, 10), 0));
 

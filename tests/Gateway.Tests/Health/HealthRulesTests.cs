@@ -65,7 +65,8 @@ public sealed class HealthRulesTests
     [Fact]
     public void QuorumLost_IsOneProblem_AndNotOneForEachNode()
     {
-        var topology = Cluster(healthy: 3) with { HasQuorum = false, HealthyVoters = 1, Nodes = [Node("n1", NodeHealths.Isolated), Node("n2", NodeHealths.Unreachable), Node("n3", NodeHealths.Unreachable)] };
+        var survivor = Node("n1", NodeHealths.Isolated) with { Condition = NodeConditions.NoQuorum };
+        var topology = Cluster(healthy: 3) with { HasQuorum = false, HealthyVoters = 1, Nodes = [survivor, Node("n2", NodeHealths.Unreachable), Node("n3", NodeHealths.Unreachable)] };
 
         Assert.Equal([ProblemKinds.NoQuorum, ProblemKinds.NodeAway, ProblemKinds.NodeAway],
             Judge(Of(new ClusterFacts(topology))).Select(item => item.Kind));

@@ -62,7 +62,8 @@ public sealed class OwnStartTests
     public async Task SlowConnection_SendsNothing_AndAKilledLeaderOneMessage()
     {
         await using var round = new RoundHarness();
-        var source = new Source { Current = TopologyOf(NodeHealths.Unreachable, NodeHealths.Unreachable) };
+        var hasConnected = false;
+        var source = new Source { Current = TopologyOf(NodeHealths.Unreachable, NodeHealths.Unreachable, hasConnected) };
         await round.StartAsync(() =>
         {
             var rules = new ClusterRules(round.Cluster.Cluster, source, round.Cluster.Service<GatewayId>());
@@ -73,6 +74,7 @@ public sealed class OwnStartTests
         await PlayAsync(NodeHealths.Healthy, NodeHealths.Healthy, 10);
         Assert.Empty(round.Incidents);
 
+        hasConnected = true;
         await PlayAsync(NodeHealths.Unreachable, NodeHealths.Isolated, 4);
         await PlayAsync(NodeHealths.Unreachable, NodeHealths.Healthy, 4);
         Assert.Contains("One more failure will stop writes", Assert.Single(round.Chat));
@@ -82,13 +84,23 @@ public sealed class OwnStartTests
 
         Task PlayAsync(string first, string others, int seconds)
         {
-            source.Current = TopologyOf(first, others);
+            source.Current = TopologyOf(first, others, hasConnected);
             return round.RunAsync(seconds);
         }
     }
 
-    private static Topology TopologyOf(string first, string others) =>
-        InjectedFaults.TopologyOf(Start, id => (id == "n1" ? first : others, false));
+    private static Topology TopologyOf(string first, string others, bool hasConnected = true)
+    {
+        var topology = InjectedFaults.TopologyOf(Start, id => (id == "n1" ? first : others, false));
+        return topology with { Nodes = [.. topology.Nodes.Select(Observed)] };
+
+        NodeView Observed(NodeView node) => node.Health switch
+        {
+            NodeHealths.Isolated => node with { Condition = NodeConditions.NoQuorum },
+            NodeHealths.Unreachable => node with { IsStatusUnknown = !hasConnected },
+            _ => node,
+        };
+    }
 
     private sealed class Source : ITopologySource
     {

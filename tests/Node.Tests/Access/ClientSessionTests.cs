@@ -85,6 +85,19 @@ public sealed class ClientSessionTests : IDisposable
         Assert.Equal(told, Assert.IsType<ClientReply.Report>(client.Read()).Status.Disk.TotalBytes > 0);
     }
 
+    [Theory]
+    [InlineData(ClientProtocol.Version - 1, false)]
+    [InlineData(ClientProtocol.Version, true)]
+    public void Contacts_are_reported_only_to_clients_that_can_read_them(byte version, bool isReported)
+    {
+        using var client = new RawClient(_cluster.AwaitLeader());
+
+        client.Send(new ClientRequest.Hello(version));
+
+        Assert.Equal(new ClientReply.Welcome(version), client.Read());
+        Assert.Equal(isReported, Assert.IsType<ClientReply.Report>(client.Read()).Status.Observations is not null);
+    }
+
     [Fact]
     public void Client_that_sends_nonsense_is_disconnected() => AssertDisconnected(client =>
     {

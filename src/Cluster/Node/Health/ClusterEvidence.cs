@@ -78,6 +78,9 @@ internal sealed class ClusterEvidence
     public bool IsHeardOnly(NodeId node) =>
         StatusOf(node) is null && _statuses.Keys.Any(peer => Carries(node, peer) == true);
 
+    /// <summary>Whether the node itself has reported its shutdown or its failure.</summary>
+    public bool HasEnded(NodeId node) => _reports.Any(report => report.Id == node && report.Status?.Failure is not null);
+
     /// <summary>The gateway's own lack of contact does not show that a node is down.</summary>
     public bool IsDown(NodeId node)
     {
@@ -86,8 +89,7 @@ internal sealed class ClusterEvidence
             return false;
         }
 
-        var report = _reports.FirstOrDefault(each => each.Id == node);
-        if (report.Id == node && (!report.IsRemote || report.Status?.Failure is not null))
+        if (HasEnded(node) || _reports.Any(report => report.Id == node && !report.IsRemote))
         {
             return true;
         }

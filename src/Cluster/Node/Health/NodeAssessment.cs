@@ -54,6 +54,9 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
     /// <summary>Since when the evidence has shown one fault or another.</summary>
     private TimeSpan? FaultySince { get; init; }
 
+    /// <summary>When the node last reported its own end. The reports of its peers can be older than that.</summary>
+    private TimeSpan? EndedAt { get; init; }
+
     private bool WasHealthy { get; init; }
 
     /// <summary>When the node last recovered from a partition or from being behind.</summary>
@@ -92,12 +95,14 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
             catchUp = catchUp.Next(lag, partialBytes, now);
         }
 
+        var endedAt = cluster.HasEnded(Node) ? now : EndedAt;
         return this with
         {
             Voter = cluster.IsVoter(Node),
             Status = status,
             LastStatus = status ?? LastStatus,
-            IsHeardOnly = cluster.IsHeardOnly(Node),
+            EndedAt = endedAt,
+            IsHeardOnly = cluster.IsHeardOnly(Node) && !(now - endedAt < Confirmation),
             Silence = status is null ? cluster.SilenceOf(Node) : null,
             Lag = lag,
             CatchUp = catchUp,

@@ -72,8 +72,14 @@ public partial class PageHead
         var seen = Own.Live.Store.Regions?.Regions.FirstOrDefault(each => each.Id == region.Id);
         var reason = seen is { Local: false, Quorum: null } ? UnknownReasons.Unreachable
             : region.Live.Freshness(Topics.Problems).Kind == FreshnessKind.Stale ? UnknownReasons.Stale
-            : region.Live.Store.Topology is { HasQuorum: false } || seen is { Quorum.Leader: null } ? UnknownReasons.NoQuorum
-            : null;
+            : region.Live.Store.Topology?.UnknownReason ?? ReasonOf(seen?.Quorum);
         return reason is null ? null : new UnknownScope(SystemView.Own, region.Id, reason, "", null);
     }
+
+    private static string? ReasonOf(RegionQuorumView? quorum) => quorum switch
+    {
+        { IsCutOff: true } => UnknownReasons.Stale,
+        { Leader: null } => UnknownReasons.NoQuorum,
+        _ => null,
+    };
 }

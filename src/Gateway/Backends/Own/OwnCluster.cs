@@ -31,9 +31,7 @@ internal sealed class OwnCluster(
     /// <summary>Why the mirror may be out of date; null while it is current.</summary>
     public UnknownScope? Unknown => topology.Current switch
     {
-        { UnreachableLeader: { } leader } now => new(
-            SystemView.Own, null, UnknownReasons.Stale, $"This gateway does not reach the leader, {leader}.", now.LeaderlessSince),
-        { HasQuorum: false } now => new(SystemView.Own, null, UnknownReasons.NoQuorum, "The cluster has no quorum.", now.LeaderlessSince),
+        { UnknownReason: { } reason } now => new(SystemView.Own, null, reason, WhyUnknown(now), now.LeaderlessSince),
         _ when cluster.IsReplaying => new(SystemView.Own, null, UnknownReasons.Connecting, "The gateway is still loading the state.", null),
         _ => null,
     };
@@ -72,8 +70,15 @@ internal sealed class OwnCluster(
 
     private static IEnumerable<SystemRow> Members(Topology now) => now.Nodes.Select(node => NodeRows.MemberOf(node, now));
 
-    private SystemLeader WithTimeline(Topology now) => now.UnreachableLeader is { } leader
-        ? new(Log, "raft", SystemStates.Unknown, leader, [], now.Voters, now.Term)
+    private static string WhyUnknown(Topology now) => now switch
+    {
+        { UnreachableLeader: { } leader } => $"This gateway does not reach the leader, {leader}.",
+        { IsCutOff: true } => "This gateway reaches no node.",
+        _ => "The cluster has no quorum.",
+    };
+
+    private SystemLeader WithTimeline(Topology now) => now.IsCutOff
+        ? new(Log, "raft", SystemStates.Unknown, now.UnreachableLeader, [], now.Voters, now.Term)
         : timeline.AddTo(Leader(now), now);
 
     private static SystemLeader Leader(Topology now) => SystemLeader.Of(

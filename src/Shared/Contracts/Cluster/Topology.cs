@@ -68,6 +68,22 @@ public sealed record Topology(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? UnreachableLeader { get; init; }
 
+    /// <summary>Whether this gateway's own lack of contact explains a false <see cref="HasQuorum"/>.</summary>
+    internal bool IsCutOff => UnreachableLeader is not null || (Engine is null && Consortium is null && ReachesNoNode);
+
+    /// <summary>False if the voters that are known to be down already explain a lost quorum.</summary>
+    private bool ReachesNoNode =>
+        Nodes.All(node => node.Condition is NodeConditions.NotReachable or NodeConditions.Down)
+        && Nodes.Count(node => node is { Voter: true, Condition: NodeConditions.NotReachable }) > Voters / 2;
+
+    /// <summary>One of <see cref="UnknownReasons"/> while this gateway has no leader; otherwise null.</summary>
+    internal string? UnknownReason => this switch
+    {
+        { IsCutOff: true } => UnknownReasons.Stale,
+        { HasQuorum: false } => UnknownReasons.NoQuorum,
+        _ => null,
+    };
+
     /// <summary>The size of the replicated state and its quota.</summary>
     public StateRoom State { get; init; } = StateRoom.Unknown;
 

@@ -74,6 +74,10 @@ public sealed record RegionQuorumView(string? Leader, long Term, int Voters, int
     /// <summary>How many more voters may fail before writes stop. Absent if the region's release does not report it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? FaultTolerance { get; init; }
+
+    /// <summary>Whether <c>leader</c> is null only because the region's gateway does not reach the leader, or any node.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsCutOff { get; init; }
 }
 
 /// <summary>What an agent does, in the order of a reconnect.</summary>

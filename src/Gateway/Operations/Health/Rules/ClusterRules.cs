@@ -57,6 +57,8 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
                 new(AlertEndings.Cleared, $"{node.Id} is back."),
             { Kind: ProblemKinds.NodeBehind } when node?.Condition == NodeConditions.Healthy =>
                 new(AlertEndings.Cleared, $"{node.Id} had then caught up."),
+            { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum && CauseAdvice.IsCutOff(problem) =>
+                new(AlertEndings.Cleared, "The gateway reaches the leader again."),
             { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum => new(AlertEndings.Cleared, "The quorum is back."),
             { Kind: ProblemKinds.NoSpareVoter } when Topology is { HasQuorum: true, FaultTolerance: > 0 } =>
                 new(AlertEndings.Cleared, $"{Topology.HealthyVoters} of {Topology.Voters} voters were then healthy."),
@@ -123,7 +125,8 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
     }
 
     [Finds(ProblemKinds.NoQuorum)]
-    public static IEnumerable<Finding> NoQuorum(ClusterFacts facts) => LostQuorum(facts).Select(facts.ExcuseStart);
+    public static IEnumerable<Finding> NoQuorum(ClusterFacts facts) =>
+        LostQuorum(facts).Select(found => facts.ExcuseStart(found with { BeganAt = facts.Topology.LeaderlessSince }));
 
     [Finds(ProblemKinds.NoSpareVoter)]
     public static IEnumerable<Finding> NoSpareVoter(ClusterFacts facts) => LostSpare(facts).Select(facts.ExcuseStart);
@@ -160,8 +163,13 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
                 Cause = CauseAdvice.LeaderNotReachable,
             },
         ],
-        { Nodes: [_, ..] nodes } when nodes.All(node => node.Condition == NodeConditions.NotReachable || node.IsStatusUnknown) =>
-            [new(WholeCluster, $"Gateway {facts.Gateway} reaches no node, so it rejects writes.")],
+        { IsCutOff: true } =>
+        [
+            new(WholeCluster, $"Gateway {facts.Gateway} reaches no node, so it rejects writes.")
+            {
+                Cause = CauseAdvice.NoNodeReachable,
+            },
+        ],
         _ => [new(WholeCluster, "The cluster has no quorum, so writes are rejected.")],
     };
 

@@ -112,6 +112,7 @@ internal sealed class RegionMonitor
             topology.Leader, topology.Term, topology.Voters, VoterGroups.Counting(topology).Count, rate.PerSecond, region.Cluster.WriteLatency.Figures().P99?.TotalMilliseconds)
         {
             FaultTolerance = topology.FaultTolerance,
+            IsCutOff = topology.IsCutOff,
         };
     }
 
