@@ -65,7 +65,7 @@ internal static class IncidentStory
             return [entry];
         }
 
-        var rule = text.Word("RowProblem", alert.Rule).Replace('_', ' ');
+        var rule = (alert.Rule == alert.Problem.Kind ? RowWords.Problem(alert.Problem, text) : alert.Rule).Replace('_', ' ');
         var name = text.ShortTitle(alert.Problem with { Region = null }, isResolved: true)
             ?? $"{rule} {alert.Problem.Target.Name ?? alert.Problem.Subject}".Trim();
         var measured = text.Of(AlertOutcome.AtPeak(alert));

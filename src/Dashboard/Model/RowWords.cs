@@ -48,6 +48,11 @@ internal static class RowWords
     public static string Problem(string kind, SystemRow row, Text text) =>
         Problem(kind, (row as SystemLock)?.Waiters, text);
 
+    /// <summary>One rule reports nodes that are down, partitioned or not reachable.</summary>
+    public static string Problem(HealthProblem problem, Text text) => problem.Kind == ProblemKinds.NodeAway
+        ? text.Word("Condition", problem.Cause ?? NodeConditions.Down)
+        : text.Word("RowProblem", problem.Kind);
+
     public static string Kinds(RowDormancy dormant, Text text) =>
         string.Join(text["Quorum.Comma"], dormant.Problems.Select(kind => text.Word("RowProblem", kind)));
 

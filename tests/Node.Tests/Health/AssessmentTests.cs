@@ -130,6 +130,34 @@ public sealed class AssessmentTests
     }
 
     [Fact]
+    public void Nodes_that_end_an_outage_are_healthy_at_once()
+    {
+        _cluster.Writes = 0;
+        _cluster.Isolate("n1");
+        _cluster.Isolate("n2");
+        Assert.Equal(Partitioned, _cluster.Run(5)[^1]);
+        Assert.Null(_cluster.Assessment.Leader);
+
+        _cluster.Heal();
+
+        Assert.Equal([Healthy], _cluster.Run(0.1));
+        Assert.Equal(3, _cluster.Assessment.Outlook().Able.Count);
+    }
+
+    [Fact]
+    public void Partition_is_not_dated_by_a_link_that_the_node_did_not_need()
+    {
+        _cluster.Cut("n2", "n3");
+        _cluster.Run(60);
+        var killedAt = _cluster.Now;
+
+        Kill("n1");
+
+        Assert.Equal(Partitioned, _cluster.Run(5)[^1]);
+        Assert.InRange(_cluster["n2"].Since, killedAt, _cluster.Now);
+    }
+
+    [Fact]
     public void Node_that_was_dead_before_the_gateway_started_has_no_status()
     {
         var cluster = new ScriptedCluster();
@@ -144,7 +172,7 @@ public sealed class AssessmentTests
     [InlineData("", 2, StopEffects.Election)]
     [InlineData("23", 1, StopEffects.Election)]
     [InlineData("23 45", 1, StopEffects.Election)]
-    [InlineData("23 24 35 45", 0, StopEffects.WritesStop)]
+    [InlineData("24 25 35 45", 0, StopEffects.NeedsLeader)]
     [InlineData("24 25 34 35", 0, StopEffects.WritesStop)]
     public void Tolerance_of_five_nodes_depends_on_the_links_between_the_followers(
         string cuts, int tolerance, string ifLeaderStops)

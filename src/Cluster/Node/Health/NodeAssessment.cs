@@ -19,6 +19,9 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
     /// <summary>Applies to a node whose fault has come back within <see cref="RelapseWindow"/>.</summary>
     private static readonly TimeSpan LongStabilization = TimeSpan.FromSeconds(10);
 
+    /// <summary>The longest time from the failure of a link until the reports show it.</summary>
+    private static readonly TimeSpan MaxDetection = ClusterEvidence.SilenceLimit + Confirmation;
+
     private static readonly TimeSpan RelapseWindow = TimeSpan.FromMinutes(1);
 
     public string Id => Node.Value;
@@ -54,6 +57,9 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
     /// <summary>Since when the evidence has shown one fault or another.</summary>
     private TimeSpan? FaultySince { get; init; }
 
+    /// <summary>The leader when the evidence last showed a fault; null if there was none.</summary>
+    private NodeId? LeaderAtFault { get; init; }
+
     /// <summary>When the node last reported its own end. The reports of its peers can be older than that.</summary>
     private TimeSpan? EndedAt { get; init; }
 
@@ -72,6 +78,7 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
         {
             Evidence = evidence == Evidence?.Condition ? Evidence : (evidence, now),
             FaultySince = evidence == Healthy ? null : FaultySince ?? now,
+            LeaderAtFault = evidence == Healthy ? LeaderAtFault : cluster.LeaderId,
         };
 
         var condition = next.Decide(cluster, isFirstReport: LastStatus is null, now);
@@ -166,7 +173,10 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
         }
 
         var lasted = now - (Condition == Healthy ? FaultySince ?? since : since);
-        if (lasted >= DelayOf(evidence))
+
+        // A node that was partitioned before an election can be a part of the new leader's quorum.
+        var hasNewLeader = Condition == Partitioned && evidence == Healthy && cluster.LeaderId != LeaderAtFault;
+        if (hasNewLeader || lasted >= DelayOf(evidence))
         {
             return evidence;
         }
@@ -189,7 +199,10 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
     private NodeAssessment Become(string condition, ClusterEvidence cluster, TimeSpan now)
     {
         var began = Condition == Healthy ? FaultySince ?? now : Evidence!.Value.Since;
-        if (now - SilenceOf(condition, cluster) is { } lastContact && lastContact < began)
+
+        // A link that failed much earlier did not partition the node until the leader changed.
+        var earliest = condition == Partitioned && WasHealthy ? began - MaxDetection : TimeSpan.MinValue;
+        if (now - SilenceOf(condition, cluster) is { } lastContact && lastContact < began && lastContact >= earliest)
         {
             began = lastContact;
         }

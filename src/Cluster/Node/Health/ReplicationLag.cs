@@ -67,7 +67,10 @@ internal sealed record ReplicationLag
             IsLate = isLate,
             Snapshot = SnapshotOf(progress, backlog, status?.Observations?.ContactWith(leader.Id)?.PartialBytes ?? 0),
         };
-        return next.WithAge(this, shown == position ? ownBacklog : null, now);
+
+        // The leader knows only the age of what the node has not stored. An entry that is not applied can be older.
+        var isOldest = shown == position || now - ownBacklog?.Age <= next.Checkpoint?.At;
+        return next.WithAge(this, isOldest ? ownBacklog : null, now);
     }
 
     private static MemberProgress? ProgressOf(NodeId node, NodeStatus leader)
@@ -147,7 +150,7 @@ internal sealed record ReplicationLag
         }
 
         // The entry's time is known from before a compaction or an election, or else it has only a bound.
-        var bound = now - backlog?.Age ?? Checkpoint?.At ?? now;
+        var bound = new[] { now - backlog?.Age, Checkpoint?.At }.Min() ?? now;
         if (before.Position == Position && before.LacksSince <= bound)
         {
             return this with { LacksSince = before.LacksSince, IsAtLeast = before.IsAtLeast };

@@ -312,27 +312,19 @@ internal sealed class PeerConnection
 
         foreach (var message in sending)
         {
-            Encode(writer, message, MessageCodec.Write);
+            FrameWriter.Write(writer, message, MessageCodec.Write);
         }
 
         // A probe leaves with Raft's messages, or with the check of an idle connection. It wakes no thread here.
         var probe = _sendsProbes ? Contact.TakeProbe(BootClock.Now) : null;
         if (probe is not null)
         {
-            Encode(writer, probe.Value, static (to, due) => due.Write(to));
+            FrameWriter.Write(writer, probe.Value, static (to, due) => due.Write(to));
         }
     }
 
     /// <summary>A peer says nothing on this connection after the handshake: readable without bytes means closed or reset.</summary>
     private bool IsClosedByPeer() => _socket!.Poll(0, SelectMode.SelectRead) && _socket.Available == 0;
-
-    private static void Encode<T>(ByteWriter writer, T content, Action<ByteWriter, T> write)
-    {
-        var start = writer.Length;
-        writer.UInt32(0);
-        write(writer, content);
-        writer.PatchUInt32(start, (uint)(writer.Length - start - FrameReader.PrefixSize));
-    }
 
     private void Ended(bool connected, Exception? cause)
     {

@@ -81,7 +81,7 @@ internal sealed partial class AlertKeeper
         if (verdict is null && problem.Kind == ProblemKinds.NoSpareVoter && !Cluster.HasLeader)
         {
             // No alert ends without a quorum, and this one must not keep counting the voters from before the outage.
-            problem = problem with { Message = "Too few voters are healthy for a quorum." };
+            problem = problem with { Message = "The spare voters cannot be counted without a leader." };
         }
 
         return view with { Problem = problem with { Since = alert.Problem.Since, Severity = alert.Problem.Severity } };

@@ -10,6 +10,9 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
     /// <summary>Marks a request for which no user is waiting, so that the remote region keeps polling its external systems at the idle interval.</summary>
     public const string IdleHeader = "Quorate-Idle";
 
+    /// <summary>Marks the request of a gateway that applies the permissions on elections to the rows that it copies.</summary>
+    private const string ElectionsHeader = "Quorate-Elections";
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan WatchedInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(30);
@@ -19,6 +22,17 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
 
     /// <summary>The worst rows of a facet that are copied from one region. A response between regions has a size limit.</summary>
     public int MaxRows { get; init; } = 10_000;
+
+    /// <summary>A gateway of 0.8.0 would show the rows of elections to every account that may read the cluster.</summary>
+    public static FacetState SafeFor(HttpRequest request, FacetState state)
+    {
+        if (!request.Headers.ContainsKey(IdleHeader) || request.Headers.ContainsKey(ElectionsHeader))
+        {
+            return state;
+        }
+
+        return state with { Rows = [.. state.Rows.Where(row => !row.IsElection)] };
+    }
 
     public async Task<FacetState> ReadAsync(string region, string facet, bool isWatched)
     {
@@ -90,6 +104,7 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
         request.QueryString = new QueryString($"?region={Uri.EscapeDataString(region)}{query}");
         request.Headers[RegionPart.Header] = bool.TrueString;
         request.Headers[IdleHeader] = (!isWatched).ToString();
+        request.Headers[ElectionsHeader] = bool.TrueString;
         var answer = await elsewhere.AskAsync(region, request, Timeout, CancellationToken.None, CallerElsewhere.Monitor);
         return answer.Status == StatusCodes.Status200OK
             ? JsonSerializer.Deserialize<T>(answer.Body.Span, ContractJson.Options)!

@@ -85,7 +85,9 @@ internal sealed record QuorumOutlook(
         var after = Without(node.Id);
         if (after.Margin < 0)
         {
-            var mayRecover = node.Id == Leader && (after with { Able = [.. after.Able, .. Partitioned] }).Margin >= 0;
+            // A voter that reaches a majority can win, but only if its log is long enough.
+            List<string> running = [.. after.Able, .. Partitioned.Where(each => each != node.Id)];
+            var mayRecover = running.Exists(candidate => Reach(candidate, running) >= Needed);
             return new(mayRecover ? StopEffects.NeedsLeader : StopEffects.WritesStop);
         }
 

@@ -9,6 +9,9 @@ internal static class CauseAdvice
     /// <summary>The cluster has a quorum, but the gateway does not reach its leader.</summary>
     public const string LeaderNotReachable = "leader_not_reachable";
 
+    /// <summary>The nodes report a lost quorum. It is a cause of its own, so that it is sent after the other two.</summary>
+    public const string QuorumLost = "quorum_lost";
+
     /// <summary>The gateway reaches no node, so it does not know whether the cluster has a quorum.</summary>
     public const string NoNodeReachable = "no_node_reachable";
 

@@ -170,7 +170,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
                 Cause = CauseAdvice.NoNodeReachable,
             },
         ],
-        _ => [new(WholeCluster, "The cluster has no quorum, so writes are rejected.")],
+        _ => [new(WholeCluster, "The cluster has no quorum, so writes are rejected.") { Cause = CauseAdvice.QuorumLost }],
     };
 
     /// <summary>A cluster of one or two voters never has one to spare; that is how it was set up.</summary>
