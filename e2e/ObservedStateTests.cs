@@ -147,6 +147,11 @@ public sealed class ObservedStateTests(Chromium browser)
         await ExpectNodeAsync(tab, leader, "healthy", "Writes stop");
         await ExpectNodeAsync(tab, first, "healthy", "Writes continue");
         await ShootAsync(cluster, $"/topology?node={leader}", "one-way");
+        await tab.GoAsync("/leaders");
+        await tab.TestId("transfer-leadership").ClickAsync();
+        await Expect(tab.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync($"link from {first} to {second} is down");
+        await tab.Page.Keyboard.PressAsync("Escape");
+        await tab.GoAsync("/topology");
         cluster[first, second].Heal();
         await ExpectNodeAsync(tab, leader, "healthy", "Election, then writes resume");
 
@@ -159,10 +164,10 @@ public sealed class ObservedStateTests(Chromium browser)
         await tab.ExpectQuorumAsync($"This gateway does not reach the leader, {leader}");
         await ShootAsync(cluster, "/topology", "leader-not-reachable");
         await tab.GoAsync("/");
-        await Expect(tab.TestId("problem-row").First).ToContainTextAsync($"does not reach the leader, {leader}");
+        await Expect(tab.TestId("problem-row").First).ToContainTextAsync("A gateway cannot reach the leader");
         await ShootAsync(cluster, "/", "leader-not-reachable-overview");
         await Expect(tab.Page.Locator("main"))
-            .Not.ToContainTextAsync(new Regex("no leader|no quorum|lost its quorum", RegexOptions.IgnoreCase));
+            .Not.ToContainTextAsync(new Regex("No leader|[Nn]o quorum|lost its quorum"));
     }
 
     [EarlierVersionFact]

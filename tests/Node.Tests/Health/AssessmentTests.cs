@@ -102,6 +102,20 @@ public sealed class AssessmentTests
     }
 
     [Fact]
+    public void Backlog_that_shrinks_in_bytes_is_a_catch_up_although_its_entries_grow()
+    {
+        _cluster.LastLargeEntry = 1000;
+        Kill("n2");
+        _cluster.Run(10);
+
+        Restart("n2");
+        _cluster.Rates["n2"] = 1;
+
+        Assert.Equal([CatchingUp], _cluster.Run(80));
+        Assert.Equal([CatchingUp, Behind], _cluster.Run(40));
+    }
+
+    [Fact]
     public void Catch_up_that_does_not_advance_becomes_behind()
     {
         Kill("n2");

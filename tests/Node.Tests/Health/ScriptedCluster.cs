@@ -38,6 +38,9 @@ internal sealed class ScriptedCluster
     /// <summary>The entries that the leader appends in each step.</summary>
     public int Writes { get; set; }
 
+    /// <summary>The entries up to this index have 100 kB, and later ones 100 bytes.</summary>
+    public long LastLargeEntry { get; set; }
+
     /// <summary>The most entries that a node receives in each step. Other nodes keep up.</summary>
     public Dictionary<string, int> Rates { get; } = [];
 
@@ -108,7 +111,11 @@ internal sealed class ScriptedCluster
             index, default, Membership.Of(_ids.Select(each => new NodeId(each))), Silence("n1", id), members, [],
             default, default, 0, 0, 0, HasRoom: true, Ending.Contains(id) ? NodeStatus.ShuttingDown : null, Mark: null)
         {
-            Observations = new(ElectionTimeout, index, [], []) { Contacts = [.. contacts] },
+            Observations = new(ElectionTimeout, index, [], [])
+            {
+                Contacts = [.. contacts],
+                AppendedBytes = (100 * index.Value) + (100_000 * Math.Min(index.Value, LastLargeEntry)),
+            },
         };
         return new(new(id), status);
     }

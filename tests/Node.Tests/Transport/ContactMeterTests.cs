@@ -44,6 +44,7 @@ public sealed class ContactMeterTests
         var written = new NodeObservations(
             Ms(250), new LogIndex(7), [new(new("n2"), Ms(1500), true, 4096, 9000)], [new("n3")])
         {
+            AppendedBytes = 1234,
             Contacts =
             [
                 new(new("n2"), true, true, Ms(12), true, 5, Ms(3), Ms(40)),
@@ -57,6 +58,7 @@ public sealed class ContactMeterTests
         var read = NodeObservationsCodec.Read(ref reader);
 
         Assert.Equal((written.ElectionTimeout, written.SavedIndex), (read.ElectionTimeout, read.SavedIndex));
+        Assert.Equal(written.AppendedBytes, read.AppendedBytes);
         Assert.Equal(written.Backlogs, read.Backlogs);
         Assert.Equal(written.ReplacedVoters, read.ReplacedVoters);
         Assert.Equal(written.Contacts, read.Contacts);

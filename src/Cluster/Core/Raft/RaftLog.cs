@@ -61,6 +61,9 @@ internal sealed class RaftLog
     /// <summary>What all entries count for, as <see cref="Entry.Size"/>.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The size of all entries that were appended since this object was created. It never falls.</summary>
+    public long AppendedBytes { get; private set; }
+
     public EntryHeader this[LogIndex index] => _headers[(int)(index - FirstIndex)];
 
     /// <summary>The term of an entry, or null when it is compacted away or not there yet.</summary>
@@ -91,6 +94,7 @@ internal sealed class RaftLog
         _cached.Add(entry);
         _cachedBytes += entry.Size;
         Bytes += entry.Size;
+        AppendedBytes += entry.Size;
     }
 
     /// <summary>Forgets the entry at <paramref name="from"/> and all after it.</summary>

@@ -6,6 +6,9 @@ public sealed partial class RaftNode
     /// <summary>The last entry that is durable on this node.</summary>
     public LogIndex SavedIndex => _log.Saved;
 
+    /// <summary>The size of the entries that this node has appended since its start.</summary>
+    public long AppendedBytes => _log.AppendedBytes;
+
     /// <summary>On a leader, the members that lack entries; empty elsewhere.</summary>
     public IEnumerable<MemberLag> Lags
     {

@@ -30,6 +30,7 @@ internal static class NodeObservationsCodec
             EntryCodec.WriteNode(writer, voter);
         }
 
+        writer.VarInt(observed.AppendedBytes);
         writer.VarInt(observed.Contacts.Count);
         foreach (var contact in observed.Contacts)
         {
@@ -51,6 +52,7 @@ internal static class NodeObservationsCodec
         Backlogs: reader.List(ReadBacklog),
         ReplacedVoters: reader.List(EntryCodec.ReadNode))
     {
+        AppendedBytes = ClientStatusCodec.AtMost(ref reader, long.MaxValue / 2),
         Contacts = reader.List(ReadContact),
     };
 

@@ -18,9 +18,9 @@ internal sealed record CatchUp
 
     private TimeSpan MovedAt { get; init; }
 
-    private long OlderEntries { get; init; }
+    private Backlog Older { get; init; }
 
-    private (long Entries, TimeSpan At) Newer { get; init; }
+    private Backlog Newer { get; init; }
 
     private bool IsShrinking { get; init; }
 
@@ -30,56 +30,56 @@ internal sealed record CatchUp
     private int Snapshots { get; init; }
 
     /// <param name="hasReturned">Whether the backlog stems from an absence. A node that slips is not gaining.</param>
-    public static CatchUp Begin(ReplicationLag lag, bool hasReturned, TimeSpan now) => new()
+    public static CatchUp Begin(ReplicationLag lag, Backlog backlog, bool hasReturned) => new()
     {
         Position = lag.Position ?? 0,
-        MovedAt = now,
-        OlderEntries = lag.Entries ?? 0,
-        Newer = (lag.Entries ?? 0, now),
+        MovedAt = backlog.At,
+        Older = backlog,
+        Newer = backlog,
         IsShrinking = hasReturned,
     };
 
     public bool IsGaining(TimeSpan now) => IsShrinking && Snapshots <= MaxSnapshots && now - MovedAt < StallLimit;
 
     /// <param name="partialBytes">What has arrived of the leader's next message.</param>
-    public CatchUp Next(ReplicationLag lag, int partialBytes, TimeSpan now)
+    public CatchUp Next(ReplicationLag lag, Backlog backlog, int partialBytes)
     {
         var movement = (lag.Position ?? 0, lag.Snapshot?.ReceivedBytes, partialBytes);
 
         // A leader of 0.8.0 does not report how far a snapshot has come.
         var hasMoved = movement != Movement || lag.Snapshot is { TotalBytes: null };
-        var next = this with { Movement = movement, MovedAt = hasMoved ? now : MovedAt };
+        var next = this with { Movement = movement, MovedAt = hasMoved ? backlog.At : MovedAt };
         if (lag.Snapshot is not null)
         {
-            return next.DuringSnapshot(lag, now);
+            return next.DuringSnapshot(lag, backlog);
         }
 
         // The lag rises between two acknowledgements, so only its values at acknowledgements are comparable.
-        return lag.Position > Position ? next.AfterAcknowledgement(lag, now) : next;
+        return lag.Position > Position ? next.AfterAcknowledgement(lag, backlog) : next;
     }
 
-    private CatchUp DuringSnapshot(ReplicationLag lag, TimeSpan now)
+    private CatchUp DuringSnapshot(ReplicationLag lag, Backlog backlog)
     {
         var bytes = lag.Snapshot!.ReceivedBytes > 0 ? lag.Snapshot.TotalBytes : SnapshotBytes;
         return this with
         {
             IsShrinking = true,
-            OlderEntries = lag.Entries ?? 0,
-            Newer = (lag.Entries ?? 0, now),
+            Older = backlog,
+            Newer = backlog,
             SnapshotBytes = bytes,
             Snapshots = bytes == SnapshotBytes ? Snapshots : Snapshots + 1,
         };
     }
 
-    private CatchUp AfterAcknowledgement(ReplicationLag lag, TimeSpan now)
+    private CatchUp AfterAcknowledgement(ReplicationLag lag, Backlog backlog)
     {
-        var entries = lag.Entries ?? 0;
-        var next = this with { Position = lag.Position ?? 0, IsShrinking = entries < OlderEntries, SnapshotBytes = null };
-        if (now - Newer.At < Interval)
+        var isShrinking = backlog.HasShrunkSince(Older);
+        var next = this with { Position = lag.Position ?? 0, IsShrinking = isShrinking, SnapshotBytes = null };
+        if (backlog.At - Newer.At < Interval)
         {
             return next;
         }
 
-        return next with { OlderEntries = Newer.Entries, Newer = (entries, now) };
+        return next with { Older = Newer, Newer = backlog };
     }
 }

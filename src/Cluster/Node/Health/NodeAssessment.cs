@@ -98,8 +98,9 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
         if (lag.IsLate && status is not null && cluster.Leader is { } leader && !cluster.AreSeparated(leader.Id, Node))
         {
             var partialBytes = cluster.Contact(leader.Id, Node)?.PartialBytes ?? 0;
-            catchUp = CatchUp ?? CatchUp.Begin(lag, hasReturned: Condition is not (Healthy or Behind), now);
-            catchUp = catchUp.Next(lag, partialBytes, now);
+            var backlog = Backlog.Of(lag, status, leader, now);
+            catchUp = CatchUp ?? CatchUp.Begin(lag, backlog, hasReturned: Condition is not (Healthy or Behind));
+            catchUp = catchUp.Next(lag, backlog, partialBytes);
         }
 
         var endedAt = cluster.HasEnded(Node) ? now : EndedAt;

@@ -13,6 +13,9 @@ internal sealed record NodeObservations(
 {
     public IReadOnlyList<PeerContact> Contacts { get; init; } = [];
 
+    /// <summary>The size of the entries that the node has appended since its start.</summary>
+    public long AppendedBytes { get; init; }
+
     /// <param name="snapshotBytes">Returns the size of a snapshot; null if it has been deleted.</param>
     public static NodeObservations Of(RaftNode node, RaftConfig config, Func<SnapshotMeta, long?> snapshotBytes)
     {
@@ -39,7 +42,10 @@ internal sealed record NodeObservations(
         }
 
         var timeout = TimeSpan.FromMilliseconds((long)config.ElectionTicksMin * config.TickMs);
-        return new NodeObservations(timeout, node.SavedIndex, backlogs ?? [], replaced ?? []);
+        return new NodeObservations(timeout, node.SavedIndex, backlogs ?? [], replaced ?? [])
+        {
+            AppendedBytes = node.AppendedBytes,
+        };
     }
 
     /// <summary>Whether a learner with a new data directory is taking the member's place.</summary>
