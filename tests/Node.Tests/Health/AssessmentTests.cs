@@ -59,6 +59,8 @@ public sealed class AssessmentTests
     {
         _cluster.Silent.Add("n1");
 
+        _cluster.Run(0.1);
+        Assert.Equal("n1", _cluster.Assessment.UnreachableLeader?.Value);
         Assert.Equal([Healthy], _cluster.Run(30));
         Assert.Equal("n1", _cluster.Assessment.UnreachableLeader?.Value);
     }

@@ -59,14 +59,14 @@ internal sealed record ClusterAssessment
             }
         }
 
-        // After a crash, the followers' last reports still name the leader.
-        var followed = nodes.Find(node => node.Node == evidence.LeaderId);
+        // The followers' last reports can still name a leader that is known to have stopped.
+        var followed = nodes.Find(node => node.Node == evidence.LeaderId && node.Condition != NodeConditions.Down);
         return new ClusterAssessment
         {
             Nodes = nodes,
             Links = links,
             Leader = evidence.Leader,
-            UnreachableLeader = followed is { Status: null, Condition: NodeConditions.NotReachable } ? followed.Node : null,
+            UnreachableLeader = followed is { Status: null } ? followed.Node : null,
             Membership = evidence.Membership,
             Voters = evidence.Voters,
         };

@@ -26,10 +26,11 @@ internal sealed record SourceSample(
         var lag = source.Facets[SystemFacets.Lag].WorstLag();
         var leaders = source.Facets[SystemFacets.Leaders];
         var leader = leaders is { Known: 1, UnknownRows: 0, Rows: [var only] } ? only.Detail : null;
+        var areLeadersKnown = leaders.HasFigures() && leaders is not { Known: 0, UnknownRows: > 0 };
         return new(
             source.System,
             source.Region,
-            leaders.HasFigures() ? new(leader, leaders.Known, (int)leaders.Amount, leaders.Leadership) : null,
+            areLeadersKnown ? new(leader, leaders.Known, (int)leaders.Amount, leaders.Leadership) : null,
             Amount(SystemFacets.Locks),
             Amount(SystemFacets.Queues) - source.Facets[SystemFacets.Queues].Inactive,
             lag.IsUnknown ? null : Amount(SystemFacets.Lag),
