@@ -55,21 +55,24 @@ public sealed class ObservedStateTests(Chromium browser)
             {
                 var topology = await client.GetClusterAsync();
                 var node = topology.Nodes.Single(each => each.Id == slow);
-                Assert.Equal((NodeConditions.Behind, true, 0), (node.Condition, topology.HasQuorum, topology.FaultTolerance));
+                Assert.Equal(
+                    (NodeConditions.Behind, true, 0), (node.Condition, topology.HasQuorum, topology.FaultTolerance));
                 Assert.True((await cluster.Gateway.Http.GetAsync(Routes.Ready)).IsSuccessStatusCode);
                 return node.LagSeconds > 15 && (await ProblemsAsync(cluster)).Count > 0;
             },
             "the follower is over 15 s behind, and has an alert");
 
         var problem = Assert.Single(await ProblemsAsync(cluster));
-        Assert.Equal((ProblemKinds.NodeBehind, slow, ProblemSeverities.Warning), (problem.Kind, problem.Subject, problem.Severity));
+        Assert.Equal((ProblemKinds.NodeBehind, slow, ProblemSeverities.Warning),
+            (problem.Kind, problem.Subject, problem.Severity));
         var removal = await Assert.ThrowsAsync<QuorateException>(() => client.RemoveMemberAsync(other));
         Assert.Equal(ErrorCodes.UnsafeChange, removal.Code);
         var transfer = await Assert.ThrowsAsync<QuorateException>(() => client.TransferLeadershipAsync(slow));
         Assert.Contains("because it is behind", transfer.Message);
         await ShootAsync(cluster, "/topology", "slow");
         await tab.GoAsync("/replication");
-        await Expect(LagRow(tab, slow)).ToContainTextAsync(new Regex(@"behind[\s\S]*\+[\d.]+\s/s"), new() { Timeout = 120_000 });
+        await Expect(LagRow(tab, slow))
+            .ToContainTextAsync(new Regex(@"behind[\s\S]*\+[\d.]+\s/s"), new() { Timeout = 120_000 });
         await ShootAsync(cluster, "/replication", "slow-lag");
 
         cluster[leader, slow].Heal();

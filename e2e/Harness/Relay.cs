@@ -46,7 +46,8 @@ internal sealed class Relay : IDisposable
         _listener.Dispose();
     }
 
-    private static Socket NewSocket() => new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+    private static Socket NewSocket() =>
+        new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
 
     /// <summary>Closes the sockets when the work ends.</summary>
     private static void Run(Action work, params Socket[] sockets) => new Thread(() =>

@@ -142,7 +142,9 @@ public sealed class LiveStore
     private void TakeTopology(Topology topology)
     {
         Topology = topology;
-        LeaderlessSince = topology is { Leader: null, IsCutOff: false } ? topology.LeaderlessSince ?? LeaderlessSince ?? topology.At : null;
+        LeaderlessSince = topology is { Leader: null, IsCutOff: false }
+            ? topology.LeaderlessSince ?? LeaderlessSince ?? topology.At
+            : null;
     }
 
     private void TakeTerms(IReadOnlyList<LeaderTerm> items, bool snapshot)

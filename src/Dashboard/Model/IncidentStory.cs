@@ -65,9 +65,9 @@ internal static class IncidentStory
             return [entry];
         }
 
-        var rule = (alert.Rule == alert.Problem.Kind ? RowWords.Problem(alert.Problem, text) : alert.Rule).Replace('_', ' ');
+        var rule = alert.Rule == alert.Problem.Kind ? RowWords.Problem(alert.Problem, text) : alert.Rule;
         var name = text.ShortTitle(alert.Problem with { Region = null }, isResolved: true)
-            ?? $"{rule} {alert.Problem.Target.Name ?? alert.Problem.Subject}".Trim();
+            ?? $"{rule.Replace('_', ' ')} {alert.Problem.Target.Name ?? alert.Problem.Subject}".Trim();
         var measured = text.Of(AlertOutcome.AtPeak(alert));
         if (item.Code == "alert.resolved")
         {

@@ -9,7 +9,9 @@ namespace Quorate.Dashboard.Model;
 public sealed record QuorumPreflight(
     int Voters, int HealthyBefore, int HealthyAfter, bool WritesGoOn, int Survives, bool LosesLeader, bool AffectsQuorum)
 {
-    /// <summary>Whether the outcome depends on links that are not measured, or on a node that the gateway does not reach.</summary>
+    /// <summary>
+    /// Whether the outcome depends on links that are not measured, or on a node that the gateway does not reach.
+    /// </summary>
     internal bool IsUnproven { get; init; }
 
     /// <summary>Whether enough voters would remain, but could not elect a leader.</summary>
@@ -79,6 +81,7 @@ public sealed record QuorumPreflight(
 
         var returns = node.Voter && !counts;
         var after = Math.Min(returns ? before + 1 : before, topology.Voters);
-        return new(topology.Voters, before, after, after >= outlook.Needed, Math.Max(after - outlook.Needed, 0), false, returns);
+        var spare = after - outlook.Needed;
+        return new(topology.Voters, before, after, spare >= 0, Math.Max(spare, 0), false, returns);
     }
 }

@@ -64,8 +64,10 @@ public class QuorumPreflightTests
     public void Of_OtherSizes_CountTheMajority(int voters, int healthy, int after, bool writesGoOn)
     {
         var nodes = Enumerable.Range(1, voters)
-            .Select(number => Examples.Node($"n{number}", health: number <= healthy ? NodeHealths.Healthy : NodeHealths.Stopped));
-        var cluster = Examples.Cluster() with { Leader = "n1", Voters = voters, HealthyVoters = healthy, Nodes = [.. nodes] };
+            .Select(number =>
+                Examples.Node($"n{number}", health: number <= healthy ? NodeHealths.Healthy : NodeHealths.Stopped));
+        var cluster =
+            Examples.Cluster() with { Leader = "n1", Voters = voters, HealthyVoters = healthy, Nodes = [.. nodes] };
         var result = QuorumPreflight.Of(cluster, Examples.Node("n1"), FaultActions.Stop);
 
         Assert.Equal((after, writesGoOn), (result.HealthyAfter, result.WritesGoOn));

@@ -191,7 +191,8 @@ internal sealed class PredictionRun : IProposalSender
         if (Leader is { IsPaused: false, Process: { } process })
         {
             var put = new KvPut($"k{_writes++ % Keys}", null, null, new byte[ValueBytes]);
-            process.Propose(new Proposal(process.Raft.Term, CommandCodec.Encode(new CommandEnvelope(default, put)), 0, this));
+            process.Propose(
+                new Proposal(process.Raft.Term, CommandCodec.Encode(new CommandEnvelope(default, put)), 0, this));
             _proposed.Enqueue((process.Raft.LastIndex.Next, _world.Time.Now));
         }
 

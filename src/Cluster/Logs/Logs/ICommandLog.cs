@@ -57,7 +57,9 @@ public sealed record LogHealth(IReadOnlyList<LogCopy> Copies, int Needed)
 /// <summary>A broker or member that keeps the log.</summary>
 public sealed record LogCopy(string Id, string Address, bool Leads, bool IsInSync)
 {
-    /// <summary>Why a copy that is running is not in sync, as one of <see cref="Contracts.NodeConditions"/>; otherwise null.</summary>
+    /// <summary>
+    /// Why a copy that is running is not in sync, as one of <see cref="Contracts.NodeConditions"/>; otherwise null.
+    /// </summary>
     public string? Fault { get; init; }
 }
 

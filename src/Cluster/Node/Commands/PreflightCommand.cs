@@ -134,7 +134,8 @@ internal sealed class PreflightCommand
         return (Path.GetFileName(file), actual.Equals(hash, StringComparison.OrdinalIgnoreCase));
     }
 
-    private static async Task<string?> ObjectionAsync(ClusterClient cluster, string[] pods, bool restartsNodes, TimeSpan electionTimeout)
+    private static async Task<string?> ObjectionAsync(
+        ClusterClient cluster, string[] pods, bool restartsNodes, TimeSpan electionTimeout)
     {
         if (!await UntilAsync(() => cluster.HasCaughtUp, LoadLimit))
         {

@@ -179,7 +179,9 @@ internal sealed class ClusterEvidence
         return RoundTrip(from, to) > timeout * MaxRoundTripShare;
     }
 
-    /// <summary>An old report can also be queued behind entries. The node is frozen only if its peers confirm that.</summary>
+    /// <summary>
+    /// An old report can also be queued behind entries. The node is frozen only if its peers confirm that.
+    /// </summary>
     private bool IsFrozen(NodeReport report)
     {
         if (report.Age < MaxReportAge)

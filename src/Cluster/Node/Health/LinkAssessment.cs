@@ -2,7 +2,9 @@ using Quorate.Contracts;
 
 namespace Quorate.Node.Health;
 
-/// <summary>The state of one direction between two nodes. A fault counts at once, and a recovery once it has lasted.</summary>
+/// <summary>
+/// The state of one direction between two nodes. A fault counts at once, and a recovery once it has lasted.
+/// </summary>
 internal sealed record LinkAssessment(NodeId From, NodeId To)
 {
     /// <summary>Long enough to measure the round trips of a link that has come back.</summary>
@@ -45,7 +47,8 @@ internal sealed record LinkAssessment(NodeId From, NodeId To)
     }
 
     /// <summary>Not for a link that is unmeasured.</summary>
-    public LinkView ToView() => new(From.Value, To.Value, Quality == LinkQuality.Down ? LinkStates.Down : LinkStates.Up, null)
+    public LinkView ToView() => new(
+        From.Value, To.Value, Quality == LinkQuality.Down ? LinkStates.Down : LinkStates.Up, null)
     {
         IsSlow = Quality == LinkQuality.Slow,
         ProbeRoundTripMs = RoundTrip?.TotalMilliseconds,

@@ -22,7 +22,9 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
     private int _end;
     private bool _isIdle;
 
-    /// <summary>Called when bytes have arrived, with the bytes of the awaited frame if that is still incomplete, or else 0.</summary>
+    /// <summary>
+    /// Called when bytes have arrived, with the bytes of the awaited frame if that is still incomplete, or else 0.
+    /// </summary>
     public Action<int>? Received { get; init; }
 
     /// <summary>Whether the next <see cref="Read"/> has all it needs and will not wait.</summary>

@@ -65,7 +65,8 @@ internal sealed class InboundPeer(PeerCard card, Socket socket, DateTimeOffset s
     {
         if (message.From != Card.Id || message.To.Name != self.Name)
         {
-            throw new FormatException($"a message from '{message.From}' to '{message.To}' on the connection of '{Card.Id}' to '{self}'");
+            throw new FormatException(
+                $"a message from '{message.From}' to '{message.To}' on the connection of '{Card.Id}' to '{self}'");
         }
 
         Interlocked.Increment(ref _messages);

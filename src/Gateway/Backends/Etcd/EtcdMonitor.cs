@@ -31,7 +31,8 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         var isFull = alarms.Exists(alarm => alarm.Contains("NOSPACE"));
         var isWritable = leader is not null && alarms is [] && !Array.Exists(members, each => each.IsStatusDenied);
         var conditions = _progress.Observe(members, leader, reading.At);
-        var voting = Array.FindAll(members, each => !each.Member.IsLearner && each.Status?.Leader == leader?.Member.ID && KeepsUp(each));
+        var voting = Array.FindAll(
+            members, each => !each.Member.IsLearner && each.Status?.Leader == leader?.Member.ID && KeepsUp(each));
         var spare = voting.Length - ((members.Count(each => !each.Member.IsLearner) / 2) + 1);
         var isProven = isWritable && spare >= 0;
         foreach (var each in members)
@@ -68,7 +69,8 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         }
 
         var voters = Array.FindAll(members, each => !each.Member.IsLearner);
-        string[] inSync = [.. voters.Where(each => each.Status?.Leader > 0 && KeepsUp(each)).Select(each => NameOf(each.Member))];
+        string[] inSync =
+            [.. voters.Where(each => each.Status?.Leader > 0 && KeepsUp(each)).Select(each => NameOf(each.Member))];
         var log = SystemLeader.Of("log", "raft", leader?.Member.Name, inSync, voters.Length, (long?)leader?.Status?.RaftTerm);
         if (inSync is [])
         {

@@ -63,8 +63,12 @@ internal sealed class OwnCluster(
             cluster,
             time.GetUtcNow()),
         SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),
-        SystemFacets.Lag =>
-            WithTrends([.. NodeRows.LagOf(topology.Current), .. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)]),
+        SystemFacets.Lag => WithTrends(
+        [
+            .. NodeRows.LagOf(topology.Current),
+            .. sync.Status().Followers.Select(RowOf),
+            .. regions.Current.Links.Select(RowOf),
+        ]),
         _ => Conflicts(),
     };
 

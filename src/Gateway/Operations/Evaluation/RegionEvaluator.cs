@@ -147,7 +147,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         var (verdicts, watches) = (VerdictsOf(facet), systems.All);
 
         // The states of nodes and leaders come from the nodes themselves, and need neither a quorum nor the mirror.
-        var isObserved = facet is SystemFacets.Members or SystemFacets.Leaders && (own.Unknown is not null || unknown is null);
+        var isObserved =
+            facet is SystemFacets.Members or SystemFacets.Leaders && (own.Unknown is not null || unknown is null);
         var rows = Evaluate(own.Rows(facet).Select(row => row with { System = SystemView.Own }), isObserved ? null : unknown, verdicts).ToList();
         if (facet == SystemFacets.Leaders)
         {

@@ -10,7 +10,9 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
     /// <summary>Marks a request for which no user is waiting, so that the remote region keeps polling its external systems at the idle interval.</summary>
     public const string IdleHeader = "Quorate-Idle";
 
-    /// <summary>Marks the request of a gateway that applies the permissions on elections to the rows that it copies.</summary>
+    /// <summary>
+    /// Marks the request of a gateway that applies the permissions on elections to the rows that it copies.
+    /// </summary>
     private const string ElectionsHeader = "Quorate-Elections";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);

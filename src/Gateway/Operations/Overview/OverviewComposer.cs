@@ -49,7 +49,10 @@ internal static class OverviewComposer
             snapshot.IsEmpty,
             problems,
             [.. sources.Zip(leadership, (source, led) => SourceOf(source, led.Terms))],
-            nodes.Fill(new OverviewTopology(nodes.Total, nodes.Known - down - notReachable, down) { NotReachable = notReachable }),
+            nodes.Fill(new OverviewTopology(nodes.Total, nodes.Known - down - notReachable, down)
+            {
+                NotReachable = notReachable,
+            }),
             leaders.Fill(new OverviewLeaders(leaders.Total, leaders.Known - leaderless, leaderless, changes)
             {
                 IsAtLeast = trends.HasGap && elected.Contains(null),

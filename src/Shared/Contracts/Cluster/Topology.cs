@@ -299,7 +299,9 @@ public static class DiskStates
 /// <param name="RoundTripMs">Last measured append round trip, known on links from the leader.</param>
 public sealed record LinkView(string From, string To, string State, double? RoundTripMs)
 {
-    /// <summary>The round trip of the probes that the two nodes exchange, in milliseconds; absent if it is unknown.</summary>
+    /// <summary>
+    /// The round trip of the probes that the two nodes exchange, in milliseconds; absent if it is unknown.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? ProbeRoundTripMs { get; init; }
 

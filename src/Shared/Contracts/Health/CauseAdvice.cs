@@ -17,9 +17,11 @@ internal static class CauseAdvice
 
     private static readonly Dictionary<string, string> Advice = new()
     {
-        [NodeConditions.Partitioned] = "The node is running. Check the network between it and the other nodes, in both directions.",
+        [NodeConditions.Partitioned] =
+            "The node is running. Check the network between it and the other nodes, in both directions.",
         [NodeConditions.NotReachable] = "Check the network between the gateway and the node, and that the node is running.",
-        [LinkBroken] = "Check the network between these nodes, in both directions. Do not stop the leader until it is repaired.",
+        [LinkBroken] =
+            "Check the network between these nodes, in both directions. Do not stop the leader until it is repaired.",
         [LeaderNotReachable] = "Check the network between the gateway and the leader. Meanwhile, use another gateway.",
         [NoNodeReachable] = "Check that the nodes are running, and the network between the gateway and them.",
         [SystemCauses.OutOfMemory] = "Raise maxmemory, or free memory by draining queues and deleting keys.",

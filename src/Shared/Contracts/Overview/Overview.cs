@@ -129,7 +129,9 @@ public sealed record OverviewRow(
     string? Detail,
     DateTimeOffset? Since)
 {
-    /// <summary>For a node of Quorate or etcd, a more specific state; otherwise absent. See <see cref="NodeConditions"/>.</summary>
+    /// <summary>
+    /// For a node of Quorate or etcd, a more specific state; otherwise absent. See <see cref="NodeConditions"/>.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Condition { get; init; }
 

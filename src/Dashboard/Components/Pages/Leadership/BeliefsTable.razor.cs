@@ -58,7 +58,8 @@ public partial class BeliefsTable(TimeProvider time)
     }
 
     private static Severity SeverityOf(BeliefMatrix matrix) =>
-        matrix.Disagreements > 0 || LacksLeader(matrix) ? Severity.Critical : matrix.Silent > 0 ? Severity.Warning : Severity.Healthy;
+        matrix.Disagreements > 0 || LacksLeader(matrix) ? Severity.Critical
+        : matrix.Silent > 0 ? Severity.Warning : Severity.Healthy;
 
     private string Verdict(BeliefMatrix matrix) =>
         matrix.Disagreements > 0 ? Text.Count("Beliefs.Disagreements", matrix.Disagreements)

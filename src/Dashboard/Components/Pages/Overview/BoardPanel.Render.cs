@@ -23,7 +23,9 @@ public partial class BoardPanel
         return true;
     }
 
-    /// <summary>Ignores the trend, which has one point for several seconds, and the links, which compare by reference.</summary>
+    /// <summary>
+    /// Ignores the trend, which has one point for several seconds, and the links, which compare by reference.
+    /// </summary>
     private static bool HasSameFigures(OverviewPanel panel, OverviewPanel other) =>
         panel.Rows.Select(WithoutLinks).SequenceEqual(other.Rows.Select(WithoutLinks))
         && panel.Unknown.SequenceEqual(other.Unknown)

@@ -107,7 +107,8 @@ public partial class ReplicationPage
         return stores is null ? summary.Total == 0 ? null : well
             : IsConsortium ? Text["Consensus.AllCurrent"]
             : ShowsRegions ? Headlines.Regions(stores, Text)
-            : Headlines.Followers(stores, Text, _rows) ?? Headlines.Regions(stores, Text) ?? (summary.Total == 0 ? null : well);
+            : Headlines.Followers(stores, Text, _rows)
+                ?? Headlines.Regions(stores, Text) ?? (summary.Total == 0 ? null : well);
     }
 
     private async Task TriggerAsync(string? region)

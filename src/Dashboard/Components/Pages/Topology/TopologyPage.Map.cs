@@ -47,7 +47,12 @@ public partial class TopologyPage
         // Only the evaluation can show that a node is healthy.
         var isHealthy = node.Condition == NodeConditions.Healthy;
         var state = isHealthy ? SystemStates.Unknown : NodeConditions.StateOf(node.Condition, hasQuorum: true);
-        return new(node.Id, node.Role, state, node.Address) { System = SystemView.Own, Node = node, Condition = node.Condition };
+        return new(node.Id, node.Role, state, node.Address)
+        {
+            System = SystemView.Own,
+            Node = node,
+            Condition = node.Condition,
+        };
     }
 
     private string AddressOf(SystemMember row)

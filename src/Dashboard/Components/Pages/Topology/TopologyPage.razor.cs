@@ -122,8 +122,10 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
 
         foreach (var cluster in Clusters)
         {
-            var healthy = cluster.Nodes.Where(node => node.Condition == NodeConditions.Healthy).Select(node => node.Id).ToList();
-            var broken = cluster.Links.FirstOrDefault(link => !link.CarriesElection && healthy.Contains(link.From) && healthy.Contains(link.To));
+            var healthy = cluster.Nodes.Where(node => node.Condition == NodeConditions.Healthy)
+                .Select(node => node.Id).ToList();
+            var broken = cluster.Links.FirstOrDefault(
+                link => !link.CarriesElection && healthy.Contains(link.From) && healthy.Contains(link.To));
             if (broken is not null)
             {
                 return Text[broken.IsSlow ? "Map.LinkSlow" : "Map.LinkDown", broken.From, broken.To];

@@ -9,7 +9,9 @@ internal static class NodeFindings
     /// <summary>The links of a node that restarts come back a moment after the node itself.</summary>
     private static readonly TimeSpan MinLinkFault = TimeSpan.FromSeconds(5);
 
-    /// <summary>A node that merely lacks a leader has no finding. The lost quorum is one problem, and not one for each.</summary>
+    /// <summary>
+    /// A node that merely lacks a leader has no finding. The lost quorum is one problem, and not one for each.
+    /// </summary>
     public static IEnumerable<Finding> Away(ClusterFacts facts)
     {
         foreach (var node in facts.Topology.Nodes)
@@ -56,7 +58,9 @@ internal static class NodeFindings
         }
     }
 
-    /// <summary>A voter that is in contact has an alert of its own, if it needs one. It only keeps this alert open.</summary>
+    /// <summary>
+    /// A voter that is in contact has an alert of its own, if it needs one. It only keeps this alert open.
+    /// </summary>
     public static Finding NoSpare(ClusterFacts facts)
     {
         var topology = facts.Topology;
@@ -65,7 +69,8 @@ internal static class NodeFindings
         if (missing is [] && BrokenLink(topology) is { } link)
         {
             var fault = link.IsSlow ? "is too slow for an election" : "is down";
-            return new(WholeCluster, $"The leader's failure can stop writes: the link from {link.From} to {link.To} {fault}.", healthy)
+            var risk = $"The leader's failure can stop writes: the link from {link.From} to {link.To} {fault}.";
+            return new(WholeCluster, risk, healthy)
             {
                 Cause = CauseAdvice.LinkBroken,
                 IsUnknown = facts.Now - link.Since < MinLinkFault,
@@ -87,7 +92,8 @@ internal static class NodeFindings
 
     private static LinkView? BrokenLink(Topology topology)
     {
-        var followers = topology.Nodes.Where(node => node.Voter && node.Id != topology.Leader).Select(node => node.Id).ToList();
+        var followers = topology.Nodes.Where(node => node.Voter && node.Id != topology.Leader)
+            .Select(node => node.Id).ToList();
         return topology.Links
             .Where(link => !link.CarriesElection && followers.Contains(link.From) && followers.Contains(link.To))
             .MinBy(link => link.Since);

@@ -34,12 +34,14 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
         State("quorate_lock_waiters", state => state.Locks.Waiters, "Requests waiting for a lock.");
         State("quorate_messages", state => state.Queues.Range("").Sum(queue => queue.Length), "Messages in all queues, excluding dead letters.");
         State("quorate_sessions", state => state.Sessions.Count, "Open client sessions.");
-        Node("quorate_node_up", node => node.Health is NodeHealths.Unreachable or NodeHealths.Stopped ? 0 : 1, "1 while the node responds.");
+        Node("quorate_node_up", node => node.Health is NodeHealths.Unreachable or NodeHealths.Stopped ? 0 : 1,
+            "1 while the node responds.");
         meter.CreateObservableGauge(
             "quorate_node_condition",
             () => topology.Current.Nodes.SelectMany(Conditions),
             description: "1 for the node's present condition, and 0 for the others.");
-        Node("quorate_node_lag_entries", node => node.LagEntries, "Entries of the leader's log that the node lacks. Absent if unknown.");
+        Node("quorate_node_lag_entries", node => node.LagEntries,
+            "Entries of the leader's log that the node lacks. Absent if unknown.");
         meter.CreateObservableGauge(
             "quorate_node_lag_seconds",
             () => topology.Current.Nodes.Where(node => node.LagSeconds is not null).Select(TimeLag),
@@ -72,7 +74,8 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
     private static NodeView? Reported(NodeView node) => node.IsStatusUnknown ? null : node;
 
     private static IEnumerable<Measurement<double>> Conditions(NodeView node) => NodeConditions.All.Select(
-        condition => new Measurement<double>(node.Condition == condition ? 1 : 0, LabelOf(node), new("condition", condition)));
+        condition =>
+            new Measurement<double>(node.Condition == condition ? 1 : 0, LabelOf(node), new("condition", condition)));
 
     /// <summary>For a node that has been down since before a compaction, a bound is all that is ever known.</summary>
     private static Measurement<double> TimeLag(NodeView node) =>

@@ -17,7 +17,9 @@ public sealed class ClusterMonitor(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The wall clock counts as set after a step of this size. Otherwise dates would differ in every reading.</summary>
+    /// <summary>
+    /// The wall clock counts as set after a step of this size. Otherwise dates would differ in every reading.
+    /// </summary>
     private static readonly TimeSpan MaxClockJitter = TimeSpan.FromMilliseconds(100);
 
     private readonly EmbeddedCluster? _embedded = services.GetService<EmbeddedCluster>();
@@ -141,7 +143,8 @@ public sealed class ClusterMonitor(
             Health = isStopped ? NodeHealths.Stopped : view.Health,
             KeyCount = embedded?.Host?.ReadState(state => (long)state.Kv.Count),
             Hlc = hlc is { } shown ? Times.Text(shown) : null,
-            ClockOffsetMs = hlc is { } time ? Math.Max(0, time.UnixMs - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) : null,
+            ClockOffsetMs =
+                hlc is { } time ? Math.Max(0, time.UnixMs - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) : null,
             MayBeRestarting = node.Status is null && link is TcpNodeLink { MayBeRestarting: true },
         };
     }

@@ -15,7 +15,8 @@ internal static class ConsortiumTopology
         NodeView[] nodes = [.. view.Members.Select(NodeOf)];
 
         // A member observes only its own connections.
-        var pairs = view.Members.SelectMany(one => view.Members.Where(other => other != one), (one, other) => (From: one, To: other))
+        var pairs = view.Members.SelectMany(
+            one => view.Members.Where(other => other != one), (one, other) => (From: one, To: other))
             .ToLookup(pair => pair.From.Key == view.Key || pair.To.Key == view.Key);
         var unmeasured = pairs[false].Select(pair => new LinkEnds(pair.From.Name, pair.To.Name)).ToList();
         return ofLink with

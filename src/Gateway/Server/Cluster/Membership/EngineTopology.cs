@@ -19,7 +19,8 @@ internal static class EngineTopology
         var leader = ofLink.HasQuorum ? Array.Find(copies, node => node.Role == NodeRoles.Leader)?.Id ?? own.Id : null;
 
         // The backend does not report the links between its servers.
-        var links = copies.SelectMany(one => copies.Where(other => other != one), (one, other) => new LinkEnds(one.Id, other.Id)).ToList();
+        var links = copies.SelectMany(
+            one => copies.Where(other => other != one), (one, other) => new LinkEnds(one.Id, other.Id)).ToList();
         var outlook = QuorumOutlook.Of(leader, health.Needed, copies, [], links);
         NodeView[] nodes = [.. copies.Select(node => WithStopImpact(node, outlook)).DefaultIfEmpty(own)];
         return ofLink with

@@ -85,7 +85,8 @@ internal sealed partial class Leadership(ClusterClient cluster, ITopologySource 
         {
             var current = topology.Current;
             var outlook = QuorumOutlook.Of(current);
-            var voters = current.Nodes.Where(node => node.Voter && node.Id != leader && node.Id == (target ?? node.Id)).ToList();
+            var voters = current.Nodes.Where(node => node.Voter && node.Id != leader && node.Id == (target ?? node.Id))
+                .ToList();
             var best = voters.Where(node => outlook.CanLead(node.Id)).MaxBy(node => node.MatchIndex);
             var mayRecover = voters.Exists(node => node.Condition is not (NodeConditions.Behind or NodeConditions.Down));
             if (best is not null || !mayRecover || Stopwatch.GetElapsedTime(started) > TargetLimit)
@@ -101,7 +102,8 @@ internal sealed partial class Leadership(ClusterClient cluster, ITopologySource 
     {
         null => "No other voter could take over now.",
         { Voter: false } => "The target is not a voter.",
-        { Condition: not NodeConditions.Healthy } node => $"Node '{target}' cannot take over, because it is {NodeWords.Of(node.Condition)}.",
+        { Condition: not NodeConditions.Healthy } node =>
+            $"Node '{target}' cannot take over, because it is {NodeWords.Of(node.Condition)}.",
         { CanTakeOver: false } => $"Node '{target}' cannot take over, because it does not accept entries now.",
         _ => $"Node '{target}' cannot take over, because it lacks working links to a majority of the voters.",
     };

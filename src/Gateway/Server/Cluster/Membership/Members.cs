@@ -175,7 +175,8 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
         var majority = ((voters.Count + replacedVoters) / 2) + 1;
         var remaining = outlook.Able.Except(voters).Aggregate(outlook, (rest, node) => rest.Without(node));
         return new QuorumView(
-            voters, [.. membership.Learners.Select(node => node.Value)], majority, (remaining with { Needed = majority }).Margin);
+            voters, [.. membership.Learners.Select(node => node.Value)], majority,
+            (remaining with { Needed = majority }).Margin);
     }
 
     private IEnumerable<CodedMessage> Warnings(string id, QuorumView before, QuorumView after)

@@ -111,7 +111,8 @@ internal sealed class RaftTopology(ClusterAssessment cluster, TimeSpan now, Date
             return cluster.Leader.ClockAheadMs;
         }
 
-        return cluster.Leader?.Members.Where(member => member.Id == node).Select(member => member.ClockAheadMs).FirstOrDefault();
+        return cluster.Leader?.Members.Where(member => member.Id == node)
+            .Select(member => member.ClockAheadMs).FirstOrDefault();
     }
 
     private double? AppendRoundTripMs(NodeId follower)
