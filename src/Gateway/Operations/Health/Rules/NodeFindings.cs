@@ -80,10 +80,14 @@ internal static class NodeFindings
 
         var failed = missing.FindAll(node => node.Condition is NodeConditions.Down or NodeConditions.Partitioned);
         var message = $"One more failure will stop writes: {healthy} of {topology.Voters} voters are healthy.";
+
+        // A node that has just restored the quorum is not yet healthy, so the count would be below a majority.
+        var isReturning = healthy <= topology.Voters / 2
+            && missing.Exists(node => node.Condition == NodeConditions.CatchingUp);
         var finding = new Finding(WholeCluster, message, healthy)
         {
             // A log backend can need all of its replicas.
-            IsUnknown = failed is [] && (missing is not [] || topology.Engine is null),
+            IsUnknown = isReturning || (failed is [] && (missing is not [] || topology.Engine is null)),
             SuspectedAt = facts.SpareLostAt,
             BeganAt = missing.Max(node => node.ConditionSince),
         };
