@@ -39,7 +39,7 @@ public sealed class FirstHtmlTests(Chromium browser)
             ("/locks", ".row[data-key='shop/door']"),
             ("/queues", ".row[data-key*='bull:mail']"),
             ("/conflicts", "[data-testid=empty-state]"),
-            ("/replication", "[data-testid=empty-state]"),
+            ("/replication", ".row[data-key$='/log']"),
             (incident!, "[data-testid=incident-object]"),
             (Jobs, "[data-testid=job-row]"),
         ];

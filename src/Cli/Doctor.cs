@@ -72,7 +72,8 @@ internal sealed class Doctor(Call call)
         Note(
             "quorum", cluster is { HasQuorum: true, FaultTolerance: > 0 }, cluster.HasQuorum ? ProblemSeverities.Warning : ProblemSeverities.Critical, ClusterCommands.Summary(cluster),
             cluster.Consortium is null
-                ? "Repair the nodes and links that are not healthy ('quorate status'), or add nodes ('quorate members add')."
+                ? "Start the nodes that are down, and repair the others and their links ('quorate status'), "
+                    + "or add nodes ('quorate members add')."
                 : "Contact the members that are not healthy ('quorate status'), or admit more ('quorate consortium admit').");
         Note(
             "clock", skew.TotalSeconds < 5, ProblemSeverities.Warning,

@@ -85,7 +85,7 @@ public sealed class OtherRegions(
 
     /// <summary>Newest first.</summary>
     public IEnumerable<EventView> Events => All.IsEmpty
-        ? own.Live.Store.Events
+        ? own.Live.Store.Events.OrderByDescending(item => item.At)
         : All.SelectMany(each => each.Live.Store.Events.Select(item => IsCommon(item) ? item : item with { Region = each.Id }))
             .DistinctBy(item => (item.Region, item.Topic, Id: IsCommon(item) ? item.Subject : Format.Id(item.Id)))
             .OrderByDescending(item => item.At);

@@ -7,7 +7,8 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
 {
     /// <summary>The first alert that fires, or else the worst occurrence of the first rule.</summary>
     public AlertView Alert => Alerts.FirstOrDefault(alert => alert.State == AlertStates.Firing)
-        ?? Alerts.Where(alert => alert.Rule == Alerts[0].Rule).MaxBy(alert => (alert.Evidence is not null, alert.Peak?.Value))!;
+        ?? Alerts.Where(alert => alert.Rule == Alerts[0].Rule)
+            .MaxBy(alert => (!NodeCauses.IsCutOff(alert.Problem), alert.Evidence is not null, alert.Peak?.Value))!;
 
     public bool IsFiring => Alert.State == AlertStates.Firing;
 

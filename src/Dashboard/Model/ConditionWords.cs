@@ -6,6 +6,9 @@ internal static class ConditionWords
     public static string Of(NodeView node, Text text) => node switch
     {
         { Condition: NodeConditions.CatchingUp, Snapshot: { } snapshot } => Of(snapshot, text),
+
+        // A Byzantine member that serves the API keeps its connections when fault injection stops it.
+        { Health: NodeHealths.Stopped } => text.Word("Condition", NodeConditions.Down),
         _ => text.Word("Condition", node.Condition),
     };
 

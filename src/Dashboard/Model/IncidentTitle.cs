@@ -5,7 +5,9 @@ internal static class IncidentTitle
 {
     /// <summary>The first alert that still fires, or else the cause.</summary>
     public static AlertView Lead(this IReadOnlyList<AlertView> alerts) =>
-        alerts.FirstOrDefault(alert => alert.State == AlertStates.Firing) ?? alerts[0];
+        alerts.FirstOrDefault(alert => alert.State == AlertStates.Firing)
+        ?? alerts.FirstOrDefault(alert => alert.Rule == alerts[0].Rule && !NodeCauses.IsCutOff(alert.Problem))
+        ?? alerts[0];
 
     public static ProblemGroupView AsGroup(this HealthProblem problem) => new(
         $"{problem.Region}/{problem.Kind}/{problem.Subject}", problem.Severity, problem.Since, problem.Message,
@@ -111,7 +113,7 @@ internal static class IncidentTitle
     private static string NameOf(HealthProblem problem) => problem switch
     {
         { Cause: SystemCauses.OutOfMemory or SystemCauses.RecordsLost or SystemCauses.NoResponse } => problem.Cause,
-        { Cause: CauseAdvice.LeaderNotReachable or CauseAdvice.NoNodeReachable } => problem.Cause,
+        { Cause: NodeCauses.LeaderNotReachable or NodeCauses.NoNodeReachable } => problem.Cause,
         { Target.Aspect: ProblemTarget.Writes } => ProblemTarget.Writes,
         _ => problem.Kind,
     };

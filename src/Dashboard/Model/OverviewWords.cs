@@ -69,7 +69,7 @@ internal static class OverviewWords
         var place = text.Place(cause);
         return cause.Kind switch
         {
-            ProblemKinds.NoQuorum when nodes is not null && !CauseAdvice.IsCutOff(cause) =>
+            ProblemKinds.NoQuorum when nodes is not null && !NodeCauses.IsCutOff(cause) =>
                 (cause.Region is null ? text["Board.ClusterQuorumLost"] : text["Board.QuorumLost", cause.Region], nodes),
             ProblemKinds.NoSpareVoter when nodes is not null => (place, $"{nodes} {text.Of(cause)}"),
             _ when group.Count == 1 => (place, text.Of(cause)),

@@ -24,6 +24,26 @@ public sealed class ElectionCauseTests
     }
 
     [Fact]
+    public async Task Outage_ThatRestartedNodesEnd_HasTheLengthThatTheGatewayObserved()
+    {
+        await using var cluster = await ClusterFixture.StartAsync();
+        using var http = new HttpClient { BaseAddress = cluster.Address };
+        var client = new QuorateClient(http);
+        var nodes = cluster.Nodes.Select(node => node.Id.Value).ToList();
+        await Eventually.HoldsAsync(async () => await client.GetClusterAsync() is { HealthyVoters: 3 } up
+            && up.At - up.LeaderSince > TimeSpan.FromSeconds(2));
+
+        await Task.WhenAll(nodes.Select(node => client.ActOnNodeAsync(node, FaultActions.Stop)));
+        await Eventually.HoldsAsync(async () =>
+            await client.GetClusterAsync() is var down && down.At - down.LeaderlessSince > TimeSpan.FromSeconds(3));
+        var stoppedAt = (await client.GetClusterAsync()).LeaderlessSince!.Value;
+        await Task.WhenAll(nodes.Select(node => client.ActOnNodeAsync(node, FaultActions.Start)));
+
+        await Eventually.HoldsAsync(async () =>
+            (await client.GetLeadersAsync()).Items.Any(term => term.From > stoppedAt && term.LeaderlessMs >= 3000));
+    }
+
+    [Fact]
     public async Task Election_ThatAnOperatorRequested_SaysSo()
     {
         await using var cluster = await ClusterFixture.StartAsync();

@@ -63,6 +63,9 @@ public sealed class AssessmentTests
         Assert.Equal("n1", _cluster.Assessment.UnreachableLeader?.Value);
         Assert.Equal([Healthy], _cluster.Run(30));
         Assert.Equal("n1", _cluster.Assessment.UnreachableLeader?.Value);
+
+        _cluster.Silent.Clear();
+        Assert.Equal([Healthy], _cluster.Run(3, watched: "n1"));
     }
 
     [Fact]
@@ -86,6 +89,23 @@ public sealed class AssessmentTests
         Assert.Equal([Healthy, Behind], _cluster.Run(120));
         Assert.Equal(120 * 10 * 6, _cluster["n2"].Lag.Entries);
         Assert.Equal(StopEffects.WritesStop, _cluster.IfStopped("n3"));
+    }
+
+    [Theory]
+    [InlineData(0.5, Behind)]
+    [InlineData(5, Healthy)]
+    public void Follower_that_stalls_for_a_moment_is_behind_only_if_that_recurs_at_once(double pause, string expected)
+    {
+        List<string> conditions = [];
+        for (var round = 0; round < 10; round++)
+        {
+            _cluster.Rates["n2"] = 0;
+            conditions.AddRange(_cluster.Run(1.5));
+            _cluster.Rates.Clear();
+            conditions.AddRange(_cluster.Run(pause));
+        }
+
+        Assert.Equal([expected], conditions.SkipWhile(condition => condition != expected).Distinct());
     }
 
     [Fact]

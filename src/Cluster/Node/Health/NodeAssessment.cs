@@ -22,6 +22,9 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
     /// <summary>The longest time from the failure of a link until the reports show it.</summary>
     private static readonly TimeSpan MaxDetection = ClusterEvidence.SilenceLimit + Confirmation;
 
+    /// <summary>A node is behind if it is late again and again for so long, without a pause of two seconds.</summary>
+    private static readonly TimeSpan StutterLimit = TimeSpan.FromSeconds(4);
+
     private static readonly TimeSpan RelapseWindow = TimeSpan.FromMinutes(1);
 
     public string Id => Node.Value;
@@ -57,11 +60,16 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
     /// <summary>Since when the evidence has shown one fault or another.</summary>
     private TimeSpan? FaultySince { get; init; }
 
+    /// <summary>The latest run of readings that showed the node behind, each soon after the one before.</summary>
+    private (TimeSpan From, TimeSpan To)? Stutter { get; init; }
+
     /// <summary>The leader when the evidence last showed a fault; null if there was none.</summary>
     private NodeId? LeaderAtFault { get; init; }
 
     /// <summary>When the node last reported its own end. The reports of its peers can be older than that.</summary>
     private TimeSpan? EndedAt { get; init; }
+
+    private bool WasHeardOnly { get; init; }
 
     private bool WasHealthy { get; init; }
 
@@ -78,6 +86,7 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
         {
             Evidence = evidence == Evidence?.Condition ? Evidence : (evidence, now),
             FaultySince = evidence == Healthy ? null : FaultySince ?? now,
+            Stutter = evidence == Behind ? (StutterStart(now), now) : Stutter,
             LeaderAtFault = evidence == Healthy ? LeaderAtFault : cluster.LeaderId,
         };
 
@@ -89,6 +98,8 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
 
         return next with { CanTakeOver = next.IsAble(cluster, evidence) };
     }
+
+    private TimeSpan StutterStart(TimeSpan now) => now - Stutter?.To < Stabilization ? Stutter!.Value.From : now;
 
     private NodeAssessment Observe(ClusterEvidence cluster, TimeSpan now)
     {
@@ -110,7 +121,8 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
             Status = status,
             LastStatus = status ?? LastStatus,
             EndedAt = endedAt,
-            IsHeardOnly = cluster.IsHeardOnly(Node) && !(now - endedAt < Confirmation),
+            WasHeardOnly = IsHeardOnly,
+            IsHeardOnly = cluster.IsHeardOnly(Node) && !(now - endedAt < ClusterEvidence.SilenceLimit),
             Silence = status is null ? cluster.SilenceOf(Node) : null,
             Lag = lag,
             CatchUp = catchUp,
@@ -174,10 +186,7 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
         }
 
         var lasted = now - (Condition == Healthy ? FaultySince ?? since : since);
-
-        // A node that was partitioned before an election can be a part of the new leader's quorum.
-        var hasNewLeader = Condition == Partitioned && evidence == Healthy && cluster.LeaderId != LeaderAtFault;
-        if (hasNewLeader || lasted >= DelayOf(evidence))
+        if (lasted >= DelayOf(evidence) || NeedsNoDelay(evidence, cluster, now))
         {
             return evidence;
         }
@@ -187,11 +196,22 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
         return hasReturned ? CatchingUp : Condition;
     }
 
+    private bool NeedsNoDelay(string evidence, ClusterEvidence cluster, TimeSpan now) => (Condition, evidence) switch
+    {
+        // After an election, the node can be a part of the new leader's quorum.
+        (Partitioned, Healthy) => cluster.LeaderId != LeaderAtFault,
+        (CatchingUp, Healthy) => cluster.LeaderId == Node,
+
+        // Only the gateway lacked contact.
+        (NotReachable, Healthy) => WasHeardOnly,
+        (Healthy, Behind) => now - Stutter?.From >= StutterLimit,
+        _ => false,
+    };
+
     private TimeSpan DelayOf(string evidence) => (Condition, evidence) switch
     {
         (_, Healthy) when !WasHealthy && Condition is not (Behind or Partitioned) => TimeSpan.Zero,
         (NoQuorum, Healthy) => TimeSpan.Zero,
-        (NotReachable, Healthy) when CanTakeOver => TimeSpan.Zero,
         (Behind or Partitioned, Healthy or CatchingUp) when HasRelapsed => LongStabilization,
         (_, Healthy or Behind or CatchingUp) => Stabilization,
         _ => Confirmation,

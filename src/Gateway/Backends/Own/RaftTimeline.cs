@@ -8,7 +8,7 @@ internal sealed class RaftTimeline(ClusterClient cluster, LeaderObservations obs
     public SystemLeader AddTo(SystemLeader row, Topology now)
     {
         var terms = cluster.Peek(state => state.Terms.All().TakeLast(LeaderPeriod.MaxKept).ToList())
-            .ConvertAll(term => LeadersTopic.Of(term, null));
+            .ConvertAll(term => observations.WithOutage(LeadersTopic.Of(term, null)));
         if (terms is not [.., var last] || now.Engine is not null || cluster.IsReplaying)
         {
             return row;

@@ -16,7 +16,7 @@ internal readonly record struct Finding(
     /// <summary>Raises a warning to critical. The finding needs its own subject, so that it is a new alert.</summary>
     public bool IsCritical { get; init; }
 
-    /// <summary>One of <see cref="SystemCauses"/>. It selects the advice.</summary>
+    /// <summary>One of <see cref="SystemCauses"/> or <see cref="NodeCauses"/>. It selects the advice.</summary>
     public string? Cause { get; init; }
 
     /// <summary>The rule cannot tell yet, as after a restart. The finding keeps an open alert, but raises none.</summary>

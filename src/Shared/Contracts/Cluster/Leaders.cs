@@ -6,7 +6,7 @@ namespace Quorate.Contracts;
 /// <param name="To">When the next leader's term began; null for the current leader.</param>
 /// <param name="Cause">One of <see cref="ElectionCauses"/>.</param>
 /// <param name="Votes">The nodes that voted for the leader, itself included.</param>
-/// <param name="LeaderlessMs">Milliseconds for which the winner knew of no leader before it won; null for its first election after a start.</param>
+/// <param name="LeaderlessMs">Milliseconds for which the winner knew of no leader before it won; for its first election after a start, the time that this gateway observed, or else null.</param>
 /// <param name="Index">Log index of the entry with which the leader opened its term.</param>
 public sealed record LeaderTerm(
     string Leader,

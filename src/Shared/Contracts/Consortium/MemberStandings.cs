@@ -16,7 +16,7 @@ internal static class MemberStandings
     {
         _ when view.EvidenceAgainst(member).Any() => DoubleSigned,
         _ when view.HasDiverged(member) => Diverged,
-        { IsConnected: false, InjectedFault: NodeHealths.Stopped } => Stopped,
+        { IsHealthy: false, InjectedFault: NodeHealths.Stopped } => Stopped,
         { IsConnected: false } => Unreachable,
         { Phase: MemberPhases.Starting or MemberPhases.CatchingUp } => CatchingUp,
         { IsHealthy: true } => Voting,

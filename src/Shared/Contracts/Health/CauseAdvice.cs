@@ -1,29 +1,19 @@
 namespace Quorate.Contracts;
 
-/// <summary>The advice for each of <see cref="SystemCauses"/>, and for the causes of problems with nodes.</summary>
+/// <summary>The advice for each of <see cref="SystemCauses"/> and <see cref="NodeCauses"/>.</summary>
 internal static class CauseAdvice
 {
-    /// <summary>A link between two voters is down, or too slow for an election.</summary>
-    public const string LinkBroken = "link_broken";
-
-    /// <summary>The cluster has a quorum, but the gateway does not reach its leader.</summary>
-    public const string LeaderNotReachable = "leader_not_reachable";
-
-    /// <summary>The nodes report a lost quorum. It is a cause of its own, so that it is sent after the other two.</summary>
-    public const string QuorumLost = "quorum_lost";
-
-    /// <summary>The gateway reaches no node, so it does not know whether the cluster has a quorum.</summary>
-    public const string NoNodeReachable = "no_node_reachable";
-
     private static readonly Dictionary<string, string> Advice = new()
     {
-        [NodeConditions.Partitioned] =
+        [NodeCauses.Partitioned] =
             "The node is running. Check the network between it and the other nodes, in both directions.",
-        [NodeConditions.NotReachable] = "Check the network between the gateway and the node, and that the node is running.",
-        [LinkBroken] =
+        [NodeCauses.NotReachable] = "Check the network between the gateway and the node, and that the node is running.",
+        [NodeCauses.LinkBroken] =
             "Check the network between these nodes, in both directions. Do not stop the leader until it is repaired.",
-        [LeaderNotReachable] = "Check the network between the gateway and the leader. Meanwhile, use another gateway.",
-        [NoNodeReachable] = "Check that the nodes are running, and the network between the gateway and them.",
+        [NodeCauses.LeaderNotReachable] =
+            "Check the network between the gateway and the leader. Meanwhile, use another gateway.",
+        [NodeCauses.NoNodeReachable] =
+            "Check that the nodes are running, and the network between the gateway and them.",
         [SystemCauses.OutOfMemory] = "Raise maxmemory, or free memory by draining queues and deleting keys.",
         [SystemCauses.SaveFailed] = "Read the Redis log, and fix the disk space or the permissions of its data directory. Writes resume after the next save.",
         [SystemCauses.TooFewReplicas] = "Restore the replicas, or lower min-replicas-to-write.",
@@ -40,9 +30,6 @@ internal static class CauseAdvice
             + "network from the gateway to their advertised listeners.",
         [SystemCauses.RecordsLost] = "Start or add consumers, raise the retention or MAXLEN, and restore the lost records from their source.",
     };
-
-    /// <summary>Whether a <c>no_quorum</c> problem is about one gateway's contact, and not about the quorum.</summary>
-    public static bool IsCutOff(HealthProblem problem) => problem.Cause is LeaderNotReachable or NoNodeReachable;
 
     /// <summary>Advice that an operator wrote for the rule takes precedence.</summary>
     public static string For(string kind, string advice, string? cause) =>

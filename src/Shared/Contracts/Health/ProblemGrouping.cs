@@ -50,7 +50,7 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
     /// <summary>Summarizes the group in English.</summary>
     public string Message => (Cause.Kind, Members.Count, Nodes.Count) switch
     {
-        (ProblemKinds.NoQuorum, _, _) when CauseAdvice.IsCutOff(Cause) => Located(Cause),
+        (ProblemKinds.NoQuorum, _, _) when NodeCauses.IsCutOff(Cause) => Located(Cause),
         (ProblemKinds.NoQuorum, _, > 0) => $"{(Cause.Region is { } region ? $"Region {region}" : "The cluster")} has lost its quorum: {NodesDown}{InTurn}.",
         (_, _, > 0) => $"{Located(Cause)} Cause: {NodesDown}{InTurn}.",
         (_, 1, _) => Located(Cause),

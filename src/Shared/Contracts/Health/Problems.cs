@@ -67,8 +67,8 @@ public sealed record HealthProblem(
     public string? IncidentId { get; init; }
 
     /// <summary>
-    /// One of <see cref="SystemCauses"/>, <see cref="ProblemKindConverter"/>: the cause of an attached system's problem, or the
-    /// rule if it differs from <c>kind</c>.
+    /// One of <see cref="SystemCauses"/>, <see cref="NodeCauses"/>, <see cref="ProblemKindConverter"/>: the cause of a
+    /// problem with an attached system or with nodes, or the rule if it differs from <c>kind</c>.
     /// Absent if it is not known.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

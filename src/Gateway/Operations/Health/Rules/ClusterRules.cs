@@ -57,7 +57,7 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
                 new(AlertEndings.Cleared, $"{node.Id} is back."),
             { Kind: ProblemKinds.NodeBehind } when node?.Condition == NodeConditions.Healthy =>
                 new(AlertEndings.Cleared, $"{node.Id} had then caught up."),
-            { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum && CauseAdvice.IsCutOff(problem) =>
+            { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum && NodeCauses.IsCutOff(problem) =>
                 new(AlertEndings.Cleared, "The gateway reaches the leader again."),
             { Kind: ProblemKinds.NoQuorum } when Topology.HasQuorum => new(AlertEndings.Cleared, "The quorum is back."),
             { Kind: ProblemKinds.NoSpareVoter } when Topology is { HasQuorum: true, FaultTolerance: > 0 } =>
@@ -160,17 +160,17 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         [
             new(WholeCluster, $"Gateway {facts.Gateway} does not reach the leader, {leader}, so it rejects writes.")
             {
-                Cause = CauseAdvice.LeaderNotReachable,
+                Cause = NodeCauses.LeaderNotReachable,
             },
         ],
         { IsCutOff: true } =>
         [
             new(WholeCluster, $"Gateway {facts.Gateway} reaches no node, so it rejects writes.")
             {
-                Cause = CauseAdvice.NoNodeReachable,
+                Cause = NodeCauses.NoNodeReachable,
             },
         ],
-        _ => [new(WholeCluster, "The cluster has no quorum, so writes are rejected.") { Cause = CauseAdvice.QuorumLost }],
+        _ => [new(WholeCluster, "The cluster has no quorum, so writes are rejected.") { Cause = NodeCauses.QuorumLost }],
     };
 
     /// <summary>A cluster of one or two voters never has one to spare; that is how it was set up.</summary>

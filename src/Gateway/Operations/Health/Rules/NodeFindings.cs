@@ -72,7 +72,7 @@ internal static class NodeFindings
             var risk = $"The leader's failure can stop writes: the link from {link.From} to {link.To} {fault}.";
             return new(WholeCluster, risk, healthy)
             {
-                Cause = CauseAdvice.LinkBroken,
+                Cause = NodeCauses.LinkBroken,
                 IsUnknown = facts.Now - link.Since < MinLinkFault,
                 BeganAt = link.Since,
             };

@@ -41,7 +41,7 @@ internal static class ConsortiumTopology
             var condition = view.ConditionOf(member);
             var health = HealthOf(member, condition);
             var height = member.Height ?? 0;
-            var role = !member.IsConnected ? NodeRoles.Offline
+            var role = !member.IsConnected || health == NodeHealths.Stopped ? NodeRoles.Offline
                 : member.Name == leader ? NodeRoles.Leader
                 : NodeRoles.Follower;
             return new(
@@ -66,8 +66,7 @@ internal static class ConsortiumTopology
     /// <summary>Fault injection only names the cause of a fault that has been observed.</summary>
     private static string HealthOf(ConsortiumMemberView member, string condition) => (condition, member.InjectedFault) switch
     {
-        (NodeConditions.Down or NodeConditions.NotReachable, NodeHealths.Stopped) => NodeHealths.Stopped,
-        (not NodeConditions.Healthy, NodeHealths.Isolated) => NodeHealths.Isolated,
+        (not NodeConditions.Healthy, NodeHealths.Stopped or NodeHealths.Isolated) => member.InjectedFault,
 
         // It is connected, but its votes are missing or cannot be trusted.
         (NodeConditions.Behind, _) => NodeHealths.Isolated,

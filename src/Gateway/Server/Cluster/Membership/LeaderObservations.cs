@@ -16,10 +16,33 @@ internal sealed class LeaderObservations(ClusterClient cluster, ITopologySource 
     /// <summary>Shorter interruptions are not gaps. It exceeds the time between two saves.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(10);
 
+    /// <summary>An observed outage belongs to the term that begins within this time of its end.</summary>
+    private static readonly TimeSpan MaxOutageError = TimeSpan.FromSeconds(3);
+
     private volatile Observation[] _spans = Load(FileOf(options));
 
+    /// <summary>The latest period in which the nodes reported no leader.</summary>
+    private volatile TimeGap? _outage;
+
+    private bool _hasSeenLeader;
+
     /// <param name="next">The following term; null for the newest.</param>
-    public LeaderTerm WithGaps(LeaderTerm term, LeaderTerm? next) => WithGaps(term, next, _spans, sharesProcess: options.EmbeddedNodes > 0);
+    public LeaderTerm WithGaps(LeaderTerm term, LeaderTerm? next) => WithGaps(
+        WithOutage(term), next is null ? null : WithOutage(next), _spans, sharesProcess: options.EmbeddedNodes > 0);
+
+    /// <summary>A winner that has just started does not know how long the cluster had no leader. This gateway may.</summary>
+    public LeaderTerm WithOutage(LeaderTerm term)
+    {
+        if (term.LeaderlessMs is not null)
+        {
+            return term;
+        }
+
+        // The first entry of the term reaches the subscribers before the next observation.
+        var outage = Array.Find(_spans, span => span.TermBegan == term.From)?.Outage ?? _outage;
+        var endsWithTerm = outage?.From < term.From && (term.From - outage.To).Duration() <= MaxOutageError;
+        return endsWithTerm ? term with { LeaderlessMs = (long)(term.From - outage!.From).TotalMilliseconds } : term;
+    }
 
     /// <param name="sharesProcess">Whether the nodes run in the gateway's process, and so did not run while the gateway observed nothing.</param>
     public static LeaderTerm WithGaps(LeaderTerm term, LeaderTerm? next, IEnumerable<Observation> all, bool sharesProcess)
@@ -74,6 +97,12 @@ internal sealed class LeaderObservations(ClusterClient cluster, ITopologySource 
     private bool Observe()
     {
         var (seen, term) = (topology.Current, cluster.Peek(state => state.Terms.All().LastOrDefault()));
+        _hasSeenLeader |= seen.HasQuorum;
+        if (_hasSeenLeader && seen is { LeaderlessSince: { } since, IsCutOff: false, Engine: null, Consortium: null })
+        {
+            _outage = new TimeGap(since, seen.At);
+        }
+
         if (seen is not { HasQuorum: true, Engine: null, Consortium: null } || term?.Term.Value != seen.Term)
         {
             return false;
@@ -82,7 +111,7 @@ internal sealed class LeaderObservations(ClusterClient cluster, ITopologySource 
         var (began, spans) = (Times.Of(term.From), _spans);
         _spans = spans is [.., var last] && last.TermBegan == began && (seen.At - last.To).Duration() <= Tolerance
             ? [.. spans.SkipLast(1), last with { To = seen.At }]
-            : [.. spans.TakeLast(MaxSpans - 1), new Observation(began, seen.At, seen.At)];
+            : [.. spans.TakeLast(MaxSpans - 1), new Observation(began, seen.At, seen.At) { Outage = _outage }];
         return true;
     }
 
@@ -102,5 +131,9 @@ internal sealed class LeaderObservations(ClusterClient cluster, ITopologySource 
     }
 
     /// <param name="TermBegan">Identifies the term. Term numbers repeat after a restore.</param>
-    internal sealed record Observation(DateTimeOffset TermBegan, DateTimeOffset From, DateTimeOffset To);
+    internal sealed record Observation(DateTimeOffset TermBegan, DateTimeOffset From, DateTimeOffset To)
+    {
+        /// <summary>The latest period without a leader before this observation; null if there was none.</summary>
+        public TimeGap? Outage { get; init; }
+    }
 }
