@@ -1,0 +1,45 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Tests.Incidents;
+
+namespace Quorate.Gateway.Tests.Health;
+
+public sealed class NodeFindingsTests
+{
+    [Theory]
+    [InlineData("healthy healthy down", false)]
+    [InlineData("healthy catching_up down", true)]
+    [InlineData("healthy behind down", false)]
+    public void SpareVoters_AreNotCounted_WhileANodeRestoresTheQuorum(string conditions, bool isUnknown)
+    {
+        var topology = TopologyOf(conditions) with { HasQuorum = true, FaultTolerance = 0 };
+
+        Assert.Equal(isUnknown, NodeFindings.NoSpare(new ClusterFacts(topology)).IsUnknown);
+    }
+
+    [Theory]
+    [InlineData("not_reachable not_reachable not_reachable", null, NodeCauses.NoNodeReachable)]
+    [InlineData("down not_reachable not_reachable", null, NodeCauses.NoNodeReachable)]
+    [InlineData("not_reachable healthy healthy", "n1", NodeCauses.LeaderNotReachable)]
+    [InlineData("down down not_reachable", null, NodeCauses.QuorumLost)]
+    [InlineData("partitioned partitioned partitioned", null, NodeCauses.QuorumLost)]
+    public void LostQuorum_IsClaimed_OnlyOnTheEvidenceOfNodes(string conditions, string? leader, string cause)
+    {
+        var topology = TopologyOf(conditions) with { HasQuorum = false, UnreachableLeader = leader };
+
+        var finding = Assert.Single(ClusterRules.NoQuorum(new ClusterFacts(topology)));
+
+        Assert.Equal(cause, finding.Cause);
+        Assert.Equal(cause == NodeCauses.QuorumLost, finding.Message.Contains("no quorum", StringComparison.Ordinal));
+    }
+
+    private static Topology TopologyOf(string conditions)
+    {
+        var topology = InjectedFaults.TopologyOf(DateTimeOffset.UnixEpoch, _ => (NodeHealths.Healthy, false));
+        var nodes = topology.Nodes.Zip(conditions.Split(' '), (node, condition) => node with
+        {
+            Condition = condition,
+            CanTakeOver = condition == NodeConditions.Healthy,
+        }).ToList();
+        return topology with { Nodes = nodes, HealthyVoters = nodes.Count(node => node.CanTakeOver) };
+    }
+}
