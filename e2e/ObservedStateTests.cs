@@ -173,6 +173,21 @@ public sealed class ObservedStateTests(Chromium browser)
             .Not.ToContainTextAsync(new Regex("No leader|[Nn]o quorum|lost its quorum"));
     }
 
+    [BrowserFact]
+    [Trait("Category", "Slow")]
+    public async Task CutLinkBetweenRegions_isOnTopology_butNotInTheHeadlineOfAnotherRegion()
+    {
+        await using var gateway = await Gateway.StartAsync("--regions", "eu,us,ap");
+        await using var tab = await browser.OpenAsync(gateway, "/topology");
+
+        await gateway.Client.CutLinkAsync("eu", "us");
+
+        await Expect(tab.Row("map-region-link", "eu-us")).ToHaveAttributeAsync("data-state", RegionLinkStates.Cut);
+        await Expect(tab.TestId("headline")).ToContainTextAsync(new Regex(@"The link from \w+ to \w+ is down"));
+        await tab.GoAsync("/topology?region=ap");
+        await Expect(tab.TestId("headline")).ToHaveAttributeAsync("data-severity", RowSeverities.Healthy);
+    }
+
     [EarlierVersionFact]
     [Trait("Category", "Extended")]
     public async Task ReleasedNodes_workBesideThisVersion_andTheirLinksAreNotMeasured()

@@ -115,7 +115,10 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
     /// <summary>The first broken link that the state of no node explains; null if there is none.</summary>
     private string? BrokenLink()
     {
-        if (RegionLinks.FirstOrDefault(link => link.State is RegionLinkStates.Cut or RegionLinkStates.Down) is { } regions)
+        // The headline of one region does not report the faults of another.
+        var shown = Clusters.SelectMany(cluster => cluster.Nodes).Select(node => node.Region).ToHashSet();
+        var links = RegionLinks.Where(link => shown.Contains(link.From) && shown.Contains(link.To));
+        if (links.FirstOrDefault(link => link.State is RegionLinkStates.Cut or RegionLinkStates.Down) is { } regions)
         {
             return Text["Map.LinkDown", regions.From, regions.To];
         }
