@@ -22,7 +22,9 @@ public class OverviewPageTests : ConsoleContext
         ShowCluster(Examples.Cluster());
         Feed.Snapshot(Topics.Leaders, new LeadersPayload([Examples.Term(7)]));
         Feed.Snapshot(Topics.Metrics, new MetricsPayload([Examples.Sample(60, 900), Examples.Sample(0, 1100) with { QueuedMessages = 1234, LockWaiters = 2 }]));
-        Feed.Snapshot(Topics.Events, new EventsPayload([Examples.Event(2, "critical", "n3 is behind."), Examples.Event(1)]));
+
+        // The event that was recorded last happened first.
+        Feed.Snapshot(Topics.Events, new EventsPayload([Examples.Event(2), Examples.Event(1, "critical", "n3 is behind.")]));
 
         Eventually(page, () => Assert.Equal(2, All(page, "event-row").Count));
         var region = Find(page, "overview-region").TextContent;

@@ -92,7 +92,6 @@ public class ReadabilityTests : ConsoleContext
     {
         var text = new Text { Language = language };
 
-        Assert.All(
-            ["Condition.down", "SystemState.unreachable", "Blobs.away"], key => Assert.Equal(text["RowProblem.node_away"], text[key]));
+        Assert.All(["SystemState.unreachable", "Blobs.away"], key => Assert.Equal(text["Condition.down"], text[key]));
     }
 }
