@@ -58,11 +58,9 @@ internal static class ClusterCommands
         }
 
         var bound = cluster.IsToleranceAtMost ? " Some links are not measured, so it can be fewer." : "";
-        var faults = cluster.Links.Where(link => !link.CarriesElection && IsHealthy(link.From) && IsHealthy(link.To))
+        var faults = cluster.BrokenLinks()
             .Select(link => $" The link from {link.From} to {link.To} is {(link.IsSlow ? "too slow for an election" : "down")}.");
         return $"{voters}{cluster.Leader} is the leader, and {cluster.FaultTolerance} more can fail.{bound}{string.Concat(faults)}";
-
-        bool IsHealthy(string id) => cluster.Nodes.Any(node => node.Id == id && node.Condition == NodeConditions.Healthy);
     }
 
     private static object?[] RowOf(NodeView node) =>

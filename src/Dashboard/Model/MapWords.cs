@@ -20,8 +20,7 @@ internal static class MapWords
         var replicas = known.Count(row => row.Type == "replica");
         return (cluster?.FaultTolerance ?? known.Min(row => row.FaultTolerance)) switch
         {
-            _ when cluster is not null && ConditionWords.OfGateway(cluster, text) is not null =>
-                text["Map.ToleranceUnknown"],
+            _ when cluster is { IsCutOff: true } => text["Map.ToleranceUnknown"],
             _ when cluster is { HasQuorum: false } => text.Word("UnknownReason", UnknownReasons.NoQuorum),
             _ when known is [] => text["Map.ToleranceUnknown"],
             0 => text["Map.NoneCanFail"],

@@ -148,14 +148,9 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
             return NoQuorum;
         }
 
-        if (cluster.ReplacedVoters.Contains(Node) && !Lag.IsLate)
-        {
-            return CatchingUp;
-        }
-
         if (!Lag.IsLate)
         {
-            return Healthy;
+            return cluster.ReplacedVoters.Contains(Node) ? CatchingUp : Healthy;
         }
 
         return CatchUp?.IsGaining(now) == true ? CatchingUp : Behind;
@@ -268,6 +263,7 @@ internal sealed record NodeAssessment(NodeId Node) : INodeState
 
         // Only the leader can vouch for a node that this gateway does not reach.
         var hasRoom = leader.Members.Any(member => member.Id == Node && member.Report.HasRoom);
-        return Condition is Healthy or NotReachable && hasRoom && !Lag.IsLate && !cluster.AreSeparated(leader.Id, Node);
+        var keepsUp = !Lag.IsLate && !cluster.AreSeparated(leader.Id, Node);
+        return Condition is Healthy or NotReachable && hasRoom && keepsUp;
     }
 }

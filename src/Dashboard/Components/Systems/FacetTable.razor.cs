@@ -152,7 +152,7 @@ public partial class FacetTable<TRow>
 
     /// <summary>A link is between regions, and an external system of the gateway's own region is shown without one.</summary>
     private string? RegionOf(TRow row) =>
-        row is SystemLag { System: SystemView.Own, Follower: null, Node: null } || (row.System != SystemView.Own && row.Region == Options.Value.Regions.FirstOrDefault())
+        row.IsRegionLink || (row.System != SystemView.Own && row.Region == Options.Value.Regions.FirstOrDefault())
             ? null
             : row.Region;
 

@@ -80,7 +80,7 @@ internal sealed record FacetState(
             MergeProblems(regions.SelectMany(region => region.Problems)),
             [.. systems.Where(system => Home(system.Region, system.Name) == system.Region).OrderBy(system => system.Name != SystemView.Own)]);
 
-        static bool IsShared(SystemRow row) => row is { System: not SystemView.Own } or SystemConflict or SystemLag { Follower: null, Node: null };
+        static bool IsShared(SystemRow row) => row is { System: not SystemView.Own } or SystemConflict or { IsRegionLink: true };
         string? Home(string? region, string system) => homes.GetValueOrDefault((region, system), region);
         bool IsSuperseded(string? region, string system) => unreachable.Contains(region) && Home(region, system) != region;
     }

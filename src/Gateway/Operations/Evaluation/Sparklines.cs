@@ -24,8 +24,7 @@ internal sealed class Sparklines(RegionSet regions, RegionServices services, Tim
     /// <summary>A link is listed under its target, which can be remote, but every region observes it.</summary>
     private TrendSet? SetOf(SystemRow row)
     {
-        var isLink = row is SystemLag { System: SystemView.Own, Follower: null, Node: null };
-        var region = regions.Find(row.Region ?? regions.First.Id) ?? (isLink ? regions.First : null);
+        var region = regions.Find(row.Region ?? regions.First.Id) ?? (row.IsRegionLink ? regions.First : null);
         if (region is null)
         {
             return null;

@@ -84,6 +84,13 @@ public sealed record Topology(
         _ => null,
     };
 
+    /// <summary>The links that are down or slow, and that the condition of no node explains.</summary>
+    internal IEnumerable<LinkView> BrokenLinks()
+    {
+        var healthy = Nodes.Where(node => node.Condition == NodeConditions.Healthy).Select(node => node.Id).ToList();
+        return Links.Where(link => !link.CarriesElection && healthy.Contains(link.From) && healthy.Contains(link.To));
+    }
+
     /// <summary>The size of the replicated state and its quota.</summary>
     public StateRoom State { get; init; } = StateRoom.Unknown;
 

@@ -90,6 +90,8 @@ public abstract record SystemRow(string Name, string Type, string State)
     /// <summary>Whether the whole object is dormant.</summary>
     internal bool IsDormant => Dormant is { IsActive: false };
 
+    internal bool IsRegionLink => this is SystemLag { System: SystemView.Own, Follower: null, Node: null };
+
     internal bool IsElection => this is SystemLeader { Election: not null };
 
     /// <summary>The last known state of a row whose state is <c>unknown</c>; otherwise absent.</summary>

@@ -123,16 +123,9 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
             return Text["Map.LinkDown", regions.From, regions.To];
         }
 
-        foreach (var cluster in Clusters)
+        if (Clusters.SelectMany(cluster => cluster.BrokenLinks()).FirstOrDefault() is { } broken)
         {
-            var healthy = cluster.Nodes.Where(node => node.Condition == NodeConditions.Healthy)
-                .Select(node => node.Id).ToList();
-            var broken = cluster.Links.FirstOrDefault(
-                link => !link.CarriesElection && healthy.Contains(link.From) && healthy.Contains(link.To));
-            if (broken is not null)
-            {
-                return Text[broken.IsSlow ? "Map.LinkSlow" : "Map.LinkDown", broken.From, broken.To];
-            }
+            return Text[broken.IsSlow ? "Map.LinkSlow" : "Map.LinkDown", broken.From, broken.To];
         }
 
         return null;

@@ -84,10 +84,13 @@ internal static class NodeFindings
         // A node that has just restored the quorum is not yet healthy, so the count would be below a majority.
         var isReturning = healthy <= topology.Voters / 2
             && missing.Exists(node => node.Condition == NodeConditions.CatchingUp);
+
+        // A log backend can need all of its replicas.
+        var needsAll = topology.Engine is not null && missing is [];
+        var hasCause = failed is not [] || needsAll;
         var finding = new Finding(WholeCluster, message, healthy)
         {
-            // A log backend can need all of its replicas.
-            IsUnknown = isReturning || (failed is [] && (missing is not [] || topology.Engine is null)),
+            IsUnknown = isReturning || !hasCause,
             SuspectedAt = facts.SpareLostAt,
             BeganAt = missing.Max(node => node.ConditionSince),
         };
