@@ -51,6 +51,11 @@ internal static class ClusterCommands
             return $"{leader} is the leader, but the gateway does not reach it, and so rejects writes.";
         }
 
+        if (cluster.IsCutOff)
+        {
+            return "The gateway reaches no node, and so rejects writes. The state of the cluster is unknown.";
+        }
+
         var voters = $"{cluster.HealthyVoters} of {cluster.Voters} voters are healthy; ";
         if (!cluster.HasQuorum)
         {

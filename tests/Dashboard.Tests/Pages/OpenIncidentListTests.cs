@@ -29,7 +29,7 @@ public class OpenIncidentListTests : ConsoleContext
 
         var page = Show(Listed(row with { Incident = row.Incident with { Start = row.Incident.Start.AddHours(-1) } }));
 
-        Assert.StartsWith("3\u202fmin", Query(page, "tbody td.end time")[0].TextContent);
+        Assert.StartsWith("3\u202fmin", First(page, "tbody td.end time").TextContent);
     }
 
     [Fact]

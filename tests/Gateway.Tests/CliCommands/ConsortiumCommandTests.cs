@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorate.Byzantine;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Gateway.Api;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Consortium;
 using Quorate.Peers;
@@ -22,6 +23,9 @@ public sealed class ConsortiumCommandTests
         await using var gateway = await ClusterFixture.StartAsync(
             $"--Consensus:Genesis={data.Sub("cluster.json")}", "--Deployment:Listen=127.0.0.1:0",
             $"--Cluster:DataDirectory={data.Path}");
+
+        // The member publishes its status at intervals, so the status can still be from before the first block.
+        await Eventually.HoldsAsync(() => gateway.Service<IConsortium>().View.HasQuorum);
         Assert.Equal(genesis.Hash, Genesis.Parse((await gateway.QuorateAsync("genesis fetch")).Succeeded()).Hash);
         var key = (await gateway.QuorateAsync($"consortium init '{data.Sub("second")}'")).Succeeded().Trim();
 

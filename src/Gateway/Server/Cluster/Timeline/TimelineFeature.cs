@@ -21,8 +21,8 @@ internal static class TimelineFeature
         var all = timeline.All().Where(context.Rights().Sees).ToList();
 
         // An entry can be added long after it happened, as the start of an alert is.
-        var found = all.Where(query.Matches).OrderByDescending(entry => entry.At).ToList();
-        var behind = page.AfterNumber is { } after ? found.SkipWhile(entry => entry.Id != after).Skip(1) : found;
+        var found = all.Where(query.Matches).OrderByDescending(PlaceOf).ToList();
+        var behind = page.AfterNumber is { } after ? After(after, all, found) : found;
         var items = page.Cut([.. behind.Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
         return TypedResults.Ok(new TimelineView(
             items.Items,
@@ -31,6 +31,19 @@ internal static class TimelineFeature
             found.Count(entry => entry.Severity != ProblemSeverities.Info),
             found.Count == 0 ? [] : Over(query.From ?? found.Min(entry => entry.At), query.To ?? time.GetUtcNow(), found),
             [.. all.Select(entry => entry.Kind).Distinct().Order(StringComparer.Ordinal)]));
+    }
+
+    private static (DateTimeOffset At, long Id) PlaceOf(EventView entry) => (entry.At, entry.Id);
+
+    /// <summary>The entry of a cursor can have been evicted. Its id then still separates the older entries.</summary>
+    private static IEnumerable<EventView> After(long id, List<EventView> all, List<EventView> found)
+    {
+        if (all.Find(entry => entry.Id == id) is not { } last)
+        {
+            return found.Where(entry => entry.Id < id);
+        }
+
+        return found.Where(entry => PlaceOf(entry).CompareTo(PlaceOf(last)) < 0);
     }
 
     private static List<TimelineStretch> Over(DateTimeOffset from, DateTimeOffset to, List<EventView> entries)
