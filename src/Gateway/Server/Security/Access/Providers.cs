@@ -81,7 +81,7 @@ internal static partial class Providers
             // Discovery and a pushed authorization request fail with many types of exception, timeouts included.
             var request = context.Request;
             var redirect = $"{request.Scheme}://{request.Host}{request.PathBase}{Callback}";
-            await RefuseAsync(context, $"{RejectionLog.CauseOf(error)} Redirect URI: {redirect}");
+            await RefuseAsync(context, $"{RejectionLog.CauseOf(error)} Redirect URI: {redirect}", to);
         }
     }
 
@@ -123,7 +123,7 @@ internal static partial class Providers
         {
             NotAnswered(LoggerOf(http), RejectionLog.AsLine(cause));
             AccountChoice.Offer(http);
-            context.Response.Redirect(SignInProblems.Of(problem));
+            context.Response.Redirect(SignIn.RetryAddress(problem, context.ReturnUri));
             context.HandleResponse();
             return Task.CompletedTask;
         }
@@ -143,7 +143,7 @@ internal static partial class Providers
         }
 
         AccountChoice.Offer(context.HttpContext);
-        await RefuseAsync(context.HttpContext, cause);
+        await RefuseAsync(context.HttpContext, cause, context.Properties?.RedirectUri);
         context.HandleResponse();
     }
 
@@ -160,7 +160,7 @@ internal static partial class Providers
     }
 
     /// <summary>Counts the attempt: anybody could fill the log otherwise.</summary>
-    private static Task RefuseAsync(HttpContext context, string problem)
+    private static Task RefuseAsync(HttpContext context, string problem, string? to)
     {
         var refused = context.RequestServices.GetRequiredService<RequestLimits>().Failed(context);
         if (refused is null)
@@ -168,7 +168,8 @@ internal static partial class Providers
             NotAnswered(LoggerOf(context), RejectionLog.AsLine(problem));
         }
 
-        return (refused ?? Results.LocalRedirect(SignInProblems.Of(SignInProblems.Provider))).ExecuteAsync(context);
+        var retry = Results.LocalRedirect(SignIn.RetryAddress(SignInProblems.Provider, to));
+        return (refused ?? retry).ExecuteAsync(context);
     }
 
     public static ILogger LoggerOf(HttpContext context) =>

@@ -100,7 +100,7 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
     {
         if (caller is null)
         {
-            return Refuse(context, problem, cause);
+            return Refuse(context, problem, cause, to);
         }
 
         await context.SignInAsync(CookieAuthenticationDefaults.AuthenticationScheme, caller.SignedIn.ToPrincipal(), new AuthenticationProperties { IsPersistent = true });
@@ -108,7 +108,8 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
     }
 
     /// <summary>Counts the attempt, and says on the page what was wrong.</summary>
-    public static IResult Refuse(HttpContext context, string problem, string cause)
+    /// <param name="to">The page that was requested.</param>
+    public static IResult Refuse(HttpContext context, string problem, string cause, string? to = null)
     {
         var services = context.RequestServices;
         var limited = services.GetRequiredService<RequestLimits>().Failed(context);
@@ -124,7 +125,15 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
         }
 
         services.GetRequiredService<RejectionLog>().Write(context, cause);
-        return Results.LocalRedirect(SignInProblems.Of(problem));
+        return Results.LocalRedirect(RetryAddress(problem, to));
+    }
+
+    /// <summary>The sign-in page after a failure. The next attempt leads to the page that was requested.</summary>
+    public static string RetryAddress(string problem, string? to)
+    {
+        var page = Local(to);
+        var address = SignInProblems.Of(problem);
+        return page == "/" ? address : $"{address}&to={Uri.EscapeDataString(page)}";
     }
 
     /// <returns>Null when it is not the code of the link, or not any more.</returns>

@@ -89,7 +89,7 @@ internal sealed class UserSignIn(
         if (!await _turn.WaitAsync(deadlines.Of(Patience), context.RequestAborted))
         {
             rejections.Write(context, "Too many password sign-ins are in progress.");
-            return Results.LocalRedirect(SignInProblems.Of(SignInProblems.Busy));
+            return Results.LocalRedirect(SignIn.RetryAddress(SignInProblems.Busy, form["to"]));
         }
 
         try
@@ -109,7 +109,7 @@ internal sealed class UserSignIn(
             if (password.Length > MaxPasswordLength || user?.PasswordHash is null)
             {
                 hasher.VerifyHashedPassword(Nobody, _nobodys, password[..Math.Min(password.Length, MaxPasswordLength)]);
-                return SignIn.Refuse(context, problem, WhyWrong(user));
+                return SignIn.Refuse(context, problem, WhyWrong(user), form["to"]);
             }
 
             // Identity may hash it anew.
@@ -118,7 +118,7 @@ internal sealed class UserSignIn(
             if (await manager.IsLockedOutAsync(user))
             {
                 return SignIn.Refuse(
-                    context, problem, $"The password of '{user.Name}' is locked after wrong attempts.");
+                    context, problem, $"The password of '{user.Name}' is locked after wrong attempts.", form["to"]);
             }
 
             user.Audit = WriteHeaders.AuditOf(context)! with { Operation = "lockOut" };
@@ -142,7 +142,7 @@ internal sealed class UserSignIn(
         if (!result.Succeeded)
         {
             var cause = state is null ? "Its challenge has expired, or cannot be decrypted." : result.Failure.Message;
-            return SignIn.Refuse(context, problem, $"A passkey was rejected. {cause}");
+            return SignIn.Refuse(context, problem, $"A passkey was rejected. {cause}", form["to"]);
         }
 
         var isNew = _answered.Takes(state!, made);
