@@ -14,7 +14,7 @@ internal sealed class ConsortiumRows
         let row = new SystemMember(member.Name, ConsortiumRowNames.Member, state, member.Address ?? "", member.Organization, Bytes: now.State.Bytes)
         {
             Node = now.Nodes.FirstOrDefault(node => node.Id == member.Name),
-            Condition = view.ConditionOf(member) == NodeConditions.NotReachable ? NodeConditions.NotReachable : null,
+            Condition = ConditionOf(member, view),
             Links = NodeRows.LinksOf(member.Name, now),
         }
         select WithStanding(row, view.StandingOf(member), SystemStates.Unreachable);
@@ -50,11 +50,23 @@ internal sealed class ConsortiumRows
             {
                 BehindSeconds = isBehind ? Math.Max((now - _behindSince.GetOrAdd(member.Name, now)).TotalSeconds, 0) : 0,
                 IsAtLeast = isBehind,
+                Condition = ConditionOf(member, view),
             };
             rows.Add(WithStanding(row, standing, SystemStates.Stopped));
         }
 
         return rows;
+    }
+
+    /// <summary>The conditions that are more specific than the row's state and problem.</summary>
+    private static string? ConditionOf(ConsortiumMemberView member, ConsortiumView view)
+    {
+        if (view.StandingOf(member) == MemberStandings.CatchingUp)
+        {
+            return NodeConditions.CatchingUp;
+        }
+
+        return view.ConditionOf(member) == NodeConditions.NotReachable ? NodeConditions.NotReachable : null;
     }
 
     private static SystemRow WithStanding(SystemRow row, string standing, string stateIfAway)

@@ -230,7 +230,20 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             Cause = server.Rejection?.Cause,
             EvictedKeys = server is { IsUp: true, Writes.Evictions: > 0 and var evicted } ? evicted : null,
             Caveats = server.ReportedOffset is null ? null : [SystemCaveats.ReportedByPrimary],
+            Links = LinksOf(server),
         };
+
+    /// <summary>Only a replica that responds, or the primary that lists it, shows the state of their link.</summary>
+    private static Dictionary<string, string>? LinksOf(RedisNode server)
+    {
+        var isReported = server.IsUp && server["master_link_status"] is not null;
+        if (server.Primary is not { } primary || !(isReported || IsInSync(server)))
+        {
+            return null;
+        }
+
+        return new() { [primary] = IsInSync(server) || server["master_link_status"] == "up" ? LinkStates.Up : LinkStates.Down };
+    }
 
     /// <returns>The server that lists a replica, and the replica's offset if it is healthy.</returns>
     private (string? Primary, long? Offset) ReportOn(RedisNode replica) => (

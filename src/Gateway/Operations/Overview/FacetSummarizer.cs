@@ -147,6 +147,7 @@ internal static class FacetSummarizer
             _ => ChangedAt(row),
         })
     {
+        Word = StateWords.Of(row),
         Condition = row.Condition,
         Links = (row as SystemMember)?.Links,
         DeadLetters = DeadLettersOf(row),

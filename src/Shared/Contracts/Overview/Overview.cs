@@ -130,6 +130,13 @@ public sealed record OverviewRow(
     DateTimeOffset? Since)
 {
     /// <summary>
+    /// The console's English word for the state, for display. It can change in any release. Absent in an overview that
+    /// 0.8.0 archived, and for a resolved conflict.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Word { get; init; }
+
+    /// <summary>
     /// For a node of Quorate or etcd, a more specific state; otherwise absent. See <see cref="NodeConditions"/>.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -137,7 +144,7 @@ public sealed record OverviewRow(
 
     /// <summary>
     /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c> or <c>down</c>.
-    /// Unmeasured links are omitted. Absent for other rows.
+    /// For a Redis replica, its link with its primary. Unmeasured links are omitted. Absent for other rows.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Links { get; init; }

@@ -155,7 +155,7 @@ public sealed record SystemMember(string Name, string Type, string State, string
 
     /// <summary>
     /// For a node of Quorate, the worse direction of its link with each peer: <c>up</c>, <c>slow</c> or <c>down</c>.
-    /// Unmeasured links are omitted. Absent for other rows.
+    /// For a Redis replica, its link with its primary. Unmeasured links are omitted. Absent for other rows.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Links { get; init; }

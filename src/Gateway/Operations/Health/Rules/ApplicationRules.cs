@@ -64,7 +64,7 @@ internal sealed class ApplicationRules(
         where !ElectionViews.IsInternal(election)
         let last = election.Past[^1]
         let since = DateTimeOffset.FromUnixTimeMilliseconds(last.To.UnixMs)
-        let message = $"Election '{election.Name}' lost its leader {last.Leader} and has no candidate."
+        let message = $"Election '{election.Name}' has no leader. It lost {last.Leader}, and has no candidate."
         select new Finding(
             Named(election.Name), message, Detail: last.Leader, Since: since, Measure: (facts.Now - since).TotalHours);
 

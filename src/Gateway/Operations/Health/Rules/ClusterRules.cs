@@ -217,7 +217,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
             ?? facts.Topology.Nodes.Select(each => (each.Id, Ahead: each.WallClockAheadMs))
         where node.Ahead is not null
         let off = Math.Abs(node.Ahead!.Value)
-        let message = Invariant($"The clock of {node.Id} is {off / 1000.0:0.0} s {(node.Ahead > 0 ? "fast" : "slow")}.")
+        let message = Invariant($"{node.Id} has clock skew: its clock is {off / 1000.0:0.0} s {(node.Ahead > 0 ? "fast" : "slow")}.")
         select new Finding(Named(node.Id), message, node.Ahead, Measure: off);
 
     [Finds(ProblemKinds.NodeTooSmall)]

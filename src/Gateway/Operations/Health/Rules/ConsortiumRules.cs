@@ -73,7 +73,7 @@ internal sealed class ConsortiumRules(ITopologySource topology, IConsortium? con
         let cause = standing == MemberStandings.CatchingUp ? "is catching up" : "is connected"
         let missed = member.MissedVotes > 0 ? $" It has missed {Many(member.MissedVotes, "block")}." : ""
         select new Finding(
-            Named(member.Name), $"{Title(member)} {cause} but does not vote.{missed}", member.MissedVotes, standing);
+            Named(member.Name), $"{Title(member)} {cause} but not voting.{missed}", member.MissedVotes, standing);
 
     [Finds(ProblemKinds.DoubleSigning)]
     public static IEnumerable<Finding> DoubleSigners(ConsortiumFacts facts) =>
@@ -81,7 +81,7 @@ internal sealed class ConsortiumRules(ITopologySource topology, IConsortium? con
         let first = facts.View!.EvidenceAgainst(member).MinBy(evidence => (evidence.Height, evidence.Round))
         where first is not null
         let message =
-            Invariant($"{Title(member)} signed two conflicting {first.Kind}s at height {first.Height:N0}, round {first.Round}.")
+            Invariant($"{Title(member)} signed twice: two conflicting {first.Kind}s at height {first.Height:N0}, round {first.Round}.")
         select new Finding(Named(member.Name), message, first.Height, first.Kind);
 
     /// <summary>A member can report that it has diverged before the entry is known here.</summary>

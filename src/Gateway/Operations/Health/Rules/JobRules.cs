@@ -44,7 +44,7 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         let workers = queue.Jobs.Workers is null ? " The number of workers is not available." : ""
         let isBound = queue.Row.OldestAt is null && (queue.IsFirstWait || queue.HadTimes)
         let minutes = new Estimate(wait.TotalSeconds, isBound).Qualifier + Many((long)wait.TotalMinutes, "minute")
-        let message = $"{NameOf(queue)} has {ReadyOf(queue)}. {evidence} {minutes}.{workers}"
+        let message = $"{NameOf(queue)} is backlogged: it has {ReadyOf(queue)}. {evidence} {minutes}.{workers}"
         select new Finding(Of(queue.Row), message, queue.Jobs.Ready, Measure: wait.TotalSeconds)
         {
             IsLowerBound = isBound,

@@ -84,9 +84,10 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
 
     private static Finding FindingOf(LockFacts item, DateTimeOffset since, double times)
     {
+        var holders = item.Holder is null ? "" : $", and it is held by {item.Holders}";
         var message = item.Waiters == 0
-            ? $"Lock '{item.Name}' is still held by {item.Holders}. Its waiters gave up."
-            : $"{Waits(item.Waiters, "client")} for lock '{item.Name}'{(item.Holder is null ? "" : $", held by {item.Holders}")}.";
+            ? $"Lock '{item.Name}' is stuck: it is still held by {item.Holders}. Its waiters gave up."
+            : $"Lock '{item.Name}' is stuck: {Waits(item.Waiters, "client")}{holders}.";
         return new(Named(item.Name), message, item.Waiters, item.Holders, since, times);
     }
 

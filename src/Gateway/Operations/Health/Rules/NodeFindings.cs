@@ -68,8 +68,9 @@ internal static class NodeFindings
         var missing = topology.Nodes.Where(node => node is { Voter: true, CanTakeOver: false }).ToList();
         if (missing is [] && BrokenLink(topology) is { } link)
         {
-            var fault = link.IsSlow ? "is too slow for an election" : "is down";
-            var risk = $"The leader's failure can stop writes: the link from {link.From} to {link.To} {fault}.";
+            var way = $"from {link.From} to {link.To}";
+            var fault = link.IsSlow ? $"the link {way} is too slow for an election" : $"there is no contact {way}";
+            var risk = $"The leader's failure can stop writes: {fault}.";
             return new(WholeCluster, risk, healthy)
             {
                 Cause = NodeCauses.LinkBroken,

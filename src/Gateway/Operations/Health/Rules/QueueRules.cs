@@ -64,7 +64,8 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
         from queue in facts.Queues
         where queue.Fill > 0
         let percent = Math.Round(100 * queue.Fill)
-        let message = Invariant($"Queue '{queue.Name}' is at {percent}% of its limit. Messages beyond the limit are rejected.")
+        let word = queue.Fill < 1 ? "nearly full" : "full"
+        let message = Invariant($"Queue '{queue.Name}' is {word}, at {percent}% of its limit. Messages beyond it are rejected.")
         select new Finding(Named(queue.Name), message, percent, Measure: 100 * queue.Fill);
 
     [Finds(ProblemKinds.QueueAbandoned), Finds(ProblemKinds.QueueUnattended)]
@@ -79,7 +80,7 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
     public static IEnumerable<Finding> Behind(Facts facts) =>
         from queue in facts.Queues
         where queue.Ready > 0 && !IsUnattended(queue, facts.Now)
-        let message = $"The consumers of queue '{queue.Name}' are behind by {Many(queue.Ready, "message")}."
+        let message = $"Queue '{queue.Name}' is backlogged: {Waits(queue.Ready, "message")} for its consumers."
         select new Finding(Named(queue.Name), message, queue.Ready, Since: queue.OldestAt)
         {
             Grace = WhileDraining(queue.Trend),

@@ -2,6 +2,7 @@ using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Systems;
 using static Quorate.Contracts.ProblemTarget;
 using static Quorate.Gateway.Health.Finding;
+using static System.FormattableString;
 
 namespace Quorate.Gateway.Health;
 
@@ -193,7 +194,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
                 + (reader.Caveats?.Contains(SystemCaveats.NoCommit) == true
                     ? " Partitions without a commit count from their start." : ""),
             reader.Behind + (reader.Lost ?? 0),
-            Detail: reader.Lost > 0 ? SystemCauses.RecordsLost : null)
+            Detail: reader.Lost > 0 ? SystemCauses.RecordsLost : state)
         {
             Cause = reader.Lost > 0 ? SystemCauses.RecordsLost : null,
             IsUnknown = isUnknown,
@@ -260,7 +261,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         let leaders = Unexplained(system, SystemFacets.Leaders)
         let full = system.Rows[SystemFacets.Members].Where(row => row.State == SystemStates.Full).ToList()
         let names = string.Join(", ", full.Select(row => row.Name))
-        let partitions = Many(leaders, "leaderless or under-replicated partition")
+        let partitions = UnhealthyLeadersOf(system, leaders)
         let message = full.Count > 0
             ? $"{system.View.Name} rejects writes because it is out of space on {names}."
             : $"{system.View.Name} has {Many(members, "unhealthy member")} and {partitions}.{UnreachableOf(system)}"
@@ -274,6 +275,19 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
             Grace = mayBeRestart ? Restarts.Grace : default,
             GraceFrom = facts.ChangedAt.GetValueOrDefault(system.View.Name),
         };
+
+    private static string UnhealthyLeadersOf(SystemPicture system, int count)
+    {
+        var noun = system.View.Kind switch { "etcd" => "Raft log", "redis" => "shard", _ => "partition" };
+        var leaderless = system.Rows[SystemFacets.Leaders].Count(row => row.State == SystemStates.Leaderless);
+        if (leaderless == 0)
+        {
+            return Many(count, $"under-replicated {noun}");
+        }
+
+        var others = count > leaderless ? Invariant($" ({count - leaderless:N0} more under-replicated)") : "";
+        return $"{Many(leaderless, noun)} with no leader{others}";
+    }
 
     private static string UnreachableOf(SystemPicture system)
     {
