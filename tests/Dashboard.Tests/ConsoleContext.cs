@@ -126,6 +126,11 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
         where T : IComponent =>
         Find(page, testId) is var input && input.GetAttribute("aria-invalid") == "true" ? input.Closest(".mud-input-control")!.TextContent : "";
 
+    /// <summary>Asserts that the page has these test ids, and in this order.</summary>
+    private protected static void AssertOrder<T>(IRenderedComponent<T> page, params string[] testIds)
+        where T : IComponent => Assert.Equal(
+        testIds, Query(page, "[data-testid]").Select(each => each.GetAttribute("data-testid")!).Intersect(testIds));
+
     /// <summary>Goes where a link leads.</summary>
     private protected void Follow<T>(IRenderedComponent<T> page, string testId)
         where T : IComponent => Navigate(Find(page, testId).GetAttribute("href")!);

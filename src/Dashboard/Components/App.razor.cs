@@ -9,7 +9,7 @@ public partial class App
 
     /// <summary><c>dashboard.js</c> and its imports, which the browser would otherwise discover a round trip later.</summary>
     private static readonly string[] Modules =
-        ["charts", "connection", "dashboard", "drafts", "editors", "links", "passkeys", "typing", "visibility"];
+        ["charts", "columns", "connection", "dashboard", "drafts", "editors", "links", "passkeys", "typing", "visibility"];
 
     private string _language = Text.English;
     private string? _theme;

@@ -38,6 +38,10 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
     /// <summary>Whether the window is as narrow as a phone's.</summary>
     public ValueTask<bool> IsNarrowAsync() => InvokeAsync<bool>("isNarrow");
 
+    /// <summary>The ids of a table's columns that have given way for lack of room.</summary>
+    internal async Task<string[]> FoldedColumnsAsync(ElementReference table) =>
+        await InvokeAsync<string[]?>("foldedColumns", table) ?? [];
+
     public ValueTask<bool> FocusAsync(ElementReference element) => InvokeAsync<bool>("focusFirst", element);
 
     /// <summary>What <see cref="RememberAsync"/> stored here, be it long ago.</summary>

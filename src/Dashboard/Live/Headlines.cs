@@ -26,11 +26,6 @@ internal static class Headlines
         : regions is [{ Topology: { } only }] ? text["Leaders.Leads", only.Leader, Format.Number(only.Term)]
         : text["Leaders.Everywhere"];
 
-    public static string? Followers(IReadOnlyList<LiveStore> regions, Text text, IReadOnlyList<SystemLag>? rows = null) =>
-        regions.SelectMany(region => LagWords.Replicas(region.Sync, rows ?? [])).ToList() is { Count: > 0 } followers
-            ? text["Replication.Headline", followers.Count(follower => follower.State == FollowerStates.InSync), followers.Count]
-            : null;
-
     public static string? Regions(IReadOnlyList<LiveStore> regions, Text text)
     {
         var links = regions[0].Regions?.Links ?? [];

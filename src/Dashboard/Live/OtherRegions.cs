@@ -108,6 +108,19 @@ public sealed class OtherRegions(
     public IReadOnlyList<LiveStore>? Current(string topic) =>
         (All.IsEmpty ? [own] : All) is var scopes && scopes.All(each => each.Live.Freshness(topic).Kind == FreshnessKind.Live) ? [.. scopes.Select(each => each.Live.Store)] : null;
 
+    /// <summary>The live data of a region that is shown; null unless its topology is current.</summary>
+    /// <param name="region">Null if there is only one.</param>
+    internal LiveStore? StoreOf(string? region)
+    {
+        var live = All.IsEmpty ? own.Live : All.FirstOrDefault(each => each.Id == region)?.Live;
+        if (live?.Freshness(Topics.Topology).Kind != FreshnessKind.Live)
+        {
+            return null;
+        }
+
+        return region is null || region == live.Store.Region ? live.Store : null;
+    }
+
     /// <summary>Begins to follow them.</summary>
     public void Start()
     {

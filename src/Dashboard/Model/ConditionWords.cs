@@ -5,7 +5,8 @@ internal static class ConditionWords
 {
     public static string Of(NodeView node, Text text) => node switch
     {
-        { Condition: NodeConditions.CatchingUp, Snapshot: { } snapshot } => Of(snapshot, text),
+        { Condition: NodeConditions.CatchingUp, Snapshot: { } snapshot } =>
+            text["Fact.Label.one", 1, text.Word("Condition", node.Condition), Of(snapshot, text)],
 
         // A Byzantine member that serves the API keeps its connections when fault injection stops it.
         { Health: NodeHealths.Stopped } => text.Word("Condition", NodeConditions.Down),
@@ -31,21 +32,25 @@ internal static class ConditionWords
     {
         if (link is null)
         {
-            return text["Link.Unmeasured"];
+            return text.Word("NodeLink", GraphEdge.Unmeasured);
         }
 
-        var state = link.IsSlow ? text["Link.Slow"] : text.Word("Link", link.State);
+        var state = text.Word("NodeLink", link.IsSlow ? "slow" : link.State);
+        if (link is { IsSlow: false, Since: { } since })
+        {
+            return text["Map.For", state, text.Age(since)];
+        }
+
         var trip = link.IsSlow ? link.ProbeRoundTripMs : link.RoundTripMs ?? link.ProbeRoundTripMs;
         return trip is null ? state : state + text["Quorum.Comma"] + text.Milliseconds(trip);
     }
 
     public static string Of(GraphEdge edge, Text text) => edge switch
     {
-        { State: GraphEdge.Unmeasured } => text["Link.Unmeasured"],
         { OnlyDown: { } way } => text["Link.OneWay", way.From, way.To],
-        { IsSlow: true } => text["Link.Slow"] + text["Quorum.Comma"] + text.Milliseconds(edge.RoundTripMs),
+        { IsSlow: true } => text.Word("NodeLink", "slow") + text["Quorum.Comma"] + text.Milliseconds(edge.RoundTripMs),
         { State: LinkStates.Up, RoundTripMs: { } trip } => text.Milliseconds(trip),
-        _ => text.Word("Link", edge.State),
+        _ => text.Word("NodeLink", edge.State),
     };
 
     /// <summary>A link between regions is never shown as up without evidence.</summary>

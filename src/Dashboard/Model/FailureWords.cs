@@ -39,6 +39,17 @@ internal static class FailureWords
         return wave ?? text["Failures.Last", retained, text.Age(failures.LastAt, now)];
     }
 
+    /// <summary>As <see cref="Brief"/>, for a row. It has no title that names the state.</summary>
+    public static string OfRow(string word, string retained, RecentFailures? failures, Text text, DateTimeOffset now)
+    {
+        if (AreOngoing(failures, text, now) && WaveOf(failures, text) is var (count, length))
+        {
+            return text["Failures.NewIn", word, count, length];
+        }
+
+        return Brief(retained, failures, text, now);
+    }
+
     /// <summary>Follows the translated sentence of a problem. The gateway's English sentence has the times.</summary>
     public static string? Sentence(HealthProblem problem, Text text)
     {

@@ -17,19 +17,9 @@ public sealed record GraphEdge(string A, string B, string State, double? RoundTr
     internal bool IsFaulty => IsSlow || State is LinkStates.Down or LinkStates.Cut;
 }
 
-/// <summary>Nodes on a circle in the order of their ids: a node keeps its place whatever its role.</summary>
+/// <summary>Places nodes on a circle, and merges the two directions of their links.</summary>
 public static class GraphLayout
 {
-    private const double NarrowWidth = 330;
-    private const double NarrowRow = 100;
-    private const double NarrowStep = 12;
-
-    /// <summary>Room enough that cards of 196 × 76 do not touch, for up to nine nodes; most clusters have three or five.</summary>
-    public static (double Width, double Height) Room(int nodes) => (720 + (140 * Math.Max(0, nodes - 7)), 264 + (60 * Math.Max(0, nodes - 6)));
-
-    public static IReadOnlyDictionary<string, GraphPoint> Place(IReadOnlyList<NodeView> nodes, double width, double height, double marginX, double marginY) =>
-        Place([.. nodes.Select(node => node.Id).Order(StringComparer.Ordinal)], width, height, marginX, marginY);
-
     /// <summary>Places names in the order in which they come.</summary>
     public static IReadOnlyDictionary<string, GraphPoint> Place(IReadOnlyList<string> ids, double width, double height, double marginX, double marginY)
     {
@@ -40,19 +30,6 @@ public static class GraphLayout
         var y = Spread(angles.Select(Math.Sin), marginY, height - marginY);
         return ids.Index().ToDictionary(node => node.Item, node => new GraphPoint(x[node.Index], y[node.Index]));
     }
-
-    /// <summary>On a phone each card has a row of its own, in turn at the left and at the right.</summary>
-    public static (double Width, double Height) NarrowRoom(int nodes) => (NarrowWidth, Math.Max(1, nodes) * NarrowRow);
-
-    public static IReadOnlyDictionary<string, GraphPoint> PlaceNarrow(IReadOnlyList<NodeView> nodes, double marginX, double marginY) =>
-        nodes.Select(node => node.Id).Order(StringComparer.Ordinal).Index().ToDictionary(
-            node => node.Item,
-            node =>
-            {
-                // Each further in than the last on its side, or the lines between them would lie on each other.
-                var fromEdge = marginX + (NarrowStep * (node.Index / 2));
-                return new GraphPoint(node.Index % 2 == 0 ? fromEdge : NarrowWidth - fromEdge, marginY + (node.Index * NarrowRow));
-            });
 
     /// <summary>Stretches values so that the least and the greatest reach the ends; equal ones go to the middle.</summary>
     private static List<double> Spread(IEnumerable<double> values, double from, double to)

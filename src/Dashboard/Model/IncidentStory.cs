@@ -65,7 +65,7 @@ internal static class IncidentStory
             return [entry];
         }
 
-        var rule = alert.Rule == alert.Problem.Kind ? RowWords.Problem(alert.Problem, text) : alert.Rule;
+        var rule = alert.Rule == alert.Problem.Kind ? text.State(StateWords.Of(alert.Problem)) : alert.Rule;
         var name = text.ShortTitle(alert.Problem with { Region = null }, isResolved: true)
             ?? $"{rule.Replace('_', ' ')} {alert.Problem.Target.Name ?? alert.Problem.Subject}".Trim();
         var measured = text.Of(AlertOutcome.AtPeak(alert));

@@ -115,6 +115,8 @@ internal static class IncidentTitle
         { Cause: SystemCauses.OutOfMemory or SystemCauses.RecordsLost or SystemCauses.NoResponse } => problem.Cause,
         { Cause: NodeCauses.LeaderNotReachable or NodeCauses.NoNodeReachable } => problem.Cause,
         { Target.Aspect: ProblemTarget.Writes } => ProblemTarget.Writes,
+        { Kind: ProblemKinds.ReaderStuck, Detail: SystemStates.Stopped or SystemStates.Stalled } => problem.Detail,
+        _ when RetryWave.IsIn(problem) => "jobs_failing",
         _ => problem.Kind,
     };
 }

@@ -3,15 +3,14 @@ namespace Quorate.Dashboard.Model;
 /// <summary>Describes the lag of Kafka consumer groups. A lag that is unknown is never described as none.</summary>
 internal static class LagWords
 {
-    /// <summary>
-    /// A region's read replicas, each as the table shows it. The live topic samples them at other instants, and a busy
-    /// replica is in sync at one instant but not at the next.
-    /// </summary>
-    public static IEnumerable<FollowerView> Replicas(SyncStatus? sync, IReadOnlyList<SystemLag> rows)
+    /// <summary>What the lag of a row counts. The API calls the entries of a log and replicated changes records.</summary>
+    public static string UnitOf(SystemLag row) => row switch
     {
-        var shown = rows.Where(row => row.Region is null || row.Region == sync?.Region).Select(row => row.Follower);
-        return sync?.Followers.Select(replica => shown.FirstOrDefault(each => each?.Id == replica.Id) ?? replica) ?? [];
-    }
+        { Unit: not "records" } => row.Unit,
+        { Reads: ProblemTarget.Log, Type: not "group" } => "entries",
+        { System: SystemView.Own } => "changes",
+        _ => row.Unit,
+    };
 
     /// <summary>The row that needs attention most; null if there is no row.</summary>
     public static SystemLag? Worst(IEnumerable<SystemLag> rows) =>

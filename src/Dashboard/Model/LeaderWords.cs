@@ -53,6 +53,11 @@ internal static class LeaderWords
         };
     }
 
+    /// <summary>A sentence about the last change; null if none is known.</summary>
+    public static string? LastChange(SystemLeader row, Text text) => row.LastChange is { } change
+        ? text["Leaders.ChangedAgo", text.Age(change.At), Cause(row, text) ?? Leader(row, text)]
+        : null;
+
     /// <param name="knownAt">Until when the row's last period is known to have lasted.</param>
     public static List<OverviewTerm> Terms(SystemLeader row, DateTimeOffset knownAt, DateTimeOffset now)
     {

@@ -2,8 +2,6 @@ namespace Quorate.Dashboard.Model;
 
 internal static class MapWords
 {
-    private const int MaxNamed = 3;
-
     public static string? IfStopped(SystemMember row, Text text) => row.IfStopped switch
     {
         null => null,
@@ -23,27 +21,16 @@ internal static class MapWords
             _ when cluster is { IsCutOff: true } => text["Map.ToleranceUnknown"],
             _ when cluster is { HasQuorum: false } => text.Word("UnknownReason", UnknownReasons.NoQuorum),
             _ when known is [] => text["Map.ToleranceUnknown"],
-            0 => text["Map.NoneCanFail"],
-            { } count when IsAtMost(known, cluster) => text["Map.AtMostCanFail", count],
-            { } count => text["Map.CanFail", count],
-            _ when known.Exists(row => row.RejectsWrites is not null) => text["Systems.RejectsWrites"],
+            > 0 and var count when IsAtMost(known, cluster) => text["Map.AtMostCanFail", count],
+            { } count => Spares(count, text),
+            _ when known.Exists(row => row.RejectsWrites is not null) => text.Word("Row", "rejects_writes"),
             _ when replicas > 0 => text.Count("Map.Replicas", replicas),
             _ => text["Map.ToleranceUnknown"],
         };
     }
 
-    /// <summary>Names the first rows that need attention; null if there are none.</summary>
-    public static string? Affected(IEnumerable<SystemRow> rows, Text text)
-    {
-        var names = rows.Where(row => RowSeverities.IsTroubled(row.Severity)).Take(MaxNamed + 1)
-            .Select(row => text["Scope.Because", Format.Name(row.Name), text.Source(row.System, row.Region)]).ToList();
-        if (names.Count > MaxNamed)
-        {
-            names[^1] = "…";
-        }
-
-        return names is [] ? null : text["Map.Affected", string.Join(text["Quorum.Comma"], names)];
-    }
+    public static string Spares(int count, Text text) =>
+        count == 0 ? text.Word("RowProblem", ProblemKinds.NoSpareVoter) : text["Map.CanFail", count];
 
     private static bool IsAtMost(List<SystemMember> rows, Topology? cluster) =>
         cluster?.IsToleranceAtMost ?? rows.Exists(row => row.IfStopped is { NeedsUnmeasuredLinks: true });

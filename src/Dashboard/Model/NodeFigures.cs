@@ -38,7 +38,7 @@ public sealed record NodeFigures(
             Line(i => own[i]?.ApplyQueueLength));
 
         IReadOnlyList<Sample> Line(Func<int, double?> value) =>
-            Resampling.Mean([.. samples.Select((sample, i) => new Sample(sample.At, value(i)))], step);
+            Resampling.Highest([.. samples.Select((sample, i) => new Sample(sample.At, value(i)))], step);
 
         // An index that went back belongs to a node that started anew: no rate can be told.
         double? Rate(int i, Func<NodeSample, long> index) =>

@@ -21,14 +21,18 @@ internal static class OverviewWords
         var quorum = unalerted.Count == 0 ? null : regions.Length == 0 ? text["Quorum.None"] : text["Scope.NoQuorumIn", regions];
 
         // A notice already reports the open conflicts. It must not hide a failure whose alert has not fired yet.
-        var unhealthy = new OverviewPanel[] { view.Topology, view.Leaders, view.Locks, view.Queues, view.Lag }.Sum(panel => panel.Unhealthy)
-            + (notices.Exists(group => group.Items[0].Kind == ProblemKinds.ConflictsOpen) ? 0 : view.Conflicts.Unhealthy);
+        List<OverviewPanel> panels = [view.Topology, view.Leaders, view.Locks, view.Queues, view.Lag];
+        if (!notices.Exists(group => group.Items[0].Kind == ProblemKinds.ConflictsOpen))
+        {
+            panels.Add(view.Conflicts);
+        }
+
         string?[] parts =
         [
             open > 0 ? text.Count("Incident.OpenCount", open) : null,
             problems > 0 && open == 0 ? text.Count("Problems.Title", problems) : null,
             notices.Count > 0 && open + problems == 0 ? text.Count("Board.Notices", notices.Count) : null,
-            open + problems + unalerted.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
+            open + problems + unalerted.Count == 0 ? FactWords.OfOverview(panels, text) : null,
         ];
         string?[] clauses = [quorum, string.Join(text["Board.Comma"], parts.OfType<string>()), text.Unknown([.. unknown.Except(unalerted)])];
         return string.Join(" · ", clauses.Where(clause => !string.IsNullOrEmpty(clause))) is { Length: > 0 } found ? found
@@ -37,7 +41,7 @@ internal static class OverviewWords
             : view.Outside.Count > 0 ? text["Board.NoneInFilter"]
             : view.View is { IsMissing: false } saved ? text["Views.NoProblems", saved.Name]
             : view.Topology.IsRestricted || view.Locks.IsRestricted || view.Queues.IsRestricted ? text["Limited.NoProblems"]
-            : text["Problems.None"];
+            : text[view.IsNew && view.Sources is [{ System: SystemView.Own }] ? "Board.Running" : "Problems.None"];
     }
 
     /// <returns>Null if no source is unknown.</returns>
@@ -100,29 +104,24 @@ internal static class OverviewWords
             ? null
             : text["Board.Place", problem.Region];
 
-    /// <summary>A row's worst problem or, if it has none, its state.</summary>
-    public static string State(this Text text, string facet, OverviewRow row) => (row.State, row.Problem) switch
+    /// <summary>One of <see cref="StateWords"/>. The overviews that 0.8.0 archived have no word.</summary>
+    public static string WordOf(OverviewRow row) => row switch
     {
-        (not SystemStates.Unknown, _) when row.Condition is { } condition and not NodeConditions.Healthy =>
-            text.Word("Condition", condition),
-        (SystemStates.Alerting, ProblemKinds.JobsFailed or ProblemKinds.DeadLetters)
-            when row.Failures is { IsWave: true } && FailureWords.Wave(row.Failures, text) is { } wave => wave,
-        (SystemStates.Alerting, { } kind) =>
-            RowWords.Failures(kind, row.DeadLetters, text) ?? RowWords.Problem(kind, row.Value, text),
-        (SystemStates.Pending, { } kind) => text["Scope.PendingAlert", RowWords.Problem(kind, row.Value, text)],
-        (not SystemStates.Unknown, _) when row.Type == ConsortiumRowNames.Consensus => text.Word("ConsensusState", row.State),
-        (SystemStates.Leaderless, _) when row.Type == SystemElection.RowType => text["Election.Vacant"],
-        (SystemStates.Ok, _) when row.Severity == RowSeverities.Critical => text["Systems.RejectsWrites"],
-        _ when TrendWords.State(facet, row.System, row.State, row.GrowthPerSecond, text) is { } direction => direction,
-        (SystemStates.Ok, _) when facet == SystemFacets.Members && row.Type == ConsortiumRowNames.Member && row.System == SystemView.Own =>
-            text.Word("Standing", MemberStandings.Voting),
-        (SystemStates.Ok, _) when facet == SystemFacets.Members => text.Word("Condition", NodeConditions.Healthy),
-        (SystemStates.Ok, _) when facet == SystemFacets.Lag && row is { System: SystemView.Own, Type: "follower" } =>
-            text["Follower.in_sync"],
-        (SystemStates.Stopped, _) when row.System == SystemView.Own => text["Follower.disconnected"],
-        (SystemStates.Conflict, _) when row.System == SystemView.Own => text.Word("Conflict.Status", ConflictStatuses.Open),
-        var (state, _) when ConflictStatuses.All.Contains(state) => text.Word("Conflict.Status", state),
-        var (state, _) => text.Word("SystemState", state),
+        { Word: { } word } => word,
+        { State: SystemStates.Alerting or SystemStates.Pending, Problem: { } kind } =>
+            StateWords.Of("RowProblem", kind),
+        { State: SystemStates.Ok, Severity: RowSeverities.Critical } => StateWords.Of("Row", "rejects_writes"),
+        _ => StateWords.Of("SystemState", row.State),
+    };
+
+    /// <summary>The word for a row's state, with the number of failures that it is about.</summary>
+    public static string StateOf(this Text text, OverviewRow row) => row switch
+    {
+        { State: SystemStates.Conflict, System: SystemView.Own } => text.Word("Conflict.Status", ConflictStatuses.Open),
+        _ when ConflictStatuses.All.Contains(row.State) => text.Word("Conflict.Status", row.State),
+        { State: SystemStates.Alerting } when RowWords.Failures(row.Problem, row.DeadLetters, text) is { } counted =>
+            counted,
+        _ => text.State(WordOf(row)),
     };
 
     /// <returns>The row of a cluster in Byzantine mode, if all other rows are its elections; otherwise null.</returns>

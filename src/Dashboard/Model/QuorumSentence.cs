@@ -30,7 +30,7 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
         }
 
         var voters = text["Quorum.Voters", topology.HealthyVoters, topology.Voters];
-        var tolerance = topology.FaultTolerance == 0 ? text["Quorum.NoTolerance"] : text.Count("Quorum.Survives", topology.FaultTolerance);
+        var tolerance = MapWords.Spares(topology.FaultTolerance, text);
         if (topology.IsToleranceAtMost)
         {
             tolerance = text["Scope.Because", tolerance, text["Quorum.LinksUnmeasured"]];

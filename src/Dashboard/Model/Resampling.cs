@@ -12,16 +12,14 @@ public static class Resampling
         return TimeSpan.FromSeconds(new[] { 3, 12 }.FirstOrDefault(step => step >= seconds, 36));
     }
 
-    /// <summary>Means over equal, aligned stretches of time, so that a drawn point keeps its place while new ones come.</summary>
-    public static IReadOnlyList<Sample> Mean(IReadOnlyList<Sample> samples, TimeSpan step) => By(samples, step, group => group.Average(sample => sample.Value));
-
-    /// <summary>As <see cref="Mean"/>, the highest of each stretch: a short trouble is to be seen.</summary>
-    public static IReadOnlyList<Sample> Highest(IReadOnlyList<Sample> samples, TimeSpan step) => By(samples, step, group => group.Max(sample => sample.Value));
-
-    private static IReadOnlyList<Sample> By(IReadOnlyList<Sample> samples, TimeSpan step, Func<IEnumerable<Sample>, double?> value) =>
+    /// <summary>
+    /// The highest value of each interval, so that a short peak stays visible. The intervals are aligned, so that a
+    /// point keeps its place while new ones arrive.
+    /// </summary>
+    public static IReadOnlyList<Sample> Highest(IReadOnlyList<Sample> samples, TimeSpan step) =>
     [
         .. samples
             .GroupBy(sample => sample.At.UtcTicks / step.Ticks)
-            .Select(group => new Sample(new DateTimeOffset(group.Key * step.Ticks, TimeSpan.Zero), value(group))),
+            .Select(group => new Sample(new(group.Key * step.Ticks, TimeSpan.Zero), group.Max(sample => sample.Value))),
     ];
 }

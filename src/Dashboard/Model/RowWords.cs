@@ -36,22 +36,9 @@ internal static class RowWords
     public static string? Failures(string? kind, long? count, Text text) => (kind, count) switch
     {
         (ProblemKinds.DeadLetters, > 0) => text.Count("Board.Dead", count.Value),
-        (ProblemKinds.JobsFailed, > 0) => text["Board.Failed", Format.Number(count)],
+        (ProblemKinds.JobsFailed, > 0) => text.Count("Board.FailedJobs", count.Value),
         _ => null,
     };
-
-    /// <summary>The alert on a lock outlasts its waiters, and then reports only the hold.</summary>
-    /// <param name="waiters">Matters only for a lock.</param>
-    public static string Problem(string kind, double? waiters, Text text) =>
-        kind == ProblemKinds.LockAwaited && waiters == 0 ? text["Lock.LongHold"] : text.Word("RowProblem", kind);
-
-    public static string Problem(string kind, SystemRow row, Text text) =>
-        Problem(kind, (row as SystemLock)?.Waiters, text);
-
-    /// <summary>One rule reports nodes that are down, partitioned or not reachable.</summary>
-    public static string Problem(HealthProblem problem, Text text) => problem.Kind == ProblemKinds.NodeAway
-        ? text.Word("Condition", problem.Cause ?? NodeConditions.Down)
-        : text.Word("RowProblem", problem.Kind);
 
     public static string Kinds(RowDormancy dormant, Text text) =>
         string.Join(text["Quorum.Comma"], dormant.Problems.Select(kind => text.Word("RowProblem", kind)));
@@ -64,49 +51,30 @@ internal static class RowWords
         ? null
         : text.Translation("SystemCause", row.Cause ?? "rejects_writes", row.System, "", row.Name) ?? row.RejectsWrites;
 
-    /// <summary>The most specific word for a row's evaluated state.</summary>
-    public static string Of(SystemRow row, Text text, DateTimeOffset now) => row switch
+    /// <summary>The word for a row's evaluated state, with the figure that it is about.</summary>
+    public static string Of(SystemRow row, Text text, DateTimeOffset now)
     {
-        { IsDormant: true, State: not SystemStates.Unknown } => text["Dormant.Word"],
-        { Condition: { } condition and not NodeConditions.Healthy, State: not SystemStates.Unknown } =>
-            NodeOf(row) is { } node ? ConditionWords.Of(node, text) : text.Word("Condition", condition),
-        _ when DirectionOf(row, text, now) is { } word => word,
-        SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
-            when Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted =>
-            FailureWords.Brief(counted, queue.Failures, text, now),
-        { State: SystemStates.Alerting, Problems: [var kind, ..] } => Problem(kind, row, text),
-        { State: SystemStates.Pending, Problems: [var kind, ..] } => text["Scope.PendingAlert", Problem(kind, row, text)],
-        { State: SystemStates.Contended, Severity: not RowSeverities.Info, Problems: [var kind, ..] } => text.Word("RowProblem", kind),
-        { State: SystemStates.Unknown or SystemStates.NoQuorum } => text.Word("SystemState", row.State),
-        { RejectsWrites: not null, State: SystemStates.Ok or SystemStates.UnderReplicated } => text["Systems.RejectsWrites"],
-        { IsElection: true, State: SystemStates.Leaderless } => text["Election.Vacant"],
-        SystemLeader { Type: ConsortiumRowNames.Consensus } => text.Word("ConsensusState", row.State),
-        SystemMember { System: SystemView.Own, Type: ConsortiumRowNames.Member, State: SystemStates.Ok } =>
-            text.Word("Standing", MemberStandings.Voting),
-        SystemMember { Node: { } node } => ConditionWords.Of(node, text),
-        SystemMember { State: SystemStates.Ok } => text.Word("Condition", NodeConditions.Healthy),
-        SystemLag { Follower: { } replica } => text[$"Follower.{replica.State}"],
-        SystemLag { System: SystemView.Own, State: SystemStates.Stopped } => text["Follower.disconnected"],
-        SystemLock { State: SystemStates.Ok } held => held.Holders.Count > 0 ? text["Lock.State.held"] : text["Lock.State.free"],
-        SystemQueue { State: SystemStates.Ok, Jobs.IsPaused: true } => text["Jobs.State.Paused"],
-        SystemQueue { Queue: { } queue } own => text[$"Queue.Mood.{QueueStory.MoodOf(queue, own.Trend, now)}"],
-        _ => text.Word("SystemState", row.State),
-    };
+        var word = text.State(StateWords.Of(row));
+        if (row.State == SystemStates.Unknown || row.IsDormant)
+        {
+            return word;
+        }
 
-    /// <summary>
-    /// A queue that is paused, full or without consumers has a more specific word than its direction.
-    /// </summary>
-    private static string? DirectionOf(SystemRow row, Text text, DateTimeOffset now) => row switch
-    {
-        { RejectsWrites: not null } or SystemQueue { Jobs.IsPaused: true } => null,
-        SystemQueue { Queue: { } own }
-            when QueueStory.MoodOf(own, null, now) is QueueMood.Full or QueueMood.Stuck => null,
-        SystemQueue or SystemLag => TrendWords.State(
-            SystemFacets.Of(row.GetType()), row.System, row.State, TrendWords.TrendOf(row)?.GrowthPerSecond, text),
-        _ => null,
-    };
+        if (NodeOf(row) is { Condition: NodeConditions.CatchingUp, Snapshot: not null } node)
+        {
+            return ConditionWords.Of(node, text);
+        }
 
-    private static NodeView? NodeOf(SystemRow row) => (row as SystemMember)?.Node ?? (row as SystemLag)?.Node;
+        if (row is SystemQueue { State: SystemStates.Alerting, Problems: [var kind, ..] } queue
+            && Failures(kind, queue.Queue?.Dead ?? queue.Jobs?.Failed, text) is { } counted)
+        {
+            return FailureWords.OfRow(text.Word("RowProblem", kind), counted, queue.Failures, text, now);
+        }
+
+        return word;
+    }
+
+    public static NodeView? NodeOf(SystemRow row) => (row as SystemMember)?.Node ?? (row as SystemLag)?.Node;
 
     private static string Note(long? lost, string? caveat, Text text) =>
         lost > 0 ? $" ({text["Group.LostShort", Format.Number(lost)]})" : caveat is null ? "" : $" ({text.Word("PartCaveat", caveat)})";

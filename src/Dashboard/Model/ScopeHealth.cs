@@ -7,22 +7,20 @@ public sealed record ScopeHealth(string Severity, string Sentence)
     private const int MaxNamed = 4;
 
     /// <returns>Null if every row is known and none has a problem.</returns>
-    public static ScopeHealth? Of(FacetSummary summary, Text text) => Of(summary, text, isConsortium: false);
+    public static ScopeHealth? Of(FacetSummary summary, Text text) => Of(summary, text, named: null);
 
-    /// <param name="isConsortium">Whether all rows belong to a cluster in Byzantine mode, which has no partitions or replicas.</param>
-    /// <param name="named">A sentence that names the unhealthy rows, and replaces their count.</param>
-    internal static ScopeHealth? Of(FacetSummary summary, Text text, bool isConsortium, string? named = null)
+    /// <param name="named">The sentence about the notable rows; null if there are none, or if they are not read yet.</param>
+    internal static ScopeHealth? Of(FacetSummary summary, Text text, string? named)
     {
-        summary = WithoutElections(summary);
         var rows = summary.Troubled > 0
-            ? named ?? Troubled(summary, text, isConsortium)
-            : Worst(summary.Problems, summary.Unknown, text) ?? Undecided(summary, text);
+            ? named ?? text.Count("Scope.Troubled.systems", summary.Troubled)
+            : Worst(summary.Problems, summary.Unknown, text) ?? named ?? Undecided(summary, text);
 
         // Without a quorum, the states of nodes and leaders are still known.
         var scopes = summary.Unknown.ToLookup(scope => IsObserved(summary.Facet, scope));
         var regions = string.Join(text["Quorum.Comma"], scopes[true].Select(scope => scope.Region));
         var quorum = !scopes[true].Any() ? null : regions.Length == 0 ? text["Quorum.None"] : text["Scope.NoQuorumIn", regions];
-        return Join(quorum is null ? summary.Severity : RowSeverities.Critical, [rows, quorum, Unknown([.. scopes[false]], text)]);
+        return Join(quorum is null ? summary.Severity : RowSeverities.Critical, [quorum, rows, Unknown([.. scopes[false]], text)]);
     }
 
     /// <returns>Null if there is no problem and nothing is unknown.</returns>
@@ -36,48 +34,11 @@ public sealed record ScopeHealth(string Severity, string Sentence)
 
     public static string NameOf(UnknownScope scope, Text text) => scope.System != SystemView.Own ? scope.System : scope.Region ?? text["Scope.Cluster"];
 
-    /// <summary>An election is no partition. Its alert has the sentence for it.</summary>
-    private static FacetSummary WithoutElections(FacetSummary summary)
-    {
-        if (summary.Elections is not { } elections)
-        {
-            return summary;
-        }
-
-        var states = summary.States.ToDictionary();
-        states[SystemStates.Leaderless] = states.GetValueOrDefault(SystemStates.Leaderless) - elections.Vacant;
-        return summary with
-        {
-            Total = summary.Total - elections.Total,
-            Troubled = summary.Troubled - elections.Troubled,
-            States = states,
-        };
-    }
-
     private static ScopeHealth? Join(string severity, string?[] parts) =>
         parts.OfType<string>().ToList() is { Count: > 0 } said ? new ScopeHealth(severity, string.Join(" · ", said)) : null;
 
-    private static string Troubled(FacetSummary summary, Text text, bool isConsortium)
-    {
-        var (count, total) = (summary.Troubled, Format.Number(summary.Total));
-        var (down, leaderless) = (summary.States.GetValueOrDefault(SystemStates.Unreachable), summary.States.GetValueOrDefault(SystemStates.Leaderless));
-        return summary.Facet switch
-        {
-            SystemFacets.Leaders or SystemFacets.Lag when isConsortium => text["Consensus.Degraded"],
-            SystemFacets.Members when down - summary.NotReachable == count => Share("Scope.Down"),
-            SystemFacets.Leaders when leaderless == count => Share("Scope.Leaderless"),
-            SystemFacets.Conflicts => text.Count("Conflicts.Headline", count),
-            var facet => Share($"Scope.Troubled.{facet}"),
-        };
-
-        string Share(string key) => summary.Total == 1 ? text[$"{key}.only"] : text.Count(key, count, total);
-    }
-
-    /// <summary>Every backlog has a pending alert, and the headline of the queues names the largest backlog itself.</summary>
     private static string? Undecided(FacetSummary summary, Text text) =>
-        summary.Unknown.Count == 0 && summary.States.TryGetValue(SystemStates.Unknown, out var unknown) ? text.Count("Scope.UnknownRows", unknown)
-        : summary.Facet != SystemFacets.Queues && summary.States.TryGetValue(SystemStates.Pending, out var pending) ? text.Count("Scope.Pending", pending)
-        : null;
+        summary.Unknown.Count == 0 && summary.States.ContainsKey(SystemStates.Unknown) ? text["Board.PartlyUnknown"] : null;
 
     private static string? Worst(IReadOnlyList<HealthProblem> problems, IReadOnlyList<UnknownScope> unknown, Text text) => problems
         .Where(problem => problem.Kind != ProblemKinds.NoQuorum || unknown.All(scope => scope.Reason != UnknownReasons.NoQuorum))

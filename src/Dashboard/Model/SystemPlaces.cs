@@ -82,6 +82,7 @@ public static class SystemPlaces
         SystemLock => Addresses.Lock(row.Name),
         SystemQueue => Addresses.Queue(row.Name),
         SystemConflict { ConflictId: { } id } => Addresses.Conflict(id),
+        SystemLeader => null,
         _ => Of(SystemFacets.Of(row.GetType()), SystemView.Own),
     };
 

@@ -19,6 +19,7 @@ public enum LabelSide
     None,
     Left,
     Right,
+    Inside,
 }
 
 public sealed record TermLane(string Node, IReadOnlyList<TermBar> Bars);
@@ -37,7 +38,7 @@ public sealed record TermTimeline(DateTimeOffset From, DateTimeOffset To, IReadO
     private const int Steps = 240;
 
     /// <summary>Per cent of the width that a label of a gap takes.</summary>
-    private const double LabelWidth = 8;
+    private const double LabelWidth = 18;
 
     public IReadOnlyList<UnrecordedSpan> Unrecorded { get; init; } = [];
 
@@ -117,23 +118,37 @@ public sealed record TermTimeline(DateTimeOffset From, DateTimeOffset To, IReadO
         }
     }
 
-    /// <summary>The longest gaps get their labels first; a label covers neither another gap nor another label.</summary>
+    /// <summary>
+    /// The longest gaps get their labels first. A label covers no other label and no longer gap, and a gap has one only
+    /// if all longer ones do.
+    /// </summary>
     private static List<LeaderGap> Labelled(List<LeaderGap> gaps)
     {
-        var taken = gaps.Select(gap => gap.Place).ToList();
+        List<Stretch> taken = [];
         foreach (var gap in gaps.OrderByDescending(gap => gap.Duration).ToList())
         {
-            var right = new Stretch(gap.Place.Left + gap.Place.Width, LabelWidth);
-            var left = new Stretch(gap.Place.Left - LabelWidth, LabelWidth);
-            var side = IsFree(right) ? LabelSide.Right : IsFree(left) ? LabelSide.Left : LabelSide.None;
-            if (side != LabelSide.None)
+            var side = SideOf(gap.Place);
+            if (side == LabelSide.None)
             {
-                taken.Add(side == LabelSide.Right ? right : left);
-                gaps[gaps.IndexOf(gap)] = gap with { Label = side };
+                break;
             }
+
+            taken.AddRange(gap.Place, PlaceOf(gap.Place, side));
+            gaps[gaps.IndexOf(gap)] = gap with { Label = side };
         }
 
         return gaps;
+
+        LabelSide SideOf(Stretch gap) => gap.Width >= LabelWidth
+            ? LabelSide.Inside
+            : new[] { LabelSide.Right, LabelSide.Left }.FirstOrDefault(side => IsFree(PlaceOf(gap, side)));
+
+        static Stretch PlaceOf(Stretch gap, LabelSide side) => side switch
+        {
+            LabelSide.Right => new(gap.Left + gap.Width, LabelWidth),
+            LabelSide.Left => new(gap.Left - LabelWidth, LabelWidth),
+            _ => gap,
+        };
 
         bool IsFree(Stretch wanted) =>
             wanted.Left >= 0

@@ -3,9 +3,6 @@ namespace Quorate.Dashboard.Model;
 /// <summary>The words for the trend of a queue or a reader.</summary>
 internal static class TrendWords
 {
-    /// <summary>The rows that a headline names.</summary>
-    public const int MaxNamed = 2;
-
     public static RowTrend? TrendOf(SystemRow row) => (row as SystemQueue)?.Trend ?? (row as SystemLag)?.Trend;
 
     public static string? RateNote(SystemQueue row, Text text) => row.Type == "topic" ? text["Trend.Offsets"] : null;
@@ -28,39 +25,10 @@ internal static class TrendWords
     public static string Amount(SystemRow row, double? value) =>
         row is SystemLag { Unit: "bytes" } ? Format.Bytes((long?)value) : Format.Number(value);
 
-    /// <summary>The word for a state that has a direction; null for other states. The overview uses it too.</summary>
-    /// <param name="growth">Null if it is unknown. The word then names no direction.</param>
-    public static string? State(string facet, string system, string state, double? growth, Text text) =>
-        (facet, state, growth) switch
-        {
-            (SystemFacets.Lag, SystemStates.Slow, not > 0) => text["RowProblem.reader_behind"],
-            (SystemFacets.Lag, SystemStates.CatchingUp, > 0) => text["RowProblem.reader_behind"],
-            (SystemFacets.Lag, SystemStates.CatchingUp, not < 0) when system != SystemView.Own =>
-                text["RowProblem.reader_behind"],
-            (SystemFacets.Queues, SystemStates.Ok, > 0) => text["Queue.Mood.Growing"],
-            (SystemFacets.Queues, SystemStates.Ok, < 0) => text["Trend.Draining"],
-            _ => null,
-        };
-
     /// <returns>Null unless the row grows.</returns>
     public static string? Growing(SystemRow? row, Text text) => row is not null && TrendOf(row)?.GrowthPerSecond > 0
         ? text[row is SystemLag ? "Trend.LagGrows" : "Trend.Grows", NameOf(row), Speed(row, text)]
         : null;
-
-    /// <summary>Names the worst rows, and counts the others. Null if none of these rows needs attention.</summary>
-    public static string? Attention(IEnumerable<SystemRow> worst, int troubled, Text text, DateTimeOffset now)
-    {
-        var rows = worst.Where(row => RowSeverities.IsTroubled(row.Severity)).Take(MaxNamed).ToList();
-        var names = rows.ConvertAll(NameOf);
-        return names switch
-        {
-            [] => null,
-            _ when troubled > names.Count =>
-                text["Trend.AttentionMore", string.Join(text["Quorum.Comma"], names), troubled - names.Count],
-            [var only] => text["Trend.AttentionOne", text["Scope.Because", only, RowWords.Of(rows[0], text, now)]],
-            _ => text["Trend.AttentionTwo", names[0], names[1]],
-        };
-    }
 
     /// <summary>The table's reading of a row, if it has one. A headline must not contradict the row below it.</summary>
     public static SystemRow? AsShown(SystemRow? row, IEnumerable<SystemRow> shown) =>

@@ -10,8 +10,8 @@ public sealed class Text(TimeProvider? time = null)
     public const string English = "en";
     public const string Chinese = "zh";
 
-    private static readonly Dictionary<string, string> EnglishWords = Load(isChinese: false);
-    private static readonly Dictionary<string, string> ChineseWords = Load(isChinese: true);
+    private static readonly Dictionary<string, string> EnglishWords = WithStates(Load(isChinese: false));
+    private static readonly Dictionary<string, string> ChineseWords = WithStates(Load(isChinese: true));
 
     private Dictionary<string, string> _words = EnglishWords;
 
@@ -81,6 +81,12 @@ public sealed class Text(TimeProvider? time = null)
 
     /// <summary>The words for a value of the contract; one that a newer gateway invented is shown as it is.</summary>
     public string Word(string group, string value) => _words.GetValueOrDefault($"{group}.{value}") ?? value;
+
+    /// <summary>Translates one of <see cref="StateWords"/>.</summary>
+    internal string State(string word) => Word("State", word);
+
+    /// <summary>What one of <see cref="StateWords"/> means, and what to do; null if the word needs no explanation.</summary>
+    internal string? MeaningOf(string word) => _words.GetValueOrDefault($"Meaning.{word}");
 
     internal bool Has(string key) => _words.ContainsKey(key);
 
@@ -162,6 +168,21 @@ public sealed class Text(TimeProvider? time = null)
         return message?.Render(
             code => Language == English ? MessageTemplates.English.GetValueOrDefault(code) : _words.GetValueOrDefault($"Message.{code}"),
             (number, format) => format switch { "b" => Format.Bytes(number), "ms" => Milliseconds(number), _ => Format.Number(number) });
+    }
+
+    /// <summary>Adds the keys of <see cref="StateWords"/>. One that a resource file defines too throws.</summary>
+    private static Dictionary<string, string> WithStates(Dictionary<string, string> words)
+    {
+        foreach (var state in StateWords.All)
+        {
+            var word = words.GetValueOrDefault($"State.{state.English}", state.English);
+            foreach (var key in state.Keys)
+            {
+                words.Add(key, word);
+            }
+        }
+
+        return words;
     }
 
     /// <summary>Merges the resource files of one language. A key that two files define throws.</summary>

@@ -2,6 +2,7 @@
 // start the circuit, and the circuit imports it as a module.
 
 import { redraw, watchCharts } from './charts.js';
+import { fitTables, isNarrow } from './columns.js';
 import { connectThroughProxies, retryDelayMs } from './connection.js';
 import './editors.js';
 import './links.js';
@@ -9,6 +10,7 @@ import './passkeys.js';
 import { checkSizes, onReconnected, watchTyping } from './typing.js';
 import { setConnected } from './visibility.js';
 
+export { foldedColumns, isNarrow } from './columns.js';
 export { dropDrafts } from './drafts.js';
 export { watchVisibility } from './visibility.js';
 
@@ -184,7 +186,10 @@ function onChanges(changes) {
 // Measuring forces a layout. At once, that would delay the acknowledgement of a render, for which the circuit waits.
 function revealInNextFrame() {
   cancelAnimationFrame(revealFrame);
-  revealFrame = requestAnimationFrame(revealCurrent);
+  revealFrame = requestAnimationFrame(() => {
+    fitTables();
+    revealCurrent();
+  });
 }
 
 // The tabs and the list of systems can scroll. Each centers its current link once, so that the user can scroll away from it.
@@ -232,11 +237,6 @@ function rememberLayout() {
 // The first DateTimeFormat of a page loads the locale's data, which delays the circuit's start.
 function timeZone() {
   return globalThis.Temporal?.Now.timeZoneId() ?? Intl.DateTimeFormat().resolvedOptions().timeZone ?? null;
-}
-
-// As the style sheets have it.
-export function isNarrow() {
-  return matchMedia('(max-width: 640px)').matches;
 }
 
 export function recall(name) {

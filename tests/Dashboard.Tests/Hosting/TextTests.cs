@@ -104,7 +104,7 @@ public partial class TextTests
     /// <summary>In English.</summary>
     private static bool IsSaidByTheGateway(string key) =>
         key.Split('.')[0] is "Operation" or "Metric" or "KeyFile" or "Problem" or "Advice" or "Event" or "Message" or "Refusal"
-            or "SystemCause" or "SystemAdvice" or "Ending" or "RepairUnit";
+            or "SystemCause" or "SystemAdvice" or "Ending" or "RepairUnit" or "State";
 
     /// <summary>Read through <see cref="Text.Word"/>.</summary>
     private static bool IsContractValue(string key) => key.Split('.')[0] is "Role" or "Condition" or "Link" or "Mode" or "Cause" or "Member";

@@ -43,15 +43,6 @@ public class HeadlinesTests
     }
 
     [Fact]
-    public void Followers_CountsThoseInSync()
-    {
-        var lag = Examples.Lag(Examples.Follower("f1"), Examples.Follower("f2", FollowerStates.CatchingUp, lag: 30));
-
-        Assert.Equal("Read replicas in sync: 1 of 2", Headlines.Followers([Store(Topics.Lag, lag)], English));
-        Assert.Null(Headlines.Followers([Store(Topics.Lag, Examples.Lag())], English));
-    }
-
-    [Fact]
     public void Regions_NamesTheLinkWithTheLargestLag()
     {
         var current = RegionExamples.Three();

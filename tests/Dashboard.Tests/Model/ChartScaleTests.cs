@@ -62,13 +62,14 @@ public class ChartScaleTests
     public void RoundUp_Value_GivesOneTwoOrFive(double value, double expected) => Assert.Equal(expected, ChartScale.RoundUp(value), 9);
 
     [Fact]
-    public void Mean_Samples_KeepTheirPlaceWhenMoreCome()
+    public void Resampled_Samples_KeepTheirPeakAndTheirPlaceWhenMoreCome()
     {
         var step = TimeSpan.FromSeconds(3);
         var few = Line((0, 1), (1, 3)).Samples;
         var more = Line((0, 1), (1, 3), (4, 9)).Samples;
 
-        Assert.Equal(Resampling.Mean(few, step)[0], Resampling.Mean(more, step)[0]);
+        Assert.Equal(3, Resampling.Highest(few, step).Max(sample => sample.Value));
+        Assert.Equal(Resampling.Highest(few, step)[0], Resampling.Highest(more, step)[0]);
     }
 
     private static Series Line(params (int Second, double? Value)[] samples) => new(

@@ -86,8 +86,15 @@ public class TermTimelineTests
             Term(4, "n1", from: 48, gapMs: 300), Term(3, "n2", from: 50, to: 48, gapMs: 900), Term(2, "n1", from: 52, to: 50, gapMs: 200), Term(1, "n2", from: 100, to: 52),
         ]);
 
-        // The longest lies between the two others, so that its own label has no room: each of those has one outside.
-        Assert.Equal([LabelSide.Left, LabelSide.None, LabelSide.Right], timeline.Gaps.Select(gap => gap.Label));
+        Assert.Equal([LabelSide.None, LabelSide.Right, LabelSide.None], timeline.Gaps.Select(gap => gap.Label));
+    }
+
+    [Fact]
+    public void Of_GapWiderThanALabel_HoldsItsLabel()
+    {
+        var timeline = Timeline([Term(2, "n1", from: 10, gapMs: 60_000), Term(1, "n2", from: 100, to: 70)]);
+
+        Assert.Equal(LabelSide.Inside, Assert.Single(timeline.Gaps).Label);
     }
 
     [Fact]

@@ -5,7 +5,46 @@ namespace Quorate.Dashboard.Tests.Pages;
 
 public class LeadersPageTests : ConsoleContext
 {
-    public LeadersPageTests() => Believe(Belief("n1"), Belief("n2", NodeRoles.Leader), Belief("n3"));
+    private const string Panel = "/leaders?open=quorate%2Flog";
+
+    private SystemLeader _log = SystemLeader.Of("log", "raft", "n2", ["n1", "n2", "n3"], 3) with { System = SystemView.Own };
+
+    public LeadersPageTests() => Gateway.Rows<SystemLeader>(() => [_log]);
+
+    [Fact]
+    public void Page_IsOneTable_WhoseRowOpensTheTerms()
+    {
+        var page = Open<LeadersPage>("/leaders");
+        ShowCluster(Examples.Cluster());
+
+        Assert.Equal(Panel, Find(page, "system-leaders-row").GetAttribute("href"));
+        Find(page, "transfer-leadership");
+        Assert.Single(Query(page, ".data-table"));
+        Assert.Empty(All(page, "leaders-tile"));
+    }
+
+    [Fact]
+    public void Headline_AfterAFailover_NamesTheNodeAndItsSuccessor()
+    {
+        _log = _log with { State = SystemStates.UnderReplicated };
+        var summary = new FacetSummary("leaders", RowSeverities.Warning, 1, 1, new Dictionary<string, int>(), [], [], []);
+        Gateway.Answer("GET", $"{Routes.FacetSummary}?facet=leaders", summary);
+        var cluster = Examples.Cluster(healthy: 2);
+        var down = cluster.Nodes[2] with { ConditionSince = Examples.Term(7).From };
+
+        var page = Show(cluster: cluster with { Nodes = [cluster.Nodes[0], cluster.Nodes[1], down] });
+
+        Eventually(page, () => Assert.Equal("n3 is down; n2 took over in 212\u202fms", Find(page, "headline").TextContent));
+    }
+
+    [Fact]
+    public void AddressOfATerm_OpensItsPanel()
+    {
+        var page = Open<LeadersPage>("/leaders?range=day&term=7");
+        Feed.Snapshot(Topics.Leaders, new LeadersPayload([Examples.Term(7)]));
+
+        Assert.Contains("The previous leader timed out", Find(page, "term-panel").TextContent);
+    }
 
     [Fact]
     public void Page_Terms_AreATimelineAndATable()
@@ -51,77 +90,32 @@ public class LeadersPageTests : ConsoleContext
     [Fact]
     public void Select_Bar_StandsInTheUrlWithTheRange()
     {
-        var page = Show("/leaders?range=day");
+        var page = Show($"{Panel}&range=day");
 
         Press(page, "term-bar", bar => bar.GetAttribute("data-term") == "6");
 
-        Assert.Equal("/leaders?range=day&term=6", Address);
+        Assert.Equal($"{Panel}&range=day&term=6", Address);
         Eventually(page, () => Assert.Contains("Initial election", Find(page, "term-panel").TextContent));
         Press(page, "panel-close");
         Assert.Equal("/leaders?range=day", Address);
     }
 
     [Fact]
-    public void Page_AllRegions_EachHasItsTermsAndIsActedOnThere()
+    public void Panel_OfAnotherRegion_HasItsTermsAndActsThere()
     {
         ShowRegions();
-        foreach (var region in (string[])["eu", "us", "ap"])
-        {
-            Gateway.Answer("GET", $"/api/v1/cluster/beliefs?region={region}", (NodeBelief[])[Belief("n1")]);
-        }
-
+        _log = _log with { Region = "us" };
         Gateway.Answer("POST", "/api/v1/cluster/leadership?region=us", new TransferLeadershipResponse("n1", 8));
+        var page = Open<LeadersPage>($"{Panel}&region=us&scope=all");
+        Find(page, "leaders-tile");
         FeedOf("us").Snapshot(Topics.Topology, Examples.Cluster());
         FeedOf("us").Snapshot(Topics.Leaders, new LeadersPayload([Examples.Term(41)]));
-        var page = Show();
 
-        Eventually(page, () => Assert.Equal([("eu", "7"), ("eu", "6"), ("us", "41")], All(page, "term-row").Select(row => (RegionOf(row), row.GetAttribute("data-key")))));
-        Assert.Equal("/leaders?term=41&region=us", All(page, "term-row")[2].GetAttribute("href"));
-        Press(page, "transfer-leadership", button => RegionOf(button) == "us");
+        Eventually(page, () => Assert.Equal("41", Find(page, "term-row").GetAttribute("data-key")));
+        Press(page, "transfer-leadership");
         Submit(page, "confirm-dialog");
-        Eventually(page, () => Assert.Equal("us", RegionOf(Find(page, "leadership-done"))));
-    }
 
-    [Fact]
-    public void Beliefs_Agree_SaysSo()
-    {
-        var page = Show();
-
-        Eventually(page, () => Assert.Contains("consistent", Find(page, "beliefs-verdict").TextContent));
-        Assert.Equal("0", Find(page, "beliefs").GetAttribute("data-disagreements"));
-    }
-
-    [Fact]
-    public void Beliefs_Disagreement_CarriesAnIconAndAWord()
-    {
-        Believe(Belief("n1") with { Leader = "n1", Term = 6 }, Belief("n2", NodeRoles.Leader), Belief("n3"));
-        var page = Show();
-
-        Eventually(page, () => Assert.Equal("2", Find(page, "beliefs").GetAttribute("data-disagreements")));
-        var cell = First(page, "[data-testid='belief-row'][data-key='n1'] [data-column='leader']");
-        Assert.Equal("true", cell.GetAttribute("data-disagrees"));
-        Assert.Contains("different leader", cell.TextContent);
-        Assert.NotNull(cell.QuerySelector("svg.icon"));
-    }
-
-    [Fact]
-    public void Beliefs_TopologyChanged_AreReadAgain()
-    {
-        var page = Show();
-        Eventually(page, () => Assert.Equal("0", Find(page, "beliefs").GetAttribute("data-disagreements")));
-
-        Believe(Belief("n1") with { Leader = null }, Belief("n2", NodeRoles.Leader), Belief("n3"));
-        ShowCluster(Examples.Cluster());
-
-        Eventually(page, () => Assert.Equal("1", Find(page, "beliefs").GetAttribute("data-disagreements")));
-    }
-
-    [Fact]
-    public void Beliefs_NotAnswered_SaysWhy()
-    {
-        Gateway.Refuse("GET", "/api/v1/cluster/beliefs", FakeGateway.Problem(500, ErrorCodes.Internal));
-
-        Assert.Contains("internal", Find(Show(), "beliefs-error").TextContent);
+        Find(page, "leadership-done");
     }
 
     [Fact]
@@ -216,7 +210,7 @@ public class LeadersPageTests : ConsoleContext
         Assert.Contains("2 of 3 voters are connected, so one of them can win", Find(page, "confirm-consequences").TextContent);
     }
 
-    private IRenderedComponent<LeadersPage> Show(string address = "/leaders", Topology? cluster = null)
+    private IRenderedComponent<LeadersPage> Show(string address = Panel, Topology? cluster = null)
     {
         var page = Open<LeadersPage>(address);
         ShowCluster(cluster ?? Examples.Cluster());
@@ -228,9 +222,4 @@ public class LeadersPageTests : ConsoleContext
         Find(page, "term-row");
         return page;
     }
-
-    private void Believe(params NodeBelief[] beliefs) => Gateway.Answer("GET", "/api/v1/cluster/beliefs", beliefs);
-
-    private static NodeBelief Belief(string id, string role = NodeRoles.Follower) =>
-        new(id, Reachable: true, role, "n2", Term: 7, VotedFor: "n2", CommitIndex: 1000, AppliedIndex: 1000, LastIndex: 1001, ["n1", "n2", "n3"], []);
 }

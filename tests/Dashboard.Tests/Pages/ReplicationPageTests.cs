@@ -9,6 +9,8 @@ public class ReplicationPageTests : ConsoleContext
     public void Page_FollowerFallsBehind_ShowsItWithoutReload()
     {
         var page = Show(Examples.Follower("f1"), Examples.Follower("f2"));
+        Assert.Empty(All(page, "sync-followers"));
+        Follow(page, "follower-row");
         Assert.Contains("2 of 2", Find(page, "sync-followers").TextContent);
 
         FollowerView[] behind = [Examples.Follower("f1"), Examples.Follower("f2", FollowerStates.CatchingUp, lag: 42)];
@@ -18,18 +20,7 @@ public class ReplicationPageTests : ConsoleContext
         Eventually(page, () => Assert.Contains("42", Line(All(page, "follower-row")[1]).TextContent));
         Assert.Contains("catching up", Line(All(page, "follower-row")[1]).TextContent);
         Assert.Contains("1 of 2", Find(page, "sync-followers").TextContent);
-        Assert.Equal(["f1", "f2"], All(page, "follower-chart").Select(chart => chart.GetAttribute("data-key")));
-    }
-
-    [Fact]
-    public void InSync_WhenTheFeedSampledAnotherInstant_AgreesWithTheRows()
-    {
-        Gateway.Rows<SystemLag>(() => [RowExamples.Of(Examples.Follower("f1"))]);
-        var page = Open<ReplicationPage>("/replication");
-
-        Feed.Snapshot(Topics.Lag, Examples.Lag(Examples.Follower("f1", FollowerStates.CatchingUp, lag: 1)));
-
-        Eventually(page, () => Assert.Contains("1 of 1", Find(page, "sync-followers").TextContent));
+        Assert.Equal(["f1"], All(page, "follower-chart").Select(chart => chart.GetAttribute("data-key")));
     }
 
     [Fact]
@@ -47,7 +38,7 @@ public class ReplicationPageTests : ConsoleContext
         var page = Open<ReplicationPage>("/replication");
 
         Assert.Equal(group.Id, Find(page, "lag-worst").GetAttribute("data-key"));
-        Eventually(page, () => Assert.Contains("billing (stopped) needs attention", Find(page, "headline").TextContent));
+        Eventually(page, () => Assert.Contains("billing has stopped", Find(page, "headline").TextContent));
     }
 
     [Fact]
@@ -105,7 +96,6 @@ public class ReplicationPageTests : ConsoleContext
         Gateway.Rows(() => followers.Select(RowExamples.Of));
         var page = Open<ReplicationPage>("/replication");
         Feed.Snapshot(Topics.Lag, Examples.Lag(followers));
-        Find(page, "follower-chart");
         Eventually(page, () => Assert.Equal(followers.Length, All(page, "follower-row").Count));
         return page;
     }

@@ -26,7 +26,7 @@ public class TopologyPageTests : ConsoleContext
         Gateway.Rows(() => Examples.Cluster().Nodes.Select(RowExamples.Of).Select(row => row.Name != "n1" ? row
             : row with { State = SystemStates.Alerting, Severity = RowSeverities.Critical, Problems = [ProblemKinds.DiskFull] }));
 
-        Press(page, "node-card-n1");
+        Follow(page, "node-card-n1");
 
         Eventually(page, () => Assert.Equal(RowSeverities.Critical, Find(page, "node-card-n1").GetAttribute("data-severity")));
         Assert.Equal(RowSeverities.Healthy, Find(page, "node-card-n2").GetAttribute("data-severity"));
@@ -48,6 +48,37 @@ public class TopologyPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal(count, All(page, "map-node").Count));
         Assert.Equal(folded, Query(page, "[data-testid=map-folded] [data-testid=map-node]").Count);
         Assert.Equal("tolerance unknown", Find(page, "map-tolerance").TextContent);
+    }
+
+    [Fact]
+    public void Map_OfManySystems_FoldsTheHealthyOnes()
+    {
+        Gateway.Rows(() => Enumerable.Range(0, 20).Select(i =>
+            new SystemMember("a", "primary", i == 3 ? SystemStates.Unreachable : SystemStates.Ok, "") { System = $"s{i}" }));
+
+        var page = Open<TopologyPage>("/topology");
+
+        Assert.Equal(19, Find(page, "map-folded-systems").QuerySelectorAll("[data-testid=map-system]").Length);
+        Assert.Equal("×", First(page, "[data-testid=map-system][data-key=s3] .mark").TextContent);
+    }
+
+    [Fact]
+    public void Panel_BeginsWithWhatHappenedAndWhatToDo_AndEndsWithRawValues()
+    {
+        var cluster = Examples.Cluster();
+        var partitioned = cluster.Nodes[2] with { Condition = NodeConditions.Partitioned };
+        Gateway.Rows<SystemLag>(() => []);
+        var page = Open<TopologyPage>("/topology?node=n3");
+
+        ShowCluster(cluster with
+        {
+            Nodes = [cluster.Nodes[0], cluster.Nodes[1], partitioned],
+            Links = [new("n1", "n3", LinkStates.Down, null), new("n3", "n2", LinkStates.Down, null)],
+        });
+
+        Assert.StartsWith("n3 has no contact with n1 and n2.", Find(page, "node-evidence").TextContent);
+        Assert.Contains("Check the network", Find(page, "diagnosis-advice").TextContent);
+        Eventually(page, () => AssertOrder(page, "diagnosis", "row-chart", "node-remove", "node-values"));
     }
 
     [Fact]
@@ -77,7 +108,7 @@ public class TopologyPageTests : ConsoleContext
     {
         var page = Show(Examples.Cluster());
 
-        Press(page, "node-card-n3");
+        Follow(page, "node-card-n3");
 
         Assert.Equal("/topology?node=n3", Address);
         Assert.Contains("127.0.0.1:703", Find(page, "node-panel").TextContent);

@@ -7,7 +7,7 @@ namespace Quorate.Dashboard.Tests.Resources;
 /// <summary>The English resource files and message templates use the standard terms of the field and the console's number format.</summary>
 public class WordingTests
 {
-    private static readonly (string Key, string Value)[] English =
+    internal static readonly (string Key, string Value)[] English =
     [
         .. Directory.EnumerateFiles(Path.Combine(TextTests.Source, "Resources"), "*.resx").Where(path => !path.EndsWith(".zh.resx", StringComparison.Ordinal))
             .SelectMany(path => XDocument.Load(path).Root!.Elements("data"))
@@ -35,6 +35,11 @@ public class WordingTests
     [InlineData("settles?|settled", "resolve")]
     [InlineData("act now|can wait|needs? you|went wrong", "critical, warning")]
     [InlineData("^read again|in force|^in time|all of it", "Refresh, Enabled, Time lag, View all")]
+    [InlineData("lagging|falling behind|falls behind", "behind")]
+    [InlineData("long waits?|long hold|waits? too long in", "stuck, backlogged")]
+    [InlineData("vacant|leaderless", "no leader")]
+    [InlineData(@"none may fail|tolerates? \S+ (more )?failures?", "none can fail, 1 can fail")]
+    [InlineData(@"\S+ of \S+ (partitions )?led", "have a leader")]
     [InlineData(@"\d+\s\d{3}|\d{5,}(?! ms)|\d+\sm", "2,890 and 19 min")]
     public void English_AvoidsParaphrases(string paraphrase, string term)
     {

@@ -32,7 +32,7 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     [Parameter]
     public bool Numeric { get; set; }
 
-    /// <summary>Left out on narrow screens.</summary>
+    /// <summary>Gives way before the other columns if the table is too wide.</summary>
     [Parameter]
     public bool Secondary { get; set; }
 
@@ -85,10 +85,10 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
         Sortable = Orders ? null : false;
         Resizable = true;
         DragAndDropEnabled = !Table.IsFirst(this);
-        CellClass = $"{(Numeric ? "n " : "")}{(Secondary ? "secondary" : "")}";
-        CellClassFunc = row => $"{ClassOf(row.Value)} {Blank()}";
-        HeaderClassFunc = _ => Blank();
-        HeaderClass = $"{CellClass} column-{Id}";
+        CellClass = $"{(Numeric ? "n " : "")}{(Secondary ? "secondary" : "")} column-{Id}";
+        CellClassFunc = row => $"{ClassOf(row.Value)} {Table.ClassOf(this)}";
+        HeaderClassFunc = _ => Table.ClassOf(this);
+        HeaderClass = CellClass;
         InitialSortDirection = Numeric ? SortDirection.Descending : SortDirection.Ascending;
         if (Model.SortOrder.Parse(Table.Sort) is { } order && order.Column == Id)
         {
@@ -110,8 +110,6 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
         null => "unset",
         _ => Has?.Invoke(row) == false ? "unset" : "",
     };
-
-    private string Blank() => Table.Needs(this) ? "" : "blank";
 
     /// <summary>The first cell names the row, and leads to it: rows themselves cannot take the keyboard's focus.</summary>
     private RenderFragment Draw(CellContext<Held<TRow>> context) => builder =>

@@ -1,6 +1,6 @@
 namespace Quorate.Dashboard.Components.Controls;
 
-/// <summary>Who led when: a lane per node, a bar per term, and where nobody led. Pointing at a bar shows the term without asking the server.</summary>
+/// <summary>Who led when: a lane per node, a bar per term, and where nobody led.</summary>
 public partial class TermChart
 {
     private const int GapHeight = 24;
@@ -8,7 +8,7 @@ public partial class TermChart
     private const int Inset = 6;
 
     /// <summary>Per cent of the width from which a bar carries its number.</summary>
-    private const double NumberWidth = 3;
+    private const double NumberWidth = 7;
 
     [Parameter, EditorRequired]
     public required TermTimeline Timeline { get; set; }
@@ -31,9 +31,6 @@ public partial class TermChart
         : Text["Leaders.GapLasts", Text.Milliseconds(gap.Duration.TotalMilliseconds)];
 
     private string Words(LeaderTerm term) => Text["Leaders.BarWords", Format.Number(term.Term), term.Leader, Clock.Second(term.From), LeaderWords.Cause(term, Text)];
-
-    /// <summary>In the right half, where words hang to the left.</summary>
-    private static bool IsLate(Stretch place) => place.Left > 50;
 
     private static string Percent(double value) => $"{ChartScale.Figure(value)}%";
 }

@@ -51,6 +51,10 @@ public partial class FacetTable<TRow>
     [Parameter]
     public bool Minor { get; set; }
 
+    /// <inheritdoc cref="DataTable{TRow}.Main"/>
+    [Parameter]
+    public string? Main { get; set; }
+
     /// <summary>The attached system whose page has the table. It replaces the filter of the address.</summary>
     [Parameter]
     public string? System { get; set; }

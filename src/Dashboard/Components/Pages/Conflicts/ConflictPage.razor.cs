@@ -57,6 +57,9 @@ public partial class ConflictPage
         }
     }
 
+    private static string ClockOf(ConflictVersionView version) =>
+        string.Join(' ', version.Clock.Select(pair => $"{pair.Key}:{Format.Id(pair.Value)}"));
+
     private void StartMerge() => _merge = ConflictMerge.Of(_conflict!);
 
     private async Task DoneAsync(string status)

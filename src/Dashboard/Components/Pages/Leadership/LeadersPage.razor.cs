@@ -5,11 +5,13 @@ public partial class LeadersPage
 {
     private const int SampledRows = 10;
 
+    /// <summary>A fault that was detected later than this after an election did not cause it.</summary>
+    private static readonly TimeSpan MaxDetection = TimeSpan.FromSeconds(15);
+
     private static readonly int[] AxisMinutes = [1, 5, 15, 60, 6 * 60, 24 * 60];
 
     /// <summary>The rows that changed last.</summary>
     private IReadOnlyList<SystemLeader> _latest = [];
-    private string? _affected;
 
     [Inject]
     private ShownRegion Shown { get; set; } = default!;
@@ -71,23 +73,34 @@ public partial class LeadersPage
         return Text["Map.ChangedAgo", claim, Text.Duration((Now - change.At).Duration())];
     }
 
-    private async Task ReadSamplesAsync()
+    /// <summary>The cluster's log lacks a replica or a leader because of its nodes, so the headline names them.</summary>
+    private string? SentenceOf(SystemRow row)
     {
-        _latest = await ReadAsync("-lastChange");
+        var isOwnLog = row is { System: SystemView.Own, Type: "raft", State: not SystemStates.Unknown };
+        if (!isOwnLog || Client.PointInTime is not null || Others.StoreOf(row.Region) is not { Topology: { } cluster } store)
+        {
+            return null;
+        }
 
-        // The headline already names a single vacant election.
-        var isNamed = Summary is { Troubled: 1, Elections.Troubled: 1 };
-        _affected = Summary?.Troubled > 0 && !isNamed ? MapWords.Affected(await ReadAsync("-state"), Text) : null;
+        var faulty = cluster.Nodes.Where(node => node.Condition is not (NodeConditions.Healthy or NodeConditions.NoQuorum)).ToList();
+        var facts = FactWords.Headline(faulty.Select(node => NetworkDrawing.RowOf(node) with { Region = row.Region }), 0, Text);
+        if (store.Terms is not [{ LeaderlessMs: { } gap } last, var former, ..] || last.Leader != cluster.Leader)
+        {
+            return facts;
+        }
+
+        var isFailover = faulty.Exists(node => node.Id == former.Leader && node.ConditionSince - last.From < MaxDetection);
+        return isFailover ? Text["Fact.TookOver", facts, last.Leader, Text.Milliseconds(gap)] : facts;
     }
 
     /// <summary>The table reports a failure, because it calls the same route.</summary>
-    private async Task<IReadOnlyList<SystemLeader>> ReadAsync(string sort)
+    private async Task ReadLatestAsync()
     {
         Page<SystemLeader>? page = null;
         await Failures.OfAsync(
             async () => page = await Client.In(Shown.Listed).ListTopicLeadersAsync<SystemLeader>(
-                Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), SampledRows, sort),
+                Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), SampledRows, "-lastChange"),
             Text);
-        return page?.Items ?? [];
+        _latest = page?.Items ?? [];
     }
 }

@@ -1,16 +1,14 @@
 namespace Quorate.Dashboard.Components.Pages;
 
-/// <summary>Who led when, why that changed, how long nobody did, and what each node believes now.</summary>
+/// <summary>Who led when, why that changed, and how long there was no leader.</summary>
 public partial class LeadersSection(ShownRegion shown)
 {
-    [Parameter, EditorRequired]
-    public required TimeRange Range { get; set; }
-
-    /// <summary>The term whose panel is open.</summary>
-    [Parameter, EditorRequired]
-    public long? Term { get; set; }
-
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Leaders, Topics.Topology];
+
+    private TimeRange Range => TimeRange.Parse(ObjectAddresses.Parameter(Navigation.Uri, "range"));
+
+    private LeaderTerm? Chosen =>
+        Store.Terms.FirstOrDefault(term => Format.Id(term.Term) == ObjectAddresses.Parameter(Navigation.Uri, "term"));
 
     private TermTimeline Timeline => TermTimeline.Of(
         Store.Terms, Store.Topology?.Nodes.Select(node => node.Id) ?? [], Store.LeaderlessSince, Clock.Now, Range.Length);
@@ -33,5 +31,5 @@ public partial class LeadersSection(ShownRegion shown)
 
     private long DurationMs(LeaderTerm term) => (long)TermTimeline.Led(term, Clock.Now).TotalMilliseconds;
 
-    private void Select(long term) => Navigation.NavigateTo(shown.Locate(Navigation.With(("term", term == Term ? null : Format.Id(term))), Scope.Id));
+    private void Select(long term) => Navigation.NavigateTo(shown.Locate(Navigation.With(("term", term == Chosen?.Term ? null : Format.Id(term))), Scope.Id));
 }

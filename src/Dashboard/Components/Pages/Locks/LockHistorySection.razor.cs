@@ -15,6 +15,9 @@ public partial class LockHistorySection
     [Parameter, EditorRequired]
     public LockView? View { get; set; }
 
+    [Parameter]
+    public EventCallback<LockHistoryView> OnRead { get; set; }
+
     protected override async Task OnParametersSetAsync()
     {
         if (_read is var (name, view) && name == Name && ReferenceEquals(view, View))
@@ -34,6 +37,7 @@ public partial class LockHistorySection
             if (_read == asked)
             {
                 (_history, _failure) = (history, null);
+                await OnRead.InvokeAsync(history);
             }
         }
         catch (QuorateException gone) when (gone.Code == ErrorCodes.LockNotFound)

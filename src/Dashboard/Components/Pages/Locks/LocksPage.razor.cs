@@ -46,15 +46,6 @@ public partial class LocksPage
         : SystemPlaces.ShowsOnlyOwn(Navigation.Uri, Summary) ? Text.Count("Locks.Headline", total)
         : Text["Facet.locks.Well"];
 
-    /// <summary>Names the first lock that needs attention. The default order has the worst first.</summary>
-    private string? WorstLock => _firstRows?.Items switch
-    {
-        _ when ShowsWaits => null,
-        null or [] or [{ Severity: not (RowSeverities.Warning or RowSeverities.Critical) }, ..] => null,
-        [{ Waiters: long waiters and > 0 } row, ..] => Text.Count("Locks.Awaited", waiters, row.Name),
-        [var row, ..] => Format.Name(row.Name),
-    };
-
     private static DateTimeOffset? HeldSince(SystemLock row) => row.Lock?.Holders.Min(holder => (DateTimeOffset?)holder.AcquiredAt);
 
     /// <summary>A wait that was last seen before an outage may have ended.</summary>

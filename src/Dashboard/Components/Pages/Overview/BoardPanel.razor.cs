@@ -1,8 +1,8 @@
 namespace Quorate.Dashboard.Components.Pages;
 
-public partial class BoardPanel
+public partial class BoardPanel(OtherRegions others)
 {
-    /// <summary>With more sources, the pictures of topology and leaders need the whole panel.</summary>
+    /// <summary>With more sources, the timelines of the leaders need the whole panel.</summary>
     private const int MaxSourcesWithRows = 3;
 
     /// <summary>The six panels, in the order in which they are shown.</summary>
@@ -31,6 +31,36 @@ public partial class BoardPanel
         SystemFacets.Conflicts => View?.Conflicts,
         _ => View?.Lag,
     };
+
+    /// <summary>The steps act on the present cluster, and their results must be visible within the filter.</summary>
+    private bool OffersSteps => Query is { At: null, IsWallboard: false, View: null, System: null or SystemView.Own };
+
+    /// <summary>Whether the chart would be a line along its axis. A lag below a second is none.</summary>
+    private static bool IsFlat(OverviewPanel panel) => panel.Trend?.Values.All(value => value is null or < 1) ?? true;
+
+    /// <summary>Whether it is known that the panel has no objects, and had none to chart.</summary>
+    private static bool IsEmpty(OverviewPanel panel) =>
+        panel is { Rows: [], Unknown: [], IsRestricted: false, Severity: not RowSeverities.Unknown }
+            and not (OverviewQueues { Queues: > 0 } or OverviewLag { Readers: > 0 })
+        && IsFlat(panel);
+
+    /// <summary>The pictures already show the nodes, and the leader of a single log.</summary>
+    private bool HasRows(OverviewView view, OverviewPanel panel) => Facet switch
+    {
+        _ when panel.IsRestricted => true,
+        SystemFacets.Members => false,
+        SystemFacets.Leaders => view.Sources.Count <= MaxSourcesWithRows && OnlyLog(view.Leaders) is null,
+        _ => !(OffersSteps && IsEmpty(panel)),
+    };
+
+    private static OverviewRow? OnlyLog(OverviewLeaders leaders) =>
+        leaders is { Partitions: 1, Rows: [{ Type: "raft", System: SystemView.Own, Detail: not null } log] } ? log : null;
+
+    private string TermOf(OverviewRow log)
+    {
+        var cluster = Query.At is null ? others.StoreOf(log.Region)?.Topology : null;
+        return cluster?.Leader == log.Detail ? Text["Board.LeadsIn", Format.Number(cluster!.Term)] : Text["Board.Leads"];
+    }
 
     private string? UnknownOf(OverviewPanel panel) =>
         Text.Unknown(panel.Unknown) ?? (panel.UnknownRows > 0 ? Text["Board.UnknownRows", Format.Number(panel.UnknownRows)] : null);
@@ -66,11 +96,19 @@ public partial class BoardPanel
                 : Summary(Text["Consensus.RotatingShort"], null, Text["Consensus.RotatingNote"], vacancies),
             OverviewLeaders leaders when leaders.Leaderless > vacant => Summary(
                 Text["Board.Leaderless", Format.Number(leaders.Leaderless)], "critical", changes),
+            OverviewLeaders leaders when OnlyLog(leaders) is { State: not SystemStates.Unknown } log =>
+                Summary(Format.Name(log.Detail!), null, TermOf(log), changes),
+            OverviewLeaders { Led: > 0, Unknown: [] } leaders when leaders.Led == leaders.Partitions =>
+                Summary(Text["Board.AllLed"], null, changes),
             OverviewLeaders leaders when leaders.Led + vacant > 0 => Summary(
-                Text["Board.Led", Format.Number(leaders.Led), Format.Number(leaders.Partitions)],
+                Text["Overview.HealthyOf", Format.Number(leaders.Led), Format.Number(leaders.Partitions)],
                 null,
+                Text["Board.HaveLeader"],
                 vacancies,
                 changes),
+            OverviewLocks { Held: 0, Waiting: 0, Unknown: [] } => Summary(Text["Board.NoneHeld"], null),
+            OverviewQueues { Queues: 0, Unknown: [] } => Summary(Text["Board.NoQueues"], null),
+            OverviewConflicts { Open: 0, Automatic: 0 or null, Unknown: [] } => Summary(Text["Board.NoneOpen"], null),
             OverviewLocks { Held: { } held } locks =>
                 Summary(Text["Board.Held", Format.Number(held)], null, Text["Board.Waiting", Format.Number(locks.Waiting)]),
             OverviewQueues { Depth: { } depth } queues => Summary(

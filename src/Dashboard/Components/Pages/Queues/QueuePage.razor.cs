@@ -16,7 +16,6 @@ public partial class QueuePage(Ticker ticker)
     private bool _reading;
     private string? _shown;
     private string? _failure;
-    private Series? _ready;
     private IReadOnlyList<Series> _depths = [];
     private IReadOnlyList<Series> _rates = [];
     private IReadOnlyList<ChartMark> _marks = [];
@@ -128,8 +127,6 @@ public partial class QueuePage(Ticker ticker)
 
     private void Draw()
     {
-        _ready = new Series(
-            Text["Queue.Ready"], "ready", "", Count, _charts.Line(sample => sample.ReadyByPriority.Sum()));
         _depths =
         [
             .. _charts.ByPriority().Select(line => new Series(

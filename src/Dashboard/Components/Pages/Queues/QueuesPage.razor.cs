@@ -4,7 +4,6 @@ namespace Quorate.Dashboard.Components.Pages;
 public partial class QueuesPage(Ticker ticker)
 {
     private IReadOnlyList<SystemQueue> _rows = [];
-    private NamedRows? _worst;
     private NamedRows? _deepest;
 
     [SupplyParameterFromQuery(Name = SystemPlaces.SystemField)]
@@ -40,26 +39,11 @@ public partial class QueuesPage(Ticker ticker)
     private async Task<IReadOnlyList<SystemQueue>> FirstAsync(string sort)
     {
         var page = await Client.In(Shown.Listed).ListViewRowsAsync<SystemQueue>(
-            Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), TrendWords.MaxNamed, sort: sort, dormant: false);
+            Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), limit: 2, sort: sort, dormant: false);
         return page.Items;
     }
 
     private async Task<SystemQueue?> FastestAsync() => (await FirstAsync("-growth")).ElementAtOrDefault(0);
-
-    /// <summary>Only selects the rows. <see cref="Attention"/> words them whenever the table changes.</summary>
-    private async Task<string?> ReadWorstAsync(FacetSummary summary)
-    {
-        if (summary.Troubled == 0)
-        {
-            _worst = null;
-            return null;
-        }
-
-        var system = SystemName;
-        var rows = await FirstAsync("-state");
-        _worst = new NamedRows(system, rows, await FastestAsync());
-        return null;
-    }
 
     /// <summary>Only selects the rows. <see cref="Headline"/> words them whenever the table changes.</summary>
     private async Task<string?> ReadDeepestAsync(FacetSummary summary)
@@ -78,23 +62,6 @@ public partial class QueuesPage(Ticker ticker)
 
     private string? Growing(NamedRows selection) =>
         TrendWords.Growing(TrendWords.AsShown(selection.Fastest, _rows), Text);
-
-    private string? Attention()
-    {
-        if (Summary is null || _worst is null || _worst.SystemName != SystemName)
-        {
-            return null;
-        }
-
-        var worst = TrendWords.AllAsShown(_worst.Rows, _rows);
-        if (TrendWords.Attention(worst, Summary.Troubled, Text, Client.PointInTime ?? ticker.Now) is not { } attention)
-        {
-            return null;
-        }
-
-        var growing = Growing(_worst);
-        return growing is null ? attention : $"{attention} · {growing}";
-    }
 
     private string? Headline()
     {

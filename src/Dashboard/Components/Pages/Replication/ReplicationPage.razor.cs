@@ -50,15 +50,21 @@ public partial class ReplicationPage
     ];
 
     /// <summary>Selects the rows of the first chart and of the headline, whatever the table's order.</summary>
-    private async Task<string?> ReadWorstAsync(FacetSummary summary)
+    private async Task ReadWorstAsync()
     {
-        if (ShowsRegions || summary.Total == 0)
+        if (ShowsRegions || Summary is not { Total: > 0 } summary)
         {
             _worst = null;
             _candidates = [];
-            return null;
+            return;
         }
 
+        // The table reports a failure, because it calls the same route.
+        await Failures.OfAsync(() => ReadWorstAsync(summary), Text);
+    }
+
+    private async Task ReadWorstAsync(FacetSummary summary)
+    {
         // Only the time lag compares records with bytes.
         var sort = summary.Troubled > 0 ? "-state" : "-behindSeconds";
         var page = await Client.In(Shown.Listed).ListViewRowsAsync<SystemLag>(
@@ -70,45 +76,36 @@ public partial class ReplicationPage
         var isClose = summary.Troubled == 0 && worst?.BehindSeconds - charted?.BehindSeconds < CloseSeconds;
         _worst = isClose ? charted : worst;
         _candidates = page.Items;
-        return null;
-    }
-
-    private string? Attention()
-    {
-        if (Summary is null || IsConsortium)
-        {
-            return null;
-        }
-
-        return TrendWords.Attention(TrendWords.AllAsShown(_candidates, _rows), Summary.Troubled, Text, Clock.Now);
     }
 
     private string? Headline(FacetSummary summary)
     {
-        var shown = TrendWords.AsShown(_worst, _rows);
-        if (shown is SystemLag { Node: { Condition: NodeConditions.CatchingUp } node })
+        if (ShowsRegions)
         {
-            return Text["Lag.NodeIs", node.Id, ConditionWords.Of(node, Text)];
+            return Client.PointInTime is null && Others.Current(Topics.Lag) is { } stores ? Headlines.Regions(stores, Text) : null;
         }
 
+        var shown = TrendWords.AsShown(_worst, _rows);
         if (TrendWords.Growing(shown, Text) is { } growing)
         {
             return growing;
         }
 
-        if (shown is SystemLag { Trend.EmptyInSeconds: not null } worst)
+        if (shown is SystemLag { Trend.EmptyInSeconds: not null } recovering)
         {
-            return Text["Trend.Recovers", TrendWords.NameOf(worst), TrendWords.Of(worst, Text)];
+            return Text["Trend.Recovers", TrendWords.NameOf(recovering), TrendWords.Of(recovering, Text)];
         }
 
-        var isLive = Client.PointInTime is null && (SystemPlaces.MatchesFeed(Navigation.Uri, summary) || ShowsRegions);
-        var stores = isLive ? Others.Current(Topics.Lag) : null;
-        var well = summary.Dormant is { Rows: > 0 } ? Text["Dormant.LagWell"] : Text["Facet.lag.Well"];
-        return stores is null ? summary.Total == 0 ? null : well
-            : IsConsortium ? Text["Consensus.AllCurrent"]
-            : ShowsRegions ? Headlines.Regions(stores, Text)
-            : Headlines.Followers(stores, Text, _rows)
-                ?? Headlines.Regions(stores, Text) ?? (summary.Total == 0 ? null : well);
+        var readers = TrendWords.AllAsShown(_candidates, _rows).Cast<SystemLag>().ToList();
+        return readers.MaxBy(row => row.BehindSeconds) switch
+        {
+            _ when summary.Total == 0 => null,
+            _ when IsConsortium && SystemPlaces.MatchesFeed(Navigation.Uri, summary) => Text["Consensus.AllCurrent"],
+            { BehindSeconds: >= 1 } worst => Text["Fact.Behind", TrendWords.NameOf(worst), Text.Lag(worst.TimeLag)],
+            _ when summary.Dormant is { Rows: > 0 } => Text["Dormant.LagWell"],
+            _ when readers is [] || readers.Exists(row => row.IsAtLeast) => Text["Facet.lag.Well"],
+            _ => Text["Lag.None"],
+        };
     }
 
     private async Task TriggerAsync(string? region)

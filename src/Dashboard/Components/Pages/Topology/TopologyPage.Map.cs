@@ -3,12 +3,14 @@ namespace Quorate.Dashboard.Components.Pages;
 /// <summary>The map combines the evaluated rows with the pushed topology of each region, which is newer.</summary>
 public partial class TopologyPage
 {
-    private List<MapSystem.Box> Boxes()
+    private List<NetworkGroup> Groups() => Sources().ConvertAll(new NetworkDrawing(Text, AddressOf).Of);
+
+    private List<NetworkSource> Sources()
     {
         var rows = _rows.OrderBy(row => row.Name.Length).ThenBy(row => row.Name, StringComparer.Ordinal)
             .ToLookup(row => (row.System, row.Region));
         var unknown = (Summary?.Unknown ?? []).Where(scope => scope.Reason != UnknownReasons.Partial).ToList();
-        List<MapSystem.Box> boxes = [];
+        List<NetworkSource> boxes = [];
         foreach (var cluster in Clusters.Where(cluster => ShowsOwn && cluster.Nodes.Count > 0))
         {
             var region = cluster.Nodes[0].Region;
@@ -17,7 +19,7 @@ public partial class TopologyPage
             if (isSelected && scope?.Reason != UnknownReasons.Unreachable)
             {
                 var isNamed = ShowsAll || rows.Contains((SystemView.Own, region));
-                var nodes = cluster.Nodes.Select(CardOf).ToList();
+                var nodes = cluster.Nodes.OrderBy(node => node.Id, StringComparer.Ordinal).Select(CardOf).ToList();
                 boxes.Add(new(SystemView.Own, isNamed ? region : null, SystemView.Own, nodes, cluster, scope));
             }
         }
@@ -26,7 +28,7 @@ public partial class TopologyPage
         var sources = rows.Select(each => each.Key).Union(unknown.Select(scope => (scope.System, scope.Region)));
         foreach (var (name, region) in sources.OrderBy(each => (each.System != SystemView.Own, each)))
         {
-            if (!boxes.Exists(box => box.Name == name && (box.Region is null || region is null || box.Region == region)))
+            if (!boxes.Exists(box => box.System == name && (box.Region is null || region is null || box.Region == region)))
             {
                 var kind = Summary?.Systems.FirstOrDefault(system => system.Name == name)?.Kind ?? "";
                 var scope = unknown.Find(each => each.System == name && each.Region == region);
@@ -45,14 +47,8 @@ public partial class TopologyPage
         }
 
         // Only the evaluation can show that a node is healthy.
-        var isHealthy = node.Condition == NodeConditions.Healthy;
-        var state = isHealthy ? SystemStates.Unknown : NodeConditions.StateOf(node.Condition, hasQuorum: true);
-        return new(node.Id, node.Role, state, node.Address)
-        {
-            System = SystemView.Own,
-            Node = node,
-            Condition = node.Condition,
-        };
+        var unevaluated = NetworkDrawing.RowOf(node);
+        return node.Condition == NodeConditions.Healthy ? unevaluated with { State = SystemStates.Unknown } : unevaluated;
     }
 
     private string AddressOf(SystemMember row)

@@ -53,15 +53,13 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
 
     private NodeView? Chosen => Opened.Topology?.Nodes.FirstOrDefault(node => node.Id == NodeId);
 
-    private static TimeSpan? Uptime(NodeView node) => node.UptimeMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
+    private bool IsStale => !IsPast && Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale;
 
-    /// <summary>A node that has not responded since the gateway started has no known term or index.</summary>
-    private static NodeView? Reported(NodeView? node) => node is { IsStatusUnknown: false } ? node : null;
+    /// <summary>The drawing shows the gateways. Their table joins it only when one of them needs an action.</summary>
+    private bool ListsGateways => Shown == TopologyViews.Members || (Shown == TopologyViews.Nodes
+        && Clusters.Any(cluster => cluster.Gateways?.All(gateway => gateway.State == GatewayStates.Up) != true));
 
     private IReadOnlyList<RegionLinkView> RegionLinks => ShowsOwn && !IsPast ? Store.Regions?.Links ?? [] : [];
-
-    private string LinkWords(string from, string to) =>
-        ConditionWords.Of(Opened.Topology!.Links.FirstOrDefault(link => link.From == from && link.To == to), Text);
 
     /// <summary>The topology is pushed and can be newer than the row, which then no longer applies.</summary>
     private SystemMember? RowOf(NodeView node) =>
@@ -78,14 +76,6 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
         _rows = rows;
     }
 
-    private string Ahead(NodeView node) => (node.WallClockAheadMs > 0 ? "+" : "") + Text.Milliseconds(node.WallClockAheadMs);
-
-    /// <summary>Whether it is safe to stop it, for whoever does so on its machine; null for a node that does not run.</summary>
-    private QuorumPreflight? IfStopped(NodeView node) =>
-        node.Role != NodeRoles.Offline && Clusters.FirstOrDefault(cluster => cluster.Nodes.Any(each => (each.Region, each.Id) == (node.Region, node.Id))) is { } view
-            ? QuorumPreflight.Of(view, node, FaultActions.Stop)
-            : null;
-
     private string? IfMemberStops(SystemRow row) =>
         row.System == SystemView.Own && Consortium?.VotingMembers().FirstOrDefault(member => member.Name == row.Name) is { } voting
             ? ConsensusWords.Without(Consortium, voting, Text).Sentence
@@ -95,14 +85,16 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
     private string? Verdict(SystemMember row) => row switch
     {
         { State: SystemStates.Unknown } => null,
-        { Node: { } node } => Consortium is null ? IfStopped(node)?.Verdict(Text) : null,
+        { Node: { } node } => Consortium is null ? NodeFacts.IfStopped(node, ClusterOf(node))?.Verdict(Text) : null,
         _ => MapWords.IfStopped(row, Text),
     };
 
-    private string? Affected()
+    private Topology? ClusterOf(NodeView node) =>
+        Clusters.FirstOrDefault(cluster => cluster.Nodes.Any(each => (each.Region, each.Id) == (node.Region, node.Id)));
+
+    private string? Warning()
     {
-        List<string?> parts = [Summary?.Troubled > 0 ? MapWords.Affected(_rows, Text) : null];
-        parts.Add(ShowsOwn ? BrokenLink() : null);
+        List<string?> parts = ShowsOwn ? [BrokenLink(), .. Clusters.Select(DoNotStop)] : [];
         var isReported = Summary is { Troubled: 0, Problems: [{ Kind: ProblemKinds.GatewayMissing }, ..] };
         if (!isReported && Gateways.Find(gateway => gateway.State == GatewayStates.Missing) is { } missing)
         {
@@ -112,15 +104,29 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
         return parts.Exists(part => part is not null) ? string.Join(" · ", parts.OfType<string>()) : null;
     }
 
+    /// <summary>Names the nodes that a degraded cluster cannot lose; null if there are none.</summary>
+    private string? DoNotStop(Topology cluster)
+    {
+        var names = cluster.Nodes.Where(node => node.IfStopped?.Effect == StopEffects.WritesStop).Select(node => node.Id).ToList();
+        if (names is [] || cluster is not { HasQuorum: true, Voters: > 2 })
+        {
+            return null;
+        }
+
+        var either = names is [var only] ? only : Text["Fact.Or", string.Join(Text["Board.Comma"], names.SkipLast(1)), names[^1]];
+        return Text["Fact.DoNotStop", FactWords.Located(either, ShowsAll ? cluster.Nodes[0].Region : null, Text)];
+    }
+
     /// <summary>The first broken link that the state of no node explains; null if there is none.</summary>
     private string? BrokenLink()
     {
         // The headline of one region does not report the faults of another.
         var shown = Clusters.SelectMany(cluster => cluster.Nodes).Select(node => node.Region).ToHashSet();
-        var links = RegionLinks.Where(link => shown.Contains(link.From) && shown.Contains(link.To));
-        if (links.FirstOrDefault(link => link.State is RegionLinkStates.Cut or RegionLinkStates.Down) is { } regions)
+        var links = RegionLinks.Where(way => shown.Contains(way.From) && shown.Contains(way.To));
+        if (links.FirstOrDefault(way => way.State is RegionLinkStates.Cut or RegionLinkStates.Down) is { } regions)
         {
-            return Text["Map.LinkDown", regions.From, regions.To];
+            var link = Text["Fact.Link", regions.From, regions.To];
+            return FactWords.Sentence(link, 1, StateWords.Of("Link", regions.State), Text);
         }
 
         if (Clusters.SelectMany(cluster => cluster.BrokenLinks()).FirstOrDefault() is { } broken)

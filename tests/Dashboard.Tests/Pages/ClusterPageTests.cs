@@ -3,21 +3,21 @@ using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
-public class OverviewPageTests : ConsoleContext
+public class ClusterPageTests : ConsoleContext
 {
     [Fact]
     public void Page_BeforeData_ShowsASkeletonInEveryPart()
     {
-        var page = Open<OverviewPage>("/");
+        var page = Open<ClusterPage>("/cluster");
 
-        Assert.Equal(9, All(page, "skeleton").Count);
+        Assert.Equal(3, All(page, "skeleton").Count);
         Assert.DoesNotContain("NaN", page.Markup);
     }
 
     [Fact]
     public void Page_Snapshots_FillThePartsWithoutReload()
     {
-        var page = Open<OverviewPage>("/");
+        var page = Open<ClusterPage>("/cluster");
 
         ShowCluster(Examples.Cluster());
         Feed.Snapshot(Topics.Leaders, new LeadersPayload([Examples.Term(7)]));
@@ -28,7 +28,7 @@ public class OverviewPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Equal(2, All(page, "event-row").Count));
         var region = Find(page, "overview-region").TextContent;
-        Assert.Contains("3 of 3, tolerates 1 failure", region);
+        Assert.Contains("3 of 3, 1 can fail", region);
         Assert.Contains("n2", region);
         Assert.Contains("1,100\u202f/s", region);
         Assert.Equal("1,234", Value(page, "messages-chart"));
@@ -41,7 +41,7 @@ public class OverviewPageTests : ConsoleContext
     [Fact]
     public void Regions_EachHasItsOwnQuorum()
     {
-        var page = Open<OverviewPage>("/");
+        var page = Open<ClusterPage>("/cluster");
         var (eu, us, ap) = (RegionExamples.Region("eu"), RegionExamples.Region("us"), RegionExamples.Region("ap"));
         ShowCluster(Examples.Cluster(healthy: 2) with { Nodes = [Examples.Node("n2", NodeRoles.Leader) with { Region = "eu" }] });
         Feed.Snapshot(Topics.Lag, RegionExamples.Lag(RegionExamples.Regions(
@@ -51,7 +51,7 @@ public class OverviewPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal(["eu", "us", "ap"], All(page, "overview-region").Select(row => row.GetAttribute("data-key"))));
         var rows = All(page, "overview-region");
         Assert.Equal(["warning", "critical", "unknown"], rows.Select(row => row.GetAttribute("data-severity")));
-        Assert.Contains("2 of 3, the next failure stops writes", rows[0].TextContent);
+        Assert.Contains("2 of 3, none can fail", rows[0].TextContent);
         Assert.Contains("0 of 3, writes unavailable", rows[1].TextContent);
         Assert.Contains("4.5\u202fs", rows[1].TextContent);
         Assert.Contains("unreachable from this gateway", rows[2].TextContent);
@@ -60,7 +60,7 @@ public class OverviewPageTests : ConsoleContext
     [Fact]
     public void Page_QuorumLost_SaysSoInWords()
     {
-        var page = Open<OverviewPage>("/");
+        var page = Open<ClusterPage>("/cluster");
         ShowCluster(Examples.Cluster());
         Eventually(page, () => Assert.Equal("healthy", Find(page, "overview-region").GetAttribute("data-severity")));
 
@@ -73,7 +73,7 @@ public class OverviewPageTests : ConsoleContext
     [Fact]
     public void Page_ConnectionLost_GreysThePartsAndGivesTheirAge()
     {
-        var page = Open<OverviewPage>("/");
+        var page = Open<ClusterPage>("/cluster");
         ShowCluster(Examples.Cluster());
         Eventually(page, () => Assert.Equal("live", Find(page, "overview-regions").GetAttribute("data-state")));
 
@@ -88,12 +88,12 @@ public class OverviewPageTests : ConsoleContext
     [Fact]
     public void Page_NoEvents_SaysWhatWillBeListed()
     {
-        var page = Open<OverviewPage>("/");
+        var page = Open<ClusterPage>("/cluster");
 
         Feed.Snapshot(Topics.Events, new EventsPayload([]));
 
         Assert.Contains("No events yet", Find(page, "empty-state").TextContent);
     }
 
-    private string Value(IRenderedComponent<OverviewPage> page, string chart) => Find(page, chart).QuerySelector("summary b")!.TextContent;
+    private string Value(IRenderedComponent<ClusterPage> page, string chart) => Find(page, chart).QuerySelector("summary b")!.TextContent;
 }

@@ -2,11 +2,9 @@ using Quorate.Dashboard.Components.Controls;
 
 namespace Quorate.Dashboard.Components.Pages;
 
-/// <summary>The quorum and throughput of each region, and the latest events.</summary>
+/// <summary>The quorum and throughput of each region.</summary>
 public partial class ClusterActivity(OtherRegions others)
 {
-    private const int MaxEvents = 7;
-
     /// <summary>A point of a chart covers at least 3 samples, which arrive about 1 s apart.</summary>
     private static readonly TimeSpan ChartInterval = TimeSpan.FromSeconds(2.5);
 
@@ -14,10 +12,10 @@ public partial class ClusterActivity(OtherRegions others)
     private IReadOnlyList<ChartMark> _marks = [];
     private IReadOnlyList<ChartOf> _charts = [];
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Leaders, Topics.Metrics, Topics.Events];
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Leaders, Topics.Metrics];
 
     protected override object? RenderKey => Store.Topology is { Consortium: null } topology
-        ? (_charts, Store.Samples, Store.Events, Store.Regions, RegionRow.Of(topology, regions: null, sample: null)[0], Live.IsLive)
+        ? (_charts, Store.Samples, Store.Regions, RegionRow.Of(topology, regions: null, sample: null)[0], Live.IsLive)
         : null;
 
     [Parameter]
@@ -42,26 +40,26 @@ public partial class ClusterActivity(OtherRegions others)
     {
         _chartedAt = Store.Samples.LastOrDefault()?.At ?? default;
         _marks = ChartMarks.Of(Store, Text);
-        var step = Resampling.StepOf(Window.Of(Store.Samples));
         _charts =
         [
-            Chart("writes-chart", "Overview.Writes", "writesPerSecond", Format.PerSecond, sample => sample.WritesPerSecond, samples => Resampling.Mean(samples, step)),
-            Chart("latency-chart", "Overview.Commit", "writeP99Ms", Text.Milliseconds, sample => sample.WriteP99Ms, samples => Resampling.Highest(samples,
-                step)),
-            Chart("messages-chart", "Overview.Messages", "queuedMessages", Count, sample => sample.QueuedMessages, samples => Resampling.Highest(samples, step)),
-            Chart("waiters-chart", "Overview.Waiters", "lockWaiters", Count, sample => sample.LockWaiters, samples => Resampling.Highest(samples, step)),
+            Chart("writes-chart", "Overview.Writes", "writesPerSecond", Format.PerSecond, sample => sample.WritesPerSecond),
+            Chart("latency-chart", "Overview.Commit", "writeP99Ms", Text.Milliseconds, sample => sample.WriteP99Ms),
+            Chart("messages-chart", "Overview.Messages", "queuedMessages", Count, sample => sample.QueuedMessages),
+            Chart("waiters-chart", "Overview.Waiters", "lockWaiters", Count, sample => sample.LockWaiters),
         ];
     }
 
     /// <summary>With a line for each region, where all are shown.</summary>
     private ChartOf Chart(
-        string id, string title, string metric, Func<double?, string> format, Func<MetricsSample, double?> value, Func<IReadOnlyList<Sample>, IReadOnlyList<Sample>> thin)
+        string id, string title, string metric, Func<double?, string> format, Func<MetricsSample, double?> value)
     {
+        var step = Resampling.StepOf(Window.Of(Store.Samples));
         return others.All.IsEmpty
             ? new ChartOf(id, Title: null, [new Series(Text[title], metric, "", format, Of(Store))])
             : new ChartOf(id, Text[title], [.. others.All.Select(each => new Series(each.Id!, metric, Store.Regions.Hue(each.Id!), format, Of(each.Live.Store)))]);
 
-        IReadOnlyList<Sample> Of(LiveStore store) => thin([.. Window.Of(store.Samples).Select(sample => new Sample(sample.At, value(sample)))]);
+        IReadOnlyList<Sample> Of(LiveStore store) =>
+            Resampling.Highest([.. Window.Of(store.Samples).Select(sample => new Sample(sample.At, value(sample)))], step);
     }
 
     private string QuorumOf(RegionRow row)
@@ -71,7 +69,7 @@ public partial class ClusterActivity(OtherRegions others)
         {
             Severity.Unknown => Text["Overview.Elsewhere"],
             Severity.Critical => $"{voters}{Text["Quorum.Comma"]}{Text["Overview.WritesStopped"]}",
-            _ => $"{voters}{Text["Quorum.Comma"]}{(row.Survives == 0 ? Text["Quorum.NoTolerance"] : Text.Count("Quorum.Survives", row.Survives))}",
+            _ => $"{voters}{Text["Quorum.Comma"]}{MapWords.Spares(row.Survives, Text)}",
         };
     }
 
