@@ -234,6 +234,16 @@ groups:
           description: "Fix time synchronization on the machine. Leases are not affected."
           runbook: "docs/operations/runbook.md#clock_off"
           runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_time_ahead
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="time_ahead"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="time_ahead"} > 0)
+        annotations:
+          summary: "time_ahead{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "cluster.time_ahead_seconds > 60"
+          description: "Check this gateway's clock, then follow the runbook. Leases are not affected."
+          runbook: "docs/operations/runbook.md#time_ahead"
+          runbook_url: "{{ $labels.runbook_url }}"
       - alert: quorate_queue_unattended
         expr: >-
           max without (instance, pod) (quorate_problem_objects{kind="queue_unattended"} or ignoring (system, object, source, overflow, runbook_url)

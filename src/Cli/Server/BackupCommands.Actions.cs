@@ -49,7 +49,7 @@ internal static partial class BackupCommands
     private static async Task RunRestoreAsync(Call call)
     {
         var (store, name) = Open(call.Get(Place));
-        name ??= (await store.BackupsAsync(call.Stop)).FirstOrDefault() ?? throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");
+        name ??= await NewestAsync(call, store);
         var directory = Path.GetFullPath(call.Get(Data)!);
         if (call.Get(NewGenesis) is not null)
         {
@@ -71,6 +71,25 @@ internal static partial class BackupCommands
                 call.Print(new { Name = name, Data = directory }, name);
             }
         }
+    }
+
+    private static async Task<string> NewestAsync(Call call, BackupStore store)
+    {
+        var backups = await store.BackupsAsync(call.Stop);
+        if (backups is not [var newest, ..])
+        {
+            throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");
+        }
+
+        if (BackupStore.IsFromTheFuture(newest)
+            && backups.Find(name => !BackupStore.IsFromTheFuture(name)) is { } other)
+        {
+            throw new ExitException(
+                Exit.Usage,
+                $"{newest} is dated in the future, so it can be older than {other}. Name the file to restore.");
+        }
+
+        return newest;
     }
 
     /// <summary>Where the cluster still runs, a restore makes a second one that gives out the same locks: it has a say.</summary>
@@ -121,7 +140,14 @@ internal static partial class BackupCommands
         try
         {
             var backups = await store.BackupsAsync(stop);
-            foreach (var old in backups.Where(each => each != name).Skip(keep - 1))
+            var future = backups.FindAll(each => each != name && BackupStore.IsFromTheFuture(each));
+            if (future is [var latest, ..])
+            {
+                Call.Complain(
+                    $"--keep neither counts nor deletes backups that are dated in the future, such as {latest}.");
+            }
+
+            foreach (var old in backups.Except([name, .. future]).Skip(keep - 1))
             {
                 await store.DeleteAsync(old, stop);
             }

@@ -6,11 +6,19 @@ namespace Quorate.Cli;
 /// <summary>Where backups are kept: a directory, or a folder in S3-compatible storage.</summary>
 internal abstract partial class BackupStore
 {
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
+
     public static BackupStore At(string place) => place.Split('/', 4) is ["s3:", "", var bucket, .. var rest]
         ? new S3BackupStore(bucket, rest is [{ Length: > 0 } folder] ? folder.TrimEnd('/') + "/" : "")
         : new Folder(place);
 
-    public static string NewName() => FormattableString.Invariant($"quorate-{DateTime.UtcNow:yyyyMMdd'T'HHmmssfff}Z.tar");
+    public static string NewName() => NameAt(DateTime.UtcNow);
+
+    /// <summary>
+    /// Whether a backup is dated in the future. Its clock or this one is wrong, so its age is unknown.
+    /// </summary>
+    public static bool IsFromTheFuture(string name) =>
+        string.CompareOrdinal(name, NameAt(DateTime.UtcNow + MaxClockSkew)) > 0;
 
     /// <summary>Newest first. Whatever else lies there is left alone.</summary>
     public async Task<List<string>> BackupsAsync(CancellationToken stop) =>
@@ -30,6 +38,8 @@ internal abstract partial class BackupStore
     }
 
     protected abstract Task<List<string>> NamesAsync(CancellationToken stop);
+
+    private static string NameAt(DateTime at) => FormattableString.Invariant($"quorate-{at:yyyyMMdd'T'HHmmssfff}Z.tar");
 
     [GeneratedRegex(@"^quorate-\d{8}T\d{9}Z\.tar$")]
     private static partial Regex OwnName();

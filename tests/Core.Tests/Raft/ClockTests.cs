@@ -50,6 +50,32 @@ public sealed class ClockTests
         Assert.InRange(Write().Time.UnixMs - before.Time.UnixMs, 0, RaftConfig.ClockBudgetMs + (2 * RoundMs));
     }
 
+    [Theory]
+    [InlineData(true, 3, 0, true)]
+    [InlineData(false, 3, 0, false)]
+    [InlineData(true, 1, 0, false)]
+    [InlineData(true, 3, -FarMs, false)]
+    public void Entry_AfterAllClocksWereAhead_ReturnsToTheTimeOfAMajority_IfThatCanBeRight(
+        bool isAllowed, int corrected, long errorMs, bool returns)
+    {
+        var before = Write();
+        Leader.Raft!.CanTurnTimeBack = isAllowed;
+        Array.ForEach(_nodes, node => node.WallAheadMs = FarMs);
+        Pass(10);
+        var ahead = Write();
+
+        foreach (var node in _nodes.OrderBy(node => node != Leader).Take(corrected))
+        {
+            node.WallAheadMs = errorMs;
+        }
+
+        Pass(10);
+        var after = Write();
+
+        Assert.Equal(returns, after.Time < ahead.Time);
+        Assert.True(after.Time > before.Time);
+    }
+
     [Fact]
     public void Lease_NobodyLeads_StandsStillAndGoesOnFromTheNewestHeard()
     {

@@ -57,6 +57,19 @@ public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase
     }
 
     [Fact]
+    public async Task Backup_FromTheFuture_DisplacesNoOther_AndIsNotRestoredAsTheNewest()
+    {
+        string[] names =
+            ["quorate-20200101T000000000Z.tar", "quorate-20200102T000000000Z.tar", "quorate-29990101T000000000Z.tar"];
+        Array.ForEach(names, name => File.WriteAllText(Path.Combine(Shell.Home, name), "a backup"));
+
+        await RunAsync($"backup '{Shell.Home}' --keep 2");
+
+        Assert.Equal([false, true, true], names.Select(name => File.Exists(Path.Combine(Shell.Home, name))));
+        (await RunAsync($"restore '{Shell.Home}' --data '{Shell.Home}/n1'")).Failed(64, "is dated in the future");
+    }
+
+    [Fact]
     public async Task Restore_FromADirectoryWithoutBackups_CreatesNothing()
     {
         (await RunAsync($"restore '{Shell.Home}' --data '{Shell.Home}/n1'")).Failed(66, "There is no backup");

@@ -6,6 +6,7 @@ using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Consortium;
 using Quorate.Peers;
 using Quorate.Tendermint;
+using IConsortium = Quorate.Gateway.Api.IConsortium;
 
 namespace Quorate.Gateway.Tests.CliCommands;
 

@@ -35,6 +35,32 @@ public sealed class HealthRulesTests
     public void ClockRule_HasTheBudgetOfTheNodes() =>
         Assert.Equal(NodeView.ClockBudgetMs, Threshold.Parse(ProblemKindInfo.Of(ProblemKinds.ClockOff).Expression)!.Limit);
 
+    [Theory]
+    [InlineData(59, 59, null)]
+    [InlineData(3600, 0, "dates new data 3,600 s ahead")]
+    [InlineData(0, 3600, "dates new documents 3,600 s ahead")]
+    public void Time_ThatCannotGoBack_IsAProblem(double entries, double documents, string? expected)
+    {
+        var judge = new HealthJudge();
+        var facts = Of(Healthy with { TimeAheadSeconds = entries, DocumentsAheadSeconds = documents });
+        judge.Judge(facts);
+
+        var problems = judge.Judge(facts with { Now = Now.AddSeconds(30) }).View.Items;
+
+        Assert.Equal(expected is null ? [] : [ProblemKinds.TimeAhead], problems.Select(problem => problem.Kind));
+        Assert.All(problems, problem => Assert.Contains(expected!, problem.Message));
+    }
+
+    [Fact]
+    public void Problem_ThatBeganWhileTheClockWasAhead_FiresAfterTheCorrection()
+    {
+        var judge = new HealthJudge();
+        var broken = Of(new ClusterFacts(Cluster(healthy: 2)));
+        Assert.Empty(judge.Judge(broken with { Now = Now.AddYears(1) }).View.Items);
+
+        Assert.Contains(judge.Judge(broken).View.Items, problem => problem.Kind == ProblemKinds.NodeAway);
+    }
+
     [Fact]
     public void Rules_StandInTheOrderOfTheirSeverity()
     {

@@ -15,7 +15,7 @@ public sealed class ReplayClassificationTests
         election_vacant follower_away follower_behind gateway_missing
         glass_broken leaders_lost ledger_account_low link_expired link_frozen link_stalled
         lock_awaited log_untrimmed member_slashed node_too_small queue_abandoned queue_behind queue_full queue_growing queue_unattended quota_full quota_near
-        region_away region_behind runs_failed runs_stuck stake_unweighted tasks_unattended
+        region_away region_behind runs_failed runs_stuck stake_unweighted tasks_unattended time_ahead
         """;
 
     private const string WithheldMetrics = "^(sync_|conflicts_|quorate_(anchoring_|blob|cache_|election|follower_|keys|link_|lock|messages|procedure_|queue"

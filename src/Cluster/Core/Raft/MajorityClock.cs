@@ -1,8 +1,8 @@
 namespace Quorate.Core.Raft;
 
 /// <summary>
-/// What the wall clocks of the members show, as far as they said. The time of entries can never go back, so that no single node may
-/// push it: it keeps within a budget of what a majority's clocks show.
+/// What the wall clocks of the members show, as far as they said. No single node may
+/// push the time of entries: it keeps within a budget of what a majority's clocks show.
 /// </summary>
 internal sealed class MajorityClock
 {
@@ -14,6 +14,8 @@ internal sealed class MajorityClock
 
     // The latest that a majority's clocks have reached; null as long as no majority has said anything.
     private long? _reached;
+
+    public bool IsKnown => _reached is not null;
 
     public void Hear(NodeId node, long wallMs, long stopwatchMs)
     {

@@ -6,6 +6,11 @@ namespace Quorate.Core.Raft;
 /// </summary>
 public sealed partial class RaftNode
 {
+    /// <summary>
+    /// After a smaller correction of the clocks, the time of entries stands still until they have caught up.
+    /// </summary>
+    internal const long MaxStandstillMs = 10_000;
+
     private readonly MajorityClock _clocks = new();
     private readonly LeaseClock _lease;
 
@@ -22,6 +27,19 @@ public sealed partial class RaftNode
 
     /// <summary>On a leader: how far its own wall clock is ahead of a majority's; null when it is not known.</summary>
     public long? ClockAheadMs => Role == RaftRole.Leader ? _clocks.AheadMs(Id) : null;
+
+    /// <summary>Whether every member applies an entry that is dated before its predecessor.</summary>
+    public bool CanTurnTimeBack { get; set; }
+
+    /// <summary>
+    /// On a leader: whether the next entry returns to the time of a majority's clocks, which have been corrected. Lease
+    /// time is never ahead of the true time, so a clock that is behind it is wrong, and is not followed.
+    /// </summary>
+    public bool TurnsTimeBack => CanTurnTimeBack && _clocks.IsKnown
+        && MajorityMs < _log.LastTime.UnixMs - MaxStandstillMs
+        && MajorityMs > _log.LastLease.Ms - MaxStandstillMs;
+
+    private long MajorityMs => _clocks.Within(_wallMs, StopwatchMs);
 
     /// <summary>Tells the clocks. Only a leader uses them, to stamp entries.</summary>
     /// <param name="unixMs">The wall clock, in milliseconds since 1970-01-01 UTC; it need not be right nor monotonic.</param>
@@ -54,7 +72,8 @@ public sealed partial class RaftNode
 
     private void EndClocks() => _lease.Hear(Term, Lease);
 
-    private HlcTimestamp NextTime() => HlcTimestamp.After(_log.LastTime, _clocks.Within(_wallMs, StopwatchMs));
+    private HlcTimestamp NextTime() =>
+        HlcTimestamp.After(TurnsTimeBack ? HlcTimestamp.Zero : _log.LastTime, MajorityMs);
 
     private LeaseTime NextLease() => _config.Rules.NextLease(_lease.Now, _wallMs, _log.LastLease);
 }

@@ -93,6 +93,7 @@ public sealed partial class ClusterState
         }
 
         request = default;
+        FollowTime(entry);
         _calendar = Calendar.Follow(entry.Time, entry.Lease);
         (Time, Lease) = (entry.Time, entry.Lease);
 
@@ -142,6 +143,21 @@ public sealed partial class ClusterState
 
     /// <summary>A copy that does not change, taken in no time.</summary>
     public FrozenState Freeze() => new(this);
+
+    private void FollowTime(Entry entry)
+    {
+        if (Formats.Version < FormatTable.SurvivesWrongClocks)
+        {
+            return;
+        }
+
+        foreach (var table in entry.Time < Time ? _tables : [])
+        {
+            table.TurnTimeBack(Time);
+        }
+
+        Documents.AdvanceRetention(Time, entry.Time, entry.Lease.Ms - Lease.Ms);
+    }
 
     private CommandResult ApplyCommand(Entry entry, in ApplyContext context, out RequestId request)
     {

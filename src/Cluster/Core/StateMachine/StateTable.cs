@@ -22,6 +22,14 @@ public abstract class StateTable
     /// <returns>Null if no motion depends on items of this kind.</returns>
     internal virtual ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => null;
 
+    /// <summary>
+    /// Comes before an entry that is dated before its predecessor. Stamps that order writes must still grow.
+    /// </summary>
+    /// <param name="latest">The time of the predecessor.</param>
+    internal virtual void TurnTimeBack(HlcTimestamp latest)
+    {
+    }
+
     /// <summary>Ends what has ended by now; comes before every entry.</summary>
     internal virtual void ExpireDue(in ApplyContext context)
     {

@@ -124,6 +124,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
         _diskProgressAtUs = _savesOutstanding == 0 ? stopwatchUs : _diskProgressAtUs;
         node.ObserveTime(unixMs, stopwatchUs);
         node.Report = new MemberReport(unixMs, world.HasRoom, world.Capacity, world.Format - 1);
+        node.CanTurnTimeBack = world.Fill.Format >= FormatTable.SurvivesWrongClocks;
         node.Tick();
         KeepQuota();
         KeepFormat();
@@ -135,8 +136,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
 
         // One clock entry at a time, and only when no other entry will carry the time anyway.
         if (node.Role == RaftRole.Leader
-            && world.NextDue is { } due
-            && (due < node.Lease || node.LastLease.AddMs(UntoldLeaseMs) < node.Lease)
+            && (node.TurnsTimeBack || IsLeaseTimeDue())
             && node.CommitIndex >= _clockEntry
             && node.CommitIndex == node.LastIndex)
         {
@@ -144,6 +144,9 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
             _clockEntry = proposed.Status == ProposeStatus.Accepted ? proposed.First : _clockEntry;
         }
     }
+
+    private bool IsLeaseTimeDue() =>
+        world.NextDue is { } due && (due < node.Lease || node.LastLease.AddMs(UntoldLeaseMs) < node.Lease);
 
     private void KeepMembers()
     {

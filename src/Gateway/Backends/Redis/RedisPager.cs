@@ -130,7 +130,7 @@ internal sealed class RedisPager(RedisServers redis)
     /// <returns>Null if the server rejects it. Plain commands then either succeed or report the cause.</returns>
     public async Task<RedisResult?> TryScriptAsync(string server, string script, IEnumerable<object> keys, object[] arguments)
     {
-        if (redis.Time.GetUtcNow() - _deniedAt < DeniedPause)
+        if ((redis.Time.GetUtcNow() - _deniedAt).Duration() < DeniedPause)
         {
             return null;
         }

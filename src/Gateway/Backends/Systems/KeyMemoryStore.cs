@@ -19,6 +19,7 @@ internal sealed class KeyMemoryStore(ClusterClient cluster, TimeProvider time)
     private static readonly TimeSpan IntervalAfterWrite = TimeSpan.FromSeconds(20);
     private static readonly SharedRecords<StoredKeys> Records = new(RecordBudget.KnownKeys);
 
+    private readonly RetentionTime _retention = new(time);
     private Dictionary<SystemWatch, long> _imported = [];
     private TimeSpan _dueAt;
 
@@ -89,9 +90,10 @@ internal sealed class KeyMemoryStore(ClusterClient cluster, TimeProvider time)
     private RememberedKey[] Select(IEnumerable<RememberedKey> keys)
     {
         var bytes = 0;
+        var now = _retention.Read();
         return
         [
-            .. keys.Where(key => !key.IsExpiredAt(time.GetUtcNow()))
+            .. keys.Where(key => !key.IsExpiredAt(now))
                 .OrderBy(key => key.Type == RememberedKey.Lock).ThenByDescending(key => key.SeenOn)
                 .ThenBy(key => key.Name, StringComparer.Ordinal).ThenBy(key => key.Type, StringComparer.Ordinal).DistinctBy(key => key.Name)
                 .TakeWhile(key => (bytes += JsonSerializer.SerializeToUtf8Bytes(key, ContractJson.Options).Length + 1) < MaxBytes),

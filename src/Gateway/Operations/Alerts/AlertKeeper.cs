@@ -157,7 +157,8 @@ internal sealed partial class AlertKeeper(
             await Heartbeats.TryPutAsync(Cluster, name, null, heartbeat.Revision, cancel);
         }
 
-        foreach (var (id, silence) in AlertLedger.Silences.Read(Cluster).Where(silence => silences.HasEnded(silence.Value.Value)))
+        foreach (var (id, silence) in AlertLedger.Silences.Read(Cluster)
+            .Where(silence => silences.CanDelete(silence.Value.Value)))
         {
             await AlertLedger.Silences.TryPutAsync(Cluster, id, null, silence.Revision, cancel);
         }

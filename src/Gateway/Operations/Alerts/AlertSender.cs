@@ -34,7 +34,7 @@ internal sealed class AlertSender(
     public async Task SendAsync(IReadOnlyList<QueuedNotification> queued, CancellationToken cancel)
     {
         var now = time.GetUtcNow();
-        _summarizedAt = _summarizedAt.Where(each => now - each.Value < GroupInterval).ToDictionary();
+        _summarizedAt = _summarizedAt.Where(each => (now - each.Value).Duration() < GroupInterval).ToDictionary();
         _deliveries = queued.SelectMany(each => each.Alerts, (each, alert) => KeyOf(alert, each.Channel)).Distinct()
             .ToDictionary(key => key, key => _deliveries.GetValueOrDefault(key) ?? new Delivery(now));
 

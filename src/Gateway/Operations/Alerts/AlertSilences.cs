@@ -1,3 +1,5 @@
+using Quorate.Gateway.Hosting;
+
 namespace Quorate.Gateway.Alerts;
 
 /// <summary>
@@ -5,17 +7,16 @@ namespace Quorate.Gateway.Alerts;
 /// </summary>
 internal sealed class AlertSilences(AlertLedger ledger, IIncidentLookup incidents, TimeProvider time)
 {
+    private readonly RetentionTime _retention = new(time);
+
     public static bool Matches(SilenceView silence, AlertView alert) =>
         silence.Rule == alert.Rule && (silence.Subject is null || IsNameOf(alert.Problem, silence.Subject));
 
-    /// <summary>
-    /// A problem that returns at the end of the window fires only after its delay, so the silence is kept for longer.
-    /// </summary>
-    public bool HasEnded(SilenceView silence) =>
-        silence.Until <= time.GetUtcNow() || time.GetUtcNow() - IncidentOf(silence)?.End > 3 * IncidentScope.ReopenWindow;
+    public bool CanDelete(SilenceView silence) => HasEnded(silence, _retention.Read());
 
     public IEnumerable<SilenceView> Active() => ledger.ReadSilences().Values
-        .Where(silence => !HasEnded(silence) && (silence.IncidentId is null || IncidentOf(silence) is { End: null }));
+        .Where(silence => !HasEnded(silence, time.GetUtcNow()))
+        .Where(silence => silence.IncidentId is null || IncidentOf(silence) is { End: null });
 
     /// <summary>Returns a function that finds the longest of the active silences that cover an alert.</summary>
     public Func<AlertView, SilenceView?> Covering()
@@ -36,6 +37,12 @@ internal sealed class AlertSilences(AlertLedger ledger, IIncidentLookup incident
     private static bool Covers(SilenceView silence, AlertView alert) => silence.Severity is { } worst
         ? ProblemGrouping.Order(alert.Problem.Severity) >= ProblemGrouping.Order(worst)
         : Matches(silence, alert);
+
+    /// <summary>
+    /// A problem that returns at the end of the window fires only after its delay, so the silence is kept for longer.
+    /// </summary>
+    private bool HasEnded(SilenceView silence, DateTimeOffset now) =>
+        silence.Until <= now || now - IncidentOf(silence)?.End > 3 * IncidentScope.ReopenWindow;
 
     private IncidentScope? IncidentOf(SilenceView silence) => silence.IncidentId is { } id ? incidents.ScopeOf(id) : null;
 }

@@ -27,6 +27,8 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     /// <summary>The problems without a verdict whose start is remembered while their rule cannot tell.</summary>
     private const int MaxUndecided = 1000;
 
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
+
     /// <summary>A round sees a reading up to this much later than it began.</summary>
     private static readonly TimeSpan ReadingDelay = TimeSpan.FromSeconds(2);
 
@@ -245,10 +247,12 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
                 continue;
             }
 
+            // A problem that began while the clock was ahead would otherwise wait until the clock reaches that time.
+            var isMisdated = found.Since is null && since - now > MaxClockSkew;
             var fires = found.IsUnknown
                 ? isFiring
-                : now - since >= rule.After
-                    && (reportedSince is not null || !Waits(rule, found, problem, answer.Facts!, facts));
+                : isMisdated || (now - since >= rule.After
+                    && (reportedSince is not null || !Waits(rule, found, problem, answer.Facts!, facts)));
             unconfirmed.Remove(subject);
             var verdict = new Verdict(rule.Name, problem, fires, IsDated: found.Since is not null)
             {

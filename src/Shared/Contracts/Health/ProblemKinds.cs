@@ -132,6 +132,11 @@ public static class ProblemKinds
         "Fix time synchronization on the machine. Leases are not affected.", IsObserved = true)]
     public const string ClockOff = "clock_off";
 
+    /// <summary>The cluster dates new data in the future, because a clock was ahead. Value: seconds.</summary>
+    [Rule(ProblemObject.Node, Warning, 30, "cluster.time_ahead_seconds > 60",
+        "Check this gateway's clock, then follow the runbook. Leases are not affected.", ReleasedAs = ClockOff)]
+    public const string TimeAhead = "time_ahead";
+
     /// <summary>Nobody takes the messages of a queue. Value: messages that wait.</summary>
     [Rule(ProblemObject.Queue, Warning, 60, "queue.unattended_messages < 100000", "Start a consumer or purge the queue.",
         QueueRank = 2, NeedsWrites = true, IsDiagnosis = true, WorsensTo = [QueueAbandoned])]

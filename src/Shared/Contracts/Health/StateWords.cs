@@ -42,6 +42,7 @@ internal static class StateWords
         Has("signed twice", "Standing.double_signed", "RowProblem.double_signing"),
         Has("diverged", "Standing.diverged", "RowProblem.state_diverged"),
         Has("clock skew", "RowProblem.clock_off"),
+        Label("time ahead", "RowProblem.time_ahead"),
         Label("disk full", "RowProblem.disk_full"),
         Label("disk nearly full", "RowProblem.disk_low"),
         Label("slow disk", "RowProblem.disk_slow"),

@@ -25,7 +25,8 @@ internal sealed class Invariants(RaftCluster cluster)
         {
             var previous = entry.Index.Previous;
             var before = previous > node.Log.Snapshot.Index ? node.Log[previous].Time : node.Log.Snapshot.Time;
-            Assert.True(entry.Time > before, $"{node.Id}: time stands still at entry {entry.Index}");
+            var isCorrection = entry.Time < before.AddMs(-RaftNode.MaxStandstillMs);
+            Assert.True(entry.Time > before || isCorrection, $"{node.Id}: time stands still at entry {entry.Index}");
         }
 
         foreach (var entry in ready.Committed)

@@ -7,6 +7,7 @@ internal static class CacheFormat
 {
     public const byte CacheItemTag = 90;
     public const byte CacheCountersTag = 91;
+    public const byte CacheStampTag = 182;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {

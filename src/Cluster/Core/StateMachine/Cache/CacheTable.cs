@@ -37,6 +37,11 @@ public sealed class CacheTable : StateTable
     private readonly SortedSet<(long Revision, string Key)> _whole = new(Comparer<(long, string)>.Create(ByRevision));
     private readonly SortedSet<(long Revision, string Key)> _spilled = new(Comparer<(long, string)>.Create(ByRevision));
 
+    /// <summary>
+    /// Redis keeps the value with the highest stamp, so stamps do not go back with the time of entries.
+    /// </summary>
+    private HlcTimestamp _leastStamp;
+
     /// <summary>Keys, with or without their values.</summary>
     public int Count => _items.Count;
 
@@ -57,10 +62,19 @@ public sealed class CacheTable : StateTable
 
     internal override StateFormat? Format => CacheFormat.Declare;
 
+    internal override void TurnTimeBack(HlcTimestamp latest) =>
+        _leastStamp = latest > _leastStamp ? latest : _leastStamp;
+
     internal override IEnumerable<SnapshotRecord> Freeze()
     {
         var counters = Counters;
         var items = SnapshotRecord.Of(CacheFormat.CacheItemTag, _items.Freeze(), CacheFormat.Write);
+        var stamp = _leastStamp;
+        if (stamp != HlcTimestamp.Zero)
+        {
+            items = items.Append(new(CacheFormat.CacheStampTag, writer => writer.Time(stamp)));
+        }
+
         return counters == CacheCounters.Zero ? items : items.Prepend(new SnapshotRecord(CacheFormat.CacheCountersTag, writer => CacheFormat.Write(writer, counters)));
     }
 
@@ -70,6 +84,9 @@ public sealed class CacheTable : StateTable
         {
             case CacheFormat.CacheItemTag:
                 Store(CacheFormat.ReadItem(ref reader));
+                return true;
+            case CacheFormat.CacheStampTag:
+                _leastStamp = reader.Time();
                 return true;
             case CacheFormat.CacheCountersTag:
                 Counters = CacheFormat.ReadCounters(ref reader);
@@ -109,10 +126,22 @@ public sealed class CacheTable : StateTable
         }
 
         var expiresAt = ValueExpiry.Of(put.TtlMs, put.ExpiresAtMs, former?.ExpiresAt, context);
-        Store(new CacheItem(put.Key, put.Value, put.Value.Length, context.Index, context.Time, expiresAt));
+        var stamp = NextStamp(context);
+        Store(new CacheItem(put.Key, put.Value, put.Value.Length, context.Index, stamp, expiresAt));
         context.Events.Add(new StateEvent.CacheChanged(put.Key));
         MakeRoom(context);
-        return new CommandResult.CacheWritten(context.Index, context.Time, expiresAt);
+        return new CommandResult.CacheWritten(context.Index, stamp, expiresAt);
+    }
+
+    private HlcTimestamp NextStamp(in ApplyContext context)
+    {
+        if (context.Time >= _leastStamp)
+        {
+            return context.Time;
+        }
+
+        _leastStamp = new(_leastStamp.Value + 1);
+        return _leastStamp;
     }
 
     private CommandResult.CacheDeleted Delete(CacheDelete delete, in ApplyContext context)
@@ -123,7 +152,7 @@ public sealed class CacheTable : StateTable
             Forget(item, context);
         }
 
-        return new CommandResult.CacheDeleted(context.Index, context.Time, item is not null);
+        return new CommandResult.CacheDeleted(context.Index, NextStamp(context), item is not null);
     }
 
     /// <summary>Lets values give way and then keys, until no more than this is left.</summary>

@@ -122,10 +122,11 @@ public sealed partial class DocumentTable
     /// <summary>Forgets deletions that every region has had ten days to learn of.</summary>
     internal override void ExpireDue(in ApplyContext context)
     {
-        _ownDrops.Expire(context.Time);
-        _hidden.Expire(context.Time);
-        Changes.Expire(context.Time);
-        foreach (var (name, key) in regions.OldDeletions(context.Time))
+        var now = RetentionTime(context);
+        _ownDrops.Expire(now);
+        _hidden.Expire(now);
+        Changes.Expire(now);
+        foreach (var (name, key) in regions.OldDeletions(now))
         {
             if (Get(name) is { } collection)
             {

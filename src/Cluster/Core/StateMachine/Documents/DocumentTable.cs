@@ -60,13 +60,15 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
     internal override StateFormat? Format => DocumentFormat.Declare;
 
     internal override IEnumerable<SnapshotRecord> Freeze() =>
-        DocumentRecords.Of(_set.Freeze()).Concat(_ownDrops.Freeze()).Concat(_hidden.Freeze()).Concat(Changes.Freeze());
+        DocumentRecords.Of(_set.Freeze()).Concat(_ownDrops.Freeze()).Concat(_hidden.Freeze()).Concat(Changes.Freeze())
+            .Concat(FreezeRetention());
 
     internal override bool Restore(byte tag, ref ByteReader reader) =>
         DocumentRecords.Restore(tag, ref reader, _set)
         || _ownDrops.Restore(tag, ref reader)
         || _hidden.Restore(tag, ref reader)
-        || Changes.Restore(tag, ref reader);
+        || Changes.Restore(tag, ref reader)
+        || RestoreRetention(tag, ref reader);
 
     /// <summary>Reduces <see cref="EvictableBytes"/> to at most this size. Each kind of record keeps up to a third of it.</summary>
     internal void Shorten(long bytes)

@@ -93,8 +93,14 @@ public sealed class FormatTable : StateTable
     /// </summary>
     public const int FencesUploads = 10;
 
+    /// <summary>
+    /// From this version on, the time of entries goes back when the clocks are corrected, and tombstones expire by a
+    /// <see cref="RetentionClock"/>.
+    /// </summary>
+    public const int SurvivesWrongClocks = 11;
+
     /// <summary>The newest version that this program understands.</summary>
-    public static int Newest => Math.Max(KeepsUnseenWrites, StateFormats.Commands.Newest);
+    public static int Newest => Math.Max(SurvivesWrongClocks, StateFormats.Commands.Newest);
 
     /// <summary>The version that the cluster writes.</summary>
     public int Version { get; private set; } = 1;

@@ -6,6 +6,7 @@ namespace Quorate.Core.StateMachine.Regions;
 internal static class RegionFormat
 {
     public const byte RegionTag = 78;
+    public const byte SeenTag = 181;
     public const byte ConflictTag = 79;
     public const byte DeletionGuardTag = 65;
     public const byte HeldDeletionTag = 66;

@@ -11,7 +11,8 @@ public sealed partial class RegionTable
     {
         if (Settings is not { } settings)
         {
-            return [];
+            var latest = Seen;
+            return latest == HlcTimestamp.Zero ? [] : [new(RegionFormat.SeenTag, writer => writer.Time(latest))];
         }
 
         var (seen, forgotten, found, forks) = (Seen, Forgotten, Conflicts.FreezeFound(), Forks);
@@ -37,6 +38,9 @@ public sealed partial class RegionTable
             case RegionFormat.RegionTag:
                 (Settings, Seen, Forgotten) = (RegionFormat.ReadSettings(ref reader), reader.Time(), reader.VarInt());
                 Conflicts.RestoreFound(ref reader);
+                return true;
+            case RegionFormat.SeenTag:
+                Seen = reader.Time();
                 return true;
             case RegionFormat.ForkNamesTag:
                 Forks = reader.OneOf<ForkNames>();

@@ -53,7 +53,8 @@ public sealed partial class RegionTable(Outbox outbox) : StateTable
     /// <summary>The time of a change that this region makes now: after everything that it has seen.</summary>
     internal HlcTimestamp Stamp(HlcTimestamp now)
     {
-        if (Settings is null)
+        // Without other regions, only a correction of the clocks sets it.
+        if (Settings is null && now >= Seen)
         {
             return now;
         }

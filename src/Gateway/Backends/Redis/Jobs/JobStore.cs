@@ -22,7 +22,7 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
     private static readonly TimeSpan ReusePerClient = TimeSpan.FromMilliseconds(10);
 
     private DateTimeOffset _clientsDeniedAt;
-    private (Dictionary<string, int>? Counts, DateTimeOffset Until) _clients;
+    private (Dictionary<string, int>? Counts, TimeSpan Until) _clients;
 
     /// <summary>After this time, a list returns the jobs that it has read, and a cursor.</summary>
     public TimeSpan TimePerPage => redis.Deadlines.Of(Budget.Patience);
@@ -80,12 +80,12 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
     public async Task<Dictionary<string, int>?> CountClientsAsync(Func<string, string> keyOf)
     {
         var clients = ClientServers.Max(server => server.Number("connected_clients")) ?? 0;
-        if (Time.GetUtcNow() - _clientsDeniedAt < DeniedPause)
+        if ((Time.GetUtcNow() - _clientsDeniedAt).Duration() < DeniedPause)
         {
             return null;
         }
 
-        if (clients > FewClients && Time.GetUtcNow() < _clients.Until)
+        if (clients > FewClients && Time.GetUptime() < _clients.Until)
         {
             return _clients.Counts;
         }
@@ -93,7 +93,7 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
         try
         {
             var counts = (await ListClientsAsync(keyOf)).CountBy(client => keyOf(client["name"])).ToDictionary();
-            _clients = (counts, Time.GetUtcNow() + (ReusePerClient * (clients - FewClients)));
+            _clients = (counts, Time.GetUptime() + (ReusePerClient * (clients - FewClients)));
             ClientsGap = null;
             return counts;
         }

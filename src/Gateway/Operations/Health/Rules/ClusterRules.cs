@@ -16,6 +16,12 @@ internal sealed record ClusterFacts(Topology Topology) : AreaFacts
     /// <summary>The time of the last backup or, without one, the start of the oldest known term.</summary>
     public DateTimeOffset? BackedUpAt { get; init; }
 
+    /// <summary>The seconds by which the time of entries is ahead of this gateway's clock.</summary>
+    public double TimeAheadSeconds { get; init; }
+
+    /// <summary>The same for the time of new document versions, which cannot go back.</summary>
+    public double DocumentsAheadSeconds { get; init; }
+
     /// <summary>The nodes that may be restarting, and since when.</summary>
     public IReadOnlyDictionary<string, DateTimeOffset> Restarting { get; init; } = new Dictionary<string, DateTimeOffset>();
 
@@ -119,9 +125,14 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
             IsConnecting = !_hasConnected && now - _startedAt < FirstConnection,
             Gateway = topology.Nodes.Any(ClusterFacts.IsSilent) ? gateway.Value : null,
             SpareLostAt = now - _spareLostAt < MaxConfirmation ? _spareLostAt : null,
-            LeadersLost = elections.FindAll(at => now - at < HealthRules.Recently),
+            LeadersLost = elections.FindAll(at => (now - at).Duration() < HealthRules.Recently),
             BackedUpAt = Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? Times.Of(firstTerm?.From),
+            TimeAheadSeconds = SecondsAhead(cluster.Peek(state => state.Time)),
+            DocumentsAheadSeconds = SecondsAhead(cluster.Peek(state => state.Regions.Seen)),
         };
+
+        // The nodes use the system's clock.
+        static double SecondsAhead(HlcTimestamp time) => (Times.Of(time) - DateTimeOffset.UtcNow).TotalSeconds;
     }
 
     [Finds(ProblemKinds.NoQuorum)]
@@ -219,6 +230,16 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         let off = Math.Abs(node.Ahead!.Value)
         let message = Invariant($"{node.Id} has clock skew: its clock is {off / 1000.0:0.0} s {(node.Ahead > 0 ? "fast" : "slow")}.")
         select new Finding(Named(node.Id), message, node.Ahead, Measure: off);
+
+    [Finds(ProblemKinds.TimeAhead)]
+    public static IEnumerable<Finding> TimeAhead(ClusterFacts facts)
+    {
+        var ahead = Math.Max(facts.TimeAheadSeconds, facts.DocumentsAheadSeconds);
+        var data = facts.DocumentsAheadSeconds > facts.TimeAheadSeconds + 1 ? "documents" : "data";
+        var until = Invariant($"{ahead:N0} s ahead of this gateway's clock");
+        var message = $"The cluster dates new {data} {until}, and cannot set that time back. Their ages are wrong.";
+        return ahead > 0 ? [new Finding(WholeCluster, message, ahead)] : [];
+    }
 
     [Finds(ProblemKinds.NodeTooSmall)]
     public static IEnumerable<Finding> SmallNodes(ClusterFacts facts) =>

@@ -83,13 +83,14 @@ internal sealed class GatewayRules(
         Untried =
         [
             .. from channel in channels.All
-               where now - _startedAt < FirstAttempt && channel.View is { SentAt: null, Failure: null, View: null }
+               where (now - _startedAt).Duration() < FirstAttempt
+                && channel.View is { SentAt: null, Failure: null, View: null }
                select channel.View.Name,
         ],
         Certificates = certificates.Ends(),
         Faults = faults.Current(),
         Unreadable = unreadable.Read(),
-        Stall = now - stalls.Last?.EndedAt < MonitoringFaults.Memory ? stalls.Last : null,
+        Stall = (now - stalls.Last?.EndedAt)?.Duration() < MonitoringFaults.Memory ? stalls.Last : null,
         Gateway = stalls.Last is null ? null : gateway.Value,
     };
 

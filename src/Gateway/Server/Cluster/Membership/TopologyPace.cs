@@ -20,8 +20,8 @@ internal sealed class TopologyPace
         var state = StateOf(topology);
         var progress = string.Join(',', topology.Nodes.Select(node => $"{node.CommitIndex}:{node.AppliedIndex}"));
         var hasProgressed = progress != _progress;
-        var isProgressDue = hasProgressed && topology.At - _progressedAt >= ProgressInterval;
-        if (state == _state && !isProgressDue && topology.At - _sentAt < Refresh)
+        var isProgressDue = hasProgressed && (topology.At - _progressedAt).Duration() >= ProgressInterval;
+        if (state == _state && !isProgressDue && (topology.At - _sentAt).Duration() < Refresh)
         {
             return false;
         }

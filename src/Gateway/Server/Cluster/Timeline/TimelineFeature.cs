@@ -10,6 +10,8 @@ internal static class TimelineFeature
     /// <summary>A bar of a histogram is for one of them.</summary>
     private const int MaxStretches = 90;
 
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
+
     public static IServiceCollection AddTimeline(this IServiceCollection services) => services
         .AddSingleton(provider => ActivatorUtilities.CreateInstance<TimelineStore>(provider, provider.GetRequiredService<ClusterOptions>().DataDirectory))
         .AddHostedService(provider => provider.GetRequiredService<TimelineStore>())
@@ -21,8 +23,9 @@ internal static class TimelineFeature
         var all = timeline.All().Where(context.Rights().Sees).ToList();
 
         // An entry can be added long after it happened, as the start of an alert is.
-        var found = all.Where(query.Matches).OrderByDescending(PlaceOf).ToList();
-        var behind = page.AfterNumber is { } after ? After(after, all, found) : found;
+        var places = PlacesOf(all, time.GetUtcNow());
+        var found = all.Where(query.Matches).OrderByDescending(entry => places[entry.Id]).ToList();
+        var behind = page.AfterNumber is { } after ? After(after, places, found) : found;
         var items = page.Cut([.. behind.Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
         return TypedResults.Ok(new TimelineView(
             items.Items,
@@ -33,17 +36,38 @@ internal static class TimelineFeature
             [.. all.Select(entry => entry.Kind).Distinct().Order(StringComparer.Ordinal)]));
     }
 
-    private static (DateTimeOffset At, long Id) PlaceOf(EventView entry) => (entry.At, entry.Id);
+    /// <summary>
+    /// The sort key of each entry, by id. An entry that a wrong clock has dated in the future stays behind the
+    /// next one.
+    /// </summary>
+    /// <param name="all">The entry that was added last comes first.</param>
+    private static Dictionary<long, (DateTimeOffset At, long Id)> PlacesOf(List<EventView> all, DateTimeOffset now)
+    {
+        Dictionary<long, (DateTimeOffset At, long Id)> places = [];
+        var at = DateTimeOffset.MaxValue;
+        foreach (var entry in all)
+        {
+            if (entry.At <= now + MaxClockSkew)
+            {
+                at = entry.At;
+            }
+
+            places[entry.Id] = (at, entry.Id);
+        }
+
+        return places;
+    }
 
     /// <summary>The entry of a cursor can have been evicted. Its id then still separates the older entries.</summary>
-    private static IEnumerable<EventView> After(long id, List<EventView> all, List<EventView> found)
+    private static IEnumerable<EventView> After(
+        long id, Dictionary<long, (DateTimeOffset At, long Id)> places, List<EventView> found)
     {
-        if (all.Find(entry => entry.Id == id) is not { } last)
+        if (!places.TryGetValue(id, out var last))
         {
             return found.Where(entry => entry.Id < id);
         }
 
-        return found.Where(entry => PlaceOf(entry).CompareTo(PlaceOf(last)) < 0);
+        return found.Where(entry => places[entry.Id].CompareTo(last) < 0);
     }
 
     private static List<TimelineStretch> Over(DateTimeOffset from, DateTimeOffset to, List<EventView> entries)

@@ -24,6 +24,7 @@ internal sealed partial class EndedSessions(
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    private readonly RetentionTime _retention = new(time);
     private readonly Pulse _due = new();
     private readonly FaultNews _warnings = new();
     private readonly LocalCopy<ImmutableDictionary<string, DateTimeOffset>> _expiries = new(
@@ -88,7 +89,7 @@ internal sealed partial class EndedSessions(
     private ImmutableDictionary<string, DateTimeOffset> Merge(
         ImmutableDictionary<string, DateTimeOffset> known, Dictionary<string, Shared<Stamp>> shared)
     {
-        var now = time.GetUtcNow();
+        var now = _retention.Read();
         var expired = known.Where(each => each.Value <= now).Select(each => each.Key);
         var added = shared.Where(each => each.Value.Value.At > now && !known.ContainsKey(each.Key));
         return known.RemoveRange(expired).AddRange(added.ToDictionary(each => each.Key, each => each.Value.Value.At));

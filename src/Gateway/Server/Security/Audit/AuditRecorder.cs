@@ -247,7 +247,7 @@ internal sealed partial class AuditRecorder : BackgroundService
                 (_waiting, _taken) = (_taken, _waiting);
             }
 
-            var isNoted = _time.GetUtcNow() - _noted < Idle;
+            var isNoted = (_time.GetUtcNow() - _noted).Duration() < Idle;
             _taken.Heard = heard;
             Write(_taken, isNoted);
             _position.Save(heard);
