@@ -14,6 +14,7 @@ namespace Quorate.Gateway.Tests.Archive;
 public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
 {
     private static readonly DateTimeOffset Noon = new(2025, 3, 4, 12, 0, 0, TimeSpan.Zero);
+    private static readonly SettableClock Clock = new() { Now = Noon };
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-archive-").FullName;
@@ -43,7 +44,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
             async (database, cancel) =>
             {
                 await database.RollUpAsync(10, cancel);
-                await database.PruneAsync(now, days: 30, cancel);
+                await database.PruneAsync(now, TestArchive.Ages, days: 30, cancel);
                 return (await AllPointsAsync(database, cancel)).Select(point => point.Step).Distinct().ToList();
             },
             default);
@@ -134,7 +135,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
     [InlineData(RecordKinds.Overview)]
     public async Task Records_BeyondTheBoundOfSqlite_PushOutOlderOnesAndNoAudit(string kind)
     {
-        using var store = new ArchiveStore(new(Enabled: true, _directory, null, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false) { MaxBytes = 1 << 20 });
+        using var store = new ArchiveStore(new(Enabled: true, _directory, null, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false) { MaxBytes = 1 << 20 }, Clock);
         for (var number = 1; number <= 30; number++)
         {
             var rows = Enumerable.Range(0, 100)
@@ -142,8 +143,12 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
             await AppendAsync(store, "a", token: 1, Batch(number) with { Records = [.. rows] });
         }
 
-        Assert.Equal(30, await store.ScanAsync(new(RecordKinds.Audit, "eu", null, null), null, default).CountAsync());
-        Assert.InRange(await store.ScanAsync(new(kind, "eu", null, null), null, default).CountAsync(), 99, 1000);
+        Assert.Equal(30, (await StoredAsync(RecordKinds.Audit)).Count);
+        Assert.InRange((await StoredAsync(kind)).Count, 99, 1000);
+
+        Task<List<RecordRow>> StoredAsync(string of) =>
+            store.ReadAsync(
+                (database, cancel) => database.StoredRecordsAsync(new(of, "eu", 0, long.MaxValue), cancel), default);
     }
 
     [Fact]
@@ -212,7 +217,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
             async (database, cancel) =>
             {
                 await database.RollUpAsync(10, cancel);
-                await database.PruneAsync(now, days: 30, cancel);
+                await database.PruneAsync(now, TestArchive.Ages, days: 30, cancel);
                 return (await AllPointsAsync(database, cancel)).FindAll(point => point.Step == 1);
             },
             default);
@@ -236,5 +241,5 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
     private static Task<long> AppendAsync(ArchiveStore store, string gateway, long token, params ArchiveBatch[] batches) =>
         store.UseAsync((database, cancel) => database.AppendAsync(gateway, new("fence", token), position => [.. batches.Where(batch => batch.Number > position)], cancel), Limit, default);
 
-    private ArchiveStore Open(string connection) => new(new(Enabled: true, _directory, connection.Length == 0 ? null : () => connection, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false));
+    private ArchiveStore Open(string connection) => new(new(Enabled: true, _directory, connection.Length == 0 ? null : () => connection, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false), Clock);
 }

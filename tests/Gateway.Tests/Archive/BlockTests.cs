@@ -120,9 +120,11 @@ public sealed class BlockTests(Databases databases)
         await archive.SqlAsync($"INSERT INTO series VALUES ({id}, 'eu', 'depth', 'depth')");
         await archive.SqlAsync($"INSERT INTO points VALUES (3600, {id}, {at}, 3, 3, 3, 1, 3, {at})");
 
-        await archive.UseAsync(database => database.PruneAsync(archive.Clock.Now.AddDays(364), 30, default));
+        await archive.UseAsync(
+            database => database.PruneAsync(archive.Clock.Now.AddDays(364), TestArchive.Ages, 30, default));
         Assert.Equal([new(3600, id, at, 3, 5, 8, 2, 5, at + 1)], await archive.PointsAsync(3600));
-        await archive.UseAsync(database => database.PruneAsync(archive.Clock.Now.AddDays(400), 30, default));
+        await archive.UseAsync(
+            database => database.PruneAsync(archive.Clock.Now.AddDays(400), TestArchive.Ages, 30, default));
         foreach (var rows in (string[])["series", "points", "blocks", "positions WHERE name = 'a'"])
         {
             Assert.Equal(0, await archive.SqlAsync($"SELECT count(*) FROM {rows}"));

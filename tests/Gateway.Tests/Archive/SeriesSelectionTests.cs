@@ -11,6 +11,22 @@ public sealed class SeriesSelectionTests : IDisposable
     public void Dispose() => _archive.Dispose();
 
     [Fact]
+    public async Task Series_ThatBeganLaterInTheHour_HasNoLine_AndIsNotCounted()
+    {
+        using var archive = new TestArchive();
+        var start = archive.Clock.Now;
+        await archive.AppendAsync(
+            [new("eu", "depth{q=\"early\"}", [archive.Second], [1]),
+                new("eu", "depth{q=\"late\"}", [archive.Second + 1200], [9])]);
+        await archive.RollUpAsync();
+
+        var chart = await archive.ChartAsync(start, start.AddMinutes(10));
+
+        Assert.Equal("early", Assert.Single(chart.Lines).Labels["q"]);
+        Assert.Equal(1, chart.Total);
+    }
+
+    [Fact]
     public async Task Selector_KeepsOnlyItsSeries_OfBlocksAndPendingBatches()
     {
         await _archive.AppendAsync([Depth("a\"b", 0, 1), Depth("rolled-up", 0, 2)]);

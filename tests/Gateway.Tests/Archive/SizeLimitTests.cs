@@ -66,7 +66,7 @@ public sealed class SizeLimitTests : IDisposable
         await _archive.AppendAsync([], rows);
 
         Assert.Equal(rows, await _archive.ReadAsync(
-            database => database.RecordsAsync(new(row.Kind, "eu", 0, 1500), default)));
+            database => database.StoredRecordsAsync(new(row.Kind, "eu", 0, 1500), default)));
     }
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed class SizeLimitTests : IDisposable
         await _archive.AppendAsync([], [large]);
 
         Assert.Equal([large], await _archive.ReadAsync(
-            database => database.RecordsAsync(new(kind, "eu", large.At, large.At), default)));
+            database => database.StoredRecordsAsync(new(kind, "eu", large.At, large.At), default)));
     }
 
     [Theory]

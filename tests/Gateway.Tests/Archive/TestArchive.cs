@@ -11,6 +11,9 @@ namespace Quorate.Gateway.Tests.Archive;
 /// <summary>An archive of the region "eu", without a gateway.</summary>
 internal sealed class TestArchive : IDisposable
 {
+    /// <summary>A running time that is as long as any step of the clock.</summary>
+    public static readonly TimeSpan Ages = TimeSpan.FromDays(36_500);
+
     private readonly TempDirectory _directory = new();
     private long _number;
 

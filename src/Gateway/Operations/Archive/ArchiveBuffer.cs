@@ -78,7 +78,7 @@ internal sealed class ArchiveBuffer
             {
                 using var stream = Disk.OpenRead(PathOf(file.Number));
                 using var packed = new GZipStream(stream, CompressionMode.Decompress);
-                batches.Add(JsonSerializer.Deserialize<ArchiveBatch>(packed)!);
+                batches.Add(JsonSerializer.Deserialize<ArchiveBatch>(packed) ?? throw new JsonException());
                 bytes += file.Bytes;
             }
             catch (Exception error) when (error is FileNotFoundException or InvalidDataException or JsonException)

@@ -34,7 +34,7 @@ internal abstract partial class ArchiveDatabase
         var batches = await WindowsAsync(BlockRow.Pending, numbers[0], numbers[^1], cancel);
         var stored = new Dictionary<(int Step, long At), List<BlockRow>>();
         List<object[]> rows = [];
-        foreach (var bundles in PendingIn(batches, cancel))
+        foreach (var bundles in MetricsIn(batches, cancel))
         {
             var metric = RecordRow.HashOf(bundles.Key);
             foreach (var added in EncodeTiers(bundles, cancel).GroupBy(each => (each.Step, each.At)))
@@ -46,7 +46,7 @@ internal abstract partial class ArchiveDatabase
                 }
 
                 var open = stored[added.Key].Where(block => block.Metric == metric).MaxBy(block => block.Part);
-                rows.Add(Extend(open ?? new(step, at, metric, 0, Bundle.Pack([])), added).ToValues());
+                rows.Add(Extend(open, added, metric, cancel).ToValues());
             }
         }
 
@@ -72,7 +72,7 @@ internal abstract partial class ArchiveDatabase
     private static IEnumerable<Addition> EncodeTiers(IEnumerable<byte[]> bundles, CancellationToken cancel)
     {
         var encoded = new ConcurrentDictionary<string, List<Addition>>();
-        foreach (var series in SamplesIn(bundles, _ => true, cancel))
+        foreach (var series in bundles.SelectMany(Bundle.Unpack).ToLookup(entry => entry.Key, entry => entry.Value))
         {
             cancel.ThrowIfCancellationRequested();
             foreach (var addition in encoded.GetOrAdd(KeyOf(series), _ => [.. EncodeTiers(series)]))
@@ -103,14 +103,32 @@ internal abstract partial class ArchiveDatabase
         return SeriesCodec.EncodePoints(step, [.. PointRow.MergeByTime(both)]);
     }
 
-    private static BlockRow Extend(BlockRow block, IEnumerable<Addition> additions)
+    /// <summary>
+    /// The bundles of each metric, oldest first. A corrupt batch is left out, and deleted with the others.
+    /// </summary>
+    private ILookup<string, byte[]> MetricsIn(List<BlockRow> batches, CancellationToken cancel)
     {
-        if (block.Data.Length >= BlockRow.FullBytes)
+        // The checksum of a sealed batch covers its metrics, so they need not be unpacked twice.
+        var intact =
+            batches.Where(row => SeriesIn(row, _ => !Bundle.IsSealed(row.Data), _ => true, cancel) is not null);
+        return intact.OrderBy(row => row.At).SelectMany(row => Bundle.Unpack(row.Data))
+            .ToLookup(entry => entry.Key, entry => entry.Value);
+    }
+
+    /// <param name="open">
+    /// The window's last block. If it is full or corrupt, it stays, and the next part begins.
+    /// </param>
+    private BlockRow Extend(
+        BlockRow? open, IGrouping<(int Step, long At), Addition> additions, long metric, CancellationToken cancel)
+    {
+        var block = new BlockRow(additions.Key.Step, additions.Key.At, metric, (open?.Part + 1) ?? 0, []);
+        Dictionary<string, byte[]> series = [];
+        if (open is { Data.Length: < BlockRow.FullBytes } && SeriesIn(open, _ => true, _ => true, cancel) is { } stored)
         {
-            block = block with { Part = block.Part + 1, Data = Bundle.Pack([]) };
+            block = open;
+            series = stored.DistinctBy(entry => entry.Key).ToDictionary();
         }
 
-        var series = Bundle.Unpack(block.Data).ToDictionary();
         var merged = new ConcurrentDictionary<string, byte[]>();
         foreach (var (step, _, labels, added) in additions)
         {
@@ -122,7 +140,7 @@ internal abstract partial class ArchiveDatabase
             }
         }
 
-        return block with { Data = Bundle.Pack(series) };
+        return block with { Data = Bundle.Seal(series) };
     }
 
     private sealed record Addition(int Step, long At, string Labels, byte[] Points);

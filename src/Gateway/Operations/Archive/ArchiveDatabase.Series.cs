@@ -20,6 +20,10 @@ internal abstract partial class ArchiveDatabase
         return [.. both.OrderByDescending(series => series.Peak).DistinctBy(series => series.Text)];
     }
 
+    /// <summary>The series that releases up to 0.7.0 recorded in a period, rounded outwards to hours.</summary>
+    public abstract Task<List<SeriesPeak>> LegacySeriesAsync(
+        string name, string region, long from, long to, CancellationToken cancel);
+
     /// <summary>All series of a metric.</summary>
     public Task<List<SeriesPeak>> SeriesAsync(
         string name, string region, long from, long to, CancellationToken cancel) =>
@@ -36,12 +40,12 @@ internal abstract partial class ArchiveDatabase
         var mayMatch = PrefilterOf(selector);
         var peaks = new Dictionary<string, double>();
         var blocks = await BlocksAsync(step, BlockRow.MetricOf(region, name), from, to, cancel);
-        foreach (var (labels, bytes) in PointsIn(blocks, cancel).Where(each => mayMatch(each.Key)))
+        foreach (var (labels, bytes) in PointsIn(blocks, mayMatch, cancel))
         {
             Raise(labels, SeriesCodec.DecodeMaxima(step, bytes, from, to));
         }
 
-        foreach (var series in SamplesIn(PendingIn(blocks, cancel)[BlockRow.NameOf(region, name)], mayMatch, cancel))
+        foreach (var series in SamplesIn(blocks, BlockRow.NameOf(region, name), mayMatch, cancel))
         {
             cancel.ThrowIfCancellationRequested();
             var points = PointRow.Of(step, 0, [SeriesCodec.DecodeSamples(series)]);
@@ -68,12 +72,12 @@ internal abstract partial class ArchiveDatabase
         var ids = series.ToDictionary(each => each.Text[name.Length..], each => each.Id);
         var points = await LegacyPointsAsync(step, [.. ids.Values], from, to, cancel);
         var blocks = await BlocksAsync(step, BlockRow.MetricOf(region, name), from, to, cancel);
-        foreach (var (labels, bytes) in PointsIn(blocks, cancel).Where(each => ids.ContainsKey(each.Key)))
+        foreach (var (labels, bytes) in PointsIn(blocks, ids.ContainsKey, cancel))
         {
             points.AddRange(SeriesCodec.DecodePoints(step, ids[labels], bytes));
         }
 
-        var pending = SamplesIn(PendingIn(blocks, cancel)[BlockRow.NameOf(region, name)], ids.ContainsKey, cancel);
+        var pending = SamplesIn(blocks, BlockRow.NameOf(region, name), ids.ContainsKey, cancel);
         foreach (var (labels, id) in ids)
         {
             points.AddRange(PointRow.Of(step, id, [SeriesCodec.DecodeSamples(pending[labels])]));
@@ -90,9 +94,6 @@ internal abstract partial class ArchiveDatabase
     protected abstract Task<List<BlockRow>> BlocksAsync(
         int step, long metric, long from, long to, CancellationToken cancel);
 
-    protected abstract Task<List<SeriesPeak>> LegacySeriesAsync(
-        string name, string region, long from, long to, CancellationToken cancel);
-
     protected abstract Task<List<PointRow>> LegacyPointsAsync(
         int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel);
 
@@ -103,27 +104,52 @@ internal abstract partial class ArchiveDatabase
         return labels => wanted.TrueForAll(label => labels.Contains(label, StringComparison.Ordinal));
     }
 
-    private static IEnumerable<KeyValuePair<string, byte[]>> PointsIn(List<BlockRow> blocks, CancellationToken cancel)
+    private IEnumerable<KeyValuePair<string, byte[]>> PointsIn(
+        List<BlockRow> blocks, Predicate<string> keeps, CancellationToken cancel)
     {
         var rolledUp = blocks.Where(block => block.Step != BlockRow.Pending).OrderBy(block => block.Part);
-        return EntriesOf(rolledUp.Select(block => block.Data), cancel);
+        return rolledUp.SelectMany(block => SeriesIn(block, _ => true, keeps, cancel) ?? []);
     }
 
-    /// <summary>The bundles of each metric, oldest first: of two samples with one time, the later one wins.</summary>
-    private static ILookup<string, byte[]> PendingIn(List<BlockRow> blocks, CancellationToken cancel)
+    /// <summary>
+    /// The samples of one metric by labels, oldest first: of two samples with one time, the later one wins.
+    /// </summary>
+    private ILookup<string, byte[]> SamplesIn(
+        List<BlockRow> blocks, string metric, Predicate<string> keeps, CancellationToken cancel)
     {
         var pending = blocks.Where(block => block.Step == BlockRow.Pending).OrderBy(block => block.At);
-        return SamplesIn(pending.Select(block => block.Data), _ => true, cancel);
+        return pending.SelectMany(block => SeriesIn(block, name => name == metric, keeps, cancel) ?? [])
+            .ToLookup(entry => entry.Key, entry => entry.Value);
     }
 
-    private static ILookup<string, byte[]> SamplesIn(
-        IEnumerable<byte[]> bundles, Predicate<string> keeps, CancellationToken cancel) =>
-        EntriesOf(bundles, cancel).Where(entry => keeps(entry.Key)).ToLookup(entry => entry.Key, entry => entry.Value);
-
-    private static IEnumerable<KeyValuePair<string, byte[]>> EntriesOf(
-        IEnumerable<byte[]> bundles, CancellationToken cancel) => bundles.SelectMany(bundle =>
+    /// <summary>The encoded series of a block, by labels. Every reader of blocks finds corruption here.</summary>
+    /// <param name="hasMetric">Selects the metrics of a pending batch.</param>
+    /// <returns>Null if the block is corrupt.</returns>
+    private List<KeyValuePair<string, byte[]>>? SeriesIn(
+        BlockRow block, Predicate<string> hasMetric, Predicate<string> keeps, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        return Bundle.Unpack(bundle);
-    });
+        try
+        {
+            var entries = Bundle.Unpack(block.Data);
+            if (block.Step == BlockRow.Pending)
+            {
+                entries = entries.Where(metric => hasMetric(metric.Key))
+                    .SelectMany(metric => Bundle.Unpack(metric.Value));
+            }
+
+            var series = entries.Where(entry => keeps(entry.Key)).ToList();
+            foreach (var (_, bytes) in Bundle.IsSealed(block.Data) ? [] : series)
+            {
+                SeriesCodec.Verify(block.Step, bytes);
+            }
+
+            return series;
+        }
+        catch (Exception error) when (CorruptRow.IsCause(error))
+        {
+            Corrupt.Add(CorruptRow.Of(block));
+            return null;
+        }
+    }
 }

@@ -8,23 +8,38 @@ internal abstract partial class ArchiveDatabase : IAsyncDisposable
 {
     private const string Keep = "ON CONFLICT DO NOTHING";
 
+    /// <summary>Older records have expired, even if they have not been deleted yet.</summary>
+    public long RetainedSinceMs { get; set; }
+
+    /// <summary>The rows that this instance has skipped.</summary>
+    public HashSet<CorruptRow> Corrupt { get; } = [];
+
     /// <summary>Brings the schema up to date; several gateways may do so at once.</summary>
     public abstract Task MigrateAsync(CancellationToken cancel);
 
-    /// <summary>Removes what is older than it is kept.</summary>
-    public virtual async Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel)
+    /// <summary>Omits the records that are corrupt or have expired.</summary>
+    public async Task<List<RecordRow>> RecordsAsync(RecordQuery query, CancellationToken cancel)
     {
-        foreach (var (step, kept) in PointRow.Tiers)
+        List<RecordRow> readable = [];
+        var rest = query with { From = Math.Max(query.From, RetainedSinceMs) };
+        while (true)
         {
-            await DeletePointsAsync(step, BlockRow.StartOf(step, now.ToUnixTimeSeconds() - kept), cancel);
-        }
+            var rows = await StoredRecordsAsync(rest, cancel);
+            readable.AddRange(rows.Where(IsReadable));
+            if (rows.Count < rest.Limit || readable.Count == query.Limit)
+            {
+                return readable;
+            }
 
-        // A gateway that returns after this time can repeat only batches that have expired.
-        var expired = now.AddSeconds(-PointRow.Tiers[^1].Kept).AddDays(-days).ToUnixTimeMilliseconds();
-        await ExecuteAsync($"DELETE FROM positions WHERE value < {expired} AND name NOT LIKE 'fence %'", cancel);
+            rest = rest with { After = (rows[^1].At, rows[^1].Key), Limit = query.Limit - readable.Count };
+        }
     }
 
-    public abstract Task<List<RecordRow>> RecordsAsync(RecordQuery query, CancellationToken cancel);
+    /// <summary>Reads records without checking them.</summary>
+    public abstract Task<List<RecordRow>> StoredRecordsAsync(RecordQuery query, CancellationToken cancel);
+
+    /// <summary>Closes the pooled connections after a failure, if new ones could reach a working database.</summary>
+    public abstract void Recover(Exception failure);
 
     /// <summary>Lists the data that a size limit has shortened.</summary>
     public virtual Task<List<ArchiveReach>> ReachAsync(CancellationToken cancel) =>
@@ -92,9 +107,16 @@ internal abstract partial class ArchiveDatabase : IAsyncDisposable
     /// <summary>Creates the partitions that these records need.</summary>
     protected virtual Task PartitionAsync(List<RecordRow> records, CancellationToken cancel) => Task.CompletedTask;
 
-    /// <param name="before">The start of a window.</param>
-    protected virtual Task DeletePointsAsync(int step, long before, CancellationToken cancel) =>
-        ExecuteAsync($"DELETE FROM blocks WHERE step = {step} AND at < {before}", cancel);
+    private bool IsReadable(RecordRow row)
+    {
+        var isReadable = RecordCheck.IsReadable(row);
+        if (!isReadable)
+        {
+            Corrupt.Add(CorruptRow.Of(row));
+        }
+
+        return isReadable;
+    }
 
     /// <summary>Within a transaction.</summary>
     private async Task<int> InsertAsync(List<RecordRow> records, CancellationToken cancel)

@@ -17,6 +17,9 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
     private readonly SemaphoreSlim _readers = new(4);
     private volatile bool _isMigrated;
 
+    /// <summary>Raised whenever a read or a rollup has skipped a row.</summary>
+    public event Action<CorruptRow>? FoundCorrupt;
+
     public override bool IsEnabled => options.Enabled;
 
     /// <exception cref="ArchiveException">It failed, or took longer than the limit.</exception>
@@ -31,11 +34,8 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         deadline.CancelAfter(limit);
         try
         {
-            await using ArchiveDatabase database = options.Connection is null
-                ? new SqliteArchive(options.Directory, options.MaxBytes, time ?? TimeProvider.System)
-                : new PostgresArchive(options.Connection());
-            await MigrateAsync(database, deadline.Token);
-            return await use(database, deadline.Token);
+            await using var database = Open();
+            return await UseAsync(database, use, deadline.Token);
         }
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {
@@ -97,6 +97,46 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         if (options is { Enabled: true, Connection: null })
         {
             SqliteArchive.ClosePool(options.Directory);
+        }
+    }
+
+    private ArchiveDatabase Open()
+    {
+        var clock = time ?? TimeProvider.System;
+        if (options.Connection is null && _isMigrated && !File.Exists(SqliteArchive.FileIn(options.Directory)))
+        {
+            // An operator has moved a ruined archive away.
+            SqliteArchive.ClosePool(options.Directory);
+            _isMigrated = false;
+        }
+
+        ArchiveDatabase database = options.Connection is null
+            ? new SqliteArchive(options.Directory, options.MaxBytes, clock)
+            : new PostgresArchive(options.Connection());
+        database.RetainedSinceMs =
+            ArchiveDatabase.RecordsSince(options.Days, clock.GetUtcNow().ToUnixTimeMilliseconds());
+        return database;
+    }
+
+    private async Task<T> UseAsync<T>(
+        ArchiveDatabase database, Func<ArchiveDatabase, CancellationToken, Task<T>> use, CancellationToken cancel)
+    {
+        try
+        {
+            await MigrateAsync(database, cancel);
+            return await use(database, cancel);
+        }
+        catch (Exception error) when (!cancel.IsCancellationRequested)
+        {
+            database.Recover(error);
+            throw;
+        }
+        finally
+        {
+            foreach (var row in database.Corrupt)
+            {
+                FoundCorrupt?.Invoke(row);
+            }
         }
     }
 

@@ -30,11 +30,19 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     private readonly Channel<ArchiveBuffer> _buffered = Channel.CreateBounded<ArchiveBuffer>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
     private (List<BatchSeries> Series, List<RecordRow> Records)? _unbuffered;
     private ArchiveBuffer? _buffer;
-    private DateTimeOffset _prunedAt;
+    private long? _prunedAt;
+
+    /// <summary>
+    /// The number of the last batch in the database. After a wrong clock, numbers stay ahead of the time.
+    /// </summary>
+    private long _position;
+
+    /// <summary>The time of that batch, in Unix milliseconds.</summary>
     private long _written = (File.Exists(BehindFile(options)) ? File.GetLastWriteTimeUtc(BehindFile(options)) : time.GetUtcNow()).ToUnixTimeMilliseconds();
     private string? _diskFailure;
     private string? _failure;
     private long _recoveredAt;
+    private long _loggedGap;
 
     /// <summary>The number of batches that one transaction takes.</summary>
     private int _limit = MaxBatches;
@@ -81,6 +89,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
             return;
         }
 
+        store.FoundCorrupt += new CorruptionLog(intake, region.Id, time, logger).Report;
         try
         {
             await Task.WhenAll(BufferAsync(stoppingToken), WriteAsync(stoppingToken));
@@ -138,23 +147,24 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 long before;
                 do
                 {
-                    before = _written;
+                    before = _position;
+                    var writtenBefore = _written;
                     var began = time.GetTimestamp();
                     await TakeTurnAsync(stop);
                     await MaintainAsync(stop);
                     var wasFast = time.GetElapsedTime(began) < Turn / 2;
                     _limit = Math.Min(wasFast ? 2 * _limit : _limit + 1, MaxBatches);
-                    if (_written - before > time.GetElapsedTime(began).TotalMilliseconds)
+                    if (_written - writtenBefore > time.GetElapsedTime(began).TotalMilliseconds)
                     {
                         _recoveredAt = time.GetTimestamp();
                     }
 
                     (_failure, pause) = (null, options.Interval);
                 }
-                while (_written != before && _written < buffer.Last);
+                while (_position != before && _position < buffer.Last);
 
                 // Nobody restores the file beside the buffer without the buffer.
-                buffer.Trim(options.Connection is null ? _written : 0);
+                buffer.Trim(options.Connection is null ? _position : 0);
             }
             catch (NoQuorumException)
             {
@@ -185,19 +195,16 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         var fence = options.Connection is null ? null : await CampaignAsync(stop);
         try
         {
-            _written = await store.UseAsync(
+            _position = await store.UseAsync(
                 async (database, cancel) =>
                 {
                     // First, since it may be what a full database needs.
-                    if (time.GetUtcNow() - _prunedAt >= PruneInterval)
-                    {
-                        await database.PruneAsync(_prunedAt = time.GetUtcNow(), options.Days, cancel);
-                    }
-
+                    await PruneIfDueAsync(database, cancel);
                     return await StoreAsync(database, fence, cancel);
                 },
                 Turn,
                 stop);
+            _written = TimeOf(_position).ToUnixTimeMilliseconds();
         }
         finally
         {
@@ -208,6 +215,20 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
             }
         }
     }
+
+    private async Task PruneIfDueAsync(ArchiveDatabase database, CancellationToken cancel)
+    {
+        var now = time.GetTimestamp();
+        var elapsed = time.GetElapsedTime(_prunedAt ?? now, now);
+        if (_prunedAt is null || elapsed >= PruneInterval)
+        {
+            _prunedAt = now;
+            await database.PruneAsync(time.GetUtcNow(), elapsed, options.Days, cancel);
+        }
+    }
+
+    private DateTimeOffset TimeOf(long batch) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(batch, time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     private Task<long> StoreAsync(ArchiveDatabase database, PositionRow? fence, CancellationToken cancel) =>
         database.AppendAsync(gateway.Value, fence, after => WithGaps(_buffer!.After(after, _limit), after), cancel);
@@ -254,10 +275,16 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         {
             if (batch.Previous > position)
             {
-                var (from, to) = (DateTimeOffset.FromUnixTimeMilliseconds(position), DateTimeOffset.FromUnixTimeMilliseconds(batch.Previous));
+                var from = TimeOf(position);
+                var to = TimeOf(batch.Previous);
                 var code = position > 0 ? "archive.buffer_lost" : "archive.buffer_lost_before";
                 var lost = CodedMessage.Of(code, ("gateway", gateway.Value), ("from", position > 0 ? $"{from:u}" : null), ("to", $"{to:u}"));
                 batch.Records.AddRange(ArchiveIntake.Gap(region.Id, to, lost));
+                if (_loggedGap != batch.Previous)
+                {
+                    _loggedGap = batch.Previous;
+                    BatchesLost(logger, position, batch.Previous);
+                }
             }
 
             position = batch.Number;
@@ -279,4 +306,8 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
 
     [LoggerMessage(3270, LogLevel.Warning, "Cannot write to the archive; retrying: {Problem}")]
     private static partial void NotWritten(ILogger logger, string problem);
+
+    [LoggerMessage(3272, LogLevel.Warning,
+        "The archive lacks the batches after {Position} up to {Last}. Their files in the buffer are corrupt or gone.")]
+    private static partial void BatchesLost(ILogger logger, long position, long last);
 }

@@ -63,9 +63,23 @@ internal sealed class RowHistory(
     private string? IdOf(string region) => regions.Options.AreOff ? null : region;
 
     /// <summary>Version 0.2.0 archived no rows, and SQLite evicts them first. The smaller history snapshot then supplies what it has.</summary>
-    private async Task<ArchivedFacet?> ReadAsync(ArchiveDatabase database, SnapshotId snapshot, string region, string facet, CancellationToken cancel) =>
-        await database.RecordsAsync(snapshot.Query(RecordKinds.Rows, regions.First.Id, KeyOf(snapshot, region, facet)), cancel) is [var record]
-            ? ArchivedFacet.Unpack(facet, record.Read<byte[]>())
-            : await Pictures.DrawAsync(database, region, snapshot.At, Rights.All, cancel) is { } past ? ArchivedFacet.Of(facet, IdOf(region), past)
-            : null;
+    private async Task<ArchivedFacet?> ReadAsync(
+        ArchiveDatabase database, SnapshotId snapshot, string region, string facet, CancellationToken cancel)
+    {
+        var query = snapshot.Query(RecordKinds.Rows, regions.First.Id, KeyOf(snapshot, region, facet));
+        foreach (var record in await database.RecordsAsync(query, cancel))
+        {
+            try
+            {
+                return ArchivedFacet.Unpack(facet, record.Read<byte[]>());
+            }
+            catch (Exception error) when (CorruptRow.IsCause(error))
+            {
+                database.Corrupt.Add(CorruptRow.Of(record));
+            }
+        }
+
+        var past = await Pictures.DrawAsync(database, region, snapshot.At, Rights.All, cancel);
+        return past is null ? null : ArchivedFacet.Of(facet, IdOf(region), past);
+    }
 }

@@ -44,7 +44,7 @@ internal sealed partial class TrendStore : BackgroundService
         _gateway = gateway;
         _time = time;
         _logger = logger;
-        _file = new(Path.Combine(region.Options.DataDirectory, "trends.json"), [], Report);
+        _file = new(Path.Combine(region.Options.DataDirectory, "trends.json"), [], Report, isDisposable: true);
         systems.Starting += Restore;
         Adopt(_file.Value);
         lifetime.ApplicationStopping.Register(Save);
@@ -89,7 +89,9 @@ internal sealed partial class TrendStore : BackgroundService
     /// <returns>False if the database is unavailable.</returns>
     private async Task<bool> TryAdoptArchivedAsync(CancellationToken stop)
     {
-        var newest = new RecordQuery(RecordKinds.Trends, _region.Id, 0, long.MaxValue)
+        // A wrong clock can have dated a record in the future.
+        var present = (_time.GetUtcNow() + Interval).ToUnixTimeMilliseconds();
+        var newest = new RecordQuery(RecordKinds.Trends, _region.Id, 0, present)
         {
             NewestFirst = true,
             Limit = 1,
@@ -106,10 +108,6 @@ internal sealed partial class TrendStore : BackgroundService
         {
             // The archive reports its own outage.
             return false;
-        }
-        catch (JsonException error)
-        {
-            Report(error);
         }
 
         return true;

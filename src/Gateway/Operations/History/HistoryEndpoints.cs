@@ -20,6 +20,7 @@ internal static class HistoryEndpoints
     public static readonly ProblemKind NotArchived = new(
         ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no history snapshot for that minute",
         (SnapshotAbsences.ProblemMember, typeof(string)));
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
     private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, RecordReader.Unavailable];
     private static readonly OrderedDictionary<string, Type> RowTypes = new()
     {
@@ -92,14 +93,26 @@ internal static class HistoryEndpoints
         PageQuery page, TimelineQuery query, ArchiveStore archive, Region region, HttpContext context)
     {
         var changes = await archive.PageAsync<EventView>(
-            new(RecordKinds.Change, region.Id, query.From, query.To), page,
+            new(RecordKinds.Change, region.Id, query.From, query.To ?? Present(region, context)), page,
             change => query.Matches(change) && context.Rights().Sees(change), context.RequestAborted);
         return TypedResults.Ok(changes with { Items = [.. changes.Items.Select(StoredActions.WithArguments)] });
     }
 
     /// <summary>Lists chart annotations, newest first: elections, user annotations, stopped nodes, cut links, alerts, and gaps in the archive.</summary>
     private static async Task<Ok<Page<EventView>>> ListAnnotations(PageQuery page, RangeQuery range, ArchiveStore archive, Region region, HttpContext context) => TypedResults.Ok(
-        await archive.PageAsync<EventView>(new(RecordKinds.Mark, region.Id, range.From, range.To), page, context.Rights().Sees, context.RequestAborted));
+        await archive.PageAsync<EventView>(
+            new(RecordKinds.Mark, region.Id, range.From, range.To ?? Present(region, context)), page,
+            context.Rights().Sees, context.RequestAborted));
+
+    /// <summary>
+    /// The default end of a list. What a wrong clock has dated later would precede all recent entries.
+    /// </summary>
+    private static DateTimeOffset Present(Region region, HttpContext context)
+    {
+        var own = context.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow();
+        var cluster = Times.Of(region.Cluster.Peek(state => state.Time));
+        return (own > cluster ? own : cluster) + MaxClockSkew;
+    }
 
     /// <summary>Adds an annotation to all charts, for example to mark a deployment.</summary>
     private static Ok<EventView> Annotate(AnnotateRequest request, ChangeFeed feed, TimelineStore timeline, TimeProvider time, HttpContext context)

@@ -47,6 +47,19 @@ internal sealed class HistoryRecorder(
         }
     }
 
+    /// <returns>Null if the file is missing or corrupt. The caller then replaces it.</returns>
+    private static Dictionary<string, string?>? ReadSettings(string file)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<Dictionary<string, string?>>(File.ReadAllBytes(file));
+        }
+        catch (Exception error) when (error is FileNotFoundException or JsonException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>The timeline has the cluster's own events already. It lacks repairs.</summary>
     private void AddToTimeline(string regionId, EventView change)
     {
@@ -118,7 +131,7 @@ internal sealed class HistoryRecorder(
         var settings = SettingsFeature.All(configuration, region.Cluster).ToDictionary(setting => setting.Key, setting => setting.Value);
         try
         {
-            var before = _settings ?? (File.Exists(file) ? JsonSerializer.Deserialize<Dictionary<string, string?>>(File.ReadAllBytes(file)) : null);
+            var before = _settings ?? ReadSettings(file);
             var changed = settings.Where(setting => before?.TryGetValue(setting.Key, out var was) == true && was != setting.Value).ToList();
             changed.ForEach(setting => archive.Add(region.Id, new EventView(
                 0, now, "system.setting.changed", ProblemSeverities.Info, setting.Key, $"{setting.Key}: {before![setting.Key] ?? "–"} → {setting.Value ?? "–"}", gateway.Value)));
@@ -127,7 +140,7 @@ internal sealed class HistoryRecorder(
                 DurableFile.Replace(file, JsonSerializer.SerializeToUtf8Bytes(settings));
             }
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             // What changes from now on is noticed all the same.
         }

@@ -102,5 +102,5 @@ internal sealed class Pictures(string region, string gateway)
     /// <param name="BegunAt">When the whole picture was taken that this one follows.</param>
     /// <param name="Place">0 for that picture itself.</param>
     /// <param name="Things">Null for what is gone.</param>
-    private sealed record Frame(long BegunAt, int Place, Dictionary<string, JsonElement?> Things, bool Truncated);
+    internal sealed record Frame(long BegunAt, int Place, Dictionary<string, JsonElement?> Things, bool Truncated);
 }

@@ -80,37 +80,47 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var whole = PointRow.Tiers.Where(tier => !evicted.Exists(reach => reach.Data == PointRow.NameOf(tier.Step)));
         var tier = whole.FirstOrDefault(tier => (now - From).TotalSeconds <= tier.Kept && seconds / tier.Step <= RowsPerPoint * Width, PointRow.Tiers[^1]).Step;
         var step = tier * (long)Math.Ceiling(seconds / tier / Width);
-        var (from, to) = (From.ToUnixTimeSeconds() / step * step, To.ToUnixTimeSeconds());
-        var hearts = await database.SeriesAsync(Heartbeat, region, from, to, cancel);
+        var retained = ArchiveDatabase.PointsSince(PointRow.Tiers[^1].Step, now.ToUnixTimeMilliseconds());
+        var from = Math.Max(From.ToUnixTimeSeconds() / step * step, retained);
+        var to = To.ToUnixTimeSeconds();
+        var hearts = await MeasuredAsync(database, new(Heartbeat, []), region, tier, from, to, cancel);
         var beats = (await database.PointsAsync(tier, Heartbeat, region, hearts, from, to, cancel))
             .ConvertAll(row => row.At);
 
         // Only series that were measured then: those of gateways and queues that are long gone must not take the places.
-        var known = await database.SeriesAsync(Selector, region, from, to, cancel);
+        var known = await MeasuredAsync(database, Selector, region, tier, from, to, cancel);
         var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
             .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
-        if (found.Exists(each => SeriesAbsence.IsIdle(each.Series, each.Peak)))
+        var idle = found.Where(each => SeriesAbsence.IsIdle(each.Series, each.Peak))
+            .Select(each => each.Id).ToHashSet();
+        if (idle.Count > 0)
         {
             // As in earlier releases, a series of zeros has a line only if it has just reached zero.
-            var recent = await RecentlyActiveAsync(database, region, tier, from, cancel);
-            found.RemoveAll(each => SeriesAbsence.IsIdle(each.Series, each.Peak) && !recent.Contains(each.Id));
+            var hourly = await database.SeriesAsync(Selector, region, from, to, cancel);
+            idle.ExceptWith(hourly.Where(row => row.Peak != 0).Select(row => row.Id));
+            idle.ExceptWith(await RecentlyActiveAsync(database, region, tier, from, cancel));
+            found.RemoveAll(each => idle.Contains(each.Id));
         }
 
-        var ranked = found.OrderByDescending(each => each.Peak);
-        if (found.Count > MaxLines && tier < PointRow.Tiers[^1].Step && await HasOnlyBlocksAsync())
-        {
-            // The peaks of whole hours can be outside the range.
-            var peaks = (await PeaksAsync(Selector, to)).ToDictionary(each => each.Id, each => each.Peak);
-            ranked = ranked.OrderByDescending(each => peaks.GetValueOrDefault(each.Id, double.MinValue));
-        }
-
-        var ids = ranked.Take(MaxLines).Select(each => each.Id).ToList();
+        var ids = found.OrderByDescending(each => each.Peak).Take(MaxLines).Select(each => each.Id).ToList();
         var shown = known.FindAll(row => ids.Contains(row.Id));
         var points = (await database.PointsAsync(tier, name, region, shown, from, to, cancel))
             .ToLookup(row => row.Series);
+
+        // Releases up to 0.7.0 recorded the presence of a series only by the hour.
+        found.RemoveAll(each => ids.Contains(each.Id) && !points.Contains(each.Id));
         var lines = found.Where(each => ids.Contains(each.Id))
             .Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]));
-        var view = new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = Gaps(beats, tier, now) };
+
+        // The other metrics were recorded during a corrupt block of the heartbeat.
+        var covered = CorruptWindow.Of(database, region, Heartbeat, tier, from, to).SelectMany(each => each.Starts());
+        var gaps = Gaps([.. beats.Union(covered)], tier, now);
+        foreach (var window in CorruptWindow.Of(database, region, name, tier, from, to))
+        {
+            gaps.AddRange(window.GapsBetween(points.SelectMany(series => series)));
+        }
+
+        var view = new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = CorruptWindow.Merge(gaps) };
         if (points.Count > 0 || !await HasOnlyBlocksAsync())
         {
             return view;
@@ -126,6 +136,16 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         // Releases up to 0.7.0 wrote no blocks, and did not record idle series.
         async Task<bool> HasOnlyBlocksAsync() =>
             beats.Count > 0 && await PeaksAsync(new(Heartbeat, []), beats.Min() + 1) is [_, ..];
+    }
+
+    /// <summary>The series that have points in one tier, each with its highest value in the range.</summary>
+    private static async Task<List<SeriesPeak>> MeasuredAsync(
+        ArchiveDatabase database, SeriesSelector selector, string region, int tier, long from, long to,
+        CancellationToken cancel)
+    {
+        var legacy = await database.LegacySeriesAsync(selector.Name, region, from, to, cancel);
+        var both = legacy.Concat(await database.PeaksAsync(tier, selector, region, from, to, cancel));
+        return [.. both.OrderByDescending(series => series.Peak).DistinctBy(series => series.Text)];
     }
 
     /// <summary>The ids of the series that were above zero shortly before the hour in which the range begins.</summary>

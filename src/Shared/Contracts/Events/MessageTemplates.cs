@@ -19,6 +19,7 @@ internal static class MessageTemplates
         ["archive.events_missed"] = "Events {first} to {last} were evicted from the cluster before {gateway} read them.",
         ["archive.record_too_large"] =
             "The archive dropped a record of {bytes:b} from the list {kind}, because Archive:MaxBytes is too small.",
+        ["archive.row_corrupt"] = "The archive has a corrupt row in its table {table}. Its contents are missing.",
         ["break_glass.started"] = "{account} started break-glass access and is an administrator for 30 minutes.",
         ["break_glass.ended"] = "{account} ended break-glass access.",
         ["clock.ahead"] = "The hybrid clock of {region} is {offsetMs:ms} ahead of this gateway.",

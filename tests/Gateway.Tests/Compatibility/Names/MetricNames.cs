@@ -52,7 +52,9 @@ internal static class MetricNames
     {
         using var meter = new Meter(nameof(MetricNames));
         var regions = services.GetRequiredService<RegionSet>();
-        services.GetServices<IInstruments>().ToList().ForEach(feature => feature.Register(new GatedMeter(meter, regions.First.Cluster, regions)));
+        var logger = Microsoft.Extensions.Logging.Abstractions.NullLogger<GatedMeter>.Instance;
+        var gated = new GatedMeter(meter, regions.First.Cluster, regions, logger);
+        services.GetServices<IInstruments>().ToList().ForEach(feature => feature.Register(gated));
         var published = new ConcurrentBag<Instrument>();
         using var listener = new MeterListener { InstrumentPublished = (instrument, _) => published.Add(instrument) };
         listener.Start();

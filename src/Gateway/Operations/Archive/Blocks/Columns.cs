@@ -18,6 +18,9 @@ internal static class Columns
     /// <summary>A difference of two such numbers fits into a token.</summary>
     private const double MaxRounded = 1e17;
 
+    /// <summary>No batch has more samples. A corrupt count must not exhaust the memory.</summary>
+    private const long MaxRows = 1 << 22;
+
     /// <summary>It may use only earlier columns, and earlier rows of this column.</summary>
     public delegate double Prediction(double[][] columns, int column, int row);
 
@@ -64,6 +67,7 @@ internal static class Columns
     public static double[][] Decode(ReadOnlySpan<byte> bytes, int count, Prediction predict)
     {
         var rows = Read(ref bytes);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(rows, MaxRows);
         var tokenBytes = (int)Read(ref bytes);
         var remainders = bytes[tokenBytes..];
         var columns = new double[count][];

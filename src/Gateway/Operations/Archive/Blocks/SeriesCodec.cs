@@ -15,6 +15,9 @@ internal static class SeriesCodec
     private const int Sum = 5;
     private const int LastAt = 6;
 
+    /// <summary>The year 5138.</summary>
+    private const double MaxSecond = 1e11;
+
     /// <summary>
     /// Returns a bundle of metrics. Each is a bundle of its series, so a query decompresses only one.
     /// </summary>
@@ -24,7 +27,7 @@ internal static class SeriesCodec
         var metrics = series.GroupBy(
             each => BlockRow.NameOf(each.Region, each.Text[..each.NameLength]),
             each => KeyValuePair.Create(each.Text[each.NameLength..], EncodeOnce(each)));
-        return Bundle.Pack(metrics.Select(metric => KeyValuePair.Create(metric.Key, Bundle.Pack(metric))));
+        return Bundle.Seal(metrics.Select(metric => KeyValuePair.Create(metric.Key, Bundle.Pack(metric))));
 
         // Series with equal samples share their lists.
         byte[] EncodeOnce(BatchSeries each) =>
@@ -72,6 +75,22 @@ internal static class SeriesCodec
     {
         var columns = Columns.Decode(bytes, Max + 1, PredictPoint(step));
         return columns[Max].Where((_, row) => columns[At][row] >= from && columns[At][row] < to);
+    }
+
+    /// <summary>Decodes one series of a block that has no checksum.</summary>
+    /// <remarks>For a corrupt series, it throws what <see cref="CorruptRow.IsCause"/> lists.</remarks>
+    public static void Verify(int step, byte[] bytes)
+    {
+        var isPending = step == BlockRow.Pending;
+        var columns = isPending
+            ? Columns.Decode(bytes, 3, PredictSample)
+            : Columns.Decode(bytes, LastAt + 1, PredictPoint(step));
+        var times = columns[At].Concat(columns[isPending ? 1 : LastAt]);
+        var hasCounts = isPending || columns[Count].All(count => count is >= 1 and <= int.MaxValue);
+        if (!hasCounts || !times.All(at => at is >= 0 and < MaxSecond))
+        {
+            throw new InvalidDataException("The series is corrupt.");
+        }
     }
 
     private static byte[] EncodeSamples(BatchSeries series) =>

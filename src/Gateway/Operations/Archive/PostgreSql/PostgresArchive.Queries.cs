@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Archive;
 
 internal sealed partial class PostgresArchive
 {
-    public override Task<List<RecordRow>> RecordsAsync(RecordQuery query, CancellationToken cancel)
+    public override Task<List<RecordRow>> StoredRecordsAsync(RecordQuery query, CancellationToken cancel)
     {
         var rows = _context.Records.Where(row => row.Kind == query.Kind && row.Region == query.Region && row.At >= query.From && row.At <= query.To);
         if (query.Keys is { } keys)
@@ -39,7 +39,7 @@ internal sealed partial class PostgresArchive
         .Where(row => row.Step == BlockRow.Pending)
             .Select(row => row.At).OrderBy(at => at).Take(limit).ToListAsync(cancel);
 
-    protected override Task<List<SeriesPeak>> LegacySeriesAsync(
+    public override Task<List<SeriesPeak>> LegacySeriesAsync(
         string name, string region, long from, long to, CancellationToken cancel)
     {
         var hour = PointRow.Tiers[^1].Step;
@@ -58,6 +58,9 @@ internal sealed partial class PostgresArchive
         var ids = series.ToList();
         return _context.Points.Where(point => point.Step == step && ids.Contains(point.Series) && point.At >= from && point.At < to).ToListAsync(cancel);
     }
+
+    protected override Task<Dictionary<string, long>> PositionsAsync(CancellationToken cancel) =>
+        _context.Positions.ToDictionaryAsync(position => position.Name, position => position.Value, cancel);
 
     protected override Task<long> PositionAsync(string name, CancellationToken cancel) =>
         _context.Positions.Where(position => position.Name == name).Select(position => position.Value).SingleOrDefaultAsync(cancel);

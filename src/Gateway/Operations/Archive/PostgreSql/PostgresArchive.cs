@@ -44,29 +44,32 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
         await CommitAsync(cancel);
     }
 
-    public override async Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel)
+    /// <summary>After a failover, pooled connections can stay on the demoted server for an hour.</summary>
+    public override void Recover(Exception failure)
     {
-        // One gateway whose clock is far ahead must not drop the history of all.
-        var clock = _context.Database.SqlQuery<long>($"SELECT extract(epoch FROM now())::bigint AS \"Value\"");
-        var second = Math.Min(now.ToUnixTimeSeconds(), await clock.SingleAsync(cancel));
-        var hasDropped = false;
-        foreach (var (table, kept) in PointRow.Tiers.Select(tier => (TableOf(tier.Step), tier.Kept)).Append((TableOf(null), days * PointRow.Day)))
+        if (failure.GetBaseException() is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
         {
-            var partitions = _context.Database.SqlQuery<string>($"SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhparent = {table}::regclass");
-            foreach (var partition in await partitions.ToListAsync(cancel))
-            {
-                if (long.TryParse(partition.Split('_')[^1], CultureInfo.InvariantCulture, out var end) && end <= second - kept)
-                {
-                    await ExecuteAsync(Sql($"DROP TABLE IF EXISTS {partition}"), cancel);
-                    hasDropped = true;
-                }
-            }
+            NpgsqlConnection.ClearPool((NpgsqlConnection)_context.Database.GetDbConnection());
+        }
+    }
+
+    protected override async Task<long> ConfirmTimeAsync(long nowMs, CancellationToken cancel)
+    {
+        var clock = _context.Database.SqlQuery<long>($"SELECT (extract(epoch FROM now()) * 1000)::bigint AS \"Value\"");
+        return Math.Min(nowMs, await clock.SingleAsync(cancel));
+    }
+
+    protected override async Task DeletePointsAsync(int step, long before, CancellationToken cancel)
+    {
+        await base.DeletePointsAsync(step, before, cancel);
+        if (step == PointRow.Tiers[0].Step)
+        {
+            // Trends are retained for as long as the finest tier.
+            await ExecuteAsync(
+                $"DELETE FROM records WHERE kind = {RecordKinds.Trends} AND at < {before * 1000}", cancel);
         }
 
-        await base.PruneAsync(DateTimeOffset.FromUnixTimeSeconds(second), days, cancel);
-        var hourAgo = (second - 3600) * 1000;
-        await ExecuteAsync($"DELETE FROM records WHERE kind = {RecordKinds.Trends} AND at < {hourAgo}", cancel);
-        if (hasDropped)
+        if (await DropPartitionsAsync(TableOf(step), before, cancel))
         {
             // A 0.7.0 gateway inserts its series again with each batch. NOT EXISTS could scan all points.
             await ExecuteAsync(
@@ -74,6 +77,9 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
                 cancel);
         }
     }
+
+    protected override Task DeleteRecordsAsync(long beforeMs, CancellationToken cancel) =>
+        DropPartitionsAsync(TableOf(null), beforeMs / 1000, cancel);
 
     protected override async Task<IAsyncDisposable> BeginTransactionAsync(CancellationToken cancel) => await _context.Database.BeginTransactionAsync(cancel);
 
@@ -130,4 +136,22 @@ internal sealed partial class PostgresArchive : ArchiveDatabase
     }
 
     private static string TableOf(int? step) => step is null ? "records" : $"points_{step}";
+
+    /// <returns>Whether a partition of the table had ended by a Unix second.</returns>
+    private async Task<bool> DropPartitionsAsync(string table, long second, CancellationToken cancel)
+    {
+        var hasDropped = false;
+        var partitions = _context.Database.SqlQuery<string>(
+            $"SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhparent = {table}::regclass");
+        foreach (var partition in await partitions.ToListAsync(cancel))
+        {
+            if (long.TryParse(partition.Split('_')[^1], CultureInfo.InvariantCulture, out var end) && end <= second)
+            {
+                await ExecuteAsync(Sql($"DROP TABLE IF EXISTS {partition}"), cancel);
+                hasDropped = true;
+            }
+        }
+
+        return hasDropped;
+    }
 }

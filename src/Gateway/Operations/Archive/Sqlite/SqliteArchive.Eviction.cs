@@ -25,6 +25,7 @@ internal sealed partial class SqliteArchive
     /// <summary>What is evicted first comes first. Audit records are never evicted.</summary>
     private static readonly Stage[] Stages =
     [
+        new(-Day, IsFuture: true),
         new(Day, Kinds: [Rows]),
         new(Day, Kinds: Snapshots),
         new(Day, Step: 60),
@@ -46,8 +47,12 @@ internal sealed partial class SqliteArchive
     /// <summary>The bytes that may be inserted between two evictions.</summary>
     private long SliceBytes => Math.Min(_maxBytes / 64, MaxEvictedBytes / 4);
 
+    /// <remarks>A time in the future is from a wrong clock, and would hide the data that is recorded now.</remarks>
     public override Task<List<ArchiveReach>> ReachAsync(CancellationToken cancel) => QueryAsync(
-        $"SELECT substr(name, 7), value FROM positions WHERE name GLOB 'reach *' ORDER BY name",
+        $"""
+        SELECT substr(name, 7), value FROM positions
+        WHERE name GLOB 'reach *' AND value <= {_time.GetUtcNow().AddDays(1).ToUnixTimeMilliseconds()} ORDER BY name
+        """,
         row => new ArchiveReach(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))),
         cancel);
 
@@ -62,9 +67,12 @@ internal sealed partial class SqliteArchive
         foreach (var stage in await UsedBytesAsync(cancel) + reserved > _maxBytes / 10 * 9 ? Stages : [])
         {
             var before = _time.GetUtcNow().ToUnixTimeSeconds() - stage.SparedSeconds;
-            await EvictDownToAsync(_maxBytes / 10 * 9, () => stage.Kinds is null
-                ? EvictPointsAsync(stage.Step, before, cancel)
-                : EvictRecordsAsync(stage.Kinds, before * 1000, cancel));
+            await EvictDownToAsync(_maxBytes / 10 * 9, () => stage switch
+            {
+                { IsFuture: true } => EvictFutureAsync(before, cancel),
+                { Kinds: { } kinds } => EvictRecordsAsync(kinds, before * 1000, cancel),
+                _ => EvictPointsAsync(stage.Step, before, cancel),
+            });
         }
 
         await ExecuteAsync(Sql($"PRAGMA max_page_count = {_maxBytes / PageBytes}"), cancel);
@@ -95,6 +103,26 @@ internal sealed partial class SqliteArchive
             """,
             cancel);
         return isExcess == 1 && await EvictRecordsAsync([RecordKinds.Event], long.MaxValue, cancel);
+    }
+
+    /// <summary>
+    /// Deletes some of what a wrong clock has dated after a Unix second, which no other stage reaches. The present
+    /// clock can be the wrong one, so hourly points and the records that are evicted last stay.
+    /// </summary>
+    private async Task<bool> EvictFutureAsync(long after, CancellationToken cancel)
+    {
+        string[] kinds = [Rows, .. Snapshots, .. Changes];
+        var deleted = await ExecuteAsync(
+            $"""
+            DELETE FROM blocks WHERE rowid IN (
+                SELECT rowid FROM blocks WHERE step IN (1, 10, 60) AND at > {after} LIMIT {RecordsPerEviction});
+            DELETE FROM records WHERE rowid IN (
+                SELECT rowid FROM records INDEXED BY records_by_time WHERE at > {after * 1000}
+                    AND kind IN (SELECT value FROM json_each({JsonSerializer.Serialize(kinds)}))
+                LIMIT {RecordsPerEviction});
+            """,
+            cancel);
+        return deleted > 0;
     }
 
     /// <summary>Deletes the oldest records of the kind and region that reach back furthest.</summary>
@@ -157,5 +185,6 @@ internal sealed partial class SqliteArchive
 
     /// <summary>A tier, or kinds of records.</summary>
     /// <param name="SparedSeconds">Newer data stays. A negative age includes the window that is still open.</param>
-    private sealed record Stage(long SparedSeconds, int Step = 0, string[]? Kinds = null);
+    /// <param name="IsFuture">Whether the stage evicts the newer data instead.</param>
+    private sealed record Stage(long SparedSeconds, int Step = 0, string[]? Kinds = null, bool IsFuture = false);
 }

@@ -15,11 +15,23 @@ internal sealed partial class SqliteArchive
     private static bool IsPackable(string kind) =>
         kind is RecordKinds.Overview or RecordKinds.Picture or RecordKinds.Rows;
 
-    private static string BodyOf(DbDataReader row) => row.GetValue(4) switch
+    /// <returns>An empty string for a corrupt bundle, which <see cref="RecordCheck"/> then rejects.</returns>
+    private static string BodyOf(DbDataReader row)
     {
-        byte[] packed => Encoding.UTF8.GetString(Bundle.Unpack(packed).Single().Value),
-        var text => (string)text,
-    };
+        if (!row.GetString(0).EndsWith(Packed, StringComparison.Ordinal))
+        {
+            return row.GetString(4);
+        }
+
+        try
+        {
+            return Encoding.UTF8.GetString(Bundle.Unpack(row.GetFieldValue<byte[]>(4)).Single().Value);
+        }
+        catch (Exception error) when (CorruptRow.IsCause(error))
+        {
+            return "";
+        }
+    }
 
     /// <summary>An update in place would leave the pages half empty.</summary>
     private async Task<bool> PackSnapshotsAsync(CancellationToken cancel)
@@ -32,7 +44,7 @@ internal sealed partial class SqliteArchive
                 LIMIT {RecordsPerEviction})
             RETURNING kind || {Packed}, region, at, key, CAST(body AS BLOB)
             """,
-            row => [row[0], row[1], row[2], row[3], Bundle.Pack([new("", (byte[])row[4])])],
+            row => [row[0], row[1], row[2], row[3], Bundle.Seal([new("", (byte[])row[4])])],
             cancel);
         ExecuteForEach("INSERT OR IGNORE INTO records VALUES (?, ?, ?, ?, ?)", rows);
         return rows.Count > 0;

@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Archive;
 
 internal sealed partial class SqliteArchive
 {
-    public override Task<List<RecordRow>> RecordsAsync(RecordQuery query, CancellationToken cancel)
+    public override Task<List<RecordRow>> StoredRecordsAsync(RecordQuery query, CancellationToken cancel)
     {
         var (follows, order) = query.NewestFirst ? ("<", "DESC") : (">", "ASC");
         var kinds = IsPackable(query.Kind) ? $"{{0}}, {{0}} || '{Packed}'" : "{0}";
@@ -38,7 +38,7 @@ internal sealed partial class SqliteArchive
         $"SELECT at FROM blocks WHERE step = {BlockRow.Pending} ORDER BY at LIMIT {limit}",
             row => row.GetInt64(0), cancel);
 
-    protected override Task<List<SeriesPeak>> LegacySeriesAsync(
+    public override Task<List<SeriesPeak>> LegacySeriesAsync(
         string name, string region, long from, long to, CancellationToken cancel)
     {
         var hour = PointRow.Tiers[^1].Step;
@@ -71,6 +71,15 @@ internal sealed partial class SqliteArchive
 
     protected override Task<long> PositionAsync(string name, CancellationToken cancel) =>
         QueryNumberAsync($"SELECT value FROM positions WHERE name = {name}", cancel);
+
+    protected override async Task<Dictionary<string, long>> PositionsAsync(CancellationToken cancel)
+    {
+        var rows = await QueryAsync(
+            $"SELECT name, value FROM positions",
+            row => KeyValuePair.Create(row.GetString(0), row.GetInt64(1)),
+            cancel);
+        return rows.ToDictionary();
+    }
 
     private static BlockRow BlockOf(DbDataReader row) =>
         new(row.GetInt32(0), row.GetInt64(1), row.GetInt64(2), row.GetInt32(3), row.GetFieldValue<byte[]>(4));

@@ -1,3 +1,5 @@
+using System.Data.Common;
+
 namespace Quorate.Gateway.Archive;
 
 /// <summary>
@@ -34,8 +36,22 @@ internal sealed partial class SqliteArchive
     /// <param name="ids">Of the series, separated by commas.</param>
     private async Task<IEnumerable<PointRow>> ReadingsAsync(string ids, long from, CancellationToken cancel)
     {
-        var sql = Sql($"SELECT series, samples FROM readings WHERE series IN ({ids}) AND until >= {{0}}", from);
-        var rows = await QueryAsync(sql, row => Unpack(row.GetInt64(0), row.GetFieldValue<byte[]>(1)), cancel);
+        var sql = Sql($"SELECT series, samples, until FROM readings WHERE series IN ({ids}) AND until >= {{0}}", from);
+        var rows = await QueryAsync(sql, PointsOf, cancel);
         return rows.SelectMany(points => points);
+    }
+
+    private List<PointRow> PointsOf(DbDataReader row)
+    {
+        try
+        {
+            return [.. Unpack(row.GetInt64(0), row.GetFieldValue<byte[]>(1))];
+        }
+        catch (Exception error) when (CorruptRow.IsCause(error))
+        {
+            var key = FormattableString.Invariant($"series = {row.GetInt64(0)} AND until = {row.GetInt64(2)}");
+            Corrupt.Add(new("readings", key, row.GetInt64(2) * 1000));
+            return [];
+        }
     }
 }

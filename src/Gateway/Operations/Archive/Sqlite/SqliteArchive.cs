@@ -41,6 +41,8 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
         _connection = ConnectionTo(directory);
     }
 
+    public static string FileIn(string directory) => Path.Combine(directory, "archive.db");
+
     /// <summary>Pooled connections keep the file open, and Windows cannot move or delete an open file.</summary>
     public static void ClosePool(string directory)
     {
@@ -63,11 +65,11 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
         await CommitAsync(cancel);
     }
 
-    public override async Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel)
-    {
-        await base.PruneAsync(now, days, cancel);
-        await ExecuteAsync($"DELETE FROM records WHERE at < {((now.ToUnixTimeSeconds() / PointRow.Day) - days) * PointRow.Day * 1000}", cancel);
-    }
+    /// <summary>A pooled connection keeps using a file that an operator has moved away.</summary>
+    public override void Recover(Exception failure) => ClosePool(_directory);
+
+    protected override Task DeleteRecordsAsync(long beforeMs, CancellationToken cancel) =>
+        ExecuteAsync($"DELETE FROM records WHERE at < {beforeMs}", cancel);
 
     protected override async Task DeletePointsAsync(int step, long before, CancellationToken cancel)
     {
@@ -117,5 +119,5 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
     }
 
     private static SqliteConnection ConnectionTo(string directory) =>
-        new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(directory, "archive.db") }.ToString());
+        new(new SqliteConnectionStringBuilder { DataSource = FileIn(directory) }.ToString());
 }

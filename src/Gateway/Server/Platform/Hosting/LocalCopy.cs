@@ -23,10 +23,16 @@ internal sealed class LocalCopy<T>
 
     /// <param name="report">Receives a failed read, and the first of consecutive failed writes.</param>
     /// <param name="isIntact">Checks what the file contains. A value that fails is reported and replaced by <paramref name="empty"/>.</param>
-    /// <remarks>A file that cannot be read is kept under another name. See <see cref="UnreadableRecords"/>.</remarks>
-    public LocalCopy(string file, T empty, Action<Exception> report, Predicate<T>? isIntact = null, JsonSerializerOptions? json = null)
+    /// <param name="isDisposable">Whether the file is only a cache, which is replaced if it cannot be read.</param>
+    /// <remarks>
+    /// Any other file that cannot be read is kept under another name. See <see cref="UnreadableRecords"/>.
+    /// </remarks>
+    public LocalCopy(
+        string file, T empty, Action<Exception> report, Predicate<T>? isIntact = null,
+        JsonSerializerOptions? json = null, bool isDisposable = false)
     {
         (_file, _report, _value, _json) = (file, report, empty, json ?? StoredJson.Options);
+        var isUnreadable = false;
         try
         {
             if (File.Exists(file))
@@ -39,11 +45,12 @@ internal sealed class LocalCopy<T>
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {
             report(error);
-            _mustKeep = true;
+            _mustKeep = !isDisposable;
+            isUnreadable = true;
         }
 
-        _written = JsonSerializer.SerializeToUtf8Bytes(_value, _json);
-        if (_mustKeep)
+        _written = isUnreadable && isDisposable ? [] : JsonSerializer.SerializeToUtf8Bytes(_value, _json);
+        if (isUnreadable)
         {
             Write();
         }

@@ -1,12 +1,16 @@
 using System.Diagnostics.Metrics;
 using Quorate.Gateway.Hosting;
+using Quorate.Node.Diagnostics;
 
 namespace Quorate.Gateway.Metrics;
 
 /// <summary>Creates instruments that follow the <see cref="ReplayGate"/>: a metric of the replicated state has no series while its region replays.</summary>
 /// <param name="export">If set, it owns the gauges and counters.</param>
-internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet regions, QuorateMeter? export = null)
+internal sealed partial class GatedMeter(
+    Meter meter, ClusterClient cluster, RegionSet regions, ILogger<GatedMeter> logger, QuorateMeter? export = null)
 {
+    private readonly FaultNews _failures = new();
+
     public string Name => meter.Name;
 
     public void CreateObservableGauge<T>(string name, Func<T> observe, string? unit = null, string? description = null)
@@ -49,10 +53,29 @@ internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet r
         var read = ReplayGate.MetricNeedsMirror(name) ? () => Read(observe) : observe;
         if (Name == SeriesSampler.MeterName)
         {
-            return read;
+            return () => Logged(name, read);
         }
 
-        return () => EstimateMeasurements.Exported(read());
+        return () => Logged(name, () => EstimateMeasurements.Exported(read()));
+    }
+
+    /// <summary>The scrape, the OTLP export and the sampler all skip a metric that throws, without a message.</summary>
+    private List<Measurement<T>> Logged<T>(string name, Func<IEnumerable<Measurement<T>>> read)
+        where T : struct
+    {
+        try
+        {
+            return [.. read()];
+        }
+        catch (Exception error) when (error is not ObjectDisposedException)
+        {
+            if (_failures.IsNews(name))
+            {
+                MetricFailed(logger, name, error);
+            }
+
+            throw;
+        }
     }
 
     private List<Measurement<T>> Read<T>(Func<IEnumerable<Measurement<T>>> observe)
@@ -65,4 +88,8 @@ internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet r
         // The mirror can be discarded during the read.
         return cluster.IsReplaying ? [] : read;
     }
+
+    [LoggerMessage(
+        3403, LogLevel.Error, "The metric {Metric} cannot be read. Exports and the history lack it meanwhile.")]
+    private static partial void MetricFailed(ILogger logger, string metric, Exception error);
 }

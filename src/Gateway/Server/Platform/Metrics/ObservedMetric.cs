@@ -124,7 +124,7 @@ internal sealed record ObservedMetric<T>(
         }
         catch (Exception)
         {
-            // As in the SDK, a metric that cannot be read must not fail the export of the others.
+            // As in the SDK, a metric that cannot be read must not fail the export of the others. GatedMeter logs it.
         }
 
         return series;

@@ -55,9 +55,10 @@ internal static class Prometheus
         var temporality = services.GetRequiredService<IConfiguration>()[Temporality];
         var meter = new QuorateMeter(name, !"delta".Equals(temporality, StringComparison.OrdinalIgnoreCase));
         var regions = services.GetRequiredService<RegionSet>();
+        var logger = services.GetRequiredService<ILogger<GatedMeter>>();
         foreach (var feature in services.GetServices<IInstruments>())
         {
-            feature.Register(new GatedMeter(meter.Meter, regions.First.Cluster, regions, meter));
+            feature.Register(new GatedMeter(meter.Meter, regions.First.Cluster, regions, logger, meter));
         }
 
         return meter;

@@ -161,7 +161,9 @@ internal sealed class SeriesSampler : BackgroundService
         _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Take(instrument.Name, value, tags));
         _listener.Start();
         var features = _services.GetServices<IInstruments>().ToList();
-        features.ForEach(feature => feature.Register(new GatedMeter(_meter, Cluster, _services.GetRequiredService<RegionSet>())));
+        var logger = _services.GetRequiredService<ILogger<GatedMeter>>();
+        var meter = new GatedMeter(_meter, Cluster, _services.GetRequiredService<RegionSet>(), logger);
+        features.ForEach(feature => feature.Register(meter));
         var perObject = features.OfType<IObjectInstruments>().SelectMany(feature => feature.Metrics).ToDictionary(metric => metric.Name);
         return (new MetricCatalog(instruments, perObject), perObject);
     }
