@@ -39,7 +39,10 @@ internal sealed partial class StubKafka
     {
         var error = principal.OnTopic(AclOperation.Describe);
         var names = wire.Items(wire.Text) ?? [.. _topics.Keys.Where(_ => error == None)];
-        wire.Put(NoThrottle, 1, 1, "127.0.0.1", Port, NullText, ClusterId, 1);
+        var id = CrashesClients && !names.Any() ? null : ClusterId;
+        wire.Put(NoThrottle);
+        wire.PutEach([.. Enumerable.Range(1, ListedBrokers)], broker => wire.Put(broker, "127.0.0.1", Port, NullText));
+        wire.Put((object?)id ?? NullText, 1);
         wire.PutEach(names, name =>
         {
             var topic = error == None ? _topics.GetValueOrDefault(name) : null;

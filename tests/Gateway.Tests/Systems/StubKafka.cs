@@ -31,7 +31,15 @@ internal sealed partial class StubKafka : IDisposable
 
     public string Address => $"{_listener.LocalEndpoint}";
 
-    public string ClusterId { get; init; } = "stub";
+    public string? ClusterId { get; init; } = "stub";
+
+    /// <summary>
+    /// Whether the response to a request for no topics lacks the id. That crashes librdkafka's DescribeCluster.
+    /// </summary>
+    public bool CrashesClients { get; init; }
+
+    /// <summary>The number of brokers that the metadata lists. All have this address.</summary>
+    public int ListedBrokers { get; init; } = 1;
 
     public ConcurrentDictionary<string, Group> Groups { get; } = new();
 

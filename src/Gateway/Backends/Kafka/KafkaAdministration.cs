@@ -6,9 +6,12 @@ namespace Quorate.Gateway.Kafka;
 
 /// <summary>Plans the actions that create, change and delete topics.</summary>
 internal sealed class KafkaAdministration(
-    KafkaClient kafka, KafkaTopics topics, SettingLosses losses, KafkaDeletions deletions, ReplicaPoller replicas)
+    KafkaClient kafka, KafkaTopics topics, SettingLosses losses, KafkaDeletions deletions, ReplicaPoller replicas,
+    StreamsApplications streams)
 {
     private const string BrokerDefault = "broker default";
+    private const string StopsStreams = "It shuts down if the partitions of its internal topics depend on this topic, "
+        + "as they do by default. It then needs an application reset, which deletes its state.";
 
     public Task<Plan> PlanAsync(
         string action, string target, SystemActionRequest request, LossGuard guard) => action switch
@@ -63,21 +66,32 @@ internal sealed class KafkaAdministration(
     private async Task<Plan> PlanAddPartitionsAsync(string topic, int total)
     {
         var count = await RequirePartitionsAsync(topic);
-        return total <= count
-            ? throw Plan.Refuse($"The topic '{topic}' already has {count} partitions. 'partitions' is the new total, and Kafka cannot remove partitions.")
-            : await ValidatedAsync("CreatePartitions", new AddPartitions(topic, total), [new("partitions", $"{count}", $"{total}")],
+        if (total <= count)
+        {
+            throw Plan.Refuse($"The topic '{topic}' already has {count} partitions. 'partitions' is the new total, and Kafka cannot remove partitions.");
+        }
+
+        var plan = await ValidatedAsync(
+            "CreatePartitions", new AddPartitions(topic, total), [new("partitions", $"{count}", $"{total}")],
             [
                 "Keys move to other partitions. Existing records stay where they are, so new records of a key can be consumed before its older ones.",
                 "A group that starts new partitions at the latest offset can miss their first records.",
                 "Partitions cannot be removed.",
-                .. StreamsWarningOf(topic),
+                .. await streams.OfOwnerAsync(topic, "fails if the number of partitions changes"),
             ]);
-    }
+        var stopped = KafkaTopics.IsOfStreams(topic) ? [] : await streams.OfReadersAsync(topic, StopsStreams);
+        if (stopped is [])
+        {
+            return plan;
+        }
 
-    private static string[] StreamsWarningOf(string topic) =>
-        KafkaTopics.IsOfStreams(topic)
-            ? ["This is the name of an internal topic of Kafka Streams. Its application fails if the number of partitions changes."]
-            : [];
+        // An application that the preview has not named invalidates it.
+        return plan with
+        {
+            Seen = new object[] { plan.Changes, stopped },
+            Consequences = [.. stopped, .. plan.Consequences],
+        };
+    }
 
     private async Task<Plan> PlanSettingsAsync(
         string topic, SystemActionRequest request, LossGuard guard, bool showsSources)

@@ -24,7 +24,8 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var monitor = new KafkaMonitor(
             topics, brokers, replicas, poller, logs, new(topics, groups, logs), new(kafka, brokers));
         var readers = new TopicGroups(groups, monitor);
-        var deletions = new KafkaDeletions(kafka, topics, checks, readers, log, monitor);
+        var streams = new StreamsApplications(topics, groups, readers);
+        var deletions = new KafkaDeletions(kafka, topics, checks, readers, log, monitor, streams);
 
         var decoder = IRecordDecoder.None;
         RegistrySubjects? subjects = null;
@@ -49,7 +50,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             lookups,
             new KafkaActions(
                 kafka, checks, log, new(kafka, budget, topics, groups, checks, log, decoder, lookups),
-                new(kafka, topics, new(topics, readers, budget.Time), deletions, replicas),
+                new(kafka, topics, new(topics, readers, budget.Time), deletions, replicas, streams),
                 new(kafka, topics, groups, checks, log, poller), lookups),
             log,
             kafka);

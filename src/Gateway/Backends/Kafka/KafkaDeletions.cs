@@ -14,8 +14,10 @@ namespace Quorate.Gateway.Kafka;
 /// </summary>
 internal sealed class KafkaDeletions(
     KafkaClient kafka, KafkaTopics topics, KafkaChecks checks, TopicGroups groups, KafkaRecordLog log,
-    KafkaMonitor monitor)
+    KafkaMonitor monitor, StreamsApplications streams)
 {
+    private const string LosesState = "can lose state";
+
     private static readonly TimeSpan Recently = TimeSpan.FromHours(1);
 
     public async Task<Plan> PlanRecordsAsync(string topic, SystemActionRequest request, LossGuard guard)
@@ -68,7 +70,7 @@ internal sealed class KafkaDeletions(
                 $"Kafka permanently deletes {OffsetRequests.Records(count)} in {Partitions([.. kept.Keys])}, and keeps "
                     + $"{OffsetRequests.Records(total - count)} there. Records that arrive after the preview stay.",
                 .. readers.Unread(kept),
-                .. StreamsWarningOf(topic),
+                .. await streams.OfOwnerAsync(topic, LosesState),
                 CountsOffsets,
             ],
             Skipped = skipped,
@@ -102,16 +104,13 @@ internal sealed class KafkaDeletions(
                 $"Kafka permanently deletes the topic, its settings and {OffsetRequests.Records(count)}.",
                 await LastWriteAsync(topic, source, newest?.Since),
                 .. readers.All(ends),
-                .. StreamsWarningOf(topic),
+                .. await streams.OfOwnerAsync(topic, LosesState),
+                .. await streams.OfReadersAsync(topic, "It shuts down when its topic is missing.", readers),
                 "If the broker creates topics automatically, a client that still uses the name creates an empty topic.",
                 CountsOffsets,
             ],
         };
     }
-
-    private static string[] StreamsWarningOf(string topic) => KafkaTopics.IsOfStreams(topic)
-        ? ["This is the name of an internal topic of Kafka Streams. Its application can lose state."]
-        : [];
 
     private async Task<Offsets> FirstKeptAsync(TopicRanges source, string to)
     {

@@ -127,7 +127,7 @@ internal sealed record ListAcls(string Topic) : KafkaCall<List<SystemAcl>>
         };
         var admin = session.Kafka.Admin;
         var found = await admin.DescribeAclsAsync(filter, new() { RequestTimeout = KafkaClient.OptionalTimeout });
-        if (found.AclBindings.Count == 0)
+        if (found.AclBindings.Count == 0 && NativeKafka.HasClusterId(admin))
         {
             // librdkafka drops the error of this response, so a denial looks like an empty list.
             var cluster = await admin.DescribeClusterAsync(

@@ -89,7 +89,7 @@ internal sealed record DescribeTopicPermissions(string Topic) : KafkaCall<List<A
 internal sealed record GetClusterId(int Broker) : KafkaCall<string?>
 {
     public override Task<string?> RunAsync(KafkaSession session, CancellationToken cancel) =>
-        KafkaConnection.Blocking(() => NativeKafka.ClusterIdOf(session.Kafka.Admin.Handle, Broker));
+        KafkaConnection.Blocking(() => NativeKafka.ClusterIdOf(session.Kafka.Admin, Broker));
 }
 
 /// <summary>Sends a request to each broker concurrently, and returns those that do not respond.</summary>
@@ -107,7 +107,7 @@ internal sealed record PingBrokers(int[] Brokers, int[] Suspects) : KafkaCall<in
     private Task<bool> PingAsync(KafkaSession session, int broker)
     {
         var timeout = Suspects.Contains(broker) ? ShortTimeout : KafkaClient.BrokerTimeout;
-        return KafkaConnection.Blocking(() => NativeKafka.Responds(session.Kafka.Admin.Handle, broker, timeout));
+        return KafkaConnection.Blocking(() => NativeKafka.Responds(session.Kafka.Admin, broker, timeout));
     }
 }
 

@@ -100,7 +100,7 @@ internal sealed class TopicLayouts(KafkaSession session)
         var broker = metadata.OriginatingBrokerId >= 0
             ? metadata.OriginatingBrokerId
             : metadata.Brokers[Random.Shared.Next(metadata.Brokers.Count)].BrokerId;
-        var id = NativeKafka.IdOf(session.Kafka.Producer.Handle, broker, topic);
+        var id = NativeKafka.IdOf(session.Kafka.Producer, broker, topic);
         return id is null ? null : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{id}/{topic}")), 0, IdBytes);
     }
 }

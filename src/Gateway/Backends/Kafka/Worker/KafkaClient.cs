@@ -55,7 +55,7 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
     public async Task<T> AskAsync<T>(string what, KafkaCall<T> call, TimeSpan? timeout = null)
     {
         // The worker's startup has its own deadline, and is not time that the broker took.
-        await ((Task)_supervisor.ConnectAsync()).WaitAsync(_budget.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)ConnectAsync()).WaitAsync(_budget.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
             return await _budget.AskAsync(what, cancel => CallAsync(call, cancel), timeout: timeout ?? CallTimeout);
@@ -77,7 +77,7 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
             Extension = DeadlineExtension.Current,
             Body = PipeJson.Write<object>(call),
         };
-        var worker = await _supervisor.ConnectAsync().WaitAsync(cancel);
+        var worker = await ConnectAsync().WaitAsync(cancel);
         cancel.ThrowIfCancellationRequested();
         Task<byte[]> response;
         lock (_gate)
@@ -105,6 +105,8 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
 
         _supervisor.Detach(OnWorkerChanged);
     }
+
+    private Task<WorkerConnection> ConnectAsync() => _supervisor.Serving(OnWorkerChanged).ConnectAsync();
 
     private void OnWorkerChanged() => ConnectionChanged?.Invoke();
 }

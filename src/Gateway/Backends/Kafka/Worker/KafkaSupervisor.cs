@@ -9,6 +9,8 @@ namespace Quorate.Gateway.Kafka.Worker;
 ///   gateway: rows, plans, limits                               child process: librdkafka
 ///   KafkaClient ──▶ WorkerConnection ══ stdin, stdout ══▶ KafkaWorker ──▶ KafkaSession ──▶ brokers
 /// </code>
+/// A crash does not say which Kafka caused it. If the worker keeps failing, half of the clients therefore move to a
+/// further supervisor. That repeats until the Kafka that crashes its client has a worker of its own.
 /// </summary>
 /// <param name="command">Returns null if this host cannot start a child process.</param>
 internal sealed partial class KafkaSupervisor(Func<ProcessStartInfo?> command, TimeProvider time, ILogger<KafkaSupervisor> log) : IDisposable
@@ -26,7 +28,10 @@ internal sealed partial class KafkaSupervisor(Func<ProcessStartInfo?> command, T
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
-    private readonly HashSet<Action> _clients = [];
+    private readonly List<Action> _clients = [];
+
+    /// <summary>The clients that have moved away, each with its supervisor.</summary>
+    private readonly Dictionary<Action, KafkaSupervisor> _moved = [];
 
     // All null while no worker runs or waits for its restart.
     private TaskCompletionSource<WorkerConnection>? _ready;
@@ -62,6 +67,17 @@ internal sealed partial class KafkaSupervisor(Func<ProcessStartInfo?> command, T
     {
         lock (_gate)
         {
+            if (_moved.Remove(changed, out var other))
+            {
+                other.Detach(changed);
+                if (!_moved.ContainsValue(other))
+                {
+                    other.Dispose();
+                }
+
+                return;
+            }
+
             _clients.Remove(changed);
             _idle?.Dispose();
             _idle = _isDisposed ? null : time.CreateTimer(_ => StopIfUnused(), null, Linger, Timeout.InfiniteTimeSpan);
@@ -72,6 +88,16 @@ internal sealed partial class KafkaSupervisor(Func<ProcessStartInfo?> command, T
     /// <exception cref="IOException">The worker has failed.</exception>
     public Task<WorkerConnection> ConnectAsync() => _ready?.Task ?? Task.FromException<WorkerConnection>(new IOException("The Kafka client has stopped."));
 
+    /// <summary>The supervisor whose worker serves a client now.</summary>
+    /// <param name="changed">As in <see cref="Attach"/>.</param>
+    public KafkaSupervisor Serving(Action changed)
+    {
+        lock (_gate)
+        {
+            return _moved.GetValueOrDefault(changed)?.Serving(changed) ?? this;
+        }
+    }
+
     public void Dispose()
     {
         lock (_gate)
@@ -79,6 +105,11 @@ internal sealed partial class KafkaSupervisor(Func<ProcessStartInfo?> command, T
             _isDisposed = true;
             _idle?.Dispose();
             _clients.Clear();
+            foreach (var other in _moved.Values)
+            {
+                other.Dispose();
+            }
+
             StopIfUnused();
         }
     }
@@ -108,10 +139,44 @@ internal sealed partial class KafkaSupervisor(Func<ProcessStartInfo?> command, T
             }
 
             failures = time.GetElapsedTime(began) > Stable ? 0 : failures;
+            if (failures > 0 && TrySplit())
+            {
+                failures = 0;
+            }
+
             var pause = Backoff.After(failures, FirstPause, LongestPause);
             Publish(Task.FromException<WorkerConnection>(new IOException(reason)), stop);
             LogFailure(log, reason, pause.TotalSeconds);
             Task.WaitAny([Task.Delay(pause, time, stop)], CancellationToken.None);
+        }
+
+        return true;
+    }
+
+    private bool TrySplit()
+    {
+        List<Action> leaving;
+        lock (_gate)
+        {
+            if (!_hasStarted || _clients.Count < 2)
+            {
+                return false;
+            }
+
+            var other = new KafkaSupervisor(command, time, log);
+            leaving = _clients[..(_clients.Count / 2)];
+            _clients.RemoveRange(0, leaving.Count);
+            foreach (var changed in leaving)
+            {
+                _moved[changed] = other;
+                other.Attach(changed);
+            }
+        }
+
+        LogSplit(log, leaving.Count);
+        foreach (var changed in leaving)
+        {
+            _ = Task.Run(changed, CancellationToken.None);
         }
 
         return true;
@@ -184,4 +249,8 @@ internal sealed partial class KafkaSupervisor(Func<ProcessStartInfo?> command, T
 
     [LoggerMessage(3521, LogLevel.Warning, "This host cannot start a child process, so the Kafka client runs in the gateway. A crash of it ends the gateway.")]
     private static partial void LogInProcess(ILogger log);
+
+    [LoggerMessage(3526, LogLevel.Warning,
+        "The Kafka client process keeps failing, so {Count} of its systems move to a further process.")]
+    private static partial void LogSplit(ILogger log, int count);
 }

@@ -23,12 +23,12 @@ internal static class NativeKafka
     /// </summary>
     /// <returns>The cluster's id if the broker is from before Kafka 2.8, and has no topic ids. Null if it has neither.</returns>
     /// <exception cref="KafkaException">The broker does not respond, or does not know the topic.</exception>
-    public static string? IdOf(Handle client, int broker, string topic)
+    public static string? IdOf(IClient client, int broker, string topic)
     {
         var names = Call<nint>("TopicCollection_of_topic_names", new[] { topic }, (nuint)1);
         try
         {
-            return Request(client, broker, "DescribeTopics", [names], TopicIdOf)
+            return Request(client.Handle, broker, "DescribeTopics", [names], TopicIdOf)
                 ?? ClusterIdOf(client, broker);
         }
         finally
@@ -39,15 +39,27 @@ internal static class NativeKafka
 
     /// <returns>Null if the broker reports none.</returns>
     /// <exception cref="KafkaException">The broker does not respond.</exception>
-    public static string? ClusterIdOf(Handle client, int broker) =>
-        Request(client, broker, "DescribeCluster", [], ClusterIdOf);
+    public static string? ClusterIdOf(IClient client, int broker) =>
+        HasClusterId(client) ? Request(client.Handle, broker, "DescribeCluster", [], ClusterIdOf) : null;
+
+    /// <summary>
+    /// Check this before every DescribeCluster, because librdkafka crashes on a response without a cluster id. It waits
+    /// only if the client has no metadata yet.
+    /// </summary>
+    public static bool HasClusterId(IClient client) => client.ClusterId(KafkaClient.BrokerTimeout) is not null;
 
     /// <summary>Requests the metadata of no topic from one broker, which needs no permission.</summary>
-    public static bool Responds(Handle client, int broker, TimeSpan timeout)
+    /// <returns>True also in a cluster without an id, whose brokers cannot be checked.</returns>
+    public static bool Responds(IClient client, int broker, TimeSpan timeout)
     {
+        if (!HasClusterId(client))
+        {
+            return true;
+        }
+
         try
         {
-            Request(client, broker, "DescribeCluster", [], _ => null, timeout);
+            Request(client.Handle, broker, "DescribeCluster", [], _ => null, timeout);
             return true;
         }
         catch (KafkaException error)
