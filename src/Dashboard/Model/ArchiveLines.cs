@@ -12,13 +12,31 @@ public static class ArchiveLines
     /// <summary>The last seconds have not reached the archive yet, which is no gap.</summary>
     private static readonly TimeSpan UnderWay = TimeSpan.FromSeconds(15);
 
-    /// <summary>Every line has every step of the range, so that what was not measured is a gap. Durations show their worst, what must not drop its least, all else its mean.</summary>
+    /// <summary>The endings of the metrics whose worst value is their lowest.</summary>
+    private static readonly string[] MustNotDrop =
+    [
+        "_up", "_fault_tolerance", "_has_quorum", "_has_leader", "_voting", "_voting_weight", "_free_bytes",
+        "_remaining_seconds", "_hit_ratio", "_workers", "_replicas",
+    ];
+
+    /// <summary>
+    /// Every line has every step of the range, so that what was not measured is a gap. A point is the worst value of
+    /// its step, because a mean would hide peaks in a long range.
+    /// </summary>
     /// <param name="before">The same range a day earlier; null: it is not compared.</param>
-    public static IReadOnlyList<Series> Of(string name, SeriesView view, SeriesView? before, Text text)
+    public static IReadOnlyList<Series> Of(string name, SeriesView view, SeriesView? before, Text text) =>
+        Of(name, view, before, ShowsMinimum(name), text);
+
+    internal static bool ShowsMinimum(string metric) =>
+        Array.Exists(MustNotDrop, ending => metric.EndsWith(ending, StringComparison.Ordinal));
+
+    /// <summary>Says what the points of the lines are.</summary>
+    internal static string Caption(bool showsMinimum, long stepSeconds, Text text) =>
+        text[showsMinimum ? "Chart.Minima" : "Chart.Maxima", text.Duration(TimeSpan.FromSeconds(stepSeconds))];
+
+    internal static IReadOnlyList<Series> Of(
+        string name, SeriesView view, SeriesView? before, bool showsMinimum, Text text)
     {
-        var (figureName, figure) = name.EndsWith("_seconds", StringComparison.Ordinal) ? ("Past.Max", point => point.Max)
-            : name is "quorate_node_up" or "quorate_fault_tolerance" ? ("Past.Min", point => point.Min)
-            : ("Past.Mean", (Func<SeriesPoint, double>)(point => point.Mean));
         Func<double?, string> format = name.Split('_')[^1] switch
         {
             "seconds" => value => text.Milliseconds(value * 1000),
@@ -44,17 +62,21 @@ public static class ArchiveLines
 
         Series Draw(SeriesLine line, string words, string tone, int days)
         {
-            var points = line.Points.ToLookup(point => point.At.AddDays(days).ToUnixTimeSeconds() / step, point => (double?)figure(point));
+            var points = line.Points.ToLookup(
+                point => point.At.AddDays(days).ToUnixTimeSeconds() / step,
+                point => (double?)(showsMinimum ? point.Min : point.Max));
             return new Series(
-                words.Length > 0 ? words : text[figureName], line.Name, tone, format,
+                words.Length > 0 ? words : text[showsMinimum ? "Past.Min" : "Past.Max"], line.Name, tone, format,
                 [.. Enumerable.Range(0, (int)Math.Max(0, last - first + 1)).Select(i => new Sample(DateTimeOffset.FromUnixTimeSeconds((first + i) * step), ValueAt(first + i)))]);
 
-            double? ValueAt(long at) => points[at].Average() ?? (IsSkipped(at) ? Nearest(at, -1) : null);
+            double? Worst(long at) => showsMinimum ? points[at].Min() : points[at].Max();
+
+            double? ValueAt(long at) => Worst(at) ?? (IsSkipped(at) ? Nearest(at, -1) : null);
 
             bool IsSkipped(long at) => Nearest(at, -1) is not null && Nearest(at, 1) is not null;
 
             double? Nearest(long at, int direction) => Enumerable.Range(1, (int)(MaxSkippedSeconds / step))
-                .Select(distance => points[at + (direction * distance)].Average()).FirstOrDefault(value => value is not null);
+                .Select(distance => Worst(at + (direction * distance))).FirstOrDefault(value => value is not null);
         }
     }
 

@@ -34,6 +34,25 @@ public class HistoryPagesTests : ConsoleContext
         Assert.Matches("delayed.*12:00:00", Find(chart, "chart-absence").TextContent);
     }
 
+    [Theory]
+    [InlineData("quorate_queue_messages", 826, "maximum")]
+    [InlineData("quorate_commands_total", 826, "maximum")]
+    [InlineData("quorate_node_disk_free_bytes", 3, "minimum")]
+    public void Chart_OfALongPeriod_ShowsPeaks_AndSaysWhatItsLineIs(string metric, double expected, string figure)
+    {
+        var line = new SeriesLine(metric, new Dictionary<string, string>(), [new(Noon, 3, 826, 400, 5)]);
+        const string Range = "from=2026-03-04T12%3A00%3A00.0000000Z&to=2026-03-05T12%3A00%3A00.0000000Z&width=240";
+        Gateway.Answer(
+            "GET", $"{Routes.Series}?query={metric}&{Range}", new SeriesView(Noon, Noon.AddDays(1), 360, [line], 1));
+
+        var chart = Render<Components.Controls.ArchiveChart>(
+            given => given.Add(each => each.Query, metric).Add(each => each.Span, (Noon, Noon.AddDays(1))));
+
+        Assert.Matches($"{figure} within 6.min", Find(chart, "chart-caption").TextContent);
+        Assert.Equal(
+            expected, chart.FindComponent<Components.Controls.TimeChart>().Instance.Series[0].Samples[0].Value);
+    }
+
     [Fact]
     public void Channel_ThatFails_SaysWhy_AndCanBeTested()
     {
@@ -67,6 +86,6 @@ public class HistoryPagesTests : ConsoleContext
         Assert.Equal([[5, null, null], [null, null, 7]], lines.Select(line => line.Samples.Select(sample => sample.Value).ToArray()));
 
         static SeriesView View(DateTimeOffset from, int minute, double value) =>
-            new(from, from.AddMinutes(3), 60, [new("quorate_keys", new Dictionary<string, string>(), [new(from.AddMinutes(minute), 0, 99, value, 0)])], 1);
+            new(from, from.AddMinutes(3), 60, [new("quorate_keys", new Dictionary<string, string>(), [new(from.AddMinutes(minute), 0, value, 1, 0)])], 1);
     }
 }
