@@ -68,22 +68,38 @@ public sealed partial class QuorateClient
     /// </summary>
     public Task<JobFailures> GetJobFailuresSinceAsync(
         string system, string queue, DateTimeOffset failedSince, string groupBy = JobGroupings.Pattern,
-        CancellationToken cancellation = default)
-    {
-        var path = Routes.OfSystem(system, "job-failures", queue);
-        var query = WithQuery(path, ("groupBy", groupBy), ("failedSince", Text(failedSince)));
-        return GetAsync<JobFailures>(query, cancellation);
-    }
+        CancellationToken cancellation = default) =>
+        GetJobFailuresInStateAsync(system, queue, null, failedSince, groupBy, cancellation);
 
     /// <summary>Lists the failed jobs of one queue that failed in a given second or later.</summary>
     public Task<JobPage> ListJobsFailedSinceAsync(
         string system, string queue, DateTimeOffset failedSince, string? text = null, string? errorGroup = null,
-        int? limit = null, string? cursor = null, CancellationToken cancellation = default) => GetAsync<JobPage>(
+        int? limit = null, string? cursor = null, CancellationToken cancellation = default) =>
+        ListFailingJobsAsync(
+            system, queue, JobStates.Failed, failedSince, text, errorGroup, limit, cursor, cancellation);
+
+    /// <summary>
+    /// Lists the jobs in one state of a queue that failed in a given second or later. In a state other than
+    /// <c>failed</c>, those are jobs with retries left.
+    /// </summary>
+    internal Task<JobPage> ListFailingJobsAsync(
+        string system, string queue, string state, DateTimeOffset failedSince, string? text = null,
+        string? errorGroup = null, int? limit = null, string? cursor = null,
+        CancellationToken cancellation = default) => GetAsync<JobPage>(
             WithQuery(
-                Routes.OfSystem(system, "jobs", queue), ("state", JobStates.Failed), ("text", text),
+                Routes.OfSystem(system, "jobs", queue), ("state", state), ("text", text),
                 ("errorGroup", errorGroup), ("failedSince", Text(failedSince)), ("limit", Text(limit)),
                 ("cursor", cursor)),
             cancellation);
+
+    internal Task<JobFailures> GetJobFailuresInStateAsync(
+        string system, string queue, string? state, DateTimeOffset failedSince, string groupBy,
+        CancellationToken cancellation)
+    {
+        var path = Routes.OfSystem(system, "job-failures", queue);
+        var query = WithQuery(path, ("state", state), ("groupBy", groupBy), ("failedSince", Text(failedSince)));
+        return GetAsync<JobFailures>(query, cancellation);
+    }
 
     /// <summary>Lists the failed or retrying jobs of all queues that the caller may read. Each job names its queue.</summary>
     public Task<JobPage> ListFailedJobsAsync(

@@ -17,7 +17,22 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
     /// so that no repair extends to older failures afterwards. A wave that reopens the incident joins the earlier one.
     /// </summary>
     public DateTimeOffset? WaveSince =>
-        Alerts.Min(alert => new[] { alert.Problem.Failures?.NewSince, alert.Peak?.Failures?.NewSince }.Max());
+        Alerts.Min(alert =>
+            new[] { alert.Problem.Failures?.NewSince, alert.Peak?.Failures?.NewSince }.Max() ?? StartOfRetries(alert));
+
+    /// <summary>The page of the object. A list of jobs has only those of the incident.</summary>
+    public string Address => ProblemPlaces.AddressOf(Alert.Problem, WaveSince);
+
+    /// <summary>
+    /// Whether the incident is about the queue's dead letters or failed jobs. An incident about its waiting messages
+    /// must not offer to run those.
+    /// </summary>
+    public bool IsAboutFailures => Alerts.Any(alert => alert.Problem.Kind switch
+    {
+        ProblemKinds.DeadLetters or ProblemKinds.JobsFailed => true,
+        ProblemKinds.Custom => CountsFailures(alert.Problem.Target.Series),
+        _ => false,
+    });
 
     /// <summary>Whether its wave has ended with its failed jobs still there, and nothing has failed since.</summary>
     public bool HasRemainsOfWave(JobQueueView jobs) =>
@@ -41,6 +56,12 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
                select new AffectedObject(same.Key, [.. same], isLead, !(startsNodes && isNode)),
         ];
     }
+
+    private static DateTimeOffset? StartOfRetries(AlertView alert) =>
+        RetryWave.IsIn(alert.Problem) ? alert.Problem.Since - RetryWave.Window : null;
+
+    private static bool CountsFailures(SeriesSelector? series) => series?.Name == "quorate_queue_dead_lettered_total"
+        || series?.Labels.GetValueOrDefault("state") is MessageStates.Dead or JobStates.Failed;
 
     /// <summary>
     /// A full server both rejects writes and is unhealthy. Its two alerts share a row, so that its keys are scanned once.

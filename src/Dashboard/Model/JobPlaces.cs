@@ -16,12 +16,21 @@ internal static class JobPlaces
     public static string Job(string system, string queue, string id, string? state) =>
         ObjectAddresses.Set(Addresses.JobQueue($"{system}/{queue}", state), "job", id);
 
-    /// <summary>The failed jobs of a queue: only those of its latest wave, if it has one.</summary>
-    public static string Failed(string id, RecentFailures? failures) => ObjectAddresses.Set(
-        Addresses.JobQueue(id, JobStates.Failed),
-        SinceField,
-        failures?.NewSince is { } since ? PastQuery.Write(since) : null);
+    /// <summary>The jobs that a problem of the kind <c>jobs_failed</c> counts.</summary>
+    /// <param name="wave">When its wave began, if the problem no longer says so.</param>
+    public static string Of(string id, HealthProblem problem, DateTimeOffset? wave)
+    {
+        wave ??= problem.Failures?.NewSince;
+
+        // Without a time, the list would also have the jobs that are merely scheduled.
+        return RetryWave.IsIn(problem)
+            ? Since(id, problem.Detail!, wave ?? problem.Since - RetryWave.Window)
+            : Since(id, JobStates.Failed, wave);
+    }
 
     public static string Errors(string system, string queue, string state, string errorGroup) =>
         ObjectAddresses.Set(Addresses.JobQueue($"{system}/{queue}", state), "error", errorGroup);
+
+    private static string Since(string id, string state, DateTimeOffset? wave) => ObjectAddresses.Set(
+        Addresses.JobQueue(id, state), SinceField, wave is { } since ? PastQuery.Write(since) : null);
 }

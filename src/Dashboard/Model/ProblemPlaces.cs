@@ -7,7 +7,11 @@ public static class ProblemPlaces
     public static string PageOf(string kind) => ProblemKindInfo.Of(kind).Page;
 
     /// <summary>The page, with the affected object open if the page has a panel for it.</summary>
-    public static string AddressOf(HealthProblem problem) => AddressOf(problem, problem.Target, problem.Info.Page);
+    public static string AddressOf(HealthProblem problem) => AddressOf(problem, wave: null);
+
+    /// <param name="wave">When the wave of failures of the problem's incident began.</param>
+    internal static string AddressOf(HealthProblem problem, DateTimeOffset? wave) =>
+        AddressOf(problem, problem.Target, problem.Info.Page, wave);
 
     /// <summary>Whether the server's page, with its memory, clients and persistence, explains a problem of a Redis.</summary>
     internal static bool IsOfServer(HealthProblem problem) =>
@@ -24,16 +28,15 @@ public static class ProblemPlaces
         var (page, _) => text[$"Problems.Act.{page[1..]}"],
     };
 
-    private static string AddressOf(HealthProblem problem, ProblemTarget target, string page) =>
+    private static string AddressOf(HealthProblem problem, ProblemTarget target, string page, DateTimeOffset? wave) =>
         (problem.Info.About, page, target.Subject) switch
     {
         (ProblemObject.Conflict or ProblemObject.Reader, _, { } id) => SystemPlaces.Of(target.Facet!, open: id),
         (ProblemObject.System, Addresses.Systems, var system) => Addresses.With(page, (SystemPlaces.OpenField, system)),
         (ProblemObject.System, _, not null) when IsOfServer(problem) => KeyPlaces.Server(target.System, problem.Detail),
         (ProblemObject.System, _, not null) => Addresses.With(page, ("filter", target.System)),
-        (ProblemObject.JobQueue, _, { } id) when RetryWave.IsIn(problem) => Addresses.JobQueue(id, problem.Detail!),
         (ProblemObject.JobQueue, _, { } id) when problem.Kind == ProblemKinds.JobsFailed =>
-            JobPlaces.Failed(id, problem.Failures),
+            JobPlaces.Of(id, problem, wave),
         (ProblemObject.JobQueue, _, { } id) => Addresses.JobQueue(id, JobStates.Ready),
         (ProblemObject.Queue, _, { } queue) =>
             problem.Kind == ProblemKinds.DeadLetters ? Addresses.Queue(queue, MessageStates.Dead) : Addresses.Queue(queue),
@@ -46,6 +49,7 @@ public static class ProblemPlaces
         (_, Addresses.TaskQueues, { } queue) => Addresses.TaskQueue(queue),
         (_, Addresses.Ledger, { } account) => Addresses.LedgerAccount(account),
         (_, Addresses.Elections, { } name) => Addresses.Election(name),
+        _ when problem.Kind == ProblemKinds.RunsStuck => Addresses.With(page, ("status", RunStatuses.Stuck)),
         (_, Addresses.Workflows, { } name) => Addresses.With(page, ("status", RunStatuses.Failed), ("filter", name)),
         _ when problem.Kind == ProblemKinds.ChannelFailing => Addresses.With(page, ("view", "channels")),
         _ => page,

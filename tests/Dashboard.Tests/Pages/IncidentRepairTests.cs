@@ -21,13 +21,15 @@ public class IncidentRepairTests : ConsoleContext
         Attach("redis", SystemActions.ClaimEntries, SystemActions.AckEntries);
         var path = Routes.OfSystem("shop", "previews", SystemActions.AckEntries, "mail/out");
         Gateway.Answer("POST", path, new SystemPreview("p1", [new("1000-0", "w1", null)]));
-        var page = Show(ProblemKinds.ReaderStuck, Senders.Id, Senders);
+        var blocked = Senders with { PendingEntries = [new("1000-0", "w1", Examples.Now, 1)] };
+        var page = Show(ProblemKinds.ReaderStuck, Senders.Id, blocked);
         Eventually(page, () => Assert.Equal(["act-claim-entries-oldest", "act-ack-entries-oldest"], Repairs(page)));
 
         Press(page, "act-ack-entries-oldest");
 
         Find(page, "act-preview");
         Assert.Contains("\"group\":\"senders\"", Gateway.Requests.First(request => request.Asked == $"POST {path}").Body, StringComparison.Ordinal);
+        Assert.Contains("\"consumer\":\"w1\"", Gateway.Requests.First(request => request.Asked == $"POST {path}").Body);
         Assert.StartsWith("The consumer w1 has", Find(page, "incident-next-step").TextContent, StringComparison.Ordinal);
         Assert.Empty(All(page, "incident-repair-off"));
     }
@@ -85,7 +87,7 @@ public class IncidentRepairTests : ConsoleContext
     }
 
     [Fact]
-    public void DeadLetter_OfAWave_IsNotAnOlderOne_WhichTheRedriveAlsoCovers()
+    public void DeadLetter_OfAWave_IsNotAnOlderOne_AndTheRedriveLeavesThatAlone()
     {
         var old = Examples.Message(1, "1") with { Since = Examples.Now.AddDays(-20) };
         Gateway.List($"{Routes.Queue("mail")}/messages", () => new[] { old, old with { Id = 2, Since = Examples.Now } });
@@ -96,7 +98,48 @@ public class IncidentRepairTests : ConsoleContext
         var page = Show(alert with { Problem = alert.Problem with { Failures = wave } });
 
         Assert.Contains("Dead letter 2", Find(page, "incident-dead-letter").TextContent, StringComparison.Ordinal);
-        Assert.Contains("A redrive includes them", Find(page, "incident-older").TextContent, StringComparison.Ordinal);
+        Assert.Contains("does not include them", Find(page, "incident-older").TextContent, StringComparison.Ordinal);
+
+        var redrive = $"{Routes.Queue("mail")}/redrive";
+        Gateway.Answer("POST", redrive, new MoveResponse(1, 1));
+        Press(page, "queue-redrive");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains(
+            "\"ids\":[2]", Assert.Single(Gateway.Requests, request => request.Asked == $"POST {redrive}").Body));
+    }
+
+    [Theory]
+    [InlineData(JobStates.Delayed, true)]
+    [InlineData(JobStates.Retrying, false)]
+    [InlineData(null, true)]
+    public void Links_ToTheJobsOfAWave_SelectOnlyThose(string? state, bool hasStart)
+    {
+        var alert = IncidentExamples.Alert(ProblemKinds.JobsFailed, "shop/bull:mail");
+        var wave = new RecentFailures(Examples.Now, HasStopped: false) { NewSince = hasStart ? Examples.Now : null };
+        alert = alert with { Problem = alert.Problem with { Detail = state, Failures = wave } };
+
+        string[] links = [AffectedObject.Of([alert])[0].Address, ProblemPlaces.AddressOf(alert.Problem)];
+
+        Assert.All(links, link => Assert.Contains($"view={state ?? JobStates.Failed}&failedSince=", link));
+    }
+
+    [Theory]
+    [InlineData(ProblemKinds.JobsFailed, true)]
+    [InlineData(ProblemKinds.JobsUnattended, false)]
+    [InlineData(ProblemKinds.JobsPaused, false)]
+    public void JobQueue_OffersARetry_OnlyIfItsIncidentIsAboutFailures(string kind, bool isOffered)
+    {
+        Attach("redis", SystemActions.RetryJobs, SystemActions.ResumeQueue);
+        Gateway.Answer("GET", Routes.OfSystem("shop", "job-operations"), new Page<JobOperation>([], null));
+        var jobs = new JobQueueView(JobLibraries.BullMq, "mail", 9, 0, 0, Failed: 3, IsPaused: true, Workers: 0);
+        var row = new SystemQueue("bull:mail", "jobs", SystemStates.Ok, 9, null) { System = "shop", Jobs = jobs };
+
+        var page = Show(kind, "shop/bull:mail", row);
+
+        Find(page, "act-resume-queue");
+        Assert.Equal(isOffered, Repairs(page).Contains("jobs-retry-jobs"));
     }
 
     [Fact]
@@ -192,14 +235,15 @@ public class IncidentRepairTests : ConsoleContext
     [InlineData(ProblemKinds.QueueUnattended, true)]
     [InlineData(ProblemKinds.QueueBehind, false)]
     [InlineData(ProblemKinds.DeadLetters, false)]
-    public void Queue_OffersAPurge_OnlyIfItsAdviceDoes(string kind, bool isOffered)
+    public void Queue_OffersAPurgeOrARedrive_OnlyIfItsAdviceDoes(string kind, bool isOffered)
     {
         var queue = Examples.Queue("mail") with { Ready = 9, Dead = 3 };
 
         var page = Show(kind, "mail", new SystemQueue("mail", "queue", SystemStates.Ok, 9, null) { System = SystemView.Own, Queue = queue });
 
-        Find(page, "queue-redrive");
+        Find(page, "incident-figure");
         Assert.Equal(isOffered, Repairs(page).Contains("queue-purge"));
+        Assert.Equal(kind == ProblemKinds.DeadLetters, Repairs(page).Contains("queue-redrive"));
     }
 
     [Theory]

@@ -38,6 +38,25 @@ public partial class JobQueuePageTests
         Eventually(page, () => Assert.Equal(1, Executions));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void EarlyEnter_ForAPreviewWithAWarning_AsksToConfirmAgain(bool hasConsequence)
+    {
+        var plain = new SystemPreview("preview-1", [new("1", "failed", "ready")]);
+        var warning = hasConsequence
+            ? plain with { Consequences = ["No workers."] } : plain with { Skipped = [new("2", "Gone.")] };
+        var page = SubmitEarly("job-retry-jobs", SystemActions.RetryJobs, warning);
+
+        _previewed.SetResult();
+
+        Find(page, "act-preview");
+        Eventually(page, () => Assert.Contains("confirm again", Find(page, "confirm-early").TextContent));
+        Assert.Equal(0, Executions);
+        Submit(page, "confirm-dialog");
+        Eventually(page, () => Assert.Equal(1, Executions));
+    }
+
     [Fact]
     public void EarlyEnter_FollowedByAnEdit_IsWithdrawn()
     {
@@ -51,9 +70,14 @@ public partial class JobQueuePageTests
         Assert.Equal(0, Executions);
     }
 
-    private IRenderedComponent<JobQueuePage> SubmitEarly(string button, string action)
+    private IRenderedComponent<JobQueuePage> SubmitEarly(string button, string action, SystemPreview? preview = null)
     {
         AnswerAction(action);
+        if (preview is not null)
+        {
+            Gateway.Answer("POST", Routes.OfSystem("shop", "previews", action, Queue), preview);
+        }
+
         Gateway.Answer("GET", $"{Routes.OfSystem("shop", "jobs", Queue, "1")}?state=failed", Job("1"));
         Gateway.Delay = asked => asked.Contains("/previews/") ? _previewed.Task : Task.CompletedTask;
         var page = Show($"{Failed}&job=1");

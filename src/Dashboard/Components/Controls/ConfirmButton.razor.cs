@@ -104,6 +104,12 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     [Parameter]
     public string? DeferrableRequest { get; set; }
 
+    /// <summary>
+    /// Whether the preview has a warning or a consequence, which the user must see before confirming.
+    /// </summary>
+    [Parameter]
+    public bool PreviewWarns { get; set; }
+
     /// <summary>Whether it is not done without a reason.</summary>
     [Parameter]
     public bool NeedsReason { get; set; }
@@ -185,7 +191,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         }
 
         _deferred = null;
-        if (isUnchanged && Ready)
+        if (isUnchanged && Ready && !PreviewWarns)
         {
             // As an event, so that the dialog renders its progress and its error.
             return EventCallback.Factory.Create(this, SubmitAsync).InvokeAsync();

@@ -72,6 +72,6 @@ internal sealed record JobScope(string? Queue, Func<string, bool> MayRead, bool 
 /// <summary>Selects jobs in one state.</summary>
 internal sealed record JobFilter(string State, string? Text = null, string? ErrorGroup = null)
 {
-    /// <summary>Selects the failed jobs of one queue that failed in this second or later.</summary>
+    /// <summary>Selects the jobs of one queue that failed in this second or later.</summary>
     public DateTimeOffset? FailedSince { get; init; }
 }

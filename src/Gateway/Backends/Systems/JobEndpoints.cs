@@ -14,7 +14,8 @@ internal static class JobEndpoints
     public static readonly ProblemKind[] Problems = SystemProblems.OfReads;
 
     private static readonly ParameterDoc FailedSinceDoc = Query(
-        FailedSince, "Selects only failed jobs that failed in this second or later, such as 2026-05-01T12:30:00Z.");
+        FailedSince, "Selects only jobs that failed in this second or later, such as 2026-05-01T12:30:00Z. "
+            + "In a state other than failed, those are jobs with retries left.");
 
     public static void Map(IEndpointRouteBuilder routes)
     {

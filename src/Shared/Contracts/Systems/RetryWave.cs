@@ -6,6 +6,9 @@ namespace Quorate.Contracts;
 internal sealed record RetryWave(
     DateTimeOffset Since, DateTimeOffset LastAt, long Count, string State, IReadOnlyList<JobErrorGroup> Errors)
 {
+    /// <summary>A job that began to fail earlier belongs to an old retry set.</summary>
+    public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
+
     /// <summary>Whether only a sample of the queue's jobs was read.</summary>
     public bool IsAtLeast { get; init; }
 

@@ -79,7 +79,7 @@ public static class SystemActions
 
     /// <summary>Makes delayed jobs ready now.</summary>
     [Action(ActionObject.JobQueue, Redis = RepairJobs,
-        RequiresAny = JobSelectors, Accepts = JobFilters, Ignores = "jobName", Audits = AuditedSelection,
+        RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
         Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes, ExpectedIn = JobStates.Delayed)]
     public const string RunJobs = "run-jobs";
 

@@ -280,7 +280,14 @@ public sealed record JobErrorGroup(
 /// <param name="Scanned">The entries that have been examined.</param>
 /// <param name="Total">The entries to examine.</param>
 /// <param name="IsComplete">If false, repeat the request to follow the count.</param>
-public sealed record JobPreviewCount(long Selected, long Skipped, long Scanned, long Total, bool IsComplete);
+public sealed record JobPreviewCount(long Selected, long Skipped, long Scanned, long Total, bool IsComplete)
+{
+    /// <summary>
+    /// The selected jobs that have never failed and are scheduled for later. Absent if there are none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long NotYetDue { get; init; }
+}
 
 /// <summary>The progress of an action on jobs.</summary>
 /// <param name="Action">One of <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>.</param>

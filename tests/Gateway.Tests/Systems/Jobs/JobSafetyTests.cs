@@ -241,8 +241,7 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
             (SystemActions.RetryJobs, new() { ErrorGroup = "boom" }, "errorGroup"), (SystemActions.PauseQueue, First, "jobs"),
             (SystemActions.Replay, First with { To = "other" }, "jobs"),
             (SystemActions.RetryJobs, First with { FailedSince = wave.FailedSince }, "failedSince"),
-            (SystemActions.DeleteJobs, wave with { State = JobStates.Ready }, "failedSince"),
-            (SystemActions.RunJobs, wave, "failedSince"),
+            (SystemActions.DeleteJobs, wave with { State = JobStates.Completed }, "failedSince"),
             (SystemActions.Replay, new(To: "other", Partition: 1), "partition"), (SystemActions.Replay, new(To: "other", Key: "k"), "key"),
         ];
         foreach (var (action, request, field) in cases)

@@ -122,7 +122,14 @@ public partial class ObjectRepair
     private static (string, string, string)[] Optional(string id, string term, long? value, Func<long, string> format) =>
         value is { } known ? [(id, term, format(known))] : [];
 
-    private static SystemActionRequest OldestPending(SystemLag lag) => new(Count: MaxPendingEntries) { Group = EscapedNames.Escape(lag.Name) };
+    /// <summary>
+    /// The entries of the consumer that blocks the group. The other consumers can be working on theirs.
+    /// </summary>
+    private static SystemActionRequest OldestPending(SystemLag lag) => new(Count: MaxPendingEntries)
+    {
+        Group = EscapedNames.Escape(lag.Name),
+        Consumer = lag.PendingEntries is [var oldest, ..] ? EscapedNames.Escape(oldest.Consumer) : null,
+    };
 
     private async Task<SystemRow?> RowAsync<TRow>()
         where TRow : SystemRow => (await Client.ListSystemRowsAsync<TRow>(Target.System, id: Name)).Items.FirstOrDefault();
@@ -157,7 +164,9 @@ public partial class ObjectRepair
 
     /// <summary>If only older jobs remain, the incident has nothing to retry.</summary>
     private bool Applies(ActionInfo action) =>
-        !action.SelectsJobs || (WaveJobs != 0 && View?.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) != true);
+        !action.SelectsJobs
+        || (Affected.IsAboutFailures && WaveJobs != 0
+            && View?.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) != true);
 
     private string? RetryLabel(JobQueueView jobs) =>
         FailedOf(jobs) is { } count ? Text.Count("Incident.RetryJobs", count) : null;

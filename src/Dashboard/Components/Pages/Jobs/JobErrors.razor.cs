@@ -86,7 +86,7 @@ public partial class JobErrors
     }
 
     private Task<JobFailures> ReadAsync(CancellationToken stop) => FailedSince is { } since
-        ? Client.GetJobFailuresSinceAsync(SystemName, Queue!.Row.Name, since, cancellation: stop)
+        ? Client.GetJobFailuresInStateAsync(SystemName, Queue!.Row.Name, State, since, JobGroupings.Pattern, stop)
         : Client.GetJobFailuresByPatternAsync(SystemName, Queue?.Row.Name, State, cancellation: stop);
 
     /// <summary>Under the pointer, the groups keep their places, so that a button stays with its error.</summary>

@@ -107,7 +107,7 @@ public partial class JobList
         {
             var row = Queue.Row;
             var page = await (FailedSince is { } since
-                ? Client.ListJobsFailedSinceAsync(row.System, row.Name, since, search, errorGroup, PageSize, cursor)
+                ? Client.ListFailingJobsAsync(row.System, row.Name, State, since, search, errorGroup, PageSize, cursor)
                 : Client.ListJobsAsync(row.System, row.Name, State, search, errorGroup, PageSize, cursor));
             (cursor, scanned) = (page.NextCursor, scanned + page.Scanned);
             if (_isDisposed || (errorGroup, search) != (ErrorGroup, Search))

@@ -44,7 +44,7 @@ public partial class JobQueueDetail
 
     private string QueueName => Name.Split('/', 2)[1];
 
-    private DateTimeOffset? Since => Current == JobStates.Failed ? FailedSince : null;
+    private DateTimeOffset? Since => Current == JobStates.Completed ? null : FailedSince;
 
     private bool IsUnknown => View?.Row.State == SystemStates.Unknown;
 

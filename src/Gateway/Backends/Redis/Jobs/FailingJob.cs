@@ -5,8 +5,8 @@ namespace Quorate.Gateway.Redis;
 /// <param name="Attempts">The failed attempts; null if they are not recorded.</param>
 internal sealed record FailingJob(string Id, double? Attempts, DateTimeOffset? LastAt)
 {
-    /// <summary>A job that began to fail earlier belongs to an old retry set.</summary>
-    public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
+    /// <inheritdoc cref="RetryWave.Window"/>
+    public static readonly TimeSpan Window = RetryWave.Window;
 
     /// <summary>The first failure.</summary>
     public DateTimeOffset? FirstAt { get; init; } = Attempts == 1 ? LastAt : null;

@@ -61,8 +61,26 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
     public bool Has(Job job) => !job.Entry.Set.IsShared || (job.Queue == Layout.Queue && job.State == job.Entry.Set.State);
 
     /// <param name="since">Null selects every job.</param>
-    public bool HasFailedSince(Job job, DateTimeOffset? since) =>
-        since is null || FailureTime.Of(job, Store.Time.GetUtcNow()) >= since.Value.ToUnixTimeSeconds();
+    public bool HasFailedSince(Job job, DateTimeOffset? since)
+    {
+        if (since?.ToUnixTimeSeconds() is not { } second)
+        {
+            return true;
+        }
+
+        if (job.State == JobStates.Failed)
+        {
+            return FailureTime.Of(job, Store.Time.GetUtcNow()) >= second;
+        }
+
+        // A wave consists of the jobs whose first failure is in it. Some libraries record only the last, or neither.
+        return job.Failing is { } failing && !((failing.FirstAt ?? failing.LastAt)?.ToUnixTimeSeconds() < second);
+    }
+
+    /// <summary>Whether a job waits for a time that its application chose, and not for a retry.</summary>
+    public bool IsNotYetDue(Job job) =>
+        job is { State: JobStates.Delayed, Failing: null, Error: null, Attempts: null or 0 }
+        && !(job.RunAt <= Store.Time.GetUtcNow());
 
     public bool Matches(Job job, JobFilter filter) => HasFailedSince(job, filter.FailedSince) && job.Matches(filter);
 }

@@ -49,7 +49,9 @@ internal static class JobRequests
     }
 
     public static void RequireFailed(DateTimeOffset? failedSince, params string[] states) =>
-        Require(failedSince is null || states is [JobStates.Failed], "failedSince", "applies only to failed jobs");
+        Require(
+            failedSince is null || states is [not JobStates.Completed],
+            "failedSince", "does not apply to completed jobs");
 
     private static void RequireId(string? id, string member) =>
         Require(id is null or { Length: > 0 and <= Names.MaxBytes }, member,

@@ -161,19 +161,24 @@ internal sealed class JobActions(
     private static Plan BulkPlan(JobQueue queue, string action, JobFilter filter, JobSelection selection, CountedJobs? counted)
     {
         var scanned = counted?.Scanned ?? 0;
+        var unfailed = filter.State == JobStates.Failed ? "" : "have not failed or first ";
         string[] older = filter.FailedSince is { } since
-            ? [$"Jobs that failed before {since.UtcDateTime:s}Z are left unchanged."]
+            ? [$"Jobs that {unfailed}failed before {since.UtcDateTime:s}Z are left unchanged."]
             : [];
         return new(LinesOf(queue, action, filter, selection.Count, counted), () => Task.CompletedTask)
         {
             Seen = selection.Suffix,
             IdSuffix = selection.Suffix,
-            Count = new(selection.Count, selection.Skipped, scanned, scanned, IsComplete: true),
+            Count = new(selection.Count, selection.Skipped, scanned, scanned, IsComplete: true)
+            {
+                NotYetDue = counted?.Findings.NotYetDue ?? 0,
+            },
             Skipped = counted?.Findings.Skipped ?? [],
             Objects = counted?.Findings.OtherQueues ?? [],
             Notes = counted?.Findings.Notes ?? [],
             Consequences =
             [
+                .. counted?.Findings.DescribeNotYetDue(action) ?? [],
                 .. counted?.Findings.DescribeTotal(selection.Count) ?? [],
                 "Jobs that arrive or fail after this preview are left unchanged.",
                 .. older,
@@ -239,6 +244,7 @@ internal sealed class JobActions(
             throw Plan.Refuse($"{findings.Skipped[0].Request}: {findings.Skipped[0].Why}");
         }
 
+        findings.NotYetDue = jobs.Count(queue.IsNotYetDue);
         string[] states = [.. jobs.Select(job => job.State).Distinct()];
         var selection = new JobSelection(states, 0, [jobs.Count], JobSelection.ProofOf(jobs.Select(JobSelection.StampOf)));
         JobRun? run = null;
@@ -250,12 +256,16 @@ internal sealed class JobActions(
             // An application can replace the data of a job, which changes no stamp.
             Seen = jobs.Select(DigestOf).Prepend(selection.Suffix).ToList(),
             IdSuffix = selection.Suffix,
-            Count = new(total, findings.SkippedCount, ids.Length, ids.Length, IsComplete: true),
+            Count = new(total, findings.SkippedCount, ids.Length, ids.Length, IsComplete: true)
+            {
+                NotYetDue = findings.NotYetDue,
+            },
             Skipped = findings.Skipped,
             Objects = findings.OtherQueues,
             Notes = findings.Notes,
             Consequences =
             [
+                .. findings.DescribeNotYetDue(action),
                 .. findings.DescribeTotal(total),
                 .. findings.Warnings, .. findings.Effects, .. ConsequencesOf(queue, action, states),
             ],

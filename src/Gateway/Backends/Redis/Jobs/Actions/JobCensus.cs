@@ -127,7 +127,8 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
         }
 
         _title ??= filter.ErrorGroup is null ? null : job.TitleOf(filter.ErrorGroup);
-        var member = new Member(JobSelection.StampOf(job), Array.IndexOf(_sets, job.Entry.Set), OrderOf(job));
+        var member = new Member(
+            JobSelection.StampOf(job), Array.IndexOf(_sets, job.Entry.Set), OrderOf(job), queue.IsNotYetDue(job));
         outcome = outcome with { Flow = job.Flow };
         _descendants.UnionWith(outcome.IsChanged ? job.DescendantsIn(queue) : []);
         if (action == SystemActions.DeleteJobs && job.ParentKey is not null && _children.Count < JobSelection.MaxJobs)
@@ -144,8 +145,9 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
         var weight = 1 + (outcome.Flow?.Descendants.Count ?? 0);
         outcome = _members.Count + weight > JobSelection.MaxJobs ? new(TooMany) : outcome;
         _findings.Add(id, outcome);
+        _findings.NotYetDue += outcome.IsChanged && member.IsNotYetDue ? 1 : 0;
         _members.AddRange(Enumerable.Repeat(member, outcome.IsChanged ? weight : 0));
     }
 
-    private readonly record struct Member(long Stamp, int Set, long Order);
+    private readonly record struct Member(long Stamp, int Set, long Order, bool IsNotYetDue);
 }

@@ -27,6 +27,9 @@ internal sealed class JobFindings(int maxNamed)
 
     public IReadOnlyDictionary<string, long> SkipReasons => _reasons;
 
+    /// <summary>The selected jobs that have never failed and are scheduled for later.</summary>
+    public long NotYetDue { get; set; }
+
     public long SkippedCount => _reasons.Values.Sum();
 
     public List<SystemGap> Skipped =>
@@ -58,6 +61,18 @@ internal sealed class JobFindings(int maxNamed)
         }
 
         return [$"The action deletes {Jobs(total)}, including {Jobs(descendants, "child ")}."];
+    }
+
+    public string[] DescribeNotYetDue(string action)
+    {
+        if (NotYetDue == 0)
+        {
+            return [];
+        }
+
+        var effect = action == SystemActions.DeleteJobs ? "Such jobs never run." : "Such jobs run early.";
+        var verbs = NotYetDue == 1 ? "has never failed and is" : "have never failed and are";
+        return [$"The selection includes {Jobs(NotYetDue)} that {verbs} not yet due. {effect}"];
     }
 
     public void Add(string id, JobOutcome outcome)
