@@ -11,6 +11,8 @@ internal abstract partial class ArchiveDatabase : IAsyncDisposable
     /// <summary>Older records have expired, even if they have not been deleted yet.</summary>
     public long RetainedSinceMs { get; set; }
 
+    public RecordCheck Check { get; set; } = new([]);
+
     /// <summary>The rows that this instance has skipped.</summary>
     public HashSet<CorruptRow> Corrupt { get; } = [];
 
@@ -109,7 +111,7 @@ internal abstract partial class ArchiveDatabase : IAsyncDisposable
 
     private bool IsReadable(RecordRow row)
     {
-        var isReadable = RecordCheck.IsReadable(row);
+        var isReadable = Check.IsReadable(row);
         if (!isReadable)
         {
             Corrupt.Add(CorruptRow.Of(row));

@@ -7,7 +7,8 @@ namespace Quorate.Gateway.Archive;
 internal sealed class ArchiveException(string message, Exception? cause = null) : Exception(message, cause);
 
 /// <summary>The way to the database: migrated before its first use and after each failure, since it may be another one then.</summary>
-internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = null) : RecordReader, IDisposable
+internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = null, RecordCheck? check = null)
+    : RecordReader, IDisposable
 {
     private const int Chunk = 250;
 
@@ -113,6 +114,7 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         ArchiveDatabase database = options.Connection is null
             ? new SqliteArchive(options.Directory, options.MaxBytes, clock)
             : new PostgresArchive(options.Connection());
+        database.Check = check ?? database.Check;
         database.RetainedSinceMs =
             ArchiveDatabase.RecordsSince(options.Days, clock.GetUtcNow().ToUnixTimeMilliseconds());
         return database;

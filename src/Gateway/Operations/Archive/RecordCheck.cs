@@ -1,6 +1,3 @@
-using Quorate.Gateway.History;
-using Quorate.Gateway.Incidents;
-using Quorate.Gateway.Overview;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
@@ -8,9 +5,10 @@ namespace Quorate.Gateway.Archive;
 /// <summary>
 /// Checks records before any reader gets them. They have no checksum, because all releases parse their body.
 /// </summary>
-internal static class RecordCheck
+/// <param name="ofFeatures">By kind, the checks of the records whose types belong to features.</param>
+internal sealed class RecordCheck(Dictionary<string, Predicate<RecordRow>> ofFeatures)
 {
-    public static bool IsReadable(RecordRow row)
+    public bool IsReadable(RecordRow row)
     {
         try
         {
@@ -23,11 +21,8 @@ internal static class RecordCheck
                 RecordKinds.Term => row.Read<LeaderTerm>() is not null,
                 RecordKinds.Audit => row.Read<AuditEntry>() is { Resource: not null },
                 RecordKinds.Alert => row.Read<AlertView>() is { Problem: not null },
-                RecordKinds.Incident => Incident.IsIntact(row.Read<Incident>()),
-                RecordKinds.Picture => row.Read<Pictures.Frame>() is { Things: not null },
-                RecordKinds.Overview => row.Read<OverviewSnapshot>() is not null,
-                RecordKinds.OverviewSamples => row.Read<List<OverviewSample>>() is not null,
                 RecordKinds.Rows or RecordKinds.Trends => row.Read<byte[]>() is not null,
+                _ when ofFeatures.TryGetValue(row.Kind, out var isIntact) => isIntact(row),
                 _ => row.Read<JsonElement>().ValueKind != JsonValueKind.Null,
             };
         }
