@@ -96,7 +96,7 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
         await Expect(tab.TestId("document-editor")).ToBeVisibleAsync();
         await CheckAsync(tab, "documents with panel");
         await tab.GoAsync("/replication");
-        await Expect(tab.TestId("sync-last")).ToBeVisibleAsync();
+        await Expect(tab.TestId("headline")).ToBeVisibleAsync();
         await CheckAsync(tab, "replication");
 
         await _gateway.Client.CampaignAsync("axe/election", new CampaignRequest("erin", TtlMs: 300_000));

@@ -83,5 +83,5 @@ public sealed class FailoverTests(Chromium browser)
     }
 
     private static Task ExpectWholeAsync(Tab tab) =>
-        tab.ExpectQuorumAsync("3 of 3 voters healthy, tolerates 1 failure");
+        tab.ExpectQuorumAsync("3 of 3 voters healthy, 1 can fail");
 }

@@ -7,6 +7,26 @@ namespace Quorate.EndToEnd;
 public sealed class FirstScreenTests(Chromium browser)
 {
     [BrowserFact]
+    public async Task NewCluster_offersAFailover_andASampleLockThatExpires()
+    {
+        await using var gateway = await Gateway.StartAsync();
+        var leader = await gateway.LeaderAsync();
+        await using var tab = await browser.OpenAsync(gateway, "/");
+        var failover = tab.TestId("first-failover");
+
+        await failover.GetByTestId($"node-stop-{leader}").ClickAsync();
+        await tab.ConfirmAsync();
+        await Expect(tab.Row("map-node", leader)).ToContainTextAsync("down");
+        await failover.GetByTestId($"node-start-{leader}").ClickAsync();
+        await Expect(failover).ToContainTextAsync("Stop the leader");
+        await tab.TestId("sample-lock").ClickAsync();
+
+        await Expect(tab.Row("overview-panel", SystemFacets.Locks)).ToContainTextAsync("sample/first-lock");
+        var holder = Assert.Single((await gateway.Client.GetLockAsync("sample/first-lock"))!.Holders);
+        Assert.InRange(holder.ExpiresAt!.Value, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddMinutes(2));
+    }
+
+    [BrowserFact]
     public async Task Overview_withManyIncidents_keepsItsSixPanelsOnTheFirstScreen()
     {
         await using var gateway = await Gateway.StartAsync();

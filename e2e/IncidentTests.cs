@@ -101,7 +101,7 @@ public sealed class IncidentTests : IDisposable
         library.IsBroken = false;
         await using var gateway = await StartAsync("--Systems:shop", $"redis://{redis.Address}?allow=retry-jobs");
 
-        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.JobsFailed, "Jobs are failing in bull:mail");
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.JobsFailed, "bull:mail has new failed jobs");
         await Expect(tab.TestId("incident-job-error")).ToContainTextAsync("SMTP 421 busy");
         await Axe.InspectAsync(tab, "incident-jobs");
         await RepairAsync(tab, "jobs-retry-jobs");

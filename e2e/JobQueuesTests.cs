@@ -40,7 +40,7 @@ public sealed class JobQueuesTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/alerts");
 
         var alert = tab.Row("alert", ProblemKinds.JobsFailed).GetByRole(AriaRole.Heading);
-        await Expect(alert).ToHaveTextAsync("Jobs are failing in bull:mail");
+        await Expect(alert).ToHaveTextAsync("bull:mail has new failed jobs");
         await tab.ShootAsync("jobs-alert-light");
         await alert.GetByRole(AriaRole.Link).ClickAsync();
         await tab.TestId("incident-object").GetByRole(AriaRole.Link).First.ClickAsync();

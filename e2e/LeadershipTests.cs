@@ -22,9 +22,11 @@ public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IC
 
         await Expect(tab.TestId("leadership-done")).ToContainTextAsync(target);
         await tab.ExpectQuorumAsync($"leader {target}");
+        await tab.TestId("system-leaders-row").ClickAsync();
         var newest = tab.Rows("term-row").First;
         await Expect(newest).ToContainTextAsync(target);
         await Expect(newest).ToContainTextAsync("transfer", new() { IgnoreCase = true });
+        await tab.TestId("beliefs-open").ClickAsync();
         await Expect(tab.TestId("belief-row")).ToHaveCountAsync(3);
         foreach (var row in await tab.TestId("belief-row").AllAsync())
         {
@@ -45,6 +47,7 @@ public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IC
         await tab.ConfirmAsync();
 
         await Expect(tab.TestId("leadership-done")).ToBeVisibleAsync();
+        await tab.TestId("system-leaders-row").ClickAsync();
         await Expect(tab.Rows("term-row").First).ToContainTextAsync("operator", new() { IgnoreCase = true });
         Assert.True((await _gateway.Client.GetClusterAsync()).Term > before);
     }

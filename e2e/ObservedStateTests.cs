@@ -34,7 +34,7 @@ public sealed class ObservedStateTests(Chromium browser)
         await ShootAsync(cluster, "/", "all-cut-overview");
 
         cluster.NodeLinks.ToList().ForEach(link => link.Heal());
-        await tab.ExpectQuorumAsync("3 of 3 voters healthy, tolerates 1 failure");
+        await tab.ExpectQuorumAsync("3 of 3 voters healthy, 1 can fail");
     }
 
     [BrowserFact]
@@ -76,7 +76,7 @@ public sealed class ObservedStateTests(Chromium browser)
         await ShootAsync(cluster, "/replication", "slow-lag");
 
         cluster[leader, slow].Heal();
-        await tab.ExpectQuorumAsync("3 of 3 voters healthy, tolerates 1 failure");
+        await tab.ExpectQuorumAsync("3 of 3 voters healthy, 1 can fail");
     }
 
     [BrowserFact]
@@ -146,7 +146,7 @@ public sealed class ObservedStateTests(Chromium browser)
         await using var tab = await browser.OpenAsync(cluster.Gateway, "/topology");
 
         cluster[first, second].Drop();
-        await Expect(tab.TestId($"link-{first}-{second}")).ToContainTextAsync($"down from {first} to {second}");
+        await Expect(tab.TestId($"link-{first}-{second}")).ToContainTextAsync($"no contact from {first} to {second}");
         await ExpectNodeAsync(tab, leader, "healthy", "Writes stop");
         await ExpectNodeAsync(tab, first, "healthy", "Writes continue");
         await ShootAsync(cluster, $"/topology?node={leader}", "one-way");

@@ -16,12 +16,12 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
         await using var tab = await browser.OpenAsync(_gateway, "/");
         await Expect(tab.QuorumSentence).ToHaveTextAsync(new Regex(@"^\s*(No|\d+) open incidents?\s*$"));
         await Expect(tab.QuorumSentence).ToHaveAttributeAsync("data-severity", "healthy");
-        await Expect(tab.TestId("overview-region")).ToContainTextAsync("3 of 3, tolerates 1 failure");
-        await Expect(tab.TestId("overview-region")).ToContainTextAsync(leader);
 
         await tab.TestId("nav-data").ClickAsync();
+        await Expect(tab.TestId("overview-region")).ToContainTextAsync("3 of 3, 1 can fail");
+        await Expect(tab.TestId("overview-region")).ToContainTextAsync(leader);
         await Expect(tab.Page.Locator(".page-head p")).ToHaveTextAsync(new Regex(
-            $@"^3 of 3 voters healthy, tolerates 1 failure, leader {leader} since (\d\d\d\d-\d\d-\d\d )?\d\d:\d\d, term \d+$"));
+            $@"^3 of 3 voters healthy, 1 can fail, leader {leader} since (\d\d\d\d-\d\d-\d\d )?\d\d:\d\d, term \d+$"));
     }
 
     [BrowserFact]
@@ -47,7 +47,7 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
     [BrowserFact]
     public async Task Throughput_whileKeysAreWritten_rises()
     {
-        await using var tab = await browser.OpenAsync(_gateway, "/");
+        await using var tab = await browser.OpenAsync(_gateway, "/cluster");
         var writes = tab.TestId("writes-chart").Locator("summary b");
 
         // Concurrent writes commit together, so a burst falls into one or two samples however slow the machine is.
@@ -57,9 +57,9 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
                 await Task.WhenAll(Enumerable.Range(0, 50).Select(number => _gateway.PutAsync("throughput/key", number)));
                 return Figure(await writes.InnerTextAsync()) >= 10;
             },
-            "the overview shows a burst of writes");
+            "the page shows a burst of writes");
         await Deadlines.EventuallyAsync(
-            async () => Figure(await writes.InnerTextAsync()) < 10, "the overview shows less than 10 writes a second again");
+            async () => Figure(await writes.InnerTextAsync()) < 10, "the page shows less than 10 writes a second again");
     }
 
     [BrowserFact]
@@ -97,7 +97,7 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
                 && await charts.Locator("[data-then]").CountAsync() == 4,
             "one instant goes through all charts");
 
-        await tab.TestId("problems-title").HoverAsync();
+        await tab.TestId("headline").HoverAsync();
         await Expect(charts.First.Locator(".cross")).ToBeHiddenAsync();
     }
 
@@ -107,7 +107,7 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
         await using var tab = await OpenChartsAsync();
         var charts = tab.TestId("overview-charts").Locator("[data-chart]");
 
-        // With the mouse. The charts are below the overview's panels.
+        // With the mouse.
         await charts.First.Locator(".plot").ScrollIntoViewIfNeededAsync();
         var box = (await charts.First.Locator(".plot").BoundingBoxAsync())!;
         await tab.Page.Mouse.MoveAsync(box.X + (box.Width * 0.4f), box.Y + 20);
@@ -139,7 +139,7 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
     {
         // Without a write there is no latency to draw.
         await _gateway.PutAsync("charts/key", 1);
-        var tab = await browser.OpenAsync(_gateway, "/");
+        var tab = await browser.OpenAsync(_gateway, "/cluster");
         await Expect(tab.TestId("overview-charts").Locator("[data-chart]")).ToHaveCountAsync(4);
 
         // The arrow keys move over three samples, which a gateway that has just started does not have.

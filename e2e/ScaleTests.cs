@@ -52,7 +52,7 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
         await Expect(tab.Row("kv-row", "key/19999")).ToBeVisibleAsync();
         await Expect(tab.TestId("kv-row")).ToHaveCountAsync(1);
 
-        await OpenAsync(tab, "/", "overview-region");
+        await OpenAsync(tab, "/cluster", "overview-region");
         await Expect(tab.TestId("messages-chart").Locator("summary b")).ToHaveTextAsync("200,000");
         if (Environment.GetEnvironmentVariable("QUORATE_MEASURE") == "true")
         {
@@ -63,7 +63,7 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
     /// <summary>Times every page, then the lists again while 30 other tabs show them.</summary>
     private async Task MeasureAsync(Gateway gateway, Tab tab)
     {
-        (string Path, string Ready)[] lists = [("/locks", "lock-row"), ("/queues", "queue-row"), ("/kv", "kv-row"), ("/", "overview-region")];
+        (string Path, string Ready)[] lists = [("/locks", "lock-row"), ("/queues", "queue-row"), ("/kv", "kv-row"), ("/", "overview-panel")];
         const string Others = "elections limits barriers counters documents conflicts blobs events cache topology leaders replication clients sessions audit backups faults access roles settings approvals alerts";
         foreach (var (path, ready) in Others.Split(' ').Select(page => ($"/{page}", "headline")).Append(("/timeline", "event-row")).Concat(lists))
         {

@@ -37,7 +37,7 @@ public sealed class ScreenshotTests(Chromium browser)
         ("documents", "/documents", "collection-row"),
         ("documents-collection", "/documents?collection=demo/customers", "document-row"),
         ("documents-document", "/documents?collection=demo/customers&key=customer-07", "document-panel"),
-        ("replication", "/replication", "follower-chart"),
+        ("replication", "/replication", "follower-row"),
         ("elections", "/elections", "election-row"),
         ("election", "/elections?election=demo/nightly-report", "election-leader"),
         ("events", "/events", "bus-event"),

@@ -29,6 +29,23 @@ public sealed class SignInTests(Chromium browser)
     }
 
     [BrowserFact]
+    public async Task SecondAttempt_afterAWrongToken_leadsToTheRequestedPage()
+    {
+        await using var gateway = await Gateway.StartAsDeliveredAsync();
+        await using var tab = await browser.OpenBlankAsync(gateway.Address);
+        await tab.Page.GotoAsync("/locks?filter=%E9%94%81");
+
+        await tab.TestId("sign-in-token").FillAsync("wrong");
+        await tab.TestId("sign-in-token").PressAsync("Enter");
+        await tab.ExpectUrlAsync("wrong=token");
+        await tab.TestId("sign-in-token").FillAsync(gateway.Token!);
+        await tab.TestId("sign-in-token").PressAsync("Enter");
+
+        await tab.ExpectLiveAsync();
+        await tab.ExpectUrlAsync("/locks?filter=%E9%94%81");
+    }
+
+    [BrowserFact]
     public async Task SignOut_sendsEveryTabOfTheSession_toTheSignInPage()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync("--Auth:FailuresPerMinute", "2");

@@ -158,7 +158,7 @@ public sealed class SystemsTests(Chromium browser)
 
         await tab.GoAsync("/topology");
         await Expect(tab.TestId("engine")).ToContainTextAsync("3 in sync, 2 required");
-        await Expect(tab.Rows("gateway-row")).ToHaveCountAsync(1);
+        await Expect(tab.TestId("map-gateway")).ToHaveCountAsync(1);
         await tab.ShootAsync("systems-engine-light");
         Array.ForEach(etcd.Members[1..], member => member.Kill());
         await Expect(tab.TestId("engine")).ToContainTextAsync("Writes are waiting for etcd://");

@@ -43,6 +43,7 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
 
     /// <summary>The feeds of the other regions.</summary>
     private readonly ConcurrentDictionary<string, FakeLiveFeed> _elsewhere = [];
+    private readonly HashSet<string> _openedFeeds = [];
 
     private protected FakeGateway Gateway { get; } = new();
 
@@ -56,7 +57,7 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
         Services.AddSingleton<TimeProvider>(Time);
         Services.AddScoped<ILiveFeed>(_ => Feed);
         Services.AddScoped<Func<ILiveFeed>>(_ => () => Bus);
-        Services.AddScoped<Func<string, ILiveFeed>>(_ => region => FeedOf(region));
+        Services.AddScoped<Func<string, ILiveFeed>>(_ => OpenFeed);
         Services.AddScoped(provider => new QuorateClient(new HttpClient(
             new Dashboard.Hosting.LateAddressHandler(
                 () => new Uri("http://gateway.test"), () => ShownRegion.FilterOf(provider.GetRequiredService<NavigationManager>().Uri), Gateway))
@@ -74,6 +75,9 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     private protected LiveState Live => Services.GetRequiredService<LiveState>();
 
     private protected FakeLiveFeed FeedOf(string region) => _elsewhere.GetOrAdd(region, _ => new FakeLiveFeed(Time));
+
+    /// <summary>The feed of an open object's region, while the page follows that region too.</summary>
+    private protected FakeLiveFeed LocatedFeed => FeedOf("located");
 
     private protected string Address => OnRenderer(() => Services.GetRequiredService<NavigationManager>().Uri["http://localhost".Length..]);
 
@@ -251,6 +255,9 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     }
 
     private protected void ShowCluster(Topology topology) => Feed.Snapshot(Topics.Topology, topology);
+
+    /// <summary>A fake feed delivers each message once, so two subscribers cannot share it.</summary>
+    private ILiveFeed OpenFeed(string region) => _openedFeeds.Add(region) ? FeedOf(region) : LocatedFeed;
 
     private static ConsoleContext ContextOf<T>(IRenderedComponent<T> page)
         where T : IComponent => page.Services.GetRequiredService<Owner>().Context;

@@ -17,8 +17,8 @@ public class FailureWordsTests
     };
 
     [Theory]
-    [InlineData(Text.English, "bull:mail has 90 failed jobs, the last 20 days ago", "Jobs are failing in bull:mail")]
-    [InlineData(Text.Chinese, "bull:mail 有 90 个失败作业，最近一次在 20 天前", "bull:mail 中的作业正在失败")]
+    [InlineData(Text.English, "bull:mail has 90 failed jobs, the last 20 days ago", "bull:mail has new failed jobs")]
+    [InlineData(Text.Chinese, "bull:mail 有 90 个失败作业，最近一次在 20 天前", "bull:mail 新近有失败作业")]
     public void Title_SaysThatJobsAreFailing_OnlyWhileTheyAre(string language, string old, string failing)
     {
         var text = new Text(new SettableClock()) { Language = language };
@@ -70,7 +70,7 @@ public class FailureWordsTests
             Failures = Wave,
         };
 
-        Assert.Equal($"221 failed in 24{Format.Space}min", RowWords.Of(row, new Text(), Now));
+        Assert.Equal($"failed jobs: 221 new in 24{Format.Space}min", RowWords.Of(row, new Text(), Now));
     }
 
     private static HealthProblem Failed(string queue, RecentFailures? failures) =>

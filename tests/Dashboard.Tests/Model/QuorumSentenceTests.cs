@@ -15,16 +15,16 @@ public class QuorumSentenceTests
     {
         var result = QuorumSentence.Of(Examples.Cluster(), _text, _clock);
 
-        Assert.Equal("3 of 3 voters healthy, tolerates 1 failure, leader n2 since 14:00, term 7", result.Sentence);
+        Assert.Equal("3 of 3 voters healthy, 1 can fail, leader n2 since 14:00, term 7", result.Sentence);
         Assert.Equal(Severity.Healthy, result.Severity);
     }
 
     [Fact]
-    public void Of_OneDown_WarnsThatTheNextFailureStopsWrites()
+    public void Of_OneDown_WarnsThatNoneCanFail()
     {
         var result = QuorumSentence.Of(Examples.Cluster(healthy: 2), _text, _clock);
 
-        Assert.Equal("2 of 3 voters healthy, the next failure stops writes, leader n2 since 14:00, term 7", result.Sentence);
+        Assert.Equal("2 of 3 voters healthy, none can fail, leader n2 since 14:00, term 7", result.Sentence);
         Assert.Equal(Severity.Warning, result.Severity);
     }
 
@@ -87,6 +87,6 @@ public class QuorumSentenceTests
     {
         _text.Language = Text.Chinese;
 
-        Assert.Equal("3 个投票节点中 3 个健康，还能承受 1 个故障，自 14:00 起由 n2 领导，任期 7", QuorumSentence.Of(Examples.Cluster(), _text, _clock).Sentence);
+        Assert.Equal("3 个投票节点中 3 个健康，可容许 1 个故障，自 14:00 起由 n2 领导，任期 7", QuorumSentence.Of(Examples.Cluster(), _text, _clock).Sentence);
     }
 }

@@ -35,7 +35,7 @@ public class ClusterPageTests : ConsoleContext
         Assert.Equal("2", Value(page, "waiters-chart"));
         Assert.Equal("1,100\u202f/s", Value(page, "writes-chart"));
         Assert.Contains("critical", All(page, "event-row")[0].TextContent);
-        Assert.Empty(Query(page, ".tile [data-testid=skeleton]"));
+        Assert.Empty(Query(page, "[data-testid^=overview-] [data-testid=skeleton]"));
     }
 
     [Fact]

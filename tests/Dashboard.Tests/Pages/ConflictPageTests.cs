@@ -29,6 +29,7 @@ public class ConflictPageTests : ConsoleContext
         Assert.Equal("/documents?collection=customers&key=alice", Find(page, "conflict-document").GetAttribute("href"));
         Assert.Contains("asked alice", Find(page, "conflict-settlement").TextContent);
         Assert.Equal(["ancestor", "version", "version", "resolved"], All(page, "causal-node").Select(node => node.GetAttribute("data-kind")));
+        AssertOrder(page, "conflict-story", "conflict-merge", "causal-node", "conflict-clocks");
     }
 
     [Fact]

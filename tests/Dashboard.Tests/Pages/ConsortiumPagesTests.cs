@@ -84,7 +84,7 @@ public class ConsortiumPagesTests : ConsoleContext
     {
         var page = Show<LeadersPage>("/leaders", Healthy);
 
-        Find(page, "consensus-figures");
+        Assert.Equal("/consensus", Find(page, "leaders-consensus").GetAttribute("href"));
         Assert.Empty(All(page, "transfer-leadership").Concat(All(page, "leaders-tile")));
     }
 

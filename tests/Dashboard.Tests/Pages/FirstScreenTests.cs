@@ -95,6 +95,7 @@ public class FirstScreenTests : ConsoleContext
     {
         var page = Open<OverviewPage>("/");
         ShowCluster(cluster);
+        Eventually(page, () => Assert.NotNull(Live.Store.Topology));
         Bus.Snapshot(Topics.Overview, view);
         Eventually(page, () => Assert.Equal("live", Find(page, "overview-board").GetAttribute("data-state")));
         return page;

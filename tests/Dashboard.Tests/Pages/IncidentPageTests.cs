@@ -101,7 +101,7 @@ public class IncidentPageTests : ConsoleContext
 
         var page = Show();
 
-        Eventually(page, () => Assert.Equal("Jobs failed in bull:mail", Find(page, "headline").TextContent));
+        Eventually(page, () => Assert.Equal("bull:mail had failed jobs", Find(page, "headline").TextContent));
         Assert.StartsWith("At the peak", Find(page, "incident-peak").TextContent.Trim(), StringComparison.Ordinal);
         Assert.Equal("221", Find(page, "incident-evidence").TextContent);
         Assert.Matches(@"(?s)SMTP 421 for <\*>.*SMTP 421 for ann.*job 7.*125", Find(page, "incident-job-error").TextContent);

@@ -108,8 +108,8 @@ public class LeadersPageTests : ConsoleContext
         Gateway.Answer("POST", "/api/v1/cluster/leadership?region=us", new TransferLeadershipResponse("n1", 8));
         var page = Open<LeadersPage>($"{Panel}&region=us&scope=all");
         Find(page, "leaders-tile");
-        FeedOf("us").Snapshot(Topics.Topology, Examples.Cluster());
-        FeedOf("us").Snapshot(Topics.Leaders, new LeadersPayload([Examples.Term(41)]));
+        LocatedFeed.Snapshot(Topics.Topology, Examples.Cluster());
+        LocatedFeed.Snapshot(Topics.Leaders, new LeadersPayload([Examples.Term(41)]));
 
         Eventually(page, () => Assert.Equal("41", Find(page, "term-row").GetAttribute("data-key")));
         Press(page, "transfer-leadership");

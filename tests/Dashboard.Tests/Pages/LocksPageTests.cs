@@ -110,6 +110,7 @@ public class LocksPageTests : ConsoleContext
         Assert.Contains("worker-1", Find(page, "lock-holder").TextContent);
         Assert.Equal(2, All(page, "lock-waiter").Count);
         Assert.Contains("45\u202fs", All(page, "lock-waiter")[0].TextContent);
+        Eventually(page, () => AssertOrder(page, "diagnosis", "lock-chart", "lock-force-release", "lock-holder"));
     }
 
     [Fact]

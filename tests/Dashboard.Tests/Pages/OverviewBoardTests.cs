@@ -105,7 +105,7 @@ public class OverviewBoardTests : ConsoleContext
             Leaders = new(1, 0, 1, 0) { Unhealthy = 1 },
         });
 
-        Assert.Equal("1 notice, 1 unhealthy object, no firing alert", Find(page, "problems-title").TextContent);
+        Assert.Equal("1 notice, 1 object needs attention", Find(page, "problems-title").TextContent);
     }
 
     [Fact]
@@ -160,14 +160,14 @@ public class OverviewBoardTests : ConsoleContext
         var page = Show(Healthy with { IsEmpty = true });
 
         Assert.Equal(
-            ["/systems?add=true", "/alerts?view=channels", "/locks", "/swagger"], All(page, "first-step").Select(step => step.QuerySelector("a")!.GetAttribute("href")));
+            ["/systems?add=true", "/alerts?view=channels", "/swagger"], All(page, "first-step").Select(step => step.QuerySelector("a")!.GetAttribute("href")));
     }
 
     [Fact]
     public void FirstLock_LeavesTheFirstSteps_UntilTheyAreHidden()
     {
         var page = Show(Healthy with { IsNew = true });
-        Eventually(page, () => Assert.Equal(4, All(page, "first-step").Count));
+        Eventually(page, () => Assert.Equal(3, All(page, "first-step").Count));
 
         Press(page, "first-steps-hide");
 
@@ -179,7 +179,7 @@ public class OverviewBoardTests : ConsoleContext
     {
         var page = Show(Healthy with { IsNew = true, Severity = RowSeverities.Warning, Problems = [Group(ProblemKinds.JobsFailed)] });
 
-        Eventually(page, () => Assert.Equal(4, All(page, "first-step").Count));
+        Eventually(page, () => Assert.Equal(3, All(page, "first-step").Count));
     }
 
     [Fact]
@@ -191,7 +191,7 @@ public class OverviewBoardTests : ConsoleContext
         var page = Show(Healthy with { Queues = new(2, 106, 23, null) { FailedJobs = 18, Rows = [jobs, own] } });
 
         Assert.Equal(
-            ["18 failed", "depth 0", "5 dead letters", "depth 106"],
+            ["18 failed jobs", "depth 0", "5 dead letters", "depth 106"],
             Query(page, "ol.queues .state, ol.queues .value").Select(cell => cell.TextContent.Trim()));
         Assert.Equal("in 2 queues · 5 dead letters · 18 failed jobs", All(page, "overview-notes")[3].TextContent);
     }
@@ -212,7 +212,7 @@ public class OverviewBoardTests : ConsoleContext
 
         var page = Show(Healthy with { Leaders = new(2, 1, 1, 0) { Elections = new(1, 1, 0), Rows = [row] } });
 
-        Assert.Equal("1 of 2 led", All(page, "overview-figure")[1].TextContent);
+        Assert.Equal("1 of 2", All(page, "overview-figure")[1].TextContent);
         Assert.StartsWith("1 election without a leader", All(page, "overview-notes")[1].TextContent);
         var link = All(page, "overview-row").Single(each => each.GetAttribute("data-key") == "scheduler");
         Assert.Equal("/elections?election=scheduler", link.GetAttribute("href"));

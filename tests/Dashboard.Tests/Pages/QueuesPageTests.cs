@@ -93,9 +93,12 @@ public class QueuesPageTests : ConsoleContext
     [Fact]
     public void State_NobodyTakes_SaysSo()
     {
-        var page = Show("/queues", Examples.Queue("orders", ready: 3, oldestSeconds: 60));
+        var row = RowExamples.Of(Examples.Queue("orders", ready: 3, oldestSeconds: 60));
+        Gateway.Rows(() => new[] { row with { State = SystemStates.Pending, Problems = [ProblemKinds.QueueUnattended] } });
 
-        Assert.Contains("no consumers", Line(Find(page, "queue-row")).TextContent);
+        var page = Open<QueuesPage>("/queues");
+
+        Assert.Contains("no consumer", Line(Find(page, "queue-row")).TextContent);
     }
 
     [Fact]

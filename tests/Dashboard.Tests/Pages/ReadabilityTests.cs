@@ -42,7 +42,10 @@ public class ReadabilityTests : ConsoleContext
 
         var head = Find(page, "conflict-winner").Closest("th")!;
         Assert.Equal("eu", head.GetAttribute("data-key"));
-        Assert.Matches("(?s)Won, then overwritten.*Revision 5-eu.*Hybrid logical time 1000.10.*Vector clock eu:3 us:2", head.TextContent);
+        Assert.Contains("Won, then overwritten", head.TextContent);
+        Assert.Matches(
+            @"(?s)Revision\s*5-eu.*Hybrid logical time\s*1000.10.*Vector clock\s*eu:3 us:2",
+            Find(page, "conflict-clocks").TextContent);
     }
 
     [Fact]

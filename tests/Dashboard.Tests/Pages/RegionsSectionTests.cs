@@ -36,7 +36,7 @@ public class RegionsSectionTests : ConsoleContext
         Eventually(page, () => Assert.Equal("cut", Find(page, "region-link-eu-us").GetAttribute("data-state")));
         Assert.NotNull(Find(page, "region-link-eu-us").QuerySelector(".cut-mark"));
         Assert.Equal("behind", Find(page, "region-link-us-eu").GetAttribute("data-state"));
-        Assert.Contains("From eu to us: cut, 9 changes", Find(page, "region-graph").GetAttribute("aria-label"));
+        Assert.Contains("From eu to us: disconnected, 9 changes", Find(page, "region-graph").GetAttribute("aria-label"));
         Assert.Contains("coordinator", Find(page, "region-card-eu").TextContent);
     }
 

@@ -4,7 +4,7 @@ using Quorate.Dashboard.Resources;
 
 namespace Quorate.Dashboard.Tests.Resources;
 
-/// <summary>One state has one word. <c>ProblemWordTests</c> checks the gateway's messages for the same words.</summary>
+/// <summary>One state has one word. <c>ProblemWords</c> checks the gateway's messages for the same words.</summary>
 public class StateWordsTests
 {
     private static readonly Text Chinese = new() { Language = Text.Chinese };

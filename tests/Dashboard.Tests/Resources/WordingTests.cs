@@ -38,7 +38,7 @@ public class WordingTests
     [InlineData("lagging|falling behind|falls behind", "behind")]
     [InlineData("long waits?|long hold|waits? too long in", "stuck, backlogged")]
     [InlineData("vacant|leaderless", "no leader")]
-    [InlineData(@"none may fail|tolerates? \S+ (more )?failures?", "none can fail, 1 can fail")]
+    [InlineData(@"none may fail|tolerates \S+ (more )?failures?", "none can fail, 1 can fail")]
     [InlineData(@"\S+ of \S+ (partitions )?led", "have a leader")]
     [InlineData(@"\d+\s\d{3}|\d{5,}(?! ms)|\d+\sm", "2,890 and 19 min")]
     public void English_AvoidsParaphrases(string paraphrase, string term)

@@ -55,6 +55,8 @@ public sealed class ProviderTests : IAsyncLifetime
         using var second = new HttpClient { BaseAddress = _cluster.Address };
         Assert.Equal("/sign-in?wrong=roles", (await second.GetAsync(Routes.SignInProvider)).RequestMessage!.RequestUri!.PathAndQuery);
         Assert.Equal(HttpStatusCode.Unauthorized, (await second.GetAsync(Routes.Identity)).StatusCode);
+        using var refusal = await second.GetAsync(Routes.SignInProvider + "?to=/locks");
+        Assert.Equal("/sign-in?wrong=roles&to=%2Flocks", refusal.RequestMessage!.RequestUri!.PathAndQuery);
     }
 
     /// <summary>The browser is known by the proxy: its cookie is for https alone, and so is the address to which the provider sends it.</summary>

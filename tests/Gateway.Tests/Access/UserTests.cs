@@ -37,6 +37,21 @@ public sealed class UserTests : IAsyncLifetime
         await _cluster.DisposeAsync();
     }
 
+    [Theory]
+    [InlineData("/locks?lock=a%2Fb", "&to=%2Flocks%3Flock%3Da%252Fb")]
+    [InlineData("/kv?key=%E9%94%81", "&to=%2Fkv%3Fkey%3D%25E9%2594%2581")]
+    [InlineData("//other.example/locks", "")]
+    [InlineData("/", "")]
+    public async Task FailedSignIn_KeepsTheRequestedPage_IfItIsLocal(string page, string expected)
+    {
+        var byPassword = await SendAsync(
+            Browser(), Routes.SignInPassword, ("name", "ada"), ("password", "wrong"), ("to", page));
+        var byToken = await SendAsync(Browser(), Routes.SignIn, ("token", "wrong"), ("to", page));
+
+        Assert.Equal($"/sign-in?wrong=password{expected}", byPassword);
+        Assert.Equal($"/sign-in?wrong=token{expected}", byToken);
+    }
+
     [Fact]
     public async Task Invited_ChoosesAPasswordOnceAndSignsInWithIt()
     {

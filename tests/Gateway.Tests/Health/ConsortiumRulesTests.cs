@@ -88,7 +88,7 @@ public sealed class ConsortiumRulesTests
         var facts = new HealthFacts(Now, new ClusterFacts(topology), new ConsortiumFacts(view, []));
         var judge = new HealthJudge();
         judge.Judge(facts);
-        return judge.Judge(facts with { Now = Now.AddHours(1) }).View.Items;
+        return ProblemWords.Checked(judge.Judge(facts with { Now = Now.AddHours(1) }).View.Items);
     }
 
     private static ConsortiumMemberView Member(string name) =>

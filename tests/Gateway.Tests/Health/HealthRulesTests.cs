@@ -235,9 +235,10 @@ public sealed class HealthRulesTests
     {
         var judge = new HealthJudge();
         var begin = judge.Judge(facts);
-        return facts.Areas.OfType<ClusterFacts>()
+        var problems = facts.Areas.OfType<ClusterFacts>()
             .All(cluster => cluster.Topology.Nodes.All(node => node.Health == NodeHealths.Healthy))
             ? begin.View.Items : judge.Judge(facts with { Now = Now.AddHours(1) }).View.Items;
+        return ProblemWords.Checked(problems);
     }
 
     private static HealthFacts Of(params AreaFacts[] areas) => new(Now, areas);

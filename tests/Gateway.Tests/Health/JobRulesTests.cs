@@ -178,7 +178,7 @@ public sealed class JobRulesTests
             var view = new SystemView("shop", "redis", "redis://shop", SystemFreshness.Live, _now, [], [], true, none, none, 0);
             var queues = _waits.Observe([new SystemPicture(view, rows.ToLookup(_ => SystemFacets.Queues))]);
             _facts = new(queues, new());
-            problems = _judge.Judge(new(_now, _facts) { Open = _open }).View.Items;
+            problems = ProblemWords.Checked(_judge.Judge(new(_now, _facts) { Open = _open }).View.Items);
         }
 
         return problems;

@@ -30,6 +30,8 @@ public sealed class NodeFindingsTests
 
         Assert.Equal(cause, finding.Cause);
         Assert.Equal(cause == NodeCauses.QuorumLost, finding.Message.Contains("no quorum", StringComparison.Ordinal));
+        var summary = Cli.ClusterCommands.Summary(topology);
+        Assert.Equal(cause == NodeCauses.QuorumLost, summary.Contains("no quorum", StringComparison.Ordinal));
     }
 
     private static Topology TopologyOf(string conditions)

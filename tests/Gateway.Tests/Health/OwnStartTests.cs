@@ -55,7 +55,7 @@ public sealed class OwnStartTests
         judge.Judge(new(Start, systems));
 
         Assert.Empty(judge.Judge(new(Start.AddSeconds(after - 1), systems)).View.Items);
-        Assert.Single(judge.Judge(new(Start.AddSeconds(after), systems)).View.Items);
+        Assert.Single(ProblemWords.Checked(judge.Judge(new(Start.AddSeconds(after), systems)).View.Items));
     }
 
     [Fact]

@@ -95,7 +95,7 @@ public sealed class RestartedGatewayTests
         var judge = new HealthJudge();
         judge.Judge(new(Start, facts));
 
-        var found = judge.Judge(new(Start.AddMinutes(2), facts)).View.Items;
+        var found = ProblemWords.Checked(judge.Judge(new(Start.AddMinutes(2), facts)).View.Items);
 
         Assert.Equal(problems, found.Count);
         Assert.All(found, problem => Assert.NotNull(problem.Detail));

@@ -80,6 +80,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok, InSync.Count: 2 }] && system.Watch.View.Gaps is []);
         await system.RowAsync<SystemMember>(
             $"127.0.0.1:{closed}", row => row is { Type: "replica", State: SystemStates.Unknown, Caveats: [SystemCaveats.ReportedByPrimary] });
+        await system.RowAsync<SystemMember>($"127.0.0.1:{closed}", row => row.Links?[primary.Address] == LinkStates.Up);
         await AcceptsAsync(system);
 
         using var timeouts = gateways.UseProductionTimeouts();
