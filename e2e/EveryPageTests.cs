@@ -4,7 +4,6 @@ namespace Quorate.EndToEnd;
 
 /// <summary>No page has clipped content or a serious finding of axe, at 1280 or 390 pixels.</summary>
 [Collection(OwnGatewayCollection.Name)]
-[Trait("Category", "Slow")]
 public sealed partial class EveryPageTests(Chromium browser)
 {
     private const string Redis = "demo-redis";
@@ -41,6 +40,7 @@ public sealed partial class EveryPageTests(Chromium browser)
     private readonly HashSet<string> _paths = [];
 
     [BrowserFact(RedisServer.Program)]
+    [Trait("Category", "Extended")]
     public async Task EveryPage_atLaptopAndPhoneWidth_isReadableAndAccessible()
     {
         var routes = RoutesOfTheConsole().Except([.. OfARow, .. OfAConsortium]);
@@ -65,6 +65,7 @@ public sealed partial class EveryPageTests(Chromium browser)
     }
 
     [BrowserFact]
+    [Trait("Category", "Slow")]
     public async Task Column_thatGaveWay_isExported_andReturnsFromTheChooser()
     {
         await using var gateway = await Gateway.StartAsync();
@@ -84,6 +85,7 @@ public sealed partial class EveryPageTests(Chromium browser)
     }
 
     [BrowserTheory]
+    [Trait("Category", "Slow")]
     [InlineData("<p style='width: 200vw'>Text</p>", "Wider than its window")]
     [InlineData("<div style='width: 50px; overflow: auto'><table><tr><th>Fencing_token</table></div>", "Fencing_token")]
     [InlineData("<h1 style='width: 50px; overflow: hidden; text-overflow: ellipsis'>Consumers</h1>", "Consumers")]

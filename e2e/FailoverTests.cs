@@ -28,7 +28,7 @@ public sealed class FailoverTests(Chromium browser)
 
         await Expect(tab.TestId($"node-card-{first}")).ToHaveAttributeAsync("data-health", NodeHealths.Stopped);
         var second = await NewLeaderAsync(tab, first);
-        await tab.ExpectQuorumAsync("2 of 3 voters healthy, the next failure stops writes");
+        await tab.ExpectQuorumAsync("2 of 3 voters healthy, none can fail");
         await Expect(tab.QuorumSentence).ToHaveAttributeAsync("data-severity", "warning");
         Assert.Equal(second, await gateway.LeaderAsync());
         await writer.ExpectProgressAsync();

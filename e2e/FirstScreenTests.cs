@@ -16,7 +16,7 @@ public sealed class FirstScreenTests(Chromium browser)
 
         await failover.GetByTestId($"node-stop-{leader}").ClickAsync();
         await tab.ConfirmAsync();
-        await Expect(tab.Row("map-node", leader)).ToContainTextAsync("down");
+        await Expect(tab.Row("overview-node", leader)).ToContainTextAsync("down");
         await failover.GetByTestId($"node-start-{leader}").ClickAsync();
         await Expect(failover).ToContainTextAsync("Stop the leader");
         await tab.TestId("sample-lock").ClickAsync();

@@ -183,7 +183,7 @@ public sealed class ObservedStateTests(Chromium browser)
         await gateway.Client.CutLinkAsync("eu", "us");
 
         await Expect(tab.Row("map-region-link", "eu-us")).ToHaveAttributeAsync("data-state", RegionLinkStates.Cut);
-        await Expect(tab.TestId("headline")).ToContainTextAsync(new Regex(@"The link from \w+ to \w+ is down"));
+        await Expect(tab.TestId("headline")).ToContainTextAsync(new Regex(@"The link from \w+ to \w+ is disconnected"));
         await tab.GoAsync("/topology?region=ap");
         await Expect(tab.TestId("headline")).ToHaveAttributeAsync("data-severity", RowSeverities.Healthy);
     }

@@ -16,7 +16,7 @@ public sealed class QueuesTests(SharedGateway shared, Chromium browser)
         await tab.MarkAsync();
         await _gateway.Client.PutQueueAsync("parcels/in", new QueueConfiguration());
         var row = tab.Row("queue-row", "parcels/in");
-        await Expect(row).ToContainTextAsync("idle");
+        await Expect(row).ToContainTextAsync("healthy");
 
         await EnqueueAsync("parcels/in", 3);
         await row.ClickAsync();

@@ -4,11 +4,13 @@ namespace Quorate.EndToEnd.Harness;
 internal static class Clipping
 {
     /// <summary>
-    /// Code and tab bars may scroll. A value may end in an ellipsis, because its row opens it. A heading may not.
+    /// Code, graphs and tab bars may scroll. A value may end in an ellipsis, because its row opens it. A heading may not.
+    /// A bar of a timeline omits a label that does not fit.
     /// </summary>
     private const string Find = """
         () => {
-          const mayScroll = 'pre, pre *, code, textarea, input, svg *, .tabs, [role=tablist], .cm-editor *';
+          const mayScroll = 'pre, pre *, code, textarea, input, svg *, .tabs, [role=tablist], .code-view *, '
+            + '.scroll:not(:has(table)), .term, .mud-drop-zone:has(.visually-hidden)';
           const isShown = element => element.clientWidth > 1 && element.checkVisibility({ visibilityProperty: true });
           const cuts = element => element.scrollWidth > element.clientWidth + 1
             && getComputedStyle(element).overflowX !== 'visible';

@@ -77,7 +77,7 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     private protected FakeLiveFeed FeedOf(string region) => _elsewhere.GetOrAdd(region, _ => new FakeLiveFeed(Time));
 
     /// <summary>The feed of an open object's region, while the page follows that region too.</summary>
-    private protected FakeLiveFeed LocatedFeed => FeedOf("located");
+    private protected FakeLiveFeed? LocatedFeed { get; set; }
 
     private protected string Address => OnRenderer(() => Services.GetRequiredService<NavigationManager>().Uri["http://localhost".Length..]);
 
@@ -257,7 +257,8 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     private protected void ShowCluster(Topology topology) => Feed.Snapshot(Topics.Topology, topology);
 
     /// <summary>A fake feed delivers each message once, so two subscribers cannot share it.</summary>
-    private ILiveFeed OpenFeed(string region) => _openedFeeds.Add(region) ? FeedOf(region) : LocatedFeed;
+    private ILiveFeed OpenFeed(string region) =>
+        _openedFeeds.Add(region) || LocatedFeed is null ? FeedOf(region) : LocatedFeed;
 
     private static ConsoleContext ContextOf<T>(IRenderedComponent<T> page)
         where T : IComponent => page.Services.GetRequiredService<Owner>().Context;

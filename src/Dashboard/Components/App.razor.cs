@@ -8,8 +8,10 @@ public partial class App
     private const string Content = "_content/Quorate.Dashboard";
 
     /// <summary><c>dashboard.js</c> and its imports, which the browser would otherwise discover a round trip later.</summary>
-    private static readonly string[] Modules =
-        ["charts", "columns", "connection", "dashboard", "drafts", "editors", "links", "passkeys", "typing", "visibility"];
+    private static readonly string[] FirstModules =
+        ["charts", "columns", "connection", "dashboard", "drafts", "links", "typing", "visibility"];
+
+    private static readonly string[] Modules = [.. FirstModules, "editors", "passkeys"];
 
     private string _language = Text.English;
     private string? _theme;
@@ -23,7 +25,9 @@ public partial class App
     private AssetVersion Version { get; set; } = default!;
 
     private ImportMapDefinition Imports => new(
-        Modules.Select(module => $"./{Content}/{module}.js").ToDictionary(path => path, Version.AddressOf), null, null);
+        Modules.Select(PathOf).ToDictionary(path => path, Version.AddressOf), null, null);
+
+    private static string PathOf(string module) => $"./{Content}/{module}.js";
 
     protected override void OnInitialized()
     {

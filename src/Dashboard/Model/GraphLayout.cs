@@ -14,6 +14,8 @@ public sealed record GraphEdge(string A, string B, string State, double? RoundTr
     /// <summary>The direction that is down, if the other one is up.</summary>
     internal LinkEnds? OnlyDown { get; init; }
 
+    internal string TestId => $"link-{A}-{B}";
+
     internal bool IsFaulty => IsSlow || State is LinkStates.Down or LinkStates.Cut;
 }
 

@@ -38,6 +38,9 @@ function fit(table) {
   const box = boxOf(table);
   const overflows = () => box.scrollWidth > box.clientWidth;
 
+  // A phone has no headers, so a list without links could not be scrolled with the keyboard.
+  if (isNarrow()) box.tabIndex = 0;
+
   // A column returns only with another width or other columns, so that the table does not jump with its values.
   const layout = [table.clientWidth, ...minorHeads(table).map(idOf)].join();
   if (layouts.get(table) !== layout) {

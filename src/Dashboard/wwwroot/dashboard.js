@@ -4,9 +4,7 @@
 import { redraw, watchCharts } from './charts.js';
 import { fitTables, isNarrow } from './columns.js';
 import { connectThroughProxies, retryDelayMs } from './connection.js';
-import './editors.js';
 import './links.js';
-import './passkeys.js';
 import { checkSizes, onReconnected, watchTyping } from './typing.js';
 import { setConnected } from './visibility.js';
 
@@ -216,6 +214,10 @@ if (!globalThis.quorateListening) {
     timeZone: timeZone(), isNarrow: isNarrow(), hidesFirstSteps: recall('first-steps-hidden') === true,
   });
   startCircuit();
+
+  // The first render needs neither, and the circuit takes several round trips longer than they do.
+  import('./editors.js');
+  import('./passkeys.js');
   document.addEventListener('click', onClick);
   document.addEventListener('keydown', onKeyDown);
   watchCharts();

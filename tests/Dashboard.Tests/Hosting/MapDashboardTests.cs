@@ -68,12 +68,12 @@ public sealed class MapDashboardTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Page_PreloadsEveryModule()
+    public async Task Page_PreloadsEveryModule_ThatTheCircuitWaitsFor()
     {
         var page = await _http.GetStringAsync("/");
         var script = await _http.GetStringAsync("/_content/Quorate.Dashboard/dashboard.js");
 
-        var imports = Regex.Matches(script, @"'\./(\w+\.js)'").Select(match => match.Groups[1].Value).ToList();
+        var imports = Regex.Matches(script, @"'\./(\w+\.js)';").Select(match => match.Groups[1].Value).ToList();
 
         Assert.NotEmpty(imports);
         Assert.All(imports, module => Assert.Matches($"rel=\"modulepreload\" href=\"[^\"]*/{module}", page));

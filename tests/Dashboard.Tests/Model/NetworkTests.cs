@@ -56,8 +56,8 @@ public class NetworkTests
 
         var regions = NetworkPeers.Regions([.. ways], new Text())!;
 
-        Assert.Equal([null, null, "disconnected"], regions.Nodes.Select(node => node.Note));
-        Assert.Equal([false, true, true], regions.Links.Select(link => link.IsBroken));
+        Assert.Equal(["disconnected", null, null], regions.Nodes.Select(node => node.Note));
+        Assert.Equal(["eu"], regions.Links.Where(link => !link.IsBroken).Select(link => link.A));
     }
 
     private static NetworkGroup Own(Topology cluster) => Drawing.Of(

@@ -104,6 +104,7 @@ public class LeadersPageTests : ConsoleContext
     public void Panel_OfAnotherRegion_HasItsTermsAndActsThere()
     {
         ShowRegions();
+        LocatedFeed = new(Time);
         _log = _log with { Region = "us" };
         Gateway.Answer("POST", "/api/v1/cluster/leadership?region=us", new TransferLeadershipResponse("n1", 8));
         var page = Open<LeadersPage>($"{Panel}&region=us&scope=all");

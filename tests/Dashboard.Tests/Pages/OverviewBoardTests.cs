@@ -213,7 +213,7 @@ public class OverviewBoardTests : ConsoleContext
         var page = Show(Healthy with { Leaders = new(2, 1, 1, 0) { Elections = new(1, 1, 0), Rows = [row] } });
 
         Assert.Equal("1 of 2", All(page, "overview-figure")[1].TextContent);
-        Assert.StartsWith("1 election without a leader", All(page, "overview-notes")[1].TextContent);
+        Assert.StartsWith("have a leader · 1 election without a leader", All(page, "overview-notes")[1].TextContent);
         var link = All(page, "overview-row").Single(each => each.GetAttribute("data-key") == "scheduler");
         Assert.Equal("/elections?election=scheduler", link.GetAttribute("href"));
     }

@@ -43,7 +43,7 @@ public sealed partial class RealProviderTests
         await AssertAsksForAnAccountAsync(browser);
 
         using var refused = new TestBrowser();
-        Assert.Equal("/sign-in?wrong=roles", await SignInAsync(refused, "misspelled"));
+        Assert.StartsWith("/sign-in?wrong=roles&to=", await SignInAsync(refused, "misspelled"));
         Assert.Matches("(?s)'veiwer'.*/shop, support", log.Text);
         await AssertAsksForAnAccountAsync(refused);
 

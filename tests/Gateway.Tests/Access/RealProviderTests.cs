@@ -26,8 +26,8 @@ public sealed partial class RealProviderTests
         Assert.Equal("/q/locks", await SignInAsync(nested, "nested"));
         var identity = (await nested.GetFromJsonAsync<IdentityView>(Routes.At(gateway, Routes.Identity), ContractJson.Options))!;
         Assert.Equal(("person-1", "viewer"), (identity.Account, Assert.Single(identity.Roles)));
-        Assert.Equal("/q/sign-in?wrong=roles", await SignInAsync(ungrouped, "ungrouped"));
-        Assert.Equal("/q/sign-in?wrong=provider", await SignInAsync(unidentified, "unidentified"));
+        Assert.Equal("/q/sign-in?wrong=roles&to=%2Flocks", await SignInAsync(ungrouped, "ungrouped"));
+        Assert.Equal("/q/sign-in?wrong=provider&to=%2Flocks", await SignInAsync(unidentified, "unidentified"));
 
         // The provider rejects the pushed request: at the root, the redirect URI is not the registered one.
         Assert.Equal("/sign-in?wrong=provider", PageOf(await unidentified.GetAsync(new Uri(cluster.Address, Routes.SignInProvider))));

@@ -29,7 +29,7 @@ public sealed class LockRowTests
         await Eventually.HoldsAsync(async () =>
             (await client.GetOverviewAsync()).Problems.Any(group => IsOurs(group.Items[0])));
         var problem = (await client.GetProblemsAsync()).Items.Single(IsOurs);
-        Assert.Equal(($"1 client is waiting for lock 'report', held by {names}.", names),
+        Assert.Equal(($"Lock 'report' is stuck: 1 client is waiting, and it is held by {names}.", names),
             (problem.Message, problem.Detail));
         Assert.Equal(names, Assert.Single((await client.GetOverviewAsync()).Locks.Rows).Detail);
         await client.ForceReleaseLockAsync("report");

@@ -14,8 +14,8 @@ public sealed class ConsortiumRulesTests
         new(1, 1, 4096, null, null), ["m1"]);
 
     [Theory]
-    [InlineData(4, "Consensus has halted after block 100, so writes are rejected. Enough members are connected, but round 2 has not produced a block.")]
-    [InlineData(2, "Consensus has halted after block 100, so writes are rejected. The voting members have a weight of 2, and 3 is required.")]
+    [InlineData(4, "Consensus has had no quorum since block 100, so writes are rejected. Enough members are connected, but round 2 has not produced a block.")]
+    [InlineData(2, "Consensus has had no quorum since block 100, so writes are rejected. The voting members have a weight of 2, and 3 is required.")]
     [InlineData(1, "This gateway reaches no other member, so it rejects writes.")]
     public void NoQuorum_StatesOnlyWhatTheGatewayKnows(int connected, string message)
     {
@@ -31,7 +31,7 @@ public sealed class ConsortiumRulesTests
         Assert.Equal(kind, Problems(Healthy with { FaultTolerance = 0, Members = [.. Healthy.Members.Take(members)] }).SingleOrDefault()?.Kind);
 
     [Theory]
-    [InlineData("key-m4", "m4 (org-m4) signed two conflicting prevotes at height 90, round 1.")]
+    [InlineData("key-m4", "m4 (org-m4) signed twice: two conflicting prevotes at height 90, round 1.")]
     [InlineData("replaced", null)]
     public void Evidence_CountsWhileItsKeyVotes(string key, string? message) =>
         Assert.Equal(message, Problems(Healthy with { Evidence = [new("m4", key, 90, 1, "prevote", "")] }).SingleOrDefault()?.Message);

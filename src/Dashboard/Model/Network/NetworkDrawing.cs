@@ -66,7 +66,7 @@ internal sealed class NetworkDrawing(Text text, Func<SystemMember, string> addre
     {
         var words = ConditionWords.Of(edge, text);
         var label = edge.IsFaulty ? text.Word("NodeLink", edge.IsSlow ? "slow" : edge.State) : words;
-        var testId = isOverview ? "overview-link" : $"link-{edge.A}-{edge.B}";
+        var testId = isOverview ? "overview-link" : edge.TestId;
         return new(edge.A, edge.B, edge.State, label, testId) { Words = words, IsSlow = edge.IsSlow };
     }
 

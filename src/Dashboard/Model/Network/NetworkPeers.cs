@@ -20,7 +20,7 @@ internal static class NetworkPeers
             return null;
         }
 
-        var names = ways.Select(way => way.From).Distinct().ToList();
+        var names = ways.Select(way => way.From).Distinct().Order(StringComparer.Ordinal).ToList();
         var pairs = ways.GroupBy(way => names.IndexOf(way.From) < names.IndexOf(way.To) ? (way.From, way.To) : (way.To, way.From));
         var links = pairs.Select(pair => LinkOf(pair.Key.Item1, pair.Key.Item2, pair.MaxBy(RankOf)!, text)).ToList();
         var nodes = names.ConvertAll(name => NodeOf(name, links.FindAll(link => link.A == name || link.B == name), text));

@@ -35,7 +35,7 @@ internal static class StateWords
         Is("not reachable from this gateway", "Condition.not_reachable"),
         Is("partitioned", "Condition.partitioned"),
         Has("no quorum", "SystemState.no_quorum", "Condition.no_quorum", "RowProblem.no_quorum",
-            "UnknownReason.no_quorum"),
+            "UnknownReason.no_quorum", "ConsensusState.leaderless"),
         Is("missing", "GatewayState.missing", "RowProblem.gateway_missing"),
         Is("voting", "Standing.voting", "ConsensusState.ok"),
         Is("not voting", "Condition.not_voting", "Standing.missing_votes", "RowProblem.member_missing_votes"),
@@ -62,7 +62,6 @@ internal static class StateWords
         Is("under-replicated", "SystemState.under_replicated"),
         Label("none can fail", "RowProblem.no_spare_voter"),
         Label("unstable leader", "RowProblem.leaders_lost"),
-        Has("halted", "ConsensusState.leaderless"),
         Label("votes missing", "ConsensusState.under_replicated"),
         Label("conflict", "SystemState.conflict", "RowProblem.system_conflict"),
 

@@ -197,7 +197,7 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
 
     [Finds(ProblemKinds.LeadersLost)]
     public static IEnumerable<Finding> LeadersLost(ClusterFacts facts) => facts.LeadersLost is { Count: > 0 } lost
-        ? [new(WholeCluster, $"The cluster lost its leader {lost.Count} times within 10 minutes.", lost.Count, Since: lost[0])]
+        ? [new(WholeCluster, $"The leader is unstable: it was lost {lost.Count} times within 10 minutes.", lost.Count, Since: lost[0])]
         : [];
 
     [Finds(ProblemKinds.QuotaFull)]

@@ -23,7 +23,7 @@ internal sealed class ConsortiumRules(ITopologySource topology, IConsortium? con
     /// <summary>A gateway that is partitioned, or does not run, cannot know whether the other members continue.</summary>
     public static string WhyHalted(ConsortiumView view)
     {
-        var halted = Invariant($"Consensus has halted after block {view.Height:N0}, so writes are rejected.");
+        var halted = Invariant($"Consensus has had no quorum since block {view.Height:N0}, so writes are rejected.");
         var (voting, needed) = (view.VotingWeight(), view.QuorumWeight);
         return view switch
         {
@@ -39,7 +39,7 @@ internal sealed class ConsortiumRules(ITopologySource topology, IConsortium? con
     public static IEnumerable<Finding> NoToleranceLeft(ConsortiumView view)
     {
         var voting = view.VotingMembers().Count;
-        var message = $"One more faulty member can stop writes: {voting} of {view.Members.Count} members are voting correctly.";
+        var message = $"{voting} of {view.Members.Count} members are voting correctly, and none can fail.";
         return view is { HasQuorum: true, FaultTolerance: 0 }
             && (voting < view.Members.Count || voting >= SmallestTolerantConsortium)
             ? [new(WholeCluster, message, voting)]
