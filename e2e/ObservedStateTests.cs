@@ -184,6 +184,7 @@ public sealed class ObservedStateTests(Chromium browser)
 
         await Expect(tab.Row("map-region-link", "eu-us")).ToHaveAttributeAsync("data-state", RegionLinkStates.Cut);
         await Expect(tab.TestId("headline")).ToContainTextAsync(new Regex(@"The link from \w+ to \w+ is disconnected"));
+        await Expect(tab.TestId("map-region-advice")).ToContainTextAsync("can then conflict");
         await tab.GoAsync("/topology?region=ap");
         await Expect(tab.TestId("headline")).ToHaveAttributeAsync("data-severity", RowSeverities.Healthy);
     }
