@@ -181,6 +181,17 @@ public sealed class OverviewReadingTests
     }
 
     [Fact]
+    public void Failover_OfOneShard_IsOneChange()
+    {
+        var trends = new OverviewTrends([Shards(30, 0, 1), Shards(20, 1, 2), Shards(10, 0, 3)], Now, (_, _) => true);
+
+        Assert.Equal(1, trends.Leadership("cache", null).Changes);
+
+        static OverviewSample Shards(int secondsAgo, int leaderless, int hash) =>
+            new(Now.AddSeconds(-secondsAgo), true, [new("cache", null, new(null, 3, leaderless, hash), 0, 0, 0, null)]);
+    }
+
+    [Fact]
     public void SourceThatBecomesUnknown_MarksTheChart()
     {
         var us = new SourceSample(SystemView.Own, "us", null, 0, Depth: 900, 0, null);

@@ -93,6 +93,49 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task Replica_ThatIsDown_IsDownUnderLagToo_AndHasOnlyItsMembersProblem()
+    {
+        await using var primary = await RedisServer.StartAsync();
+        await using var replica = await RedisServer.StartAsync($"replicaof 127.0.0.1 {primary.Port}");
+        await using var system = await AddAsync(primary);
+        await system.RowsAsync<SystemLeader>(rows => rows is [{ InSync.Count: 2 }]);
+
+        using var timeouts = gateways.UseProductionTimeouts();
+        replica.Kill();
+
+        await system.RowsAsync<SystemLag>(rows => rows is [var row] && StateWords.Of(row) == "down");
+        await system.RowAsync<SystemMember>(replica.Address, row => row.Links?[primary.Address] == LinkStates.Down);
+        Assert.Empty(Gateway.Health.SystemRules.StuckReaders(new(system.Watch.Picture)));
+        var found = await gateways.Admin.ListSystemRowsAsync<SystemMember>(system.Watch.View.Name, search: "down");
+        Assert.Equal(replica.Address, Assert.Single(found.Items).Name);
+    }
+
+    [RedisFact]
+    [Trait("Category", "Slow")]
+    public async Task Shard_AfterTheFailoverOfItsPrimary_IsUnderReplicated()
+    {
+        var servers = await RedisServer.StartClusterAsync(RedisServer.Program);
+        await using RedisServer low = servers.Low, high = servers.High;
+        await using var replica = await RedisServer.StartAsync("cluster-enabled yes", $"cluster-port {FreePort.Next()}");
+        await replica.SayAsync($"CLUSTER MEET 127.0.0.1 {high.Port} {await BusPortOfAsync(high)}");
+        var id = await high.SayAsync("CLUSTER MYID");
+        await Eventually.HoldsAsync(async () => (await replica.SayAsync("CLUSTER NODES")).Contains(id));
+        await replica.SayAsync($"CLUSTER REPLICATE {id}");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{low.Address}");
+        await system.RowsAsync<SystemLeader>(rows => rows is [_, { InSync.Count: 2 }]);
+
+        using var timeouts = gateways.UseProductionTimeouts();
+        high.Kill();
+        await replica.SayAsync("CLUSTER FAILOVER TAKEOVER");
+
+        await system.RowsAsync<SystemLeader>(
+            rows => rows is [_, { State: SystemStates.UnderReplicated } shard] && shard.Leader == replica.Address);
+
+        static async Task<string> BusPortOfAsync(RedisServer server) =>
+            (await server.SayAsync("CONFIG GET cluster-port")).Split('\n')[1];
+    }
+
+    [RedisFact]
     public async Task Replica_ThatIsLoading_IsOutOfSync_ButDoesNotRejectWrites()
     {
         await using var primary = await RedisServer.StartAsync("enable-debug-command local", "rdbcompression no");

@@ -31,6 +31,9 @@ internal sealed class RedisNode(string address)
 
     public (int First, int Last)[] Slots { get; set; } = [];
 
+    /// <summary>The slots that a failed primary served until a replica took over.</summary>
+    public (int First, int Last)[] FormerSlots { get; set; } = [];
+
     /// <summary>Whether the server has keys of a hash slot that it does not serve yet.</summary>
     public bool IsImporting { get; set; }
 

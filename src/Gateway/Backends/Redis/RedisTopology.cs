@@ -194,6 +194,11 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
                 row = row with { State = SystemStates.Ok, Parts = [new(0, position, end)] };
             }
 
+            if (replica.State == SystemStates.Unreachable)
+            {
+                row = row with { State = SystemStates.Stopped, Condition = NodeConditions.Down };
+            }
+
             yield return row;
         }
     }
@@ -207,9 +212,15 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             head = next;
         }
 
+        head = SuccessorOf(head) ?? head;
         return server.Role == "sentinel" ? null
             : head.Watched ?? (head.Slots is [] ? head.Address : string.Join(' ', head.Slots.Take(3).Select(range => $"{range.First}-{range.Last}")));
     }
+
+    /// <summary>A failed primary still belongs to its shard, which now lacks a replica.</summary>
+    private RedisNode? SuccessorOf(RedisNode server) => server is { IsUp: false, Slots: [], FormerSlots: [_, ..] }
+        ? Primaries.FirstOrDefault(primary => primary.Slots.SequenceEqual(server.FormerSlots))
+        : null;
 
     private bool LacksAPrimary() => Primaries.Any(server => server.IsCluster)
         ? HasUnreachableSlots
@@ -233,16 +244,21 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             Links = LinksOf(server),
         };
 
-    /// <summary>Only a replica that responds, or the primary that lists it, shows the state of their link.</summary>
-    private static Dictionary<string, string>? LinksOf(RedisNode server)
+    /// <summary>Only a replica that responds, or its primary, shows the state of their link.</summary>
+    private Dictionary<string, string>? LinksOf(RedisNode server)
     {
-        var isReported = server.IsUp && server["master_link_status"] is not null;
-        if (server.Primary is not { } primary || !(isReported || IsInSync(server)))
+        if (server.Primary is not { } primary)
         {
             return null;
         }
 
-        return new() { [primary] = IsInSync(server) || server["master_link_status"] == "up" ? LinkStates.Up : LinkStates.Down };
+        if (IsInSync(server) || (server.IsUp && server["master_link_status"] == "up"))
+        {
+            return new() { [primary] = LinkStates.Up };
+        }
+
+        var witness = server.IsUp ? server : _servers.GetValueOrDefault(primary);
+        return witness is { IsUp: true, HasInfo: true, Blocked: null } ? new() { [primary] = LinkStates.Down } : null;
     }
 
     /// <returns>The server that lists a replica, and the replica's offset if it is healthy.</returns>
@@ -356,6 +372,11 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             var known = node.Flags.Contains("myself") ? server : node.Address is { } host ? Meet(host, reading) : null;
             if (known == server || known is { IsUp: false })
             {
+                if (known.Slots is not [])
+                {
+                    known.FormerSlots = known.Slots;
+                }
+
                 (known.SaidPrimary, known.Epoch, known.Slots) = (node.Flags.Contains("master") ? known.Address : null, node.Epoch, node.Slots);
             }
         }

@@ -255,7 +255,7 @@ internal sealed class LagJudge
 
             var age = now - oldest.Since;
             var isBound = hasUnknownAge || waits.Exists(wait => wait.IsAtLeast);
-            var state = isStopped ? SystemStates.Stopped
+            var state = isStopped || reader.Condition == NodeConditions.Down ? SystemStates.Stopped
                 : isOverdue ? SystemStates.Stalled
                 : reader.Lost > 0 ? SystemStates.Slow
                 : now - oldest.Since < oldest.Patience && !waits.Exists(wait => wait.IsAtLeast) ? SystemStates.Ok

@@ -111,7 +111,9 @@ internal sealed class OverviewTrends
 
             if (source?.Leaders is { } now && now.Leaderless < now.Partitions)
             {
-                changes += sample.At > From && lastLed is not null && lastLed.Partitions == now.Partitions && lastLed.Hash != now.Hash ? 1 : 0;
+                // The loss of a leader is no change until another has taken over.
+                var isSameSet = lastLed?.Partitions == now.Partitions && now.Leaderless <= lastLed.Leaderless;
+                changes += sample.At > From && isSameSet && lastLed!.Hash != now.Hash ? 1 : 0;
                 lastLed = now;
             }
 

@@ -99,8 +99,8 @@ public abstract record SystemRow(string Name, string Type, string State)
     public string? LastState { get; init; }
 
     /// <summary>
-    /// For a node of Quorate or etcd, a more specific state; otherwise absent. The current values are
-    /// <see cref="NodeConditions"/>.
+    /// For a node of Quorate or etcd, and for the lag of a Redis replica that is down, a more specific state; otherwise
+    /// absent. The current values are <see cref="NodeConditions"/>.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Condition { get; init; }

@@ -18,9 +18,11 @@ public sealed class FailedSinceTests(GuardedFixture gateways)
                 local job = 'bull:mail:j' .. i
                 redis.call('HSET', job, 'name', 'send', 'data', '1', 'opts', '{"attempts":5}')
                 if i <= 25 then
-                    redis.call('HSET', job, 'atm', 1, 'failedReason', 'boom', 'processedOn', {{Since.ToUnixTimeMilliseconds()}} + i - 6)
+                    redis.call('HSET', job,
+                        'atm', 1, 'failedReason', 'boom', 'processedOn', {{Since.ToUnixTimeMilliseconds()}} + i - 6)
                 end
-                redis.call('ZADD', 'bull:mail:delayed', '{{DateTimeOffset.UtcNow.AddDays(1).ToUnixTimeMilliseconds() * 4096}}', 'j' .. i)
+                redis.call('ZADD', 'bull:mail:delayed',
+                    '{{DateTimeOffset.UtcNow.AddDays(1).ToUnixTimeMilliseconds() * 4096}}', 'j' .. i)
             end
             """, 0);
         await using var queue = await AttachedQueue.AddAsync(gateways, Mail, [redis]);
