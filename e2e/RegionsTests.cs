@@ -132,7 +132,8 @@ public sealed class RegionsTests(Chromium browser)
         await Expect(tab.TestId("unknown-scope")).ToContainTextAsync("us:");
         await Expect(tab.Row("lock-row", "here")).ToBeVisibleAsync();
         await tab.GoAsync("/");
-        await Expect(tab.Page.Locator("[data-testid=overview-source][data-key=us]")).ToHaveAttributeAsync("data-severity", "critical");
+        await Expect(tab.Page.Locator("[data-testid=overview-source][data-key=us]")).ToHaveAttributeAsync(
+            "data-severity", "critical");
         await Expect(tab.TestId("problem-row").First).ToContainTextAsync("us");
     }
 

@@ -63,7 +63,8 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
     /// <summary>Times every page, then the lists again while 30 other tabs show them.</summary>
     private async Task MeasureAsync(Gateway gateway, Tab tab)
     {
-        (string Path, string Ready)[] lists = [("/locks", "lock-row"), ("/queues", "queue-row"), ("/kv", "kv-row"), ("/", "overview-panel")];
+        (string Path, string Ready)[] lists =
+            [("/locks", "lock-row"), ("/queues", "queue-row"), ("/kv", "kv-row"), ("/", "overview-panel")];
         const string Others = "elections limits barriers counters documents conflicts blobs events cache topology leaders replication clients sessions audit backups faults access roles settings approvals alerts";
         foreach (var (path, ready) in Others.Split(' ').Select(page => ($"/{page}", "headline")).Append(("/timeline", "event-row")).Concat(lists))
         {

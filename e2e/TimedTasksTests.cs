@@ -27,7 +27,8 @@ public sealed class TimedTasksTests(Chromium browser)
         await AskAsync(tab, "whether n2 may be stopped", [tab.TestId("nav-cluster"), tab.TestId("node-card-n2")],
             tab.TestId("node-if-stopped"), "2 of 3 voters remain; writes continue");
         await AskAsync(tab, "what changed lately", [tab.TestId("nav-activity")], tab.TestId("timeline"), "became the leader");
-        await AskAsync(tab, "when the leader changed, and why", [tab.TestId("overview-lane"), tab.TestId("system-leaders-row")],
+        await AskAsync(
+            tab, "when the leader changed, and why", [tab.TestId("overview-lane"), tab.TestId("system-leaders-row")],
             tab.Rows("term-row").First, "Initial election");
 
         await client.ForceReleaseLockAsync("orders/settle");

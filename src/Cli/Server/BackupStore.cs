@@ -6,8 +6,6 @@ namespace Quorate.Cli;
 /// <summary>Where backups are kept: a directory, or a folder in S3-compatible storage.</summary>
 internal abstract partial class BackupStore
 {
-    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
-
     public static BackupStore At(string place) => place.Split('/', 4) is ["s3:", "", var bucket, .. var rest]
         ? new S3BackupStore(bucket, rest is [{ Length: > 0 } folder] ? folder.TrimEnd('/') + "/" : "")
         : new Folder(place);
@@ -18,7 +16,7 @@ internal abstract partial class BackupStore
     /// Whether a backup is dated in the future. Its clock or this one is wrong, so its age is unknown.
     /// </summary>
     public static bool IsFromTheFuture(string name) =>
-        string.CompareOrdinal(name, NameAt(DateTime.UtcNow + MaxClockSkew)) > 0;
+        string.CompareOrdinal(name, NameAt(DateTime.UtcNow + WrongClock.MaxSkew)) > 0;
 
     /// <summary>Newest first. Whatever else lies there is left alone.</summary>
     public async Task<List<string>> BackupsAsync(CancellationToken stop) =>

@@ -85,10 +85,10 @@ public sealed class OtherRegions(
 
     /// <summary>Newest first.</summary>
     public IEnumerable<EventView> Events => All.IsEmpty
-        ? own.Live.Store.Events.OrderByDescending(item => item.At)
+        ? own.Live.Store.Events.OrderByDescending(PlaceOf)
         : All.SelectMany(each => each.Live.Store.Events.Select(item => IsCommon(item) ? item : item with { Region = each.Id }))
             .DistinctBy(item => (item.Region, item.Topic, Id: IsCommon(item) ? item.Subject : Format.Id(item.Id)))
-            .OrderByDescending(item => item.At);
+            .OrderByDescending(PlaceOf);
 
     /// <summary>The feeds beside the gateway's own that the current address needs.</summary>
     internal List<LiveState> Feeds
@@ -141,6 +141,8 @@ public sealed class OtherRegions(
 
     private static (string?, string, string?) KeyOf(HealthProblem problem) =>
         (problem.Region, problem.Kind, problem.Subject);
+
+    private DateTimeOffset PlaceOf(EventView item) => WrongClock.PlaceOf(item.At, time.GetUtcNow());
 
     /// <summary>Every region tells of a conflict.</summary>
     private static bool IsCommon(EventView item) => item.Topic.StartsWith("system.conflict.", StringComparison.Ordinal);

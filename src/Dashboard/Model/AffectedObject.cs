@@ -16,9 +16,7 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
     /// When the incident's wave began; null without one. An alert's peak keeps a wave that has ended or been retried,
     /// so that no repair extends to older failures afterwards. A wave that reopens the incident joins the earlier one.
     /// </summary>
-    public DateTimeOffset? WaveSince =>
-        Alerts.Min(alert =>
-            new[] { alert.Problem.Failures?.NewSince, alert.Peak?.Failures?.NewSince }.Max() ?? StartOfRetries(alert));
+    public DateTimeOffset? WaveSince => Alerts.Min(WaveOf);
 
     /// <summary>The page of the object. A list of jobs has only those of the incident.</summary>
     public string Address => ProblemPlaces.AddressOf(Alert.Problem, WaveSince);
@@ -57,8 +55,25 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
         ];
     }
 
-    private static DateTimeOffset? StartOfRetries(AlertView alert) =>
-        RetryWave.IsIn(alert.Problem) ? alert.Problem.Since - RetryWave.Window : null;
+    /// <summary>One alert can be about failing jobs and about failed jobs in turn. Each kind has its own wave.</summary>
+    private static DateTimeOffset? WaveOf(AlertView alert)
+    {
+        var problem = alert.Problem;
+        if (RetryWave.IsIn(problem))
+        {
+            return problem.Failures?.NewSince ?? problem.Since - RetryWave.Window;
+        }
+
+        if (alert.Peak is not { Failures.NewSince: { } earlier } peak
+            || RetryWave.IsIn(problem with { Detail = peak.Detail }))
+        {
+            return problem.Failures?.NewSince;
+        }
+
+        // A peak that a wrong clock has dated in the future would exclude the failures since.
+        var isMisdated = problem.Failures is { NewSince: not null } now && WrongClock.IsAhead(earlier, now.LastAt);
+        return isMisdated || problem.Failures?.NewSince > earlier ? problem.Failures!.NewSince : earlier;
+    }
 
     private static bool CountsFailures(SeriesSelector? series) => series?.Name == "quorate_queue_dead_lettered_total"
         || series?.Labels.GetValueOrDefault("state") is MessageStates.Dead or JobStates.Failed;

@@ -66,7 +66,7 @@ public static class ArchiveLines
                 point => point.At.AddDays(days).ToUnixTimeSeconds() / step,
                 point => (double?)(showsMinimum ? point.Min : point.Max));
             return new Series(
-                words.Length > 0 ? words : text[showsMinimum ? "Past.Min" : "Past.Max"], line.Name, tone, format,
+                words.Length > 0 ? words : text["Past.Value"], line.Name, tone, format,
                 [.. Enumerable.Range(0, (int)Math.Max(0, last - first + 1)).Select(i => new Sample(DateTimeOffset.FromUnixTimeSeconds((first + i) * step), ValueAt(first + i)))]);
 
             double? Worst(long at) => showsMinimum ? points[at].Min() : points[at].Max();

@@ -9,7 +9,9 @@ internal static class FactWords
     private const int MaxSentences = 2;
     private const int MaxNames = 3;
 
-    /// <summary>Whether a headline names the row. Every backlog has a pending alert, so that of a queue is no news.</summary>
+    /// <summary>
+    /// Whether a headline names the row. Every backlog has a pending alert, so that of a queue is no news.
+    /// </summary>
     public static bool IsNotable(SystemRow row) => row switch
     {
         { IsDormant: true } => false,

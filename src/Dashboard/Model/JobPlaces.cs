@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Quorate.Dashboard.Model;
 
 /// <summary>The addresses of single jobs, and of the views across the job queues of a system.</summary>
@@ -31,6 +33,16 @@ internal static class JobPlaces
     public static string Errors(string system, string queue, string state, string errorGroup) =>
         ObjectAddresses.Set(Addresses.JobQueue($"{system}/{queue}", state), "error", errorGroup);
 
-    private static string Since(string id, string state, DateTimeOffset? wave) => ObjectAddresses.Set(
-        Addresses.JobQueue(id, state), SinceField, wave is { } since ? PastQuery.Write(since) : null);
+    /// <summary>Limits a list of jobs or dead letters to one wave.</summary>
+    public static string InWave(string address, DateTimeOffset? wave) =>
+        ObjectAddresses.Set(address, SinceField, wave is { } since ? PastQuery.Write(since) : null);
+
+    /// <returns>Null if the address has no valid time.</returns>
+    public static DateTimeOffset? ParseWave(string? value) =>
+        DateTimeOffset.TryParse(value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var since)
+            ? since
+            : null;
+
+    public static string Since(string id, string state, DateTimeOffset? wave) =>
+        InWave(Addresses.JobQueue(id, state), wave);
 }

@@ -3,7 +3,9 @@ namespace Quorate.Dashboard.Model;
 /// <summary>Describes the lag of Kafka consumer groups. A lag that is unknown is never described as none.</summary>
 internal static class LagWords
 {
-    /// <summary>What the lag of a row counts. The API calls the entries of a log and replicated changes records.</summary>
+    /// <summary>
+    /// What the lag of a row counts. The API calls the entries of a log and replicated changes records.
+    /// </summary>
     public static string UnitOf(SystemLag row) => row switch
     {
         { Unit: not "records" } => row.Unit,

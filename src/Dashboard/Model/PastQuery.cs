@@ -55,7 +55,8 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         Addresses.Queues + "/detail" => [OfQueue("quorate_queue_messages"), OfQueue("quorate_queue_enqueued_total"), OfQueue("quorate_queue_acked_total"), OfQueue("quorate_queue_oldest_age_seconds")],
         Addresses.JobQueues =>
             [.. JobCharts.Metrics.Append(JobCharts.Workers).Select(name => Selector(name, ("source", Queue ?? ""), ("system", SystemName ?? "")))],
-        Addresses.Replication => ["quorate_follower_lag_seconds", "sync_link_lag_seconds", "sync_queue_size"],
+        Addresses.Replication =>
+            ["quorate_node_lag_seconds", "quorate_follower_lag_seconds", "sync_link_lag_seconds", "sync_queue_size"],
         KeyPlaces.ServerPage => [.. ServerCharts.Metrics.Select(name => ServerCharts.Selector(name, SystemName ?? "", Subject?.Value))],
         TopicPlaces.TopicPath or TopicPlaces.GroupPath when Subject is { } subject =>
             [.. LagCharts.MetricsOf(subject.Name).Select(name => Selector(name, subject, ("system", SystemName ?? "")))],

@@ -38,8 +38,9 @@ public static class ProblemPlaces
         (ProblemObject.JobQueue, _, { } id) when problem.Kind == ProblemKinds.JobsFailed =>
             JobPlaces.Of(id, problem, wave),
         (ProblemObject.JobQueue, _, { } id) => Addresses.JobQueue(id, JobStates.Ready),
-        (ProblemObject.Queue, _, { } queue) =>
-            problem.Kind == ProblemKinds.DeadLetters ? Addresses.Queue(queue, MessageStates.Dead) : Addresses.Queue(queue),
+        (ProblemObject.Queue, _, { } queue) when problem.Kind == ProblemKinds.DeadLetters =>
+            JobPlaces.InWave(Addresses.Queue(queue, MessageStates.Dead), wave ?? problem.Failures?.NewSince),
+        (ProblemObject.Queue, _, { } queue) => Addresses.Queue(queue),
         (ProblemObject.Member, _, { } member) => Addresses.ConsensusMember(member),
         (ProblemObject.Node, _, { } node) => Addresses.Node(node),
         (ProblemObject.Lock, _, { } name) => Addresses.Lock(name),

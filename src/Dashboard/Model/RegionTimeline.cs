@@ -15,12 +15,12 @@ public sealed record RegionTimeline(string Asked, TimelineView Found, IReadOnlyL
         return before?.Asked != asked ? new RegionTimeline(asked, found, items, found.NextCursor)
             : isMore ? new RegionTimeline(asked, found, [.. before.Entries, .. items], found.NextCursor)
             : before.Entries is [var newest, ..] && items.Any(entry => entry.Id == newest.Id)
-                ? before with { Found = found, Entries = Merge(items, before.Entries) }
+                ? before with { Found = found, Entries = [.. items.UnionBy(before.Entries, entry => entry.Id)] }
             : new RegionTimeline(asked, found, items, found.NextCursor);
     }
 
     /// <summary>The entries of several regions, newest first, back to where one has more that was not read.</summary>
-    public static IReadOnlyList<EventView> Join(IReadOnlyCollection<RegionTimeline> regions)
+    public static IReadOnlyList<EventView> Join(IReadOnlyCollection<RegionTimeline> regions, DateTimeOffset now)
     {
         if (regions.Count == 1)
         {
@@ -28,7 +28,8 @@ public sealed record RegionTimeline(string Asked, TimelineView Found, IReadOnlyL
         }
 
         var from = regions.Where(region => region.Next is not null).Max(region => (DateTimeOffset?)region.Entries[^1].At);
-        return [.. regions.SelectMany(region => region.Entries).Where(entry => !(entry.At < from)).OrderByDescending(entry => entry.At)];
+        var entries = regions.SelectMany(region => region.Entries).Where(entry => !(entry.At < from));
+        return [.. entries.OrderByDescending(entry => WrongClock.PlaceOf(entry.At, now))];
     }
 
     /// <summary>When it happened, over all regions: in stretches as long as the longest of theirs.</summary>
@@ -48,8 +49,4 @@ public sealed record RegionTimeline(string Asked, TimelineView Found, IReadOnlyL
                 from + (place * step), at[place].Sum(stretch => stretch.Entries), at[place].MaxBy(stretch => SeverityNames.Parse(stretch.Severity))?.Severity ?? ProblemSeverities.Info)),
         ];
     }
-
-    /// <summary>A new entry can be older than the known ones, as the start of an alert is.</summary>
-    private static List<EventView> Merge(IEnumerable<EventView> read, IEnumerable<EventView> known) =>
-        [.. read.UnionBy(known, entry => entry.Id).OrderByDescending(entry => entry.At)];
 }

@@ -20,7 +20,8 @@ public sealed record ScopeHealth(string Severity, string Sentence)
         var scopes = summary.Unknown.ToLookup(scope => IsObserved(summary.Facet, scope));
         var regions = string.Join(text["Quorum.Comma"], scopes[true].Select(scope => scope.Region));
         var quorum = !scopes[true].Any() ? null : regions.Length == 0 ? text["Quorum.None"] : text["Scope.NoQuorumIn", regions];
-        return Join(quorum is null ? summary.Severity : RowSeverities.Critical, [quorum, rows, Unknown([.. scopes[false]], text)]);
+        return Join(quorum is null ? summary.Severity : RowSeverities.Critical,
+            [quorum, rows, Unknown([.. scopes[false]], text)]);
     }
 
     /// <returns>Null if there is no problem and nothing is unknown.</returns>
@@ -38,7 +39,9 @@ public sealed record ScopeHealth(string Severity, string Sentence)
         parts.OfType<string>().ToList() is { Count: > 0 } said ? new ScopeHealth(severity, string.Join(" · ", said)) : null;
 
     private static string? Undecided(FacetSummary summary, Text text) =>
-        summary.Unknown.Count == 0 && summary.States.ContainsKey(SystemStates.Unknown) ? text["Board.PartlyUnknown"] : null;
+        summary.Unknown.Count == 0 && summary.States.ContainsKey(SystemStates.Unknown)
+            ? text["Board.PartlyUnknown"]
+            : null;
 
     private static string? Worst(IReadOnlyList<HealthProblem> problems, IReadOnlyList<UnknownScope> unknown, Text text) => problems
         .Where(problem => problem.Kind != ProblemKinds.NoQuorum || unknown.All(scope => scope.Reason != UnknownReasons.NoQuorum))

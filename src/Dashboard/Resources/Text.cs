@@ -85,7 +85,9 @@ public sealed class Text(TimeProvider? time = null)
     /// <summary>Translates one of <see cref="StateWords"/>.</summary>
     internal string State(string word) => Word("State", word);
 
-    /// <summary>What one of <see cref="StateWords"/> means, and what to do; null if the word needs no explanation.</summary>
+    /// <summary>
+    /// What one of <see cref="StateWords"/> means, and what to do; null if the word needs no explanation.
+    /// </summary>
     internal string? MeaningOf(string word) => _words.GetValueOrDefault($"Meaning.{word}");
 
     internal bool Has(string key) => _words.ContainsKey(key);

@@ -47,12 +47,16 @@ function fit(table) {
     layouts.set(table, layout);
     resizes.observe(table);
     table.dataset.folded = '';
+    table.toggleAttribute('data-tight', false);
     table.toggleAttribute('data-wraps', false);
   }
   for (const head of minorHeads(table)) {
+    // Long names are shortened before more than the secondary columns give way.
+    if (!head.matches('.secondary') && overflows()) table.toggleAttribute('data-tight', true);
     if (!overflows()) return;
     fold(table, idOf(head));
   }
+  if (overflows()) table.toggleAttribute('data-tight', true);
 
   // A user who has asked for more columns than fit scrolls instead.
   if (overflows() && !box.querySelector('.pinned')) table.toggleAttribute('data-wraps', true);

@@ -65,7 +65,8 @@ public class HeadlineTests : ConsoleContext
         var summary = Summary(SystemFacets.Members, troubled: 2, new() { [SystemStates.Unreachable] = 2, [SystemStates.NoQuorum] = 1, [SystemStates.Ok] = 6 });
         var problems = Examples.Problems((ProblemKinds.NoQuorum, 1), (ProblemKinds.NodeAway, 2));
 
-        Assert.Equal(new ScopeHealth(RowSeverities.Critical, "No quorum in us · 2 objects need attention"), ScopeHealth.Of(summary, new Text()));
+        Assert.Equal(new ScopeHealth(RowSeverities.Critical, "No quorum in us · 2 objects need attention"),
+            ScopeHealth.Of(summary, new Text()));
         Assert.Equal((2, 1), (MenuPage.At(Addresses.Topology)!.CountOf(problems), MenuPage.At(Addresses.Leaders)!.CountOf(problems)));
     }
 

@@ -23,7 +23,8 @@ public class ConsensusWordsTests
             (Healthy.Faulty("m4") with { Evidence = [new("m4", "key-m4", 7, 0, "prevote", "AA==")] }, Severity.Critical, $"m4 signed twice, {Fragile}"),
             (Healthy.Faulty("m3") with { Divergences = [new("m3", 7, 91, "")] }, Severity.Critical, $"m3 diverged, {Fragile}"),
             (Healthy with { Evidence = [new("m4", "old", 7, 0, "prevote", "AA==")] }, Severity.Healthy, "4 of 4 members voting, tolerates 1 faulty member"),
-            (Healthy.Faulty("m3").Faulty("m4"), Severity.Critical, "No quorum: writes are rejected, 2 of 4 members voting"),
+            (Healthy.Faulty("m3").Faulty("m4"),
+                Severity.Critical, "No quorum: writes are rejected, 2 of 4 members voting"),
         ];
 
         Assert.All(cases, each => Assert.Equal(new QuorumSentence(each.Severity, each.Sentence), ConsensusWords.Sentence(each.View, new Text())));

@@ -85,7 +85,8 @@ public class FactWordsTests
     }
 
     private static SystemMember Node(string name, string condition) =>
-        new(name, "follower", NodeConditions.StateOf(condition, true), "") { System = SystemView.Own, Condition = condition };
+        new(name,
+            "follower", NodeConditions.StateOf(condition, true), "") { System = SystemView.Own, Condition = condition };
 
     private static SystemLock Stuck(int waiters) => SystemLock.Of("report", "lock", ["r1"], waiters, null) with
     {

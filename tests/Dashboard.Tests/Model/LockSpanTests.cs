@@ -19,7 +19,8 @@ public class LockSpanTests
         Assert.Equal([("holder", true), ("waiter", false)], spans[..2].Select(span => (span.Owner, span.IsHold)));
         Assert.All(spans[..2], span => Assert.Null(span.To));
         Assert.Equal(
-            [new("holder", false, Start.AddSeconds(1), Start.AddSeconds(4)), new("old", true, Start, Start.AddSeconds(3))],
+            [new("holder", false, Start.AddSeconds(1), Start.AddSeconds(4)),
+                new("old", true, Start, Start.AddSeconds(3))],
             spans[2..]);
     }
 

@@ -43,7 +43,8 @@ public class NetworkTests
 
     [Fact]
     public void WithoutAQuorum_EveryNodeIsCritical() => Assert.All(
-        Own(Examples.Cluster(healthy: 1, quorum: false)).Nodes, node => Assert.Equal(RowSeverities.Critical, node.Severity));
+        Own(Examples.Cluster(healthy: 1, quorum: false)).Nodes, node =>
+            Assert.Equal(RowSeverities.Critical, node.Severity));
 
     [Fact]
     public void Region_IsDisconnected_OnlyIfAllOfItsLinksAreBroken()
@@ -63,7 +64,8 @@ public class NetworkTests
     private static NetworkGroup Own(Topology cluster) => Drawing.Of(
         new(SystemView.Own, null, SystemView.Own, [.. cluster.Nodes.Select(NetworkDrawing.RowOf)], cluster, null));
 
-    private static NetworkGroup Attached(params SystemMember[] rows) => Drawing.Of(new("s", null, "redis", rows, null, null));
+    private static NetworkGroup Attached(params SystemMember[] rows) =>
+        Drawing.Of(new("s", null, "redis", rows, null, null));
 
     private static SystemMember Server(string name, string? primary = null, string link = LinkStates.Up) =>
         new(name, primary is null ? "primary" : "replica", SystemStates.Ok, name)

@@ -87,6 +87,7 @@ public class QuorumSentenceTests
     {
         _text.Language = Text.Chinese;
 
-        Assert.Equal("3 个投票节点中 3 个健康，可容许 1 个故障，自 14:00 起由 n2 领导，任期 7", QuorumSentence.Of(Examples.Cluster(), _text, _clock).Sentence);
+        Assert.Equal("3 个投票节点中 3 个健康，可容许 1 个故障，自 14:00 起由 n2 领导，任期 7",
+            QuorumSentence.Of(Examples.Cluster(), _text, _clock).Sentence);
     }
 }

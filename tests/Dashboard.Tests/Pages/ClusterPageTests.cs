@@ -95,5 +95,6 @@ public class ClusterPageTests : ConsoleContext
         Assert.Contains("No events yet", Find(page, "empty-state").TextContent);
     }
 
-    private string Value(IRenderedComponent<ClusterPage> page, string chart) => Find(page, chart).QuerySelector("summary b")!.TextContent;
+    private string Value(IRenderedComponent<ClusterPage> page, string chart) =>
+        Find(page, chart).QuerySelector("summary b")!.TextContent;
 }

@@ -7,7 +7,8 @@ public class FirstScreenTests : ConsoleContext
 {
     private const string Healthy = RowSeverities.Healthy;
 
-    private static readonly OverviewRow Log = new("l", "log", "raft", SystemView.Own, null, "ok", Healthy, null, 3, "n2", null);
+    private static readonly OverviewRow Log =
+        new("l", "log", "raft", SystemView.Own, null, "ok", Healthy, null, 3, "n2", null);
 
     private static Topology Cluster => Examples.Cluster() with
     {
@@ -55,7 +56,8 @@ public class FirstScreenTests : ConsoleContext
         Feed.Delta(Topics.Topology, obstacle switch
         {
             "no fault injection" => Cluster with { FaultInjectionEnabled = false },
-            "no spare" => Cluster with { Nodes = [.. Cluster.Nodes.Select(node => node with { IfStopped = new(StopEffects.WritesStop) })] },
+            "no spare" => Cluster with { Nodes = [.. Cluster.Nodes.Select(
+                node => node with { IfStopped = new(StopEffects.WritesStop) })] },
             _ => Cluster,
         });
         Time.Now += TimeSpan.FromSeconds(1);
@@ -88,7 +90,8 @@ public class FirstScreenTests : ConsoleContext
 
         var page = Show(New with { Locks = New.Locks with { Unknown = unknown } }, Cluster);
 
-        Assert.Equal(["queues", "conflicts", "lag"], All(page, "overview-next").Select(step => step.GetAttribute("data-key")));
+        Assert.Equal(
+            ["queues", "conflicts", "lag"], All(page, "overview-next").Select(step => step.GetAttribute("data-key")));
     }
 
     private IRenderedComponent<OverviewPage> Show(OverviewView view, Topology cluster)

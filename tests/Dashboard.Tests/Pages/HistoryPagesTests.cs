@@ -86,6 +86,7 @@ public class HistoryPagesTests : ConsoleContext
         Assert.Equal([[5, null, null], [null, null, 7]], lines.Select(line => line.Samples.Select(sample => sample.Value).ToArray()));
 
         static SeriesView View(DateTimeOffset from, int minute, double value) =>
-            new(from, from.AddMinutes(3), 60, [new("quorate_keys", new Dictionary<string, string>(), [new(from.AddMinutes(minute), 0, value, 1, 0)])], 1);
+            new(from, from.AddMinutes(3), 60, [new(
+                "quorate_keys", new Dictionary<string, string>(), [new(from.AddMinutes(minute), 0, value, 1, 0)])], 1);
     }
 }

@@ -100,6 +100,9 @@ public class IncidentRepairTests : ConsoleContext
         Assert.Contains("Dead letter 2", Find(page, "incident-dead-letter").TextContent, StringComparison.Ordinal);
         Assert.Contains("does not include them", Find(page, "incident-older").TextContent, StringComparison.Ordinal);
 
+        Assert.All(
+            Query(page, "a[href*='view=dead']"), link => Assert.Contains("failedSince=", link.GetAttribute("href")));
+
         var redrive = $"{Routes.Queue("mail")}/redrive";
         Gateway.Answer("POST", redrive, new MoveResponse(1, 1));
         Press(page, "queue-redrive");
@@ -123,6 +126,28 @@ public class IncidentRepairTests : ConsoleContext
         string[] links = [AffectedObject.Of([alert])[0].Address, ProblemPlaces.AddressOf(alert.Problem)];
 
         Assert.All(links, link => Assert.Contains($"view={state ?? JobStates.Failed}&failedSince=", link));
+    }
+
+    /// <summary>The times are minutes from now.</summary>
+    [Theory]
+    [InlineData(JobStates.Retrying, -5, null, -1, -5)]
+    [InlineData(null, null, JobStates.Retrying, -5, null)]
+    [InlineData(null, null, null, -5, -5)]
+    [InlineData(null, -1, null, 500_000, -1)]
+    public void Wave_OfAnAlert_IgnoresAPeakOfOtherJobs_OrOfAWrongClock(
+        string? state, int? since, string? peakState, int peakSince, int? expected)
+    {
+        var alert = IncidentExamples.Alert(ProblemKinds.JobsFailed, "shop/bull:mail");
+        var failures = new RecentFailures(Examples.Now, HasStopped: false);
+        alert = alert with
+        {
+            Problem = alert.Problem with { Detail = state, Failures = failures with { NewSince = At(since) } },
+            Peak = new(Examples.Now, 9, peakState, "") { Failures = failures with { NewSince = At(peakSince) } },
+        };
+
+        Assert.Equal(At(expected), AffectedObject.Of([alert])[0].WaveSince);
+
+        static DateTimeOffset? At(int? minutes) => Examples.Now + (TimeSpan.FromMinutes(1) * minutes);
     }
 
     [Theory]

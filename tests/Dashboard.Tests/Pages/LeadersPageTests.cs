@@ -7,7 +7,8 @@ public class LeadersPageTests : ConsoleContext
 {
     private const string Panel = "/leaders?open=quorate%2Flog";
 
-    private SystemLeader _log = SystemLeader.Of("log", "raft", "n2", ["n1", "n2", "n3"], 3) with { System = SystemView.Own };
+    private SystemLeader _log =
+        SystemLeader.Of("log", "raft", "n2", ["n1", "n2", "n3"], 3) with { System = SystemView.Own };
 
     public LeadersPageTests() => Gateway.Rows<SystemLeader>(() => [_log]);
 
@@ -34,7 +35,8 @@ public class LeadersPageTests : ConsoleContext
 
         var page = Show(cluster: cluster with { Nodes = [cluster.Nodes[0], cluster.Nodes[1], down] });
 
-        Eventually(page, () => Assert.Equal("n3 is down; n2 took over in 212\u202fms", Find(page, "headline").TextContent));
+        Eventually(
+            page, () => Assert.Equal("n3 is down; n2 took over in 212\u202fms", Find(page, "headline").TextContent));
     }
 
     [Fact]

@@ -160,7 +160,8 @@ public class OverviewBoardTests : ConsoleContext
         var page = Show(Healthy with { IsEmpty = true });
 
         Assert.Equal(
-            ["/systems?add=true", "/alerts?view=channels", "/swagger"], All(page, "first-step").Select(step => step.QuerySelector("a")!.GetAttribute("href")));
+            ["/systems?add=true", "/alerts?view=channels", "/swagger"],
+                All(page, "first-step").Select(step => step.QuerySelector("a")!.GetAttribute("href")));
     }
 
     [Fact]

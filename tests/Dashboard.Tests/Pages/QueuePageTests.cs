@@ -19,6 +19,22 @@ public class QueuePageTests : ConsoleContext
     }
 
     [Fact]
+    public void DeadLetters_OfAWave_OmitOlderOnes_AndOfferNoPurge()
+    {
+        var old = Examples.Message(1, "1") with { Since = Examples.Now.AddDays(-20) };
+        Gateway.List(
+            $"{Routes.Queue("orders")}/messages", () => new[] { old, old with { Id = 2, Since = Examples.Now } });
+        var address = Dashboard.Model.JobPlaces.InWave("/queues/detail?queue=orders&view=dead", Examples.Now);
+
+        var page = Show(address, Examples.Queue("orders", dead: 2));
+
+        Eventually(page, () => Assert.Equal("2", Assert.Single(All(page, "queue-message")).GetAttribute("data-key")));
+        Assert.Empty(All(page, "queue-purge"));
+        Press(page, "queue-redrive");
+        Eventually(page, () => Assert.Contains("Applies only to the messages", Find(page, "confirm-dialog").TextContent));
+    }
+
+    [Fact]
     public void Messages_ReadBeforeTheQueueEmptied_AreNotCountedAgainstNow()
     {
         Messages("ready", Examples.Message(17, "1"), Examples.Message(18, "2"));

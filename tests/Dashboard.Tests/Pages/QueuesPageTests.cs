@@ -94,7 +94,8 @@ public class QueuesPageTests : ConsoleContext
     public void State_NobodyTakes_SaysSo()
     {
         var row = RowExamples.Of(Examples.Queue("orders", ready: 3, oldestSeconds: 60));
-        Gateway.Rows(() => new[] { row with { State = SystemStates.Pending, Problems = [ProblemKinds.QueueUnattended] } });
+        Gateway.Rows(
+            () => new[] { row with { State = SystemStates.Pending, Problems = [ProblemKinds.QueueUnattended] } });
 
         var page = Open<QueuesPage>("/queues");
 

@@ -54,7 +54,8 @@ public class TopologyPageTests : ConsoleContext
     public void Map_OfManySystems_FoldsTheHealthyOnes()
     {
         Gateway.Rows(() => Enumerable.Range(0, 20).Select(i =>
-            new SystemMember("a", "primary", i == 3 ? SystemStates.Unreachable : SystemStates.Ok, "") { System = $"s{i}" }));
+            new SystemMember(
+                "a", "primary", i == 3 ? SystemStates.Unreachable : SystemStates.Ok, "") { System = $"s{i}" }));
 
         var page = Open<TopologyPage>("/topology");
 

@@ -83,5 +83,6 @@ public class StateWordsTests
     [Fact]
     public void Headlines_CountNoRows() => Assert.DoesNotContain(
         WordingTests.English,
-        entry => Regex.IsMatch(entry.Key, @"^(Fact|Scope|Facet|Board)\.|Headline") && Regex.IsMatch(entry.Value, @"\} rows?\b"));
+        entry => Regex.IsMatch(entry.Key, @"^(Fact|Scope|Facet|Board)\.|Headline")
+            && Regex.IsMatch(entry.Value, @"\} rows?\b"));
 }

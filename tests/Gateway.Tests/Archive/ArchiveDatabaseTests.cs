@@ -135,7 +135,8 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
     [InlineData(RecordKinds.Overview)]
     public async Task Records_BeyondTheBoundOfSqlite_PushOutOlderOnesAndNoAudit(string kind)
     {
-        using var store = new ArchiveStore(new(Enabled: true, _directory, null, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false) { MaxBytes = 1 << 20 }, Clock);
+        using var store = new ArchiveStore(new(Enabled: true, _directory,
+            null, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false) { MaxBytes = 1 << 20 }, Clock);
         for (var number = 1; number <= 30; number++)
         {
             var rows = Enumerable.Range(0, 100)

@@ -31,6 +31,20 @@ public sealed class JobRulesTests
     }
 
     [Fact]
+    public void Failures_AfterAClockWasAhead_AreANewWave()
+    {
+        var misdated = Start.AddYears(1);
+        _now = misdated;
+        Poll(1, _ => Idle with { Failed = 1, FailureTimes = FailureTimes.Of([misdated]) });
+
+        _now = Start;
+        var problem = Assert.Single(
+            Poll(1, _ => Idle with { Failed = 3, FailureTimes = FailureTimes.Of([misdated, Start, Start]) }));
+
+        Assert.Equal((Start, 2), (problem.Failures?.NewSince, problem.Failures?.NewCount));
+    }
+
+    [Fact]
     public void Json_HasAKindThatReleasedClientsKnow_AndTheRuleAsTheCause()
     {
         var problem = Assert.Single(Poll(1, _ => Idle with { Failed = 1 }));

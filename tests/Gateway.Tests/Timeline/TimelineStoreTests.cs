@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Gateway.Timeline;
 
@@ -53,6 +54,10 @@ public sealed class TimelineStoreTests : IDisposable
         await RunAsync(store => Add(store, 2));
 
         Assert.Equal(["2", "1"], Open().All().Select(entry => entry.Message));
+        using var log = new Access.CapturedLog();
+        using var logs = new LoggerFactory([log]);
+        using var store = new TimelineStore(_directory, TimeProvider.System, logs.CreateLogger<TimelineStore>());
+        Assert.Contains("timeline.jsonl: 1.", Assert.Single(log.Lines));
     }
 
     [Fact]

@@ -65,7 +65,8 @@ internal sealed class LogWitness
         SimulationFailure.Unless(position == _committed.Count, Invariant.StateMachineSafety, $"{node} commits entry {entry.Index}; nobody has committed {_committed.Count + 1}");
         var isCorrection = position > 0 && entry.Time < _committed[^1].Entry.Time.AddMs(-RaftNode.MaxStandstillMs);
         SimulationFailure.Unless(
-            position == 0 || isCorrection || entry.Time > _committed[^1].Entry.Time, Invariant.TimeIncreases, $"{node}: time stands still at entry {entry.Index}");
+            position == 0 || isCorrection || entry.Time > _committed[^1].Entry.Time,
+                Invariant.TimeIncreases, $"{node}: time stands still at entry {entry.Index}");
         _committed.Add((entry, term));
         if (entry.Kind == EntryKind.Membership)
         {

@@ -16,7 +16,8 @@ public partial class CausalGraph(LiveState live)
     private string Words(CausalNode node) => node.Kind switch
     {
         CausalDrawing.Ancestor => Text["Causal.Ancestor"],
-        CausalDrawing.Version => node.Winner ? Text["Causal.Winner", node.Region] : node.Deleted ? Text["Causal.Deletes", node.Region] : Text["Causal.Writes", node.Region],
+        CausalDrawing.Version when node.Winner => Text["Causal.Winner"],
+        CausalDrawing.Version => Text[node.Deleted ? "Causal.Deletes" : "Causal.Writes"],
         _ => Text.Word("Settlement", node.Kind),
     };
 

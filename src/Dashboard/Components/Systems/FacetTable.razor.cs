@@ -193,8 +193,12 @@ public partial class FacetTable<TRow>
 
     private Task<Page<TRow>> ListAsync(TableRead read, bool? dormant, CancellationToken cancellation) =>
         Client.In(Shown.Listed).ListViewRowsAsync<TRow>(
-            Navigation.SavedView(), Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset,
+            Navigation.SavedView(), Filter, read.Limit, read.Cursor, SearchOf(read), FieldOf(read.Sort), read.Offset,
             HasJobs, dormant, cancellation);
+
+    /// <summary>The gateway knows only the English words for states.</summary>
+    private string? SearchOf(TableRead read) =>
+        StateWords.All.FirstOrDefault(word => Text.State(word.English) == read.Search)?.English ?? read.Search;
 
     /// <summary>An export has every partition, and a search such as <c>orders:3</c> names one.</summary>
     private static bool CollapsesTopics(TableRead read) =>
@@ -202,7 +206,7 @@ public partial class FacetTable<TRow>
 
     private Task<Page<TRow>> ListTopicsAsync(TableRead read, CancellationToken cancellation) =>
         Client.In(Shown.Listed).ListTopicLeadersAsync<TRow>(
-            Navigation.SavedView(), Filter, read.Limit, FieldOf(read.Sort), read.Search, read.Offset, ExpandedTopic,
+            Navigation.SavedView(), Filter, read.Limit, FieldOf(read.Sort), SearchOf(read), read.Offset, ExpandedTopic,
             cancellation);
 
     private async Task ReadOwnSummaryAsync()

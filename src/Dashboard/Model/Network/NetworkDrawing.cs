@@ -4,7 +4,8 @@ namespace Quorate.Dashboard.Model;
 /// <param name="Cluster">Null for an attached system, and for a region whose topology is unknown.</param>
 /// <param name="Unknown">Why the rows are not current.</param>
 internal sealed record NetworkSource(
-    string System, string? Region, string Kind, IReadOnlyList<SystemMember> Rows, Topology? Cluster, UnknownScope? Unknown)
+    string System, string? Region, string Kind, IReadOnlyList<SystemMember> Rows, Topology? Cluster,
+    UnknownScope? Unknown)
 {
     public bool IsOwn => System == SystemView.Own;
 }
@@ -33,7 +34,8 @@ internal sealed class NetworkDrawing(Text text, Func<SystemMember, string> addre
         {
             Kind = KindOf(source),
             Caption = CaptionOf(source),
-            Severity = RowSeverities.Worst(source.Unknown is null ? severities : severities.Append(RowSeverities.Unknown)),
+            Severity =
+                RowSeverities.Worst(source.Unknown is null ? severities : severities.Append(RowSeverities.Unknown)),
             IsRing = source.IsOwn,
         };
     }

@@ -19,7 +19,9 @@ public sealed record NetworkNode(string Name, string Severity, string Words, str
     public IReadOnlyDictionary<string, object?> Attributes { get; init; } = new Dictionary<string, object?>();
 }
 
-/// <summary>Both directions between two nodes. Only an observed link has one, or one that is known to be unmeasured.</summary>
+/// <summary>
+/// Both directions between two nodes. Only an observed link has one, or one that is known to be unmeasured.
+/// </summary>
 /// <param name="State">One of <see cref="LinkStates"/> or <see cref="RegionLinkStates"/>, or <c>unknown</c>.</param>
 /// <param name="Label">A word or a round trip, which fits on the line.</param>
 public sealed record NetworkLink(string A, string B, string State, string Label, string TestId)
@@ -35,7 +37,8 @@ public sealed record NetworkLink(string A, string B, string State, string Label,
 }
 
 /// <summary>One box of the drawing: a cluster, an attached system, the gateways or the regions.</summary>
-public sealed record NetworkGroup(string Name, string TestId, IReadOnlyList<NetworkNode> Nodes, IReadOnlyList<NetworkLink> Links)
+public sealed record NetworkGroup(
+    string Name, string TestId, IReadOnlyList<NetworkNode> Nodes, IReadOnlyList<NetworkLink> Links)
 {
     public string? Kind { get; init; }
 
@@ -55,7 +58,9 @@ public sealed record NetworkGroup(string Name, string TestId, IReadOnlyList<Netw
 
     public bool IsHealthy => Severity == RowSeverities.Healthy && !Links.Any(link => link.IsFaulty);
 
-    /// <summary>The sets of nodes that links join, such as the shards of a Redis Cluster. A primary comes first.</summary>
+    /// <summary>
+    /// The sets of nodes that links join, such as the shards of a Redis Cluster. A primary comes first.
+    /// </summary>
     public List<NetworkGroup> Parts()
     {
         if (IsRing)

@@ -21,7 +21,8 @@ internal static class NetworkPeers
         }
 
         var names = ways.Select(way => way.From).Distinct().Order(StringComparer.Ordinal).ToList();
-        var pairs = ways.GroupBy(way => names.IndexOf(way.From) < names.IndexOf(way.To) ? (way.From, way.To) : (way.To, way.From));
+        var pairs = ways.GroupBy(
+            way => names.IndexOf(way.From) < names.IndexOf(way.To) ? (way.From, way.To) : (way.To, way.From));
         var links = pairs.Select(pair => LinkOf(pair.Key.Item1, pair.Key.Item2, pair.MaxBy(RankOf)!, text)).ToList();
         var nodes = names.ConvertAll(name => NodeOf(name, links.FindAll(link => link.A == name || link.B == name), text));
         return new(text["Regions.Title"], "map-region-links", nodes, links)
@@ -53,7 +54,8 @@ internal static class NetworkPeers
         var isAway = links.Count > 1 && links.TrueForAll(link => link.IsBroken);
         var note = isAway ? text.Word("Link", RegionLinkStates.Down) : null;
         var severity = isAway ? RowSeverities.Warning : RowSeverities.Healthy;
-        return new(region, severity, note ?? text["Region.Word"], Addresses.Regions(region)) { Note = note, IsAway = isAway };
+        return new(
+            region, severity, note ?? text["Region.Word"], Addresses.Regions(region)) { Note = note, IsAway = isAway };
     }
 
     private static NetworkNode NodeOf(GatewayView gateway, Text text)

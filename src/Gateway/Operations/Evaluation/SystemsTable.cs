@@ -47,7 +47,10 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
     public static string NameOf(TRow item) => FacetState.KeyOf(item);
 
     /// <summary>The own cluster's name matches only as a whole. Otherwise a search for "rate" would match all of its rows.</summary>
-    public static bool MatchesWhole(TRow item, string search) => search.Equals(item.System, StringComparison.OrdinalIgnoreCase);
+    /// <remarks>So does the console's word for the state.</remarks>
+    public static bool MatchesWhole(TRow item, string search) =>
+        search.Equals(item.System, StringComparison.OrdinalIgnoreCase)
+        || search.Equals(StateWords.Of(item), StringComparison.OrdinalIgnoreCase);
 
     public static IEnumerable<string?> TextsOf(TRow item) =>
     [

@@ -27,8 +27,6 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     /// <summary>The problems without a verdict whose start is remembered while their rule cannot tell.</summary>
     private const int MaxUndecided = 1000;
 
-    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
-
     /// <summary>A round sees a reading up to this much later than it began.</summary>
     private static readonly TimeSpan ReadingDelay = TimeSpan.FromSeconds(2);
 
@@ -248,7 +246,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             }
 
             // A problem that began while the clock was ahead would otherwise wait until the clock reaches that time.
-            var isMisdated = found.Since is null && since - now > MaxClockSkew;
+            var isMisdated = found.Since is null && WrongClock.IsAhead(since, now);
             var fires = found.IsUnknown
                 ? isFiring
                 : isMisdated || (now - since >= rule.After

@@ -20,7 +20,6 @@ internal static class HistoryEndpoints
     public static readonly ProblemKind NotArchived = new(
         ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no history snapshot for that minute",
         (SnapshotAbsences.ProblemMember, typeof(string)));
-    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
     private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, RecordReader.Unavailable];
     private static readonly OrderedDictionary<string, Type> RowTypes = new()
     {
@@ -111,7 +110,7 @@ internal static class HistoryEndpoints
     {
         var own = context.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow();
         var cluster = Times.Of(region.Cluster.Peek(state => state.Time));
-        return (own > cluster ? own : cluster) + MaxClockSkew;
+        return (own > cluster ? own : cluster) + WrongClock.MaxSkew;
     }
 
     /// <summary>Adds an annotation to all charts, for example to mark a deployment.</summary>

@@ -18,6 +18,12 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
     {
         var (view, now, withActions) = (details.Incident, time.GetUtcNow(), rights.Reads(AccessAreas.Audit, null));
         var (from, to) = (view.Start - Before, view.End is { } end && end + After < now ? end + After : now);
+        if (WrongClock.IsAhead(view.Start, to))
+        {
+            view = view with { Start = to };
+            from = to - Before;
+        }
+
         var (rows, truncated, failure) = await nearby.ReadArchiveAsync(from, view.Start, to, withActions, cancel);
         var archived = NearbyEntries.Parse(rows, view.Start, MaxKeyWrites + 1, entry => IncidentEntries.IsVisible(entry, rights));
 

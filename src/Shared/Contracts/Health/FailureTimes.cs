@@ -42,5 +42,17 @@ internal sealed record FailureTimes(IReadOnlyList<FailureSecond> Seconds)
         return new([.. all.TakeLast(MaxSeconds)]) { IsCut = isCut || all.Count > MaxSeconds };
     }
 
+    /// <summary>The failures that no wrong clock has dated in the future; null if there are none.</summary>
+    public FailureTimes? Until(DateTimeOffset now)
+    {
+        if (!WrongClock.IsAhead(LastAt, now))
+        {
+            return this;
+        }
+
+        var past = Seconds.Where(each => !WrongClock.IsAhead(DateTimeOffset.FromUnixTimeSeconds(each.At), now)).ToList();
+        return past.Count == 0 ? null : this with { Seconds = past };
+    }
+
     public long CountSince(long second) => Seconds.Where(each => each.At >= second).Sum(each => each.Count);
 }

@@ -12,7 +12,8 @@ public partial class ClusterActivity(OtherRegions others)
     private IReadOnlyList<ChartMark> _marks = [];
     private IReadOnlyList<ChartOf> _charts = [];
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Leaders, Topics.Metrics];
+    protected override IReadOnlyCollection<string> Follows { get; } =
+        [Topics.Topology, Topics.Lag, Topics.Leaders, Topics.Metrics];
 
     protected override object? RenderKey => Store.Topology is { Consortium: null } topology
         ? (_charts, Store.Samples, Store.Regions, RegionRow.Of(topology, regions: null, sample: null)[0], Live.IsLive)
@@ -42,7 +43,8 @@ public partial class ClusterActivity(OtherRegions others)
         _marks = ChartMarks.Of(Store, Text);
         _charts =
         [
-            Chart("writes-chart", "Overview.Writes", "writesPerSecond", Format.PerSecond, sample => sample.WritesPerSecond),
+            Chart("writes-chart",
+                "Overview.Writes", "writesPerSecond", Format.PerSecond, sample => sample.WritesPerSecond),
             Chart("latency-chart", "Overview.Commit", "writeP99Ms", Text.Milliseconds, sample => sample.WriteP99Ms),
             Chart("messages-chart", "Overview.Messages", "queuedMessages", Count, sample => sample.QueuedMessages),
             Chart("waiters-chart", "Overview.Waiters", "lockWaiters", Count, sample => sample.LockWaiters),
@@ -59,7 +61,8 @@ public partial class ClusterActivity(OtherRegions others)
             : new ChartOf(id, Text[title], [.. others.All.Select(each => new Series(each.Id!, metric, Store.Regions.Hue(each.Id!), format, Of(each.Live.Store)))]);
 
         IReadOnlyList<Sample> Of(LiveStore store) =>
-            Resampling.Highest([.. Window.Of(store.Samples).Select(sample => new Sample(sample.At, value(sample)))], step);
+            Resampling.Highest(
+                [.. Window.Of(store.Samples).Select(sample => new Sample(sample.At, value(sample)))], step);
     }
 
     private string QuorumOf(RegionRow row)

@@ -113,6 +113,11 @@ public partial class IncidentHistory
     private DateTimeOffset ChartStart(IncidentTimeline axis)
     {
         var start = Details.Incident.Start;
+        if (WrongClock.IsAhead(start, axis.To))
+        {
+            return axis.From;
+        }
+
         var leadIn = TimeSpan.FromMinutes(1 + Math.Floor((axis.To - start).TotalMinutes / 3));
         return start - leadIn > axis.From ? start - leadIn : axis.From;
     }

@@ -209,6 +209,13 @@ public partial class ObjectRepair
             .. Optional("limit", Text["Incident.Limit"], queue.Configuration.MaxLength, count => Format.Number(count)),
             .. Optional("byte-limit", Text["Incident.Limit"], queue.Configuration.MaxBytes, bytes => Format.Bytes(bytes)),
         ],
+        SystemQueue { Jobs: { } jobs } when IsFiring && RetryWave.IsIn(Affected.Alert.Problem) =>
+        [
+            ("failing", Text["Incident.Failing"], Format.Number(Affected.Alert.Problem.Value)),
+            .. Optional("failed", Text.Word("JobState", JobStates.Failed), FailedOf(jobs), count => Format.Number(count)),
+            ("ready", Text["Incident.Ready"], Format.Number(jobs.CountOf(JobStates.Ready))),
+            .. Optional("workers", Text["Incident.Workers"], jobs.Workers, count => Format.Number(count)),
+        ],
         SystemQueue { Jobs: { } jobs } =>
         [
             ("failed", Text.Word("JobState", JobStates.Failed), Format.Number(IsFiring ? FailedOf(jobs) : jobs.Failed)),

@@ -77,19 +77,23 @@ public partial class LeadersPage
     private string? SentenceOf(SystemRow row)
     {
         var isOwnLog = row is { System: SystemView.Own, Type: "raft", State: not SystemStates.Unknown };
-        if (!isOwnLog || Client.PointInTime is not null || Others.StoreOf(row.Region) is not { Topology: { } cluster } store)
+        if (!isOwnLog || Client.PointInTime is not null
+            || Others.StoreOf(row.Region) is not { Topology: { } cluster } store)
         {
             return null;
         }
 
-        var faulty = cluster.Nodes.Where(node => node.Condition is not (NodeConditions.Healthy or NodeConditions.NoQuorum)).ToList();
-        var facts = FactWords.Headline(faulty.Select(node => NetworkDrawing.RowOf(node) with { Region = row.Region }), 0, Text);
+        var faulty = cluster.Nodes
+            .Where(node => node.Condition is not (NodeConditions.Healthy or NodeConditions.NoQuorum)).ToList();
+        var facts =
+            FactWords.Headline(faulty.Select(node => NetworkDrawing.RowOf(node) with { Region = row.Region }), 0, Text);
         if (store.Terms is not [{ LeaderlessMs: { } gap } last, var former, ..] || last.Leader != cluster.Leader)
         {
             return facts;
         }
 
-        var isFailover = faulty.Exists(node => node.Id == former.Leader && node.ConditionSince - last.From < MaxDetection);
+        var isFailover =
+            faulty.Exists(node => node.Id == former.Leader && node.ConditionSince - last.From < MaxDetection);
         return isFailover ? Text["Fact.TookOver", facts, last.Leader, Text.Milliseconds(gap)] : facts;
     }
 

@@ -31,5 +31,6 @@ public partial class LeadersSection(ShownRegion shown)
 
     private long DurationMs(LeaderTerm term) => (long)TermTimeline.Led(term, Clock.Now).TotalMilliseconds;
 
-    private void Select(long term) => Navigation.NavigateTo(shown.Locate(Navigation.With(("term", term == Chosen?.Term ? null : Format.Id(term))), Scope.Id));
+    private void Select(long term) => Navigation.NavigateTo(
+        shown.Locate(Navigation.With(("term", term == Chosen?.Term ? null : Format.Id(term))), Scope.Id));
 }

@@ -7,6 +7,12 @@ public partial class QueueMessages(TimeProvider time)
 {
     private const int PageSize = 50;
 
+    /// <summary>
+    /// The gateway cannot filter dead letters by time, so one read of a wave scans at most these pages.
+    /// </summary>
+    private const int ScannedPages = 20;
+    private const int ScanSize = 1000;
+
     private DataTable<QueueMessageView> _table = default!;
     private (long? Message, QueueCounts Counters, long Count)? _asked;
     private QueueMessageView? _chosen;
@@ -24,6 +30,10 @@ public partial class QueueMessages(TimeProvider time)
     /// <summary>The message whose panel is open.</summary>
     [Parameter, EditorRequired]
     public long? Message { get; set; }
+
+    /// <summary>Limits the dead letters to those since this time.</summary>
+    [Parameter]
+    public DateTimeOffset? Wave { get; set; }
 
     private bool CanRequeue => State is MessageStates.Delayed or MessageStates.InFlight;
 
@@ -62,11 +72,27 @@ public partial class QueueMessages(TimeProvider time)
 
     private async Task<Page<QueueMessageView>> ReadAsync(string? cursor)
     {
-        var page = await Client.BrowseQueueAsync(View.Name, State, PageSize, cursor);
+        var page = await (Wave is null
+            ? Client.BrowseQueueAsync(View.Name, State, PageSize, cursor)
+            : ReadWaveAsync(cursor));
         _readAt = time.GetUtcNow();
         StateHasChanged();
         return page;
     }
 
-    private void Open(long? id) => Navigation.NavigateTo(Addresses.Queue(View.Name, State, id));
+    private async Task<Page<QueueMessageView>> ReadWaveAsync(string? cursor)
+    {
+        for (var pages = 1; ; pages++)
+        {
+            var page = await Client.BrowseQueueAsync(View.Name, State, ScanSize, cursor);
+            var found = page.Items.Where(message => message.Since >= Wave).ToList();
+            cursor = page.NextCursor;
+            if (found.Count > 0 || cursor is null || pages == ScannedPages)
+            {
+                return page with { Items = found };
+            }
+        }
+    }
+
+    private void Open(long? id) => Navigation.NavigateTo(JobPlaces.InWave(Addresses.Queue(View.Name, State, id), Wave));
 }

@@ -29,6 +29,11 @@ public partial class QueuePage(Ticker ticker)
     [SupplyParameterFromQuery(Name = "message")]
     private long? Message { get; set; }
 
+    [SupplyParameterFromQuery(Name = JobPlaces.SinceField)]
+    private string? Since { get; set; }
+
+    private DateTimeOffset? Wave => Current == MessageStates.Dead ? JobPlaces.ParseWave(Since) : null;
+
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Queues, Topics.Leaders];
 
     private bool IsUnknown => _row?.State == SystemStates.Unknown;

@@ -82,7 +82,9 @@ public partial class ReplicationPage
     {
         if (ShowsRegions)
         {
-            return Client.PointInTime is null && Others.Current(Topics.Lag) is { } stores ? Headlines.Regions(stores, Text) : null;
+            return Client.PointInTime is null && Others.Current(Topics.Lag) is { } stores
+                ? Headlines.Regions(stores, Text)
+                : null;
         }
 
         var shown = TrendWords.AsShown(_worst, _rows);

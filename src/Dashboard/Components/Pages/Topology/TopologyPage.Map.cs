@@ -28,7 +28,8 @@ public partial class TopologyPage
         var sources = rows.Select(each => each.Key).Union(unknown.Select(scope => (scope.System, scope.Region)));
         foreach (var (name, region) in sources.OrderBy(each => (each.System != SystemView.Own, each)))
         {
-            if (!boxes.Exists(box => box.System == name && (box.Region is null || region is null || box.Region == region)))
+            if (!boxes.Exists(
+                box => box.System == name && (box.Region is null || region is null || box.Region == region)))
             {
                 var kind = Summary?.Systems.FirstOrDefault(system => system.Name == name)?.Kind ?? "";
                 var scope = unknown.Find(each => each.System == name && each.Region == region);

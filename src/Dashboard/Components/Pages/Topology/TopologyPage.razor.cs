@@ -107,13 +107,16 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
     /// <summary>Names the nodes that a degraded cluster cannot lose; null if there are none.</summary>
     private string? DoNotStop(Topology cluster)
     {
-        var names = cluster.Nodes.Where(node => node.IfStopped?.Effect == StopEffects.WritesStop).Select(node => node.Id).ToList();
+        var names = cluster.Nodes.Where(node => node.IfStopped?.Effect == StopEffects.WritesStop)
+            .Select(node => node.Id).ToList();
         if (names is [] || cluster is not { HasQuorum: true, Voters: > 2 })
         {
             return null;
         }
 
-        var either = names is [var only] ? only : Text["Fact.Or", string.Join(Text["Board.Comma"], names.SkipLast(1)), names[^1]];
+        var either = names is [var only]
+            ? only
+            : Text["Fact.Or", string.Join(Text["Board.Comma"], names.SkipLast(1)), names[^1]];
         return Text["Fact.DoNotStop", FactWords.Located(either, ShowsAll ? cluster.Nodes[0].Region : null, Text)];
     }
 

@@ -20,7 +20,11 @@ internal sealed class WaveReview
     /// <param name="readAt">When the failures were read.</param>
     public Verdict Apply(Verdict verdict, Finding found, FailureWave? stored, DateTimeOffset readAt, DateTimeOffset now)
     {
-        var times = found.Failures!;
+        if (found.Failures!.Until(now) is not { } times)
+        {
+            return verdict;
+        }
+
         if (RetryWave.IsIn(verdict.Problem))
         {
             return OfRetries(verdict, times, stored);
@@ -82,6 +86,12 @@ internal sealed class WaveReview
         if (followed is null || !isAdopted || !ReferenceEquals(times, followed.Times))
         {
             var earlier = isAdopted ? followed?.Wave : stored;
+            if (earlier is not null && WrongClock.IsAhead(DateTimeOffset.FromUnixTimeSeconds(earlier.LastAt), now))
+            {
+                // Such a wave would ignore every failure until the clock has reached it.
+                earlier = null;
+            }
+
             var wave = earlier?.Advance(times) ?? FailureWave.Of(times, now.ToUnixTimeSeconds());
             followed = new(wave, times, stored);
         }

@@ -197,7 +197,8 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
 
     [Finds(ProblemKinds.LeadersLost)]
     public static IEnumerable<Finding> LeadersLost(ClusterFacts facts) => facts.LeadersLost is { Count: > 0 } lost
-        ? [new(WholeCluster, $"The leader is unstable: it was lost {lost.Count} times within 10 minutes.", lost.Count, Since: lost[0])]
+        ? [new(WholeCluster,
+            $"The leader is unstable: it was lost {lost.Count} times within 10 minutes.", lost.Count, Since: lost[0])]
         : [];
 
     [Finds(ProblemKinds.QuotaFull)]
@@ -228,7 +229,8 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
             ?? facts.Topology.Nodes.Select(each => (each.Id, Ahead: each.WallClockAheadMs))
         where node.Ahead is not null
         let off = Math.Abs(node.Ahead!.Value)
-        let message = Invariant($"{node.Id} has clock skew: its clock is {off / 1000.0:0.0} s {(node.Ahead > 0 ? "fast" : "slow")}.")
+        let message = Invariant(
+            $"{node.Id} has clock skew: its clock is {off / 1000.0:0.0} s {(node.Ahead > 0 ? "fast" : "slow")}.")
         select new Finding(Named(node.Id), message, node.Ahead, Measure: off);
 
     [Finds(ProblemKinds.TimeAhead)]

@@ -65,7 +65,8 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
         where queue.Fill > 0
         let percent = Math.Round(100 * queue.Fill)
         let word = queue.Fill < 1 ? "nearly full" : "full"
-        let message = Invariant($"Queue '{queue.Name}' is {word}, at {percent}% of its limit. Messages beyond it are rejected.")
+        let message =
+            Invariant($"Queue '{queue.Name}' is {word}, at {percent}% of its limit. Messages beyond it are rejected.")
         select new Finding(Named(queue.Name), message, percent, Measure: 100 * queue.Fill);
 
     [Finds(ProblemKinds.QueueAbandoned), Finds(ProblemKinds.QueueUnattended)]

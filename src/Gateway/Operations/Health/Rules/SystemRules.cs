@@ -183,7 +183,9 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         let assumed = reader.Members == 0 ? SystemStates.Stopped : SystemStates.Stalled
         let state = isUnknown ? assumed : reader.State
         let isStuck = state is SystemStates.Stopped or SystemStates.Stalled
-        where isStuck || reader.Lost > 0
+
+        // A server that is down has the problem of its member.
+        where (isStuck || reader.Lost > 0) && reader is not { Type: "replica", Condition: NodeConditions.Down }
         let verb = isStuck ? $"has {state} and is" : "is"
         let unit = reader.Unit[..^1]
         let count = new Estimate(reader.Behind, reader.IsCountCapped).Qualifier + Many(reader.Behind, unit)

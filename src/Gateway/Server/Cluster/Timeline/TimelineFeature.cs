@@ -10,8 +10,6 @@ internal static class TimelineFeature
     /// <summary>A bar of a histogram is for one of them.</summary>
     private const int MaxStretches = 90;
 
-    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
-
     public static IServiceCollection AddTimeline(this IServiceCollection services) => services
         .AddSingleton(provider => ActivatorUtilities.CreateInstance<TimelineStore>(provider, provider.GetRequiredService<ClusterOptions>().DataDirectory))
         .AddHostedService(provider => provider.GetRequiredService<TimelineStore>())
@@ -47,7 +45,7 @@ internal static class TimelineFeature
         var at = DateTimeOffset.MaxValue;
         foreach (var entry in all)
         {
-            if (entry.At <= now + MaxClockSkew)
+            if (!WrongClock.IsAhead(entry.At, now))
             {
                 at = entry.At;
             }

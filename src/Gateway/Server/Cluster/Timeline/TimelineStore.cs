@@ -168,7 +168,14 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     {
         try
         {
-            return File.Exists(file) ? [.. File.ReadLines(file).Select(Parse).OfType<EventView>()] : [];
+            var lines = File.Exists(file) ? File.ReadAllLines(file).Where(line => line.Length > 0).ToList() : [];
+            var entries = lines.Select(Parse).OfType<EventView>().ToList();
+            if (entries.Count < lines.Count)
+            {
+                Skipped(_logger, file, lines.Count - entries.Count);
+            }
+
+            return entries;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -181,7 +188,7 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     {
         try
         {
-            return line.Length == 0 ? null : JsonSerializer.Deserialize<EventView>(line, ContractJson.Options);
+            return JsonSerializer.Deserialize<EventView>(line, ContractJson.Options);
         }
         catch (JsonException)
         {
@@ -195,4 +202,7 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
 
     [LoggerMessage(3241, LogLevel.Warning, "The timeline cannot be read from {File} and starts empty: {Problem} Check the file's owner.")]
     private static partial void NotRead(ILogger logger, string file, string problem);
+
+    [LoggerMessage(3242, LogLevel.Warning, "The timeline lacks the entries of corrupt lines in {File}: {Count}.")]
+    private static partial void Skipped(ILogger logger, string file, int count);
 }
