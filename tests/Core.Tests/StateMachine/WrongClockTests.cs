@@ -5,6 +5,7 @@ using Quorate.Core.StateMachine.Cache;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Core.Tests.StateMachine;
@@ -98,6 +99,24 @@ public sealed class WrongClockTests
 
         Assert.Equal(_nowMs, _state.Time.UnixMs);
         Assert.True(wrong.Stamp < written.Stamp && written.Stamp < deleted.Stamp);
+    }
+
+    [Fact]
+    public void Message_ThatWasEnqueuedAhead_IsDatedAtTheCorrection()
+    {
+        NewMessage[] message = [new("1"u8.ToArray(), 0, 0, null, [])];
+        Apply(new QueueConfigure("old", QueueSettings.Default));
+        Apply(new QueueConfigure("new", QueueSettings.Default));
+        Apply(new QueueEnqueue("old", message));
+        var enqueuedAt = _state.Time;
+        _aheadMs = YearMs;
+        Apply(new QueueEnqueue("new", message));
+
+        _aheadMs = 0;
+        Pass(30_000);
+
+        Assert.Equal(_state.Time, _state.Queues.Get("new")!.OldestEnqueuedAt);
+        Assert.Equal(enqueuedAt, _state.Queues.Get("old")!.OldestEnqueuedAt);
     }
 
     private HlcTimestamp Put(string key)

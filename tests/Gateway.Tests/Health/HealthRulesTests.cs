@@ -62,6 +62,18 @@ public sealed class HealthRulesTests
     }
 
     [Fact]
+    public void Problem_WhoseObjectIsDatedInTheFuture_BeginsWhenItIsSeen()
+    {
+        var judge = new HealthJudge();
+        var facts = Of(new QueueRules.Facts(new QueueFacts("work", 2, 0, OldestAt: Now.AddYears(1), null)));
+        Assert.Empty(judge.Judge(facts).View.Items);
+
+        var problem = Assert.Single(judge.Judge(facts with { Now = Now.AddMinutes(1) }).View.Items);
+
+        Assert.Equal((ProblemKinds.QueueUnattended, Now), (problem.Kind, problem.Since));
+    }
+
+    [Fact]
     public void Rules_StandInTheOrderOfTheirSeverity()
     {
         string[] severities = [ProblemSeverities.Critical, ProblemSeverities.Warning, ProblemSeverities.Info];

@@ -153,7 +153,7 @@ public sealed partial class ClusterState
 
         foreach (var table in entry.Time < Time ? _tables : [])
         {
-            table.TurnTimeBack(Time);
+            table.TurnTimeBack(Time, entry.Time);
         }
 
         Documents.AdvanceRetention(Time, entry.Time, entry.Lease.Ms - Lease.Ms);

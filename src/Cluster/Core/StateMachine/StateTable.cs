@@ -26,7 +26,8 @@ public abstract class StateTable
     /// Comes before an entry that is dated before its predecessor. Stamps that order writes must still grow.
     /// </summary>
     /// <param name="latest">The time of the predecessor.</param>
-    internal virtual void TurnTimeBack(HlcTimestamp latest)
+    /// <param name="now">The time of the entry.</param>
+    internal virtual void TurnTimeBack(HlcTimestamp latest, HlcTimestamp now)
     {
     }
 

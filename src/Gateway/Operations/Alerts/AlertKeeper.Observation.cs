@@ -28,7 +28,7 @@ internal sealed partial class AlertKeeper
             var earlier = _peaks.GetValueOrDefault(key);
             var isSameOccurrence = peaks.ContainsKey(key) || earlier?.At >= problem.Since;
             var measured = AlertOutcome.Measure(problem, verdict.MeasuredAt ?? now);
-            var peak = AlertOutcome.Worst(problem, isSameOccurrence ? earlier : null, measured);
+            var peak = AlertOutcome.Worst(problem, isSameOccurrence ? Dated(earlier) : null, measured);
 
             // The record has the description with which the alert fired: a stalled group may since have lost its last consumer.
             var isProvisional = peak?.Value == problem.Value && !firing.Contains(key);
@@ -65,7 +65,14 @@ internal sealed partial class AlertKeeper
     }
 
     private AlertView WithPeak(AlertView alert) =>
-        alert with { Peak = AlertOutcome.Worst(alert.Problem, alert.Peak, _peaks.GetValueOrDefault(KeyOf(alert))) };
+        alert with
+        {
+            Peak = AlertOutcome.Worst(alert.Problem, Dated(alert.Peak), _peaks.GetValueOrDefault(KeyOf(alert))),
+        };
+
+    /// <summary>A peak that a wrong clock has dated in the future would outrank every later wave.</summary>
+    private AlertPeak? Dated(AlertPeak? peak) =>
+        peak is not null && WrongClock.IsAhead(peak.At, time.GetUtcNow()) ? null : peak;
 
     /// <summary>A firing alert whose condition is not measured now shows its peak.</summary>
     private AlertView CurrentOf(AlertView alert, Verdict? verdict)

@@ -234,7 +234,8 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             var coveredSince = note is { IsCovered: true } ? note.At - rule.After : (DateTimeOffset?)null;
             var reportedSince = ReportedStartOf(alert, note);
             var knownSince = reportedSince ?? earlier?.Since ?? coveredSince;
-            var since = found.Since ?? knownSince ?? found.SuspectedAt ?? now;
+            var datedSince = WrongClock.UnlessAhead(found.Since, now);
+            var since = datedSince ?? knownSince ?? found.SuspectedAt ?? now;
             var problem = ProblemOf(rule, found, since) with { IncidentId = alert?.IncidentId };
             var isFiring = alert?.State == AlertStates.Firing;
             if (isFiring && found is { IsLowerBound: true, Measure: null } && found.Value < alert!.Problem.Value)
@@ -246,13 +247,13 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             }
 
             // A problem that began while the clock was ahead would otherwise wait until the clock reaches that time.
-            var isMisdated = found.Since is null && WrongClock.IsAhead(since, now);
+            var isMisdated = WrongClock.IsAhead(since, now);
             var fires = found.IsUnknown
                 ? isFiring
                 : isMisdated || (now - since >= rule.After
                     && (reportedSince is not null || !Waits(rule, found, problem, answer.Facts!, facts)));
             unconfirmed.Remove(subject);
-            var verdict = new Verdict(rule.Name, problem, fires, IsDated: found.Since is not null)
+            var verdict = new Verdict(rule.Name, problem, fires, IsDated: datedSince is not null)
             {
                 IsUnknown = found.IsUnknown,
                 HasAlert = alert is not null,

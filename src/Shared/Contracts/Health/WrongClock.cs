@@ -8,6 +8,8 @@ internal static class WrongClock
 
     public static bool IsAhead(DateTimeOffset at, DateTimeOffset now) => at - now > MaxSkew;
 
+    public static DateTimeOffset? UnlessAhead(DateTimeOffset? at, DateTimeOffset now) => at - now > MaxSkew ? null : at;
+
     /// <summary>A sort key with which such a time does not precede everything recent.</summary>
     public static DateTimeOffset PlaceOf(DateTimeOffset at, DateTimeOffset now) =>
         IsAhead(at, now) ? DateTimeOffset.MinValue : at;

@@ -62,7 +62,7 @@ public sealed class CacheTable : StateTable
 
     internal override StateFormat? Format => CacheFormat.Declare;
 
-    internal override void TurnTimeBack(HlcTimestamp latest) =>
+    internal override void TurnTimeBack(HlcTimestamp latest, HlcTimestamp now) =>
         _leastStamp = latest > _leastStamp ? latest : _leastStamp;
 
     internal override IEnumerable<SnapshotRecord> Freeze()

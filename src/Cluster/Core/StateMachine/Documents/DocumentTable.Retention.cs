@@ -22,7 +22,7 @@ public sealed partial class DocumentTable
     /// The later time wins between versions of a document, also in a read replica. New versions therefore stay ahead of
     /// the clock if a document was written while it was wrong. A region keeps that time anyway.
     /// </summary>
-    internal override void TurnTimeBack(HlcTimestamp latest)
+    internal override void TurnTimeBack(HlcTimestamp latest, HlcTimestamp now)
     {
         foreach (var collection in _set.All())
         {

@@ -84,6 +84,14 @@ public sealed class QueueTable : StateTable
 
     internal override StateFormat? Format => QueueFormat.Declare;
 
+    internal override void TurnTimeBack(HlcTimestamp latest, HlcTimestamp now)
+    {
+        foreach (var (_, queue) in _queues.All())
+        {
+            queue.DateBack(now);
+        }
+    }
+
     internal override IEnumerable<SnapshotRecord> Freeze() => QueueRecords.Of(_sequence.Last, [.. _queues.All().Select(pair => pair.Value.Freeze())]);
 
     internal override bool Restore(byte tag, ref ByteReader reader)

@@ -16,7 +16,7 @@ internal static class NewsReview
     public static Verdict Apply(
         HealthRule rule, Verdict verdict, Finding found, AlertView? firing, ProblemNote? stored, DateTimeOffset now)
     {
-        var problem = verdict.Problem with { RenewedAt = firing?.Problem.RenewedAt };
+        var problem = verdict.Problem with { RenewedAt = WrongClock.UnlessAhead(firing?.Problem.RenewedAt, now) };
         var cause = AlertGrades.CauseOf(problem);
         var reported = verdict.Note with { At = now, WavesUntil = verdict.Note.Wave?.Since, Cause = cause };
         var isRetried = RetryWave.IsIn(problem);
@@ -27,6 +27,12 @@ internal static class NewsReview
         }
 
         var known = stored ?? new(new[] { firing!.Problem.Since, now - Unnoted }.Max());
+        if (WrongClock.IsAhead(known.At, now))
+        {
+            // Nothing would be later than such a note, and so nothing would be news.
+            known = known with { At = now - Unnoted, WavesUntil = null, RetriesUntil = null };
+        }
+
         var newsAt = NewsOf(rule, problem, found, known, now);
         var hasNewCause = firing is null && cause is not null && cause != known.Cause;
         if (newsAt is null && !hasNewCause)

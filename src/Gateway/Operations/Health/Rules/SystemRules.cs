@@ -298,6 +298,7 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         {
             [] => "",
             [var only] => $" {only.Name} is down, or only the gateway cannot reach it.",
+            [var one, var other] => $" {one.Name} and {other.Name} are down, or only the gateway cannot reach them.",
             _ => $" {members.Count} members are down, or only the gateway cannot reach them.",
         };
     }
