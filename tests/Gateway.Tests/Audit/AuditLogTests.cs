@@ -62,6 +62,21 @@ public sealed class AuditLogTests : IDisposable
     }
 
     [Fact]
+    public void Line_ThatIsCorrupt_CostsOnlyItsRecord_AndIsReportedOnce()
+    {
+        using var log = new AuditLog(_directory, MaxBytes);
+        log.Append(Lines([Entry(1), Entry(2), Entry(3)]), Position(1));
+        SharedFile.WriteAllText(Single(), SharedFile.ReadAllText(Single()).Replace("\"id\":2", "\0\0\0\0\0\0"));
+        List<int> lines = [];
+        log.FoundCorrupt += (_, line) => lines.Add(line);
+
+        Assert.Equal([3, 1], log.Before(long.MaxValue, null, []).Select(entry => entry.Id));
+        Assert.Equal(2, log.Before(long.MaxValue, null, []).Count());
+
+        Assert.Equal([3], lines);
+    }
+
+    [Fact]
     public void Verify_WithoutAFileBetweenOthers_FindsTheGap()
     {
         using var log = new AuditLog(_directory, MaxBytes);

@@ -8,6 +8,9 @@ namespace Quorate.Gateway.Archive;
 /// <param name="AtMs">When its contents begin, in Unix milliseconds.</param>
 internal sealed record CorruptRow(string Table, string Key, long AtMs)
 {
+    /// <summary>A page of SQLite's file. SQLite does not say which rows it had.</summary>
+    public static readonly CorruptRow Page = new("", "", 0);
+
     /// <summary>The tier of a block; otherwise null.</summary>
     public int? Step { get; private init; }
 

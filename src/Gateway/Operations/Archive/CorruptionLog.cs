@@ -18,6 +18,12 @@ internal sealed partial class CorruptionLog(ArchiveIntake intake, string region,
         }
 
         _reported.Add(row);
+        if (row == CorruptRow.Page)
+        {
+            Malformed(logger);
+            return;
+        }
+
         Skipped(logger, row.Table, row.Key);
         var at =
             DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(row.AtMs, 0, time.GetUtcNow().ToUnixTimeMilliseconds()));
@@ -27,4 +33,8 @@ internal sealed partial class CorruptionLog(ArchiveIntake intake, string region,
     [LoggerMessage(3271, LogLevel.Warning,
         "The archive has a corrupt row in the table {Table}, where {Key}. Its contents are missing from the history.")]
     private static partial void Skipped(ILogger logger, string table, string key);
+
+    [LoggerMessage(3273, LogLevel.Warning,
+        "The archive's file has a corrupt page. Queries that need it fail until the archive is replaced.")]
+    private static partial void Malformed(ILogger logger);
 }

@@ -66,7 +66,15 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
     }
 
     /// <summary>A pooled connection keeps using a file that an operator has moved away.</summary>
-    public override void Recover(Exception failure) => ClosePool(_directory);
+    public override void Recover(Exception failure)
+    {
+        if (failure.GetBaseException() is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_CORRUPT })
+        {
+            Corrupt.Add(CorruptRow.Page);
+        }
+
+        ClosePool(_directory);
+    }
 
     protected override Task DeleteRecordsAsync(long beforeMs, CancellationToken cancel) =>
         ExecuteAsync($"DELETE FROM records WHERE at < {beforeMs}", cancel);

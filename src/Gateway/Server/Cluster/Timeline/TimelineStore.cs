@@ -203,6 +203,6 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     [LoggerMessage(3241, LogLevel.Warning, "The timeline cannot be read from {File} and starts empty: {Problem} Check the file's owner.")]
     private static partial void NotRead(ILogger logger, string file, string problem);
 
-    [LoggerMessage(3242, LogLevel.Warning, "The timeline lacks the entries of corrupt lines in {File}: {Count}.")]
+    [LoggerMessage(3239, LogLevel.Warning, "The timeline lacks the entries of corrupt lines in {File}: {Count}.")]
     private static partial void Skipped(ILogger logger, string file, int count);
 }

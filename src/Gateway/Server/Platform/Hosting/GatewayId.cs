@@ -22,9 +22,11 @@ internal sealed class GatewayId(ClusterOptions options)
         var id = $"{Environment.MachineName}-{RandomNumberGenerator.GetHexString(6, lowercase: true)}";
         try
         {
-            if (File.Exists(file))
+            // A crash can leave the file empty, or filled with zeros.
+            var stored = File.Exists(file) ? File.ReadAllText(file) : "";
+            if (stored.Trim('\0') != "")
             {
-                return File.ReadAllText(file);
+                return stored;
             }
 
             DurableFile.CreateDirectory(Path.GetDirectoryName(file)!);

@@ -40,7 +40,8 @@ internal sealed partial class AuditLines
 
     /// <summary>The entries of a file, newest first.</summary>
     /// <param name="texts">What occurs in the JSON of each entry that is wanted; most of the others are not parsed.</param>
-    public static IEnumerable<AuditEntry> Read(byte[] file, IReadOnlyList<byte[]> texts)
+    /// <param name="skip">Receives the number of each line that is not JSON.</param>
+    public static IEnumerable<AuditEntry> Read(byte[] file, IReadOnlyList<byte[]> texts, Action<int>? skip = null)
     {
         var (lines, models) = (new List<ReadOnlyMemory<byte>>(), new Dictionary<int, AuditEntry?>());
         var mayHaveAny = texts.All(text => file.AsSpan().IndexOf(text) >= 0);
@@ -57,6 +58,10 @@ internal sealed partial class AuditLines
                 && (model == line ? full : Expand(lines[line].Span, full)) is { } entry)
             {
                 yield return entry;
+            }
+            else if (models.TryGetValue(line, out var parsed) && parsed is null && Parse<object>(lines[line]) is null)
+            {
+                skip?.Invoke(line + 1);
             }
         }
     }

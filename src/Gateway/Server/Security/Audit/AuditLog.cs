@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
@@ -22,6 +23,7 @@ internal sealed class AuditLog : IDisposable
     private readonly string _directory;
     private readonly long _maxBytes;
     private readonly string _anchor;
+    private readonly ConcurrentDictionary<string, int> _corrupt = [];
     private FileStream? _file;
 
     /// <summary>The number of the oldest file that has to be there; 0: there was none yet.</summary>
@@ -58,6 +60,9 @@ internal sealed class AuditLog : IDisposable
             (_file, Last) = (null, last);
         }
     }
+
+    /// <summary>Raised once for each file in which a read has skipped a corrupt line, with that line's number.</summary>
+    public event Action<string, int>? FoundCorrupt;
 
     /// <summary>Where the log ends.</summary>
     public Seal Last { get; private set; } = new("", 0, new Dictionary<string, long>());
@@ -103,7 +108,7 @@ internal sealed class AuditLog : IDisposable
     /// <param name="texts">As in <see cref="AuditLines.Read"/>.</param>
     public IEnumerable<AuditEntry> Before(long id, DateTimeOffset? from, IReadOnlyList<byte[]> texts) => Files().AsEnumerable().Reverse()
         .Where(path => FirstOf(path) < id && !(File.GetLastWriteTimeUtc(path) < from?.UtcDateTime))
-        .SelectMany(path => AuditLines.Read(Read(path), texts))
+        .SelectMany(path => AuditLines.Read(Read(path), texts, line => Skip(path, line)))
         .Where(entry => entry.Id < id);
 
     /// <summary>The time of the oldest entry, and whether older files were removed. Null if there is no entry.</summary>
@@ -172,6 +177,14 @@ internal sealed class AuditLog : IDisposable
     }
 
     public void Dispose() => _file?.Dispose();
+
+    private void Skip(string path, int line)
+    {
+        if (_corrupt.TryAdd(path, line))
+        {
+            FoundCorrupt?.Invoke(path, line);
+        }
+    }
 
     private static byte[] LineOf(Seal seal) => [.. JsonSerializer.SerializeToUtf8Bytes(seal, ContractJson.Options), LineBreak];
 

@@ -70,6 +70,7 @@ internal sealed partial class AuditRecorder : BackgroundService
         var directory = Path.Combine(options.DataDirectory, "audit");
         var maxBytes = GatewaySettings.AuditMaxBytes.Read(configuration);
         Logs = [new(Path.Combine(directory, "acts"), maxBytes / 2), new(Path.Combine(directory, "writes"), maxBytes / 8 * 3), new(Path.Combine(directory, "refusals"), maxBytes / 8)];
+        Array.ForEach(Logs, log => log.FoundCorrupt += (file, line) => Skipped(logger, file, line));
         _last = Logs.Max(log => log.Last.Entry);
         _before = Array.ConvertAll(Logs, log => log.Last.Positions);
 
@@ -339,4 +340,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     [LoggerMessage(3250,
         LogLevel.Error, "The audit log cannot be written: {Problem} Entries are buffered in memory. Free space in the data directory, or check its owner.")]
     private static partial void NotWritten(ILogger logger, string problem);
+
+    [LoggerMessage(3253, LogLevel.Warning, "The audit file {File} is corrupt in line {Line}. Lists omit that record.")]
+    private static partial void Skipped(ILogger logger, string file, int line);
 }
