@@ -143,7 +143,8 @@ public sealed class IncidentTests : IDisposable
         member.Close();
         await gateway.Client.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
 
-        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.ReaderStuck, "billing makes no progress in orders");
+        await using var tab =
+            await FollowLinkAsync(gateway, ProblemKinds.ReaderStuck, "billing has stopped reading orders");
         await Expect(tab.TestId("act-reset-offsets")).ToBeVisibleAsync();
         await Axe.InspectAsync(tab, "incident-kafka");
         await tab.TestId("incident-repairs").GetByTestId("act-reset-offsets").ClickAsync();

@@ -38,8 +38,8 @@ public sealed class ScopeHealthTests(Chromium browser)
         await eu.NackAsync("poison", new NackRequest([(await eu.DequeueAsync("poison", new DequeueRequest())).Messages[0].Receipt]));
 
         await using var tab = await browser.OpenAsync(gateway, "/queues");
-        await Expect(StateOf(tab, "queue-row", "poison")).ToContainTextAsync(new Regex("^1 (new failure|dead letter)"));
-        await Expect(tab.TestId("headline")).ToContainTextAsync("needs attention");
+        await Expect(StateOf(tab, "queue-row", "poison")).ToContainTextAsync("dead letter");
+        await Expect(tab.TestId("headline")).ToContainTextAsync("poison has dead letters");
         await Expect(tab.Row("queue-row", "poison").GetByTestId("sparkline")).ToBeVisibleAsync();
         await Expect(tab.Row("system-queues-row", "shop-redis/mails")).ToHaveCountAsync(1);
         await Expect(tab.Row("system-queues-row", "bus-kafka/orders")).ToHaveCountAsync(1);
@@ -78,10 +78,10 @@ public sealed class ScopeHealthTests(Chromium browser)
     private static async Task CheckLostQuorumAsync(Tab tab)
     {
         await tab.GoAsync("/topology");
-        await Expect(tab.TestId("headline")).ToContainTextAsync("2 of 14 nodes are down · No quorum in us");
+        await Expect(tab.TestId("headline")).ToContainTextAsync("No quorum in us · n1 and n2 in us are down");
         await Expect(tab.TestId("nav-topology-badge")).ToHaveTextAsync("2");
         await tab.GoAsync("/leaders");
-        await Expect(tab.TestId("headline")).ToContainTextAsync("has no leader · No quorum in us");
+        await Expect(tab.TestId("headline")).ToContainTextAsync("No quorum in us");
         await tab.GoAsync("/queues");
         await Expect(StateOf(tab, "queue-row", "jobs")).ToHaveAttributeAsync("data-state", SystemStates.Unknown);
         await tab.GoAsync("/locks");

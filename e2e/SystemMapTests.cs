@@ -34,7 +34,7 @@ public sealed class SystemMapTests(Chromium browser)
         var row = tab.Row("system-leaders-row", id);
         await Expect(row).ToContainTextAsync($"{primary.Address} was down");
         await Expect(row.GetByTestId("leader-timeline").Locator("[data-state=leaderless]")).ToBeVisibleAsync();
-        await Expect(tab.TestId("headline")).ToContainTextAsync($"{primary.Address} (shop)");
+        await Expect(tab.TestId("headline")).ToContainTextAsync($"{primary.Address} in shop has no leader");
         foreach (var look in Look.WantsPictures ? (Look[])[Look.Dark, Look.Phone] : [Look.Phone])
         {
             await using var other = await browser.OpenAsync(gateway, "/leaders", look);

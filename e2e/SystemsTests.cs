@@ -65,7 +65,7 @@ public sealed class SystemsTests(Chromium browser)
         await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();
         await tab.ShootAsync("systems-reset-light");
         await tab.ConfirmAsync("billing", reason: "skip what cannot be read");
-        await Expect(tab.TestId("headline")).ToHaveTextAsync("No group or replica is stopped or stalled");
+        await Expect(tab.TestId("headline")).ToContainTextAsync("No follower or consumer is");
 
         await tab.GoAsync("/locks");
         var held = tab.Row("system-locks-row", "cache-redis/lock:invoice-7");

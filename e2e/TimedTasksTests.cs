@@ -23,7 +23,7 @@ public sealed class TimedTasksTests(Chromium browser)
             tab.TestId("lock-panel"), "worker-211", "worker-7");
         await AskAsync(tab, "why the queue grows",
             [tab.TestId("command-palette-open"), tab.TestId("palette-item").Filter(new() { HasText = "orders/new" }).First],
-            tab.TestId("queue-story"), "No active consumers");
+            tab.TestId("queue-story"), "No consumer");
         await AskAsync(tab, "whether n2 may be stopped", [tab.TestId("nav-cluster"), tab.TestId("node-card-n2")],
             tab.TestId("node-if-stopped"), "2 of 3 voters remain; writes continue");
         await AskAsync(tab, "what changed lately", [tab.TestId("nav-activity")], tab.TestId("timeline"), "became the leader");

@@ -24,7 +24,7 @@ public sealed class TrendTests(Chromium browser)
         await Expect(tab.Row("queue-row", "idle").GetByTestId("row-trend")).ToHaveTextAsync("steady");
         await tab.GoAsync("/replication");
         await Expect(tab.TestId("lag-worst")).ToHaveAttributeAsync("data-key", "shop/senders/mails");
-        await Expect(tab.TestId("headline")).ToContainTextAsync("senders (stopped) needs attention");
+        await Expect(tab.TestId("headline")).ToContainTextAsync("senders has stopped");
 
         async Task<bool> WorkAsync()
         {

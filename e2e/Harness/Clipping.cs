@@ -10,8 +10,9 @@ internal static class Clipping
     private const string Find = """
         () => {
           const mayScroll = 'pre, pre *, code, textarea, input, svg *, .tabs, [role=tablist], .code-view *, '
-            + '.scroll:not(:has(table)), .term, .mud-drop-zone:has(.visually-hidden)';
-          const isShown = element => element.clientWidth > 1 && element.checkVisibility({ visibilityProperty: true });
+            + '.scroll:not(:has(table)), .term';
+          const isShown = element => element.clientWidth > 1
+            && element.checkVisibility({ visibilityProperty: true, opacityProperty: true });
           const cuts = element => element.scrollWidth > element.clientWidth + 1
             && getComputedStyle(element).overflowX !== 'visible';
           const isShortened = element => getComputedStyle(element).textOverflow === 'ellipsis'

@@ -35,6 +35,15 @@ public sealed partial class QuorateClient
         string? prefix = null, int? limit = null, string? cursor = null, string? search = null, string? sort = null, int? offset = null, string? status = null, CancellationToken cancellation = default) =>
         ListAsync<RunSummary>(WithQuery(Routes.Runs, ("status", status)), prefix, limit, cursor, cancellation, search, sort, offset);
 
+    /// <param name="workflow">The exact name; null or empty for all workflows.</param>
+    internal Task<Page<RunSummary>> ListRunsOfAsync(
+        string? workflow, string? status, int? limit, string? cursor, string? search, string? sort, int? offset,
+        CancellationToken cancellation)
+    {
+        var path = WithQuery(Routes.Runs, ("status", status), ("workflow", workflow == "" ? null : workflow));
+        return ListAsync<RunSummary>(path, null, limit, cursor, cancellation, search, sort, offset);
+    }
+
     /// <exception cref="QuorateException"><c>workflow_not_found</c>, or <c>run_conflict</c> when the id was started with another input.</exception>
     public Task<RunResponse> StartRunAsync(string workflow, StartRunRequest request, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<RunResponse>(Request(HttpMethod.Post, $"{Routes.Workflow(workflow)}/runs", request, reason), cancellation);

@@ -44,7 +44,9 @@ internal static class FailureWords
     {
         if (AreOngoing(failures, text, now) && WaveOf(failures, text) is var (count, length))
         {
-            return text["Failures.NewIn", word, count, length];
+            // "2 new in 1 s" reads like a present rate.
+            var isBurst = failures!.LastAt - failures.NewSince < TimeSpan.FromMinutes(1);
+            return isBurst ? text["Failures.New", word, count] : text["Failures.NewIn", word, count, length];
         }
 
         return Brief(retained, failures, text, now);

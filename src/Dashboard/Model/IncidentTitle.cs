@@ -73,8 +73,7 @@ internal static class IncidentTitle
         {
             facts.Add(Format.Name(server));
         }
-        else if (cause is { Kind: ProblemKinds.JobsFailed, Failures: not null }
-            && !FailureWords.AreOngoing(cause.Failures, text))
+        else if (cause.Failures is not null && AreOldFailures(cause, text))
         {
             // The title has the number and the age.
             var isPart = cause.Failures.NewCount != cause.Value;
@@ -99,7 +98,7 @@ internal static class IncidentTitle
         }
 
         var target = problem.Target;
-        if (!isResolved && problem.Kind == ProblemKinds.JobsFailed && !FailureWords.AreOngoing(problem.Failures, text))
+        if (!isResolved && AreOldFailures(problem, text))
         {
             var retained = problem is { Failures: not null, Value: { } count }
                 ? FailureWords.Brief(text.Count("Board.FailedJobs", (long)count), problem.Failures, text)
@@ -109,6 +108,11 @@ internal static class IncidentTitle
 
         return $"{text.Place(problem)} {text[key, target.Name ?? target.System, target.Source]}".TrimStart();
     }
+
+    /// <summary>Jobs with retries left have not failed yet, however long they wait for their next attempt.</summary>
+    private static bool AreOldFailures(HealthProblem problem, Text text) =>
+        problem.Kind == ProblemKinds.JobsFailed && !RetryWave.IsIn(problem)
+        && !FailureWords.AreOngoing(problem.Failures, text);
 
     private static string NameOf(HealthProblem problem) => problem switch
     {

@@ -46,12 +46,14 @@ public static class ProblemPlaces
         (ProblemObject.Lock, _, { } name) => Addresses.Lock(name),
         (ProblemObject.Link, _, { } link) => Addresses.With(page, ("link", link)),
         (ProblemObject.Region, Addresses.Replication, { } region) => Addresses.Regions(region),
+        (_, Addresses.Conflicts, { } collection) when problem.Kind == ProblemKinds.DocumentsBlocked =>
+            Addresses.With(page, ("status", ConflictStatuses.Open), ("collection", collection)),
         (_, Addresses.Conflicts, _) => Addresses.With(page, ("status", ConflictStatuses.Open)),
         (_, Addresses.TaskQueues, { } queue) => Addresses.TaskQueue(queue),
         (_, Addresses.Ledger, { } account) => Addresses.LedgerAccount(account),
         (_, Addresses.Elections, { } name) => Addresses.Election(name),
         _ when problem.Kind == ProblemKinds.RunsStuck => Addresses.With(page, ("status", RunStatuses.Stuck)),
-        (_, Addresses.Workflows, { } name) => Addresses.With(page, ("status", RunStatuses.Failed), ("filter", name)),
+        (_, Addresses.Workflows, { } name) => Addresses.With(page, ("status", RunStatuses.Failed), ("workflow", name)),
         _ when problem.Kind == ProblemKinds.ChannelFailing => Addresses.With(page, ("view", "channels")),
         _ => page,
     };

@@ -16,5 +16,6 @@ public class ShownRegionTests
     [InlineData("/locks", null, "/locks")]
     [InlineData("/locks?lock=a", "us", "/locks?lock=a&region=us")]
     [InlineData("/locks?region=ap", "us", "/locks?region=ap")]
+    [InlineData("/locks?region=all&lock=a", "us", "/locks?lock=a&region=us")]
     public void Keep_NamesTheRegionUnlessTheAddressDoes(string address, string? region, string expected) => Assert.Equal(expected, ShownRegion.Keep(address, region));
 }

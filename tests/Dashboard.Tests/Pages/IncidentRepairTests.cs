@@ -128,6 +128,24 @@ public class IncidentRepairTests : ConsoleContext
         Assert.All(links, link => Assert.Contains($"view={state ?? JobStates.Failed}&failedSince=", link));
     }
 
+    [Theory]
+    [InlineData(ProblemKinds.DocumentsBlocked, "/conflicts?status=open&collection=carts")]
+    [InlineData(ProblemKinds.RunsFailed, "/workflows?status=failed&workflow=carts")]
+    public void Link_OfAnIncident_NamesItsObjectExactly(string kind, string expected) =>
+        Assert.Equal(expected, AffectedObject.Of([IncidentExamples.Alert(kind, "carts")])[0].Address);
+
+    [Fact]
+    public void Title_OfJobsThatWaitLongForARetry_DoesNotCallThemFailed()
+    {
+        var problem = IncidentExamples.Alert(ProblemKinds.JobsFailed, "shop/bull:mail").Problem with
+        {
+            Detail = JobStates.Delayed,
+            Failures = new(DateTimeOffset.UnixEpoch, HasStopped: false),
+        };
+
+        Assert.EndsWith("bull:mail has failing jobs", new Dashboard.Resources.Text().ShortTitle(problem, false));
+    }
+
     /// <summary>The times are minutes from now.</summary>
     [Theory]
     [InlineData(JobStates.Retrying, -5, null, -1, -5)]

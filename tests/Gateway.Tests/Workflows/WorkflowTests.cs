@@ -79,5 +79,7 @@ public sealed class WorkflowTests(GuardedFixture gateways) : IDisposable
         await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, other.CompleteTaskAsync("flow/w", new(task!.FencingToken)));
         await GuardedFixture.RefusedAsync(ErrorCodes.LeaseLost, other.CompleteTaskAsync("flow/other", new(task.FencingToken)));
         Assert.Equal(["r", "s"], (await Answers.AllAsync(cursor => one.ListRunsAsync(limit: 1, cursor: cursor))).Select(run => run.Id));
+        Assert.Equal(2, (await one.ListRunsOfAsync("flow/w", null, null, null, null, null, null, default)).Total);
+        Assert.Empty((await one.ListRunsOfAsync("flow/", null, null, null, null, null, null, default)).Items);
     }
 }

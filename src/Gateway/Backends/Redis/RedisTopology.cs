@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Redis;
 /// A Redis: one server, a primary with replicas, sentinels, a cluster, or the independent servers of a RedLock.
 /// Discovery starts at the hosts of the connection string. Each server reports its own role, so that two primaries can be detected.
 /// </summary>
-internal sealed class RedisTopology(ConnectionString address, RedisServers redis)
+internal sealed partial class RedisTopology(ConnectionString address, RedisServers redis)
 {
     public const string Migrating = "A hash slot is being migrated. Its keys can be missing until the migration ends.";
 
@@ -156,52 +156,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         }
     }
 
-    private static bool IsInSync(RedisNode replica) => replica.IsLinked || replica.ReportedOffset is not null;
-
     private static bool IsNetworkFailure(SystemGap gap) => gap.Why == Budget.TimedOut || gap.Why.StartsWith(Budget.Unreachable, StringComparison.Ordinal);
-
-    /// <param name="isMajorityLed">Whether most groups have a primary, which is all that a RedLock needs.</param>
-    private static IEnumerable<SystemRow> RowsOf(IGrouping<string?, RedisNode> group, bool isMajorityLed)
-    {
-        // A restarted former primary claims its role until Sentinel reconfigures it.
-        var primary = group.Where(server => server is { IsUp: true, Role: "primary" })
-            .MaxBy(server => (server.SaidPrimary == server.Address, server.Number("connected_slaves")));
-        var kind = group.Any(server => server.Watched is not null) ? "sentinel" : group.Any(server => server.IsCluster) ? "shard" : "replication";
-        string[] inSync = [.. group.Where(server => server == primary || IsInSync(server)).Select(server => server.Address)];
-        var why = primary?.Rejection?.Why;
-
-        // A linked replica proves that its primary runs.
-        if (primary is null && !group.Any(server => server.IsLinked) && (kind != "replication" || !isMajorityLed))
-        {
-            why = $"The primary of '{group.Key}' is down, unless only the gateway cannot reach it.";
-        }
-
-        var leader = SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch) with
-        {
-            RejectsWrites = why,
-            Cause = primary?.Rejection?.Cause,
-        };
-        var isSyncUnknown = primary is { HasInfo: false } && leader.State == SystemStates.UnderReplicated
-            && group.All(server => server.IsUp || server.IsDenied);
-        yield return isSyncUnknown ? Reading.AsUnknown(leader) : leader;
-        foreach (var replica in group.Where(server => server.Role == "replica"))
-        {
-            var position = replica.Offset ?? 0;
-            var row = new SystemLag(
-                replica.Address, "replica", SystemStates.Unknown, group.Key!, "bytes", IsInSync(replica) ? 1 : 0, []);
-            if (primary?.Number("master_repl_offset") is { } end)
-            {
-                row = row with { State = SystemStates.Ok, Parts = [new(0, position, end)] };
-            }
-
-            if (replica.State == SystemStates.Unreachable)
-            {
-                row = row with { State = SystemStates.Stopped, Condition = NodeConditions.Down };
-            }
-
-            yield return row;
-        }
-    }
 
     /// <summary>The name that Sentinel has for it, or else the slots or the address of its primary.</summary>
     public string? GroupOf(RedisNode server)
@@ -233,33 +188,6 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     /// <summary>A cluster lists a failed primary without slots after its failover. It is no shard of its own.</summary>
     private bool IsReplaced(RedisNode server) => server is { IsUp: false, Slots: [] }
         && GroupOf(server) == server.Address && Primaries.Any(primary => primary.Slots is not []);
-
-    private SystemMember MemberOf(RedisNode server) =>
-        new(server.Address, server.Role, server.State, server.Address, GroupOf(server), server.Version, server.Number("used_memory"))
-        {
-            RejectsWrites = server.Rejection?.Why,
-            Cause = server.Rejection?.Cause,
-            EvictedKeys = server is { IsUp: true, Writes.Evictions: > 0 and var evicted } ? evicted : null,
-            Caveats = server.ReportedOffset is null ? null : [SystemCaveats.ReportedByPrimary],
-            Links = LinksOf(server),
-        };
-
-    /// <summary>Only a replica that responds, or its primary, shows the state of their link.</summary>
-    private Dictionary<string, string>? LinksOf(RedisNode server)
-    {
-        if (server.Primary is not { } primary)
-        {
-            return null;
-        }
-
-        if (IsInSync(server) || (server.IsUp && server["master_link_status"] == "up"))
-        {
-            return new() { [primary] = LinkStates.Up };
-        }
-
-        var witness = server.IsUp ? server : _servers.GetValueOrDefault(primary);
-        return witness is { IsUp: true, HasInfo: true, Blocked: null } ? new() { [primary] = LinkStates.Down } : null;
-    }
 
     /// <returns>The server that lists a replica, and the replica's offset if it is healthy.</returns>
     private (string? Primary, long? Offset) ReportOn(RedisNode replica) => (

@@ -160,6 +160,8 @@ public partial class QueuePage(Ticker ticker)
                 sentence, Format.PerSecond(_row?.InPerSecond), Format.PerSecond(_row?.OutPerSecond),
                 QueueStory.ActiveConsumers(view, ticker.Now),
                 Format.PerSecond(Math.Abs(_row?.Trend?.GrowthPerSecond ?? 0))],
+            _ when view.Ready > 0 && QueueStory.ActiveConsumers(view, ticker.Now) == 0 =>
+                Text["Queue.Story.Stuck", Format.Number(view.Ready), Text.Duration(ticker.Now - view.OldestEnqueuedAt)],
             _ when view.Ready > 0 || mood == QueueMood.Busy =>
                 Text["Queue.Story.Busy", Format.Number(view.Ready), Format.Number(view.InFlight)],
             _ => view.Waiting > 0 ? Text.Count("Queue.Story.Waiting", view.Waiting) : Text[sentence],

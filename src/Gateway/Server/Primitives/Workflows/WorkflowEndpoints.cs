@@ -14,6 +14,8 @@ internal static class WorkflowEndpoints
 
     private static readonly string[] Statuses = [.. Enum.GetValues<RunStatus>().Select(status => WorkflowViews.WordOf(status))];
     private static readonly ParameterDoc Status = new("status", ParameterLocation.Query, $"{ClosedSet.Describe(Statuses)}: the status to filter by.");
+    private static readonly ParameterDoc OfWorkflow = new(
+        "workflow", ParameterLocation.Query, "The exact name of the workflow to filter by.");
     private static readonly ParameterDoc Wait = new("waitMs", ParameterLocation.Query,
         "Milliseconds to wait for the run to end. Default 0.") { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = MaxWaitMs };
     private static readonly ParameterDoc After = new("after", ParameterLocation.Query,
@@ -28,7 +30,7 @@ internal static class WorkflowEndpoints
                 "Durable workflows with retries, timers, signals, approvals and compensation (sagas). Workers lease and complete their tasks.")
             .Needs(AccessAreas.Workflows);
         all.MapQuery(Routes.Workflows, ListWorkflows);
-        all.MapQuery(Routes.Runs, ListRuns).WithMetadata(Status);
+        all.MapQuery(Routes.Runs, ListRuns).WithMetadata(Status, OfWorkflow).Ignores("workflowId");
 
         var workflow = all.MapGroup(Routes.Workflows + "/{name}");
         workflow.MapQuery("", GetWorkflow, notFound);
@@ -82,7 +84,13 @@ internal static class WorkflowEndpoints
     private static Query<Page<RunSummary>> ListRuns(TableQuery<WorkflowRun, RunsTable> query, HttpContext context)
     {
         RunStatus? status = QueryFilters.Word(context, Status.Name, Statuses) is { } word ? Enum.Parse<RunStatus>(word, ignoreCase: true) : null;
-        return query.Answer((state, prefix, after) => state.Workflows.Runs(prefix, after).Where(run => status is null || run.Status == status), (run, _) => WorkflowViews.SummaryOf(run));
+        var workflow = QueryFilters.Text(context, OfWorkflow.Name);
+        return query.Answer(
+            (state, prefix, after) => state.Workflows.Runs(prefix, after).Where(IsSelected),
+            (run, _) => WorkflowViews.SummaryOf(run));
+
+        bool IsSelected(WorkflowRun run) =>
+            (status is null || run.Status == status) && (workflow is null || run.Workflow.Name == workflow);
     }
 
     /// <summary>Starts a workflow run, unless a run with the same id already exists.</summary>
