@@ -12,7 +12,7 @@ public sealed partial class EveryPageTests(Chromium browser)
     private static readonly Look Laptop = Look.Light with { Width = 1280, Height = 800 };
     private static readonly string[] Serious = ["serious", "critical"];
 
-    /// <summary>These pages are opened from the first row of their list.</summary>
+    /// <summary>The addresses of these pages come from the gateway's data.</summary>
     private static readonly string[] OfARow =
         ["/alerts/incidents/{Id}", "/conflicts/detail", "/ledger/detail", "/workflows/detail"];
 
@@ -51,7 +51,9 @@ public sealed partial class EveryPageTests(Chromium browser)
                 async () => (await demo.Client.ListIncidentsAsync()).Items.Count > 0, "the demo has an incident");
             await Deadlines.EventuallyAsync(
                 async () => (await demo.Client.ListConflictsAsync()).Items.Count > 0, "the demo has a conflict");
-            await VisitAsync(demo, addresses);
+            var incident = (await demo.Client.ListIncidentsAsync()).Items[0];
+            await demo.Client.PutLedgerAccountAsync("acme");
+            await VisitAsync(demo, [.. addresses, Routes.IncidentPage(incident.Id)]);
         }
 
         await using (var consortium = await Gateway.StartAsDeliveredAsync(
