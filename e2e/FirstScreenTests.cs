@@ -18,6 +18,7 @@ public sealed class FirstScreenTests(Chromium browser)
         await tab.ConfirmAsync();
         await Expect(tab.Row("overview-node", leader)).ToContainTextAsync("down");
         await failover.GetByTestId($"node-start-{leader}").ClickAsync();
+        await tab.ConfirmAsync();
         await Expect(failover).ToContainTextAsync("Stop the leader");
         await tab.TestId("sample-lock").ClickAsync();
 

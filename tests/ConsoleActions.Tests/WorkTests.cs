@@ -65,6 +65,21 @@ public sealed class WorkTests(OneNode gateway) : ConsoleTest(gateway), IClassFix
     }
 
     [Fact]
+    public async Task DeadLetters_OfAWave_AreRedriven()
+    {
+        await Api.PutQueueAsync(Name, new(MaxDeliveries: 1));
+        await Api.EnqueueAsync(Name, [new(Json("1"))]);
+        var delivered = await Api.DequeueAsync(Name, new());
+        await Api.NackAsync(Name, new([delivered.Messages[0].Receipt]));
+        await OpenAsync($"/queues/detail?queue={Name}&view=dead&failedSince=2020-01-01T00:00:00Z");
+
+        Act("queue-redrive");
+
+        SeeResult("1 ");
+        Assert.Equal(1, (await Api.GetQueueAsync(Name)).Ready);
+    }
+
+    [Fact]
     public async Task Workflow_IsDefined_AndDeleted()
     {
         await OpenAsync("/definitions");

@@ -122,6 +122,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
             // This selects only rows of queues and lag. Callers of 0.6.0 may send it to other operations.
             "dormant",
 
+            // This selects only runs. Callers of 0.8.0 may send it to other operations.
+            "workflow",
+
             // These only arrange the rows of leaders. Callers of 0.6.0 may send them to other operations.
             "collapseTopics", "expandedTopic",
 

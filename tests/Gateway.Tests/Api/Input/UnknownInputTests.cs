@@ -62,7 +62,6 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("PUT workflows/w", """{"steps":[{"name":"deploy","approvers":["a"]}]}""", "steps[0].approvers", "mean 'voters'")]
     [InlineData("PUT workflows/w", """{"steps":[{"name":"deploy","condition":"approved"}]}""", "steps[0].condition", Unsupported)]
     [InlineData("PUT workflows/w?validate=true", """{"steps":[{"name":"a"}]}""", "validate", "mean 'dryRun'")]
-    [InlineData("GET workflow-runs?workflow=w", null, "workflow", "mean 'prefix'")]
     [InlineData("DELETE queues/q?onlyIfEmpty=true", null, "onlyIfEmpty", Unsupported)]
     [InlineData("PUT kv/k", """{"value":1,"leaseId":5}""", "leaseId", "mean 'sessionId'")]
     [InlineData("POST procedures/p/call", """{"arguments":{"item":"lamp"}}""", "arguments", "mean 'args'")]
