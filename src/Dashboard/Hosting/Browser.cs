@@ -38,7 +38,7 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
     /// <summary>Whether the window is as narrow as a phone's.</summary>
     public ValueTask<bool> IsNarrowAsync() => InvokeAsync<bool>("isNarrow");
 
-    /// <summary>The ids of a table's columns that have given way for lack of room.</summary>
+    /// <summary>The ids of a table's columns that are hidden for lack of room.</summary>
     internal async Task<string[]> FoldedColumnsAsync(ElementReference table) =>
         await InvokeAsync<string[]?>("foldedColumns", table) ?? [];
 

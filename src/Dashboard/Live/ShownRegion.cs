@@ -72,9 +72,15 @@ public sealed class ShownRegion(NavigationManager navigation, IOptions<Dashboard
         ViewPlaces.Carry(PastLinks.Keep(Keep(address, Id), navigation.Uri), address, "/" + navigation.ToBaseRelativePath(navigation.Uri));
 
     /// <summary>An address with a region, unless it names one itself.</summary>
-    public static string Keep(string address, string? region) =>
-        region is null
-            || Of(address) is not null ? address : QueryHelpers.AddQueryString(WithoutAll(address), Field, region);
+    public static string Keep(string address, string? region)
+    {
+        if (region is null || Of(address) is not null)
+        {
+            return address;
+        }
+
+        return QueryHelpers.AddQueryString(WithoutAll(address), Field, region);
+    }
 
     private static string WithoutAll(string address) =>
         ObjectAddresses.Parameter(address, Field) == All ? ObjectAddresses.Set(address, Field, null) : address;

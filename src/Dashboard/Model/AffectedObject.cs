@@ -59,20 +59,20 @@ internal sealed record AffectedObject(object Key, IReadOnlyList<AlertView> Alert
     private static DateTimeOffset? WaveOf(AlertView alert)
     {
         var problem = alert.Problem;
-        if (RetryWave.IsIn(problem))
+        var present = JobPlaces.WaveOf(problem);
+        if (RetryWave.IsIn(problem) || alert.Peak is not { Failures.NewSince: { } earlier } peak)
         {
-            return problem.Failures?.NewSince ?? problem.Since - RetryWave.Window;
+            return present;
         }
 
-        if (alert.Peak is not { Failures.NewSince: { } earlier } peak
-            || RetryWave.IsIn(problem with { Detail = peak.Detail }))
+        if (RetryWave.IsIn(problem with { Detail = peak.Detail }))
         {
-            return problem.Failures?.NewSince;
+            return present;
         }
 
         // A peak that a wrong clock has dated in the future would exclude the failures since.
-        var isMisdated = problem.Failures is { NewSince: not null } now && WrongClock.IsAhead(earlier, now.LastAt);
-        return isMisdated || problem.Failures?.NewSince > earlier ? problem.Failures!.NewSince : earlier;
+        var isMisdated = present is not null && WrongClock.IsAhead(earlier, problem.Failures!.LastAt);
+        return isMisdated || present > earlier ? present : earlier;
     }
 
     private static bool CountsFailures(SeriesSelector? series) => series?.Name == "quorate_queue_dead_lettered_total"

@@ -22,12 +22,20 @@ internal static class JobPlaces
     /// <param name="wave">When its wave began, if the problem no longer says so.</param>
     public static string Of(string id, HealthProblem problem, DateTimeOffset? wave)
     {
-        wave ??= problem.Failures?.NewSince;
+        var state = RetryWave.IsIn(problem) ? problem.Detail! : JobStates.Failed;
+        return Since(id, state, wave ?? WaveOf(problem));
+    }
 
-        // Without a time, the list would also have the jobs that are merely scheduled.
-        return RetryWave.IsIn(problem)
-            ? Since(id, problem.Detail!, wave ?? problem.Since - RetryWave.Window)
-            : Since(id, JobStates.Failed, wave);
+    /// <summary>When the problem's present wave began; null without one.</summary>
+    public static DateTimeOffset? WaveOf(HealthProblem problem)
+    {
+        if (problem.Failures?.NewSince is { } since)
+        {
+            return since;
+        }
+
+        // Without a time, a list of retries would also have the jobs that are merely scheduled.
+        return RetryWave.IsIn(problem) ? problem.Since - RetryWave.Window : null;
     }
 
     public static string Errors(string system, string queue, string state, string errorGroup) =>

@@ -1,4 +1,4 @@
-// Keeps each table within its width. Minor columns give way from the last to the first, secondary ones before the others.
+// Keeps each table within its width. It hides minor columns from the last to the first, secondary ones first.
 
 const rules = document.head.appendChild(document.createElement('style'));
 const ruled = new Set();
@@ -14,7 +14,7 @@ export function fitTables() {
   document.querySelectorAll('.data-table').forEach(fit);
 }
 
-// The ids of the columns that have given way, for the column chooser.
+// The ids of the columns that are hidden for lack of room, for the column chooser.
 export function foldedColumns(table) {
   fit(table);
   return isNarrow() ? minorHeads(table).map(idOf) : table.dataset.folded.split(' ');
@@ -51,7 +51,7 @@ function fit(table) {
     table.toggleAttribute('data-wraps', false);
   }
   for (const head of minorHeads(table)) {
-    // Long names are shortened before more than the secondary columns give way.
+    // Long names are shortened before any but the secondary columns are hidden.
     if (!head.matches('.secondary') && overflows()) table.toggleAttribute('data-tight', true);
     if (!overflows()) return;
     fold(table, idOf(head));

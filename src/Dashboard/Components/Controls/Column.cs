@@ -32,7 +32,7 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
     [Parameter]
     public bool Numeric { get; set; }
 
-    /// <summary>Gives way before the other columns if the table is too wide.</summary>
+    /// <summary>Is hidden before the other columns if the table is too wide.</summary>
     [Parameter]
     public bool Secondary { get; set; }
 

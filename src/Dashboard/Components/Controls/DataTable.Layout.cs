@@ -6,7 +6,7 @@ public partial class DataTable<TRow>
     /// <summary>The columns with the state of a row, its region and its buttons.</summary>
     private static readonly string[] AlwaysMain = ["state", "status", "region", "act", "acts", "actions", "remove"];
 
-    /// <summary>The columns that the user has asked for after they had given way.</summary>
+    /// <summary>The columns that the user has asked for after they were hidden for lack of room.</summary>
     private readonly HashSet<string> _pinned = [];
 
     private ElementReference _element;
@@ -14,7 +14,7 @@ public partial class DataTable<TRow>
 
     /// <summary>
     /// The id of the column that a phone shows beside the name and the state. A table without a state can name two,
-    /// separated by a space. They never give way. Null selects the first figure, or else the second column.
+    /// separated by a space. They always stay. Null selects the first figure, or else the second column.
     /// </summary>
     [Parameter]
     public string? Main { get; set; }
@@ -33,7 +33,7 @@ public partial class DataTable<TRow>
         return column.IsNeeded || _byKey.Count == 0;
     }
 
-    /// <summary>Tells the style sheet and <c>columns.js</c> whether the column may give way.</summary>
+    /// <summary>Tells the style sheet and <c>columns.js</c> whether the column may be hidden.</summary>
     internal string ClassOf(Column<TRow> column)
     {
         if (!Needs(column))
@@ -120,6 +120,6 @@ public partial class DataTable<TRow>
 /// <summary>The ids of a table's columns in their order, and of those that are not shown.</summary>
 internal sealed record ColumnChoice(List<string> Order, List<string> Hidden)
 {
-    /// <summary>The columns that do not give way.</summary>
+    /// <summary>The columns that are never hidden for lack of room.</summary>
     public List<string> Pinned { get; init; } = [];
 }

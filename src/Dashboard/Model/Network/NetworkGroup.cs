@@ -34,6 +34,8 @@ public sealed record NetworkLink(string A, string B, string State, string Label,
     public bool IsFaulty => State is not (LinkStates.Up or GraphEdge.Unmeasured) || IsSlow;
 
     public bool IsSlow { get; init; }
+
+    internal bool EndsAt(string node) => A == node || B == node;
 }
 
 /// <summary>One box of the drawing: a cluster, an attached system, the gateways or the regions.</summary>
@@ -79,8 +81,11 @@ public sealed record NetworkGroup(
     }
 
     /// <summary>The faulty links that the state of neither end explains.</summary>
-    public IEnumerable<NetworkLink> UnexplainedLinks() => Links
-        .Where(link => link.IsFaulty && !Nodes.Any(node => node.IsAway && (node.Name == link.A || node.Name == link.B)));
+    public IEnumerable<NetworkLink> UnexplainedLinks()
+    {
+        var away = Nodes.Where(node => node.IsAway).Select(node => node.Name).ToList();
+        return Links.Where(link => link.IsFaulty && !away.Exists(link.EndsAt));
+    }
 
     private NetworkGroup PartOf(List<NetworkNode> nodes)
     {

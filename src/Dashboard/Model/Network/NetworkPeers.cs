@@ -24,7 +24,7 @@ internal static class NetworkPeers
         var pairs = ways.GroupBy(
             way => names.IndexOf(way.From) < names.IndexOf(way.To) ? (way.From, way.To) : (way.To, way.From));
         var links = pairs.Select(pair => LinkOf(pair.Key.Item1, pair.Key.Item2, pair.MaxBy(RankOf)!, text)).ToList();
-        var nodes = names.ConvertAll(name => NodeOf(name, links.FindAll(link => link.A == name || link.B == name), text));
+        var nodes = names.ConvertAll(name => NodeOf(name, links.FindAll(link => link.EndsAt(name)), text));
         return new(text["Regions.Title"], "map-region-links", nodes, links)
         {
             IsRing = true,

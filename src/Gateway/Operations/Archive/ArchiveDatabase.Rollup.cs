@@ -123,9 +123,11 @@ internal abstract partial class ArchiveDatabase
     {
         var block = new BlockRow(additions.Key.Step, additions.Key.At, metric, (open?.Part + 1) ?? 0, []);
         Dictionary<string, byte[]> series = [];
-        if (open is { Data.Length: < BlockRow.FullBytes } && SeriesIn(open, _ => true, _ => true, cancel) is { } stored)
+        var hasRoom = open is { Data.Length: < BlockRow.FullBytes };
+        var stored = hasRoom ? SeriesIn(open!, _ => true, _ => true, cancel) : null;
+        if (stored is not null)
         {
-            block = open;
+            block = open!;
             series = stored.DistinctBy(entry => entry.Key).ToDictionary();
         }
 

@@ -86,11 +86,12 @@ internal static class WorkflowEndpoints
         RunStatus? status = QueryFilters.Word(context, Status.Name, Statuses) is { } word ? Enum.Parse<RunStatus>(word, ignoreCase: true) : null;
         var workflow = QueryFilters.Text(context, OfWorkflow.Name);
         return query.Answer(
-            (state, prefix, after) => state.Workflows.Runs(prefix, after).Where(IsSelected),
+            (state, prefix, after) => state.Workflows.Runs(prefix, after).Where(HasStatus).Where(IsOfWorkflow),
             (run, _) => WorkflowViews.SummaryOf(run));
 
-        bool IsSelected(WorkflowRun run) =>
-            (status is null || run.Status == status) && (workflow is null || run.Workflow.Name == workflow);
+        bool HasStatus(WorkflowRun run) => status is null || run.Status == status;
+
+        bool IsOfWorkflow(WorkflowRun run) => workflow is null || run.Workflow.Name == workflow;
     }
 
     /// <summary>Starts a workflow run, unless a run with the same id already exists.</summary>

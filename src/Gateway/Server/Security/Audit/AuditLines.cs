@@ -59,10 +59,17 @@ internal sealed partial class AuditLines
             {
                 yield return entry;
             }
-            else if (models.TryGetValue(line, out var parsed) && parsed is null && Parse<object>(lines[line]) is null)
+            else if (IsCorrupt(line))
             {
                 skip?.Invoke(line + 1);
             }
+        }
+
+        bool IsCorrupt(int line)
+        {
+            // A seal is no entry either, but it is JSON.
+            var isNoEntry = models.TryGetValue(line, out var parsed) && parsed is null;
+            return isNoEntry && Parse<object>(lines[line]) is null;
         }
     }
 
