@@ -100,12 +100,6 @@ public abstract class ConsoleTest(TestGateway gateway) : IAsyncLifetime
 
         Tab.Until("for the dialog to be ready", () =>
         {
-            // bunit focuses no field. A render during the delay of a debounced field can then discard its text.
-            foreach (var (id, text) in fields.Where(field => field.Id == "act-field"))
-            {
-                Complete(All(id).FirstOrDefault(), text);
-            }
-
             var reason = All("confirm-reason").FirstOrDefault(each => each.HasAttribute("aria-required"));
             Complete(reason, "a test");
             Complete(All("confirm-input").FirstOrDefault(), All("confirm-name").FirstOrDefault()?.TextContent ?? "");

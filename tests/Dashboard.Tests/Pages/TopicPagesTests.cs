@@ -117,6 +117,29 @@ public class TopicPagesTests : ConsoleContext
         Eventually(page, () => Assert.Equal("/replication?system=events", Address));
     }
 
+    /// <summary>Text that only the field has is lost when the dialog renders, and the old preview stays valid.</summary>
+    [Fact]
+    public void Edit_ReachesTheRequest_AndWithdrawsThePreview_InTheSameTurnOfTheRenderer()
+    {
+        Allow(SystemActions.Publish, "orders", new("p1", [new("message", null, "first")]));
+        Gateway.Attach(Kafka(SystemActions.Publish), Topic());
+        var page = Open<TopicPage>($"{TopicAddress}&view=partitions");
+        Press(page, "act-publish");
+        Type(page, "act-field", "first");
+        Find(page, "act-preview");
+
+        Act(page, "act-field", field =>
+        {
+            field.Input("second");
+            Type(page, "confirm-reason", "renders the dialog");
+
+            Assert.Contains("second", Find(page, "command").TextContent);
+            Assert.Empty(All(page, "act-preview"));
+        });
+
+        Assert.Equal("second", Confirm(page, SystemActions.Publish).Value);
+    }
+
     [Fact]
     public void CreateTopic_SendsItsFieldsAndOpensTheTopic()
     {
