@@ -80,6 +80,7 @@ const commands = {
     for (const each of await queue.getRepeatableJobs()) await queue.removeRepeatableByKey(each.key);
   },
   soon: ({ label, error }) => addWith({ label, error }, { delay: 300 }),
+  late: ({ due }) => addWith({ label: "late", error: "" }, { timestamp: (due - 1) * 1000, delay: 1000 }),
   backoff: ({ label, error }) => addWith({ label, error }, { attempts: 2, backoff: 300 }),
   persistent: ({ seconds }) => addWith({ label: "persistent", error: `down for ${seconds} s` }, { attempts: 1e6, backoff: seconds * 1000 }),
   async schedule({ label, error }) {
@@ -112,6 +113,23 @@ const commands = {
   start() {
     worker = isBull ? open() : new bull.Worker("mail", run, { prefix, connection: connect() });
     if (isBull) worker.process(run);
+  },
+  async throttle({ limiter, isRejected }) {
+    if (isBull) {
+      worker = new bull("mail", { prefix, redis: server, limiter });
+      worker.process(run);
+      return;
+    }
+    const reject = async () => {
+      await worker.rateLimit(3_600_000);
+      throw bull.Worker.RateLimitError();
+    };
+    worker = new bull.Worker("mail", isRejected ? reject : run, { prefix, connection: connect(), limiter });
+    await worker.waitUntilReady();
+  },
+  async limit({ max, duration, concurrency }) {
+    await queue.setGlobalRateLimit(max, duration);
+    await queue.setGlobalConcurrency(concurrency);
   },
   stop: () => worker.close(),
   pause: () => queue.pause(),

@@ -4,7 +4,7 @@ import json
 import subprocess
 import sys
 import time
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 LIBRARY, PORT, PREFIX = sys.argv[1:4]
@@ -37,6 +37,9 @@ class Rq:
 
     def soon(self, label, error):
         self.queue.enqueue_in(timedelta(seconds=1), "python_driver.send", label, error)
+
+    def late(self, due):
+        self.queue.enqueue_at(datetime.fromtimestamp(due, UTC), "python_driver.send", "late", "")
 
     def backoff(self, label, error):
         self.queue.enqueue("python_driver.send", label, error, retry=self.rq.Retry(max=1, interval=1))
@@ -98,6 +101,9 @@ class Celery:
     def soon(self, label, error):
         self.task.apply_async((label, error), countdown=0.3, compression="gzip")
 
+    def late(self, due):
+        self.task.apply_async(("late", ""), eta=datetime.fromtimestamp(due, UTC))
+
     def counts(self, has_worker):
         scheduled = self.app.control.inspect(limit=1).scheduled() if has_worker else None
         with self.app.connection() as connection:
@@ -116,6 +122,8 @@ def serve(library):
             reply = library.add(request["label"], request["error"], request["isDelayed"])
         elif request["command"] in ("soon", "backoff"):
             getattr(library, request["command"])(request["label"], request["error"])
+        elif request["command"] == "late":
+            library.late(request["due"])
         elif request["command"] == "persistent":
             library.persistent(request["seconds"])
         elif request["command"] == "traced":

@@ -37,6 +37,8 @@ if $PROGRAM_NAME == __FILE__
         SendMail.perform_in(request["isDelayed"] ? 3600 : 0, request["label"], request["error"])
       when "soon"
         SendMail.perform_in(0.3, request["label"], request["error"])
+      when "late"
+        Sidekiq::Client.push("class" => SendMail, "args" => ["late", ""], "at" => request["due"])
       when "backoff"
         SendMail.set(retry: 1).perform_async(request["label"], request["error"])
       when "persistent"

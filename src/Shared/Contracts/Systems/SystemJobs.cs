@@ -72,6 +72,44 @@ public sealed record JobQueueView(string Library, string Queue, long? Ready, lon
     /// <summary>The completed jobs that the library keeps.</summary>
     public long? Completed { get; init; }
 
+    /// <summary>
+    /// The delayed, repeating and retrying jobs that were due more than 30 seconds ago, and are not ready yet. They also
+    /// count in their state, which for Celery is <c>reserved</c>. Absent if it is not known.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Overdue { get; init; }
+
+    /// <summary>
+    /// When the job that has been overdue longest was due. Absent without overdue jobs.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? OldestOverdueAt { get; init; }
+
+    /// <summary>
+    /// The jobs that may start within <c>rateLimitDurationMs</c>. Absent unless the queue has a global rate limit of
+    /// BullMQ. Redis does not have the limit of a worker's option <c>limiter</c>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RateLimitMax { get; init; }
+
+    /// <summary>
+    /// The period of the global rate limit in milliseconds. Absent without such a limit.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RateLimitDurationMs { get; init; }
+
+    /// <summary>
+    /// Until when a rate limit keeps waiting jobs from starting. Absent unless the queue is throttled now.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ThrottledUntil { get; init; }
+
+    /// <summary>
+    /// The jobs that may run concurrently on all workers. Absent unless the queue has a global concurrency of BullMQ.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? GlobalConcurrency { get; init; }
+
     /// <summary>The states whose jobs can be listed.</summary>
     public IReadOnlyList<string> States { get; init; } = [];
 

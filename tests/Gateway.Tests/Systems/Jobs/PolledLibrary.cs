@@ -37,6 +37,10 @@ internal sealed class PolledLibrary : IAsyncDisposable
 
     public IEnumerable<JobQueueView> Queues => _installation.Queues.Select(queue => queue.Row.Jobs!);
 
+    public JobCounter Counter => _installation.Counter;
+
+    public JobQueue QueueOf(string queue) => _installation.Queues.Single(each => each.Layout.Queue == queue);
+
     public static async Task<PolledLibrary> StartAsync(string name)
     {
         var redis = await RedisServer.StartAsync();

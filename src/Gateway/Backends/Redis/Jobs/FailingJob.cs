@@ -2,7 +2,10 @@ namespace Quorate.Gateway.Redis;
 
 /// <summary>A job that has failed, and that its library will retry. A time is null if it is not recorded.</summary>
 /// <param name="Id">The same for all attempts.</param>
-/// <param name="Attempts">The failed attempts; null if they are not recorded.</param>
+/// <param name="Attempts">
+/// The failed attempts; null if they are not recorded. It rises by one with each failure. RQ records only the retries
+/// that are left, so its value is the negated number of those, plus the retries that the job has requested itself.
+/// </param>
 internal sealed record FailingJob(string Id, double? Attempts, DateTimeOffset? LastAt)
 {
     /// <inheritdoc cref="RetryWave.Window"/>

@@ -32,6 +32,12 @@ internal interface IJobLibrary
     /// <summary>Lua that defines the function <c>change</c>. See <see cref="JobFrame"/>.</summary>
     string Script { get; }
 
+    /// <summary>
+    /// The counters of all queues together: one of attempts, and optionally one of the failed attempts that it includes.
+    /// Empty if the library has none, and until it is recognised.
+    /// </summary>
+    string[] AttemptCounters => [];
+
     IJobInspector Inspector { get; }
 
     /// <summary>Null if the gateway cannot write the library's jobs.</summary>
@@ -55,6 +61,9 @@ internal interface IJobLibrary
     Task RecountWorkersAsync() => Task.CompletedTask;
 
     JobLayout LayoutOf(string queue);
+
+    /// <summary>Adds the waits that no set shows to counted queues, such as those for a rate limit.</summary>
+    Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) => Task.FromResult(queues);
 
     /// <summary>Whether a key belongs to what was last recognised. Locks are included.</summary>
     bool Owns(string key);
@@ -119,6 +128,9 @@ internal interface IJobLibrary
     RedisValue DataOf(Job job) => job.Hint;
 }
 
+/// <summary>The limits that a library stores for all workers of a queue.</summary>
+internal readonly record struct JobLimits(long? RateMax, long? RateDurationMs, long? Concurrency);
+
 /// <summary>The keys of one queue, and what its library records beside the jobs.</summary>
 /// <param name="Name">The name of the queue's row.</param>
 /// <param name="Queue">The queue's name in its library.</param>
@@ -139,6 +151,8 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
     public bool IsUnattended => IsPaused == true || Workers is null or 0;
 
     public bool CanPause { get; init; }
+
+    public JobLimits Limits { get; init; }
 
     public string? Version { get; init; }
 

@@ -72,6 +72,12 @@ internal sealed record Job(JobEntry Entry, string Id)
     /// <summary>When the job last became ready.</summary>
     public DateTimeOffset? ReadyAt { get; init; }
 
+    /// <summary>
+    /// If a worker has put the job back without a failure: when the job first became ready. <see cref="ReadyAt"/> is then
+    /// when the worker took it, which is right only for a job that has postponed itself.
+    /// </summary>
+    public DateTimeOffset? ReturnedSince { get; init; }
+
     public DateTimeOffset? RunAt { get; init; }
 
     public DateTimeOffset? StartedAt { get; init; }

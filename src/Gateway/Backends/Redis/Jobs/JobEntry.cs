@@ -49,6 +49,12 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
     /// <summary>If a score is the Unix time at which the job failed: the units in one second. Otherwise null.</summary>
     public int? ScoresPerSecond { get; init; }
 
+    /// <summary>Whether a job that stays in the set after its due time is overdue.</summary>
+    public bool HasDueTimes { get; init; }
+
+    /// <summary>If a score is the Unix time at which the job is due: the units in one second.</summary>
+    public long DueScale { get; init; } = 1;
+
     /// <summary>Whether a member can also be <c>queue:id</c>.</summary>
     public bool IsQualified { get; init; }
 
@@ -72,6 +78,9 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
 
     /// <returns>The lowest score of a job that failed in this second; null if scores are not failure times.</returns>
     public long? ScoreOf(DateTimeOffset? failedAt) => failedAt?.ToUnixTimeSeconds() * ScoresPerSecond;
+
+    /// <summary>The score of a job that is due at this time.</summary>
+    public double DueScoreOf(DateTimeOffset time) => time.ToUnixTimeMilliseconds() / 1000.0 * DueScale;
 
     /// <summary>A range of a list or sorted set in its display order, or a page of a hash.</summary>
     public RedisRange Range(object from, int count) => this switch

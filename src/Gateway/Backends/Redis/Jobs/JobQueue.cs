@@ -13,6 +13,9 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
     /// <summary>When the newest job became ready. Null unless it is known, and the queue is unattended.</summary>
     public DateTimeOffset? LastReadyAt { get; init; }
 
+    /// <summary>The earliest <see cref="Job.ReturnedSince"/> of the next ready jobs.</summary>
+    public DateTimeOffset? ReturnedSince { get; init; }
+
     /// <summary>The parts of this reading that have failed.</summary>
     public IReadOnlyList<SystemGap> Gaps { get; init; } = [];
 
@@ -74,7 +77,9 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
         }
 
         // A wave consists of the jobs whose first failure is in it. Some libraries record only the last, or neither.
-        return job.Failing is { } failing && !((failing.FirstAt ?? failing.LastAt)?.ToUnixTimeSeconds() < second);
+        // The start of the failed attempt is the closest time then.
+        var startedAt = job.State == JobStates.Active ? null : job.StartedAt;
+        return job.Failing is { } failing && !((failing.FirstAt ?? failing.LastAt ?? startedAt)?.ToUnixTimeSeconds() < second);
     }
 
     /// <summary>Whether a job waits for a time that its application chose, and not for a retry.</summary>

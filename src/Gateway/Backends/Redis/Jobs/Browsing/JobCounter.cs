@@ -9,6 +9,12 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
     /// <summary>The jobs that are examined at each end of a set of priorities. Its oldest job can be anywhere.</summary>
     private const int PrioritySample = 10;
 
+    /// <summary>The jobs that are examined behind one that a worker has put back. Each worker can put back several.</summary>
+    private const int ReturnedSample = 100;
+
+    /// <summary>The lists in which one count looks behind such jobs.</summary>
+    private const int MaxReturnedLists = 100;
+
     /// <summary>A later time is the original due time of a job that was promoted early. The age of such a job is not known.</summary>
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(1);
 
@@ -22,6 +28,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
     private volatile Offer? _lastOffer;
 
     public IJobLibrary Library => library;
+
+    /// <summary>The successful attempts of all queues as of this poll; null unless the library counts them.</summary>
+    public long? Succeeded { get; private set; }
 
     /// <summary>The queues that have jobs in shared sets.</summary>
     public IEnumerable<string> SharedQueues => _tallies.Values.SelectMany(tally => tally.Counts?.Keys.AsEnumerable() ?? []);
@@ -39,6 +48,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
 
     public async Task CountSharedAsync(Reading reading)
     {
+        Succeeded = await ReadSucceededAsync();
         var shared = await store.ReadEachAsync(library.SharedSets, set => [set.CountCommand]);
         _sharedSizes = shared.ToDictionary(each => each.Item, each => (long?)each.Replies[0]);
         _tallies = shared.ToDictionary(each => each.Item, each => _tallies.GetValueOrDefault(each.Item) ?? SharedTally.Of(store, library, each.Item));
@@ -60,6 +70,8 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         var counted = lengths.ConvertAll(each => (each.Item, each.Replies, Ends: EndsOf(each.Item, each.Replies)));
         var changed = counted.Where(each => each.Ends.Jobs is null).Select(each => each.Item);
         var next = await ReadEndsAsync(changed, sizes);
+        var delayed = sizes.Where(each => each.Key.HasDueTimes && each.Value > 0).Select(each => each.Key);
+        var overdue = await OverdueJobs.ReadAsync(store, delayed, now);
         foreach (var (set, size) in _sharedSizes)
         {
             sizes[set] = size;
@@ -67,10 +79,14 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
 
         // A library's actions can change between two counts.
         _lastOffer = null;
-        return counted.ConvertAll(each =>
+        var queues = counted.ConvertAll(each =>
         {
             var ends = each.Ends.Jobs ?? [.. each.Item.Sets.SelectMany(set => next[set])];
             var row = RowOf(each.Item, sizes, own.Denied, ends, now) with { Appended = AddedOf(each.Item, each.Replies) };
+            if (OverdueIn(each.Item, sizes, overdue) is { } late)
+            {
+                row = row with { Jobs = late.ApplyTo(row.Jobs!) };
+            }
 
             // An empty list has no key. Only the main list of a queue keeps its series then.
             var raw = RawRowsOf(each.Item, sizes, each.Replies).Where((list, index) => list.Depth > 0 || index == 0);
@@ -81,8 +97,10 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
                 RawRows = [.. raw],
                 Gaps = each.Item.Sets.Any(own.Denied.Contains) ? [DeniedGap] : [],
                 LastReadyAt = each.Item.IsUnattended && row.Depth > 0 ? LastReadyAt(ends, now) : null,
+                ReturnedSince = ends.Min(job => job.ReturnedSince),
             };
         });
+        return await library.AddWaitsAsync(queues, now);
 
         ReadyEnds EndsOf(JobLayout layout, RedisResult[] counters) => ReadyEnds.Of(layout, sizes, counters, now);
     }
@@ -118,6 +136,41 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             new SystemQueue($"{command[1]}", command[0] is "XLEN" ? "stream" : "list", SystemStates.Ok, (long?)length, null)),
     ];
 
+    private async Task<long?> ReadSucceededAsync()
+    {
+        var counters = await store.ReadEachAsync(
+            library.AttemptCounters, key => [["GETRANGE", key, 0, 20]], omitsDenied: true);
+        return counters.ConvertAll(each => CounterOf(each.Replies[0])) switch
+        {
+            [var succeeded] => succeeded,
+            [var attempts, var failed] => attempts - failed,
+            _ => null,
+        };
+
+        // A counter that has never been incremented has no key.
+        static long? CounterOf(RedisResult reply) =>
+            !reply.IsNull && long.TryParse($"0{reply}", out var count) ? count : null;
+    }
+
+    /// <param name="own">Of the sets that belong to one queue, and have jobs.</param>
+    /// <returns>Null if a set has not been counted.</returns>
+    private OverdueJobs? OverdueIn(JobLayout layout, Dictionary<JobSet, long?> sizes, Dictionary<JobSet, OverdueJobs?> own)
+    {
+        OverdueJobs? sum = default(OverdueJobs);
+        foreach (var set in layout.Sets.Where(set => set.HasDueTimes))
+        {
+            var tally = _tallies.GetValueOrDefault(set);
+            if (sizes.GetValueOrDefault(set) is null || (set.IsShared && tally?.Counts is null))
+            {
+                return null;
+            }
+
+            sum += tally?.Overdue.GetValueOrDefault(layout.Queue) ?? own.GetValueOrDefault(set, default(OverdueJobs));
+        }
+
+        return sum;
+    }
+
     private async Task<ILookup<JobSet, Job>> ReadEndsAsync(
         IEnumerable<JobLayout> layouts, Dictionary<JobSet, long?> sizes)
     {
@@ -129,9 +182,19 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             ranges.AddRange(ready.SelectMany(set => HeadsOf(set, needsNewest), (set, range) => (set, range)));
         }
 
-        var heads = await new JobReader(store, library).PagesAsync(ranges, abbreviates: true);
-        var jobs = await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times);
+        var jobs = await ReadTimesAsync(ranges);
+
+        // A job that was put back is in front of those that have waited meanwhile.
+        var returned = jobs.Where(job => job.ReturnedSince is not null).Select(job => job.Entry.Set).Distinct()
+            .Where(set => set.Kind == JobSetKind.List && sizes[set] > 2).Take(MaxReturnedLists);
+        jobs.AddRange(await ReadTimesAsync([.. returned.Select(set => (set, set.Range(1, ReturnedSample)))]));
         return jobs.ToLookup(job => job.Entry.Set);
+    }
+
+    private async Task<List<Job>> ReadTimesAsync(List<(JobSet, RedisRange)> ranges)
+    {
+        var heads = await new JobReader(store, library).PagesAsync(ranges, abbreviates: true);
+        return await library.ReadAsync([.. heads.SelectMany(page => page.Entries)], JobDepth.Times);
     }
 
     private RedisRange[] HeadsOf(JobSet set, bool needsNewest) => set.Kind switch
@@ -163,6 +226,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             Blocked = Count(JobStates.Blocked),
             Reserved = Count(JobStates.Reserved),
             Completed = Count(JobStates.Completed),
+            RateLimitMax = layout.Limits.RateMax,
+            RateLimitDurationMs = layout.Limits.RateDurationMs,
+            GlobalConcurrency = layout.Limits.Concurrency,
             States = states,
             Actions = readOnly is null ? offer.Actions : [],
             Version = JobData.Cut(layout.Version, 40),

@@ -23,6 +23,8 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         _poll++;
         await MeasureAsync();
         await CheckNewestAsync();
+        var limit = OverdueJobs.LimitAt(Reader.Now);
+        CheckDue(limit);
         while (HasBudget)
         {
             var due = _slices.Where(slice => slice.IsChanged).MinBy(slice => slice.ReadIn)
@@ -44,6 +46,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
                 Add(counts, queue, jobs);
             }
 
+            Overdue = OverdueAt(limit);
             Publish(counts, _slices.Sum(slice => slice.Size), _slices.SelectMany(slice => slice.Failing));
         }
 
@@ -107,6 +110,42 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         last.IsChanged = last.Failures.IsOpen || (long?)newer[0] > 0;
     }
 
+    /// <summary>Whether all scores of the slice with this index are overdue.</summary>
+    private bool IsPast(int index, DateTimeOffset limit)
+    {
+        var score = Set.DueScoreOf(limit);
+        if (_slices[index].Tie is not null)
+        {
+            return _slices[index].From <= score;
+        }
+
+        return index + 1 < _slices.Count && _slices[index + 1].From <= score;
+    }
+
+    /// <summary>Only one slice can have both overdue and later jobs. Its size does not show how many are overdue.</summary>
+    private void CheckDue(DateTimeOffset limit)
+    {
+        foreach (var (index, slice) in _slices.Index())
+        {
+            if (slice.Tie is null && slice.Due.FirstAt <= limit && !IsPast(index, limit))
+            {
+                slice.IsChanged = true;
+            }
+        }
+    }
+
+    /// <summary>The jobs of a slice that has changed since it was read can have left in time.</summary>
+    private Dictionary<string, OverdueJobs> OverdueAt(DateTimeOffset limit)
+    {
+        Dictionary<string, OverdueJobs> overdue = [];
+        foreach (var (index, slice) in _slices.Index().Where(each => each.Item.Due.FirstAt is not null))
+        {
+            slice.Due.AddTo(overdue, areAllOverdue: !slice.IsChanged && IsPast(index, limit));
+        }
+
+        return overdue;
+    }
+
     /// <summary>Reads one page from a slice and from its neighbors of the same kind, and cuts it into new slices.</summary>
     private async Task ReadAsync(int first)
     {
@@ -163,6 +202,7 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
     private void Note(Slice slice, TalliedJob job, JobEntry entry)
     {
         Add(slice.Counts, job.Queue);
+        slice.Due.Add(job, Reader.Now);
         slice.Failures.Add(job.Queue, entry, store.Time.GetUtcNow());
         if (job.Failing is not null && slice.Failing.Count < RetryLog.ExactJobs)
         {
@@ -208,6 +248,8 @@ internal sealed class ScoreTally(JobStore store, IJobLibrary library, JobSet set
         public Dictionary<string, long> Counts { get; } = [];
 
         public SliceFailures Failures { get; } = new();
+
+        public DueTally Due { get; } = new();
 
         public List<TalliedJob> Failing { get; } = [];
 

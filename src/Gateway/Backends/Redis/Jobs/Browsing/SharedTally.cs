@@ -3,7 +3,11 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Redis;
 
 /// <param name="Queue">Null for a job that is in another state than its set.</param>
-internal readonly record struct TalliedJob(string? Queue, FailingJob? Failing);
+internal readonly record struct TalliedJob(string? Queue, FailingJob? Failing)
+{
+    /// <summary>Null unless the set <see cref="JobSet.HasDueTimes"/>.</summary>
+    public DateTimeOffset? DueAt { get; init; }
+}
 
 /// <summary>Counts the jobs of each queue in a set that all queues share. Each poll reads a limited number of entries and bytes.</summary>
 internal abstract class SharedTally(JobReader reader, JobSet set)
@@ -31,6 +35,9 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
 
     /// <summary>The jobs that wait for a retry, by queue. It is replaced with <see cref="Counts"/>.</summary>
     public ILookup<string?, FailingJob>? Failing { get; private set; }
+
+    /// <summary>The queues that have overdue jobs. It is replaced with <see cref="Counts"/>.</summary>
+    public Dictionary<string, OverdueJobs> Overdue { get; protected set; } = [];
 
     /// <summary>Whether the set has changed in ways that <see cref="Counts"/> does not reflect yet.</summary>
     public bool IsCounting { get; protected set; }
@@ -60,6 +67,7 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
         {
             Reset();
             Failures = new();
+            Overdue = [];
             _queues.Clear();
             IsCounting = false;
             Publish([], 0, []);
@@ -115,6 +123,9 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
         return entries.ConvertAll(entry => _queues.GetValueOrDefault(entry.Identity));
     }
 
-    private TalliedJob QueueOf(Job job) =>
-        job.State == set.State ? new(job.Queue, FailingJob.Of(job, reader.Now)) : default;
+    private TalliedJob QueueOf(Job job)
+    {
+        TalliedJob tallied = job.State == set.State ? new(job.Queue, FailingJob.Of(job, reader.Now)) : default;
+        return set.HasDueTimes && job.State != JobStates.Active ? tallied with { DueAt = job.RunAt } : tallied;
+    }
 }

@@ -7,11 +7,13 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
 
     private Pass? _pass;
     private (long Signature, DateTimeOffset At) _counted;
+    private DateTimeOffset? _nextDueAt;
 
     protected override async Task ContinueAsync()
     {
         var signature = Size <= Small ? 0 : (await Reader.MeasureAsync([Set])).Signature;
-        if (Size > Small && _pass is null && signature == _counted.Signature && store.Time.GetUtcNow() - _counted.At < MaxAge)
+        var isUnchanged = signature == _counted.Signature && !(_nextDueAt <= OverdueJobs.LimitAt(Reader.Now));
+        if (Size > Small && _pass is null && isUnchanged && store.Time.GetUtcNow() - _counted.At < MaxAge)
         {
             return;
         }
@@ -26,6 +28,7 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
             foreach (var job in await QueuesOfAsync(entries))
             {
                 Add(pass.Counts, job.Queue);
+                pass.Due.Add(job, Reader.Now);
                 if (job.Failing is not null && pass.Failing.Count < RetryLog.MaxJobs)
                 {
                     pass.Failing.Add(job);
@@ -41,6 +44,10 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
         }
 
         _counted = (pass.Signature, store.Time.GetUtcNow());
+        _nextDueAt = pass.Due.NextAt;
+        Dictionary<string, OverdueJobs> overdue = [];
+        pass.Due.AddTo(overdue, areAllOverdue: false);
+        Overdue = overdue;
         Publish(pass.Counts, pass.Walk.Scanned, pass.Failing);
     }
 
@@ -53,6 +60,8 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
     private sealed record Pass(JobWalk Walk, long Signature)
     {
         public Dictionary<string, long> Counts { get; } = [];
+
+        public DueTally Due { get; } = new();
 
         public List<TalliedJob> Failing { get; } = [];
     }

@@ -27,10 +27,13 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     private const int MaxVanished = 200;
 
     /// <summary>The score of a delayed job is its due time in milliseconds, multiplied by this number.</summary>
-    private const double ScorePerMs = 4096;
+    private const long ScorePerMs = 4096;
 
     private static readonly string[] Times =
-        ["opts", "timestamp", "processedOn", "retriedOn", "finishedOn", "attemptsMade", "atm"];
+    [
+        "opts", "timestamp", "processedOn", "retriedOn", "finishedOn", "attemptsMade", "atm", "ats", "delay", "stc",
+        "stalledCounter",
+    ];
     private static readonly string[] Brief =
         [.. Times, "name", "priority", "failedReason", "parentKey", "pb", "deid"];
     private static readonly string[] Payloads = ["data", "progress", "returnvalue"];
@@ -159,7 +162,11 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     [
         new(JobStates.Ready, $"{queue}:wait", JobSetKind.List, IsReversed: true),
         new(JobStates.Ready, $"{queue}:paused", JobSetKind.List, IsReversed: true),
-        new(JobStates.Delayed, $"{queue}:delayed", JobSetKind.SortedSet),
+        new(JobStates.Delayed, $"{queue}:delayed", JobSetKind.SortedSet)
+        {
+            HasDueTimes = true,
+            DueScale = 1000 * ScorePerMs,
+        },
         new(JobStates.Active, $"{queue}:active", JobSetKind.List, IsReversed: true),
         new(JobStates.Failed, $"{queue}:failed", JobSetKind.SortedSet, IsReversed: true) { ScoresPerSecond = 1000 },
         new(JobStates.Completed, $"{queue}:completed", JobSetKind.SortedSet, IsReversed: true),
@@ -167,10 +174,13 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     /// <summary>The commands whose replies <see cref="IsBullMq"/> takes.</summary>
     protected static object[][] KindCommands(string queue) =>
-        [["HMGET", $"{queue}:meta", "version", "paused", "opts.maxLenEvents"], ["TYPE", $"{queue}:events"]];
+    [
+        ["HMGET", $"{queue}:meta", "version", "paused", "opts.maxLenEvents", "max", "duration", "concurrency"],
+        ["TYPE", $"{queue}:events"],
+    ];
 
     /// <summary>Bull also writes <c>paused</c> to a hash <c>meta</c>, but has no other field there and no event stream.</summary>
-    protected static bool IsBullMq(RedisResult[] replies) => RedisServers.Items(replies[0]) is [var version, var paused, var maxEvents]
+    protected static bool IsBullMq(RedisResult[] replies) => RedisServers.Items(replies[0]) is [var version, var paused, var maxEvents, ..]
         && (NamesBullMq($"{version}") || !maxEvents.IsNull || (!paused.IsNull && $"{replies[^1]}" == "stream"));
 
     protected static bool NamesBullMq(string? version) =>
@@ -224,24 +234,7 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         }
     }
 
-    /// <summary>A manual retry removes <c>processedOn</c>. A job that postpones itself uses no attempt.</summary>
-    private static FailingJob? FailingOf(JobEntry entry, JobFields job, JsonElement options)
-    {
-        var attempts = job.Number("atm") ?? job.Number("attemptsMade");
-        var hasRetries = attempts > 0 && attempts < options.NumberOf("attempts");
-        if (!hasRetries || job.Time("finishedOn") is not null || job.Time("processedOn") is not { } startedAt)
-        {
-            return null;
-        }
-
-        // An active job has the start of its next attempt.
-        return new(entry.Text, attempts, entry.Set.State == JobStates.Active ? null : startedAt)
-        {
-            NotBefore = JobData.TimeOf(job.Number("timestamp") + (options.NumberOf("delay") ?? 0)),
-        };
-    }
-
-    private static Job JobOf(JobEntry entry, JobFields job, JobDepth depth)
+    private Job JobOf(JobEntry entry, JobFields job, JobDepth depth)
     {
         if (job.IsEmpty)
         {
@@ -249,6 +242,8 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         }
 
         var (options, created) = (JobData.Json(job.Bytes("opts")), job.Number("timestamp"));
+        var runAt = JobData.TimeOf(entry.Number / ScorePerMs);
+        var times = new BullTimes(entry, job, options, runAt);
         return new(entry, entry.Text)
         {
             Name = job["name"] is not "__default__" and var name ? name : null,
@@ -261,12 +256,13 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
             Attempts = job.Number("atm") ?? job.Number("attemptsMade") ?? 0,
             MaxAttempts = Math.Max(options.NumberOf("attempts") ?? 1, 1),
             CreatedAt = JobData.TimeOf(created),
-            ReadyAt = new[] { JobData.TimeOf(created + (options.NumberOf("delay") ?? 0)), job.Time("processedOn"), job.Time("retriedOn") }.Max(),
-            RunAt = JobData.TimeOf(entry.Number / ScorePerMs),
+            ReadyAt = times.ReadyAt,
+            ReturnedSince = times.ReturnedSince,
+            RunAt = runAt,
             StartedAt = job.Time("processedOn"),
             FinishedAt = job.Time("finishedOn"),
             Error = job["failedReason"],
-            Failing = FailingOf(entry, job, options),
+            Failing = times.FailingAt(store.Time.GetUtcNow()),
             ParentKey = job["parentKey"],
             StackTrace = JobData.Json(job.Bytes("stacktrace")).Elements().LastOrDefault().AsText(),
             Details =

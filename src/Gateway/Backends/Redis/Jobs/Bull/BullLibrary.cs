@@ -19,6 +19,9 @@ internal sealed class BullLibrary(JobStore store, string[] prefixes) : BullFamil
 
     public bool OwnsChannel(string channel) => Owns(channel);
 
+    public Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) =>
+        BullThrottling.AddAsync(new(Store, this), Store, queues, now);
+
     protected override bool IsCandidate(string queue) => PrefixOf(queue)?.Length < queue.Length;
 
     protected override async Task<List<JobLayout>> DescribeAsync(List<string> candidates) =>

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
@@ -25,6 +26,9 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
 
     protected override bool HasFlows => true;
 
+    public Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) =>
+        BullMqThrottling.AddAsync(Store, queues, now);
+
     protected override bool IsCandidate(string queue) => queue.LastIndexOf(':') is > 0 and var colon && colon < queue.Length - 1;
 
     protected override async Task<List<JobLayout>> DescribeAsync(List<string> candidates)
@@ -35,7 +39,15 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
         _sinceVersion5.ExceptWith(candidates.Except(unversioned));
         var unknown = unversioned.Except(_sinceVersion5).ToList();
         _sinceVersion5.UnionWith(await new BullMqVersions(Store).FindSinceVersion5Async(unknown));
-        return queues.ConvertAll(queue => Describe(queue.Name, (string?)queue.Meta[0], isPaused: !queue.Meta[1].IsNull));
+        return queues.ConvertAll(
+            queue => Describe(queue.Name, (string?)queue.Meta[0], isPaused: !queue.Meta[1].IsNull, LimitsOf(queue.Meta)));
+    }
+
+    private static JobLimits LimitsOf(RedisResult[] meta)
+    {
+        return new(NumberOf(meta[3]), NumberOf(meta[4]), NumberOf(meta[5]));
+
+        static long? NumberOf(RedisResult field) => (long?)JobData.NumberOf((string?)field);
     }
 
     /// <summary>A version that names BullMQ identifies it without the type of the event stream.</summary>
@@ -45,10 +57,11 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
         return NamesBullMq(EarlierOf(queue)?.Option) ? commands[..1] : commands;
     }
 
-    private JobLayout Describe(string queue, string? recorded, bool isPaused)
+    private JobLayout Describe(string queue, string? recorded, bool isPaused, JobLimits limits)
     {
         var earlier = EarlierOf(queue);
-        if (earlier?.Version is not null && earlier.Option == recorded && earlier.IsPaused == isPaused)
+        if (earlier?.Version is not null && earlier.Option == recorded && earlier.IsPaused == isPaused
+            && earlier.Limits == limits)
         {
             return earlier;
         }
@@ -62,6 +75,7 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
         return new(queue, queue[(queue.LastIndexOf(':') + 1)..], queue + ":", sets)
         {
             IsPaused = isPaused,
+            Limits = limits,
             Version = version,
             Option = recorded ?? "",
             LengthCommands = [["XLEN", $"{queue}:events"]],

@@ -29,7 +29,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
     private readonly JobSet[] _unacked =
     [
         new(JobStates.Delayed, prefix + "unacked", JobSetKind.Hash) { IsShared = true },
-        new(JobStates.Reserved, prefix + "unacked", JobSetKind.Hash) { IsShared = true },
+        new(JobStates.Reserved, prefix + "unacked", JobSetKind.Hash) { IsShared = true, HasDueTimes = true },
     ];
 
     private volatile Installation _known = new([], [], []);

@@ -107,7 +107,7 @@ internal sealed class HangfireInspector : IJobInspector
                let call = JobData.Json((byte[]?)each.Replies.FirstOrDefault())
                let type = (call.TextOf("Type") ?? call.TextOf("t"))?.Split(',')[0]
                let name = type is null ? null : $"{type}.{call.TextOf("Method") ?? call.TextOf("m")}"
-               let queue = any.RowOf(call.TextOf("Queue") ?? call.TextOf("q") ?? fields["Queue"] ?? HangfireJob.DefaultQueue)
+               let queue = any.RowOf(HangfireSchedules.QueueOf(call, fields["Queue"]))
                select new JobSchedule(queue, each.Item.Item.Id, name, fields.Time("NextExecution"), fields.Time("LastExecution"))
                {
                    Library = JobLibraries.Hangfire,

@@ -8,7 +8,12 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
 
     private readonly JobSet[] _shared =
     [
-        new(JobStates.Delayed, prefix + "schedule", JobSetKind.SortedSet) { IsShared = true, IsQualified = true },
+        new(JobStates.Delayed, prefix + "schedule", JobSetKind.SortedSet)
+        {
+            IsShared = true,
+            IsQualified = true,
+            HasDueTimes = true,
+        },
         new(JobStates.Blocked, prefix + "awaiting", JobSetKind.SortedSet) { IsShared = true },
         new(JobStates.Active, prefix + "processing", JobSetKind.SortedSet) { IsShared = true },
         new(JobStates.Failed, prefix + "failed", JobSetKind.SortedSet, IsReversed: true)
@@ -25,9 +30,12 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
 
     public string Title => "Hangfire";
 
-    public IEnumerable<string> Registries => [prefix + "queues", prefix + "servers", prefix + "schedule"];
+    public IEnumerable<string> Registries =>
+        [prefix + "queues", prefix + "servers", prefix + "schedule", prefix + "recurring-jobs"];
 
     public IReadOnlyList<JobSet> SharedSets => _known is null ? [] : _shared;
+
+    public string[] AttemptCounters => _known is null ? [] : [prefix + "stats:succeeded"];
 
     public bool HasIds => true;
 
@@ -54,9 +62,14 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
                       from queue in JobData.Strings(server.Replies[1]).Distinct()
                       select queue).CountBy(queue => queue).ToDictionary();
         var queues = (await store.MembersAsync(prefix + "queues")).Union(served.Keys).ToList();
-        _known = new(served);
-        return queues;
+        var overdue = await HangfireSchedules.ReadOverdueAsync(store, prefix);
+        _known = new(served, overdue);
+        return [.. queues.Union(overdue.Keys)];
     }
+
+    /// <summary>A recurring job has no job before its run, so it is in no set.</summary>
+    public Task<List<JobQueue>> AddWaitsAsync(List<JobQueue> queues, DateTimeOffset now) =>
+        Task.FromResult(queues.ConvertAll(WithRecurringJobs));
 
     public JobLayout LayoutOf(string queue) => new(
         $"{(prefix == "{hangfire}:" ? "" : prefix)}hangfire:{queue}", queue, prefix,
@@ -92,5 +105,16 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
         _ => [],
     };
 
-    private sealed record Installation(Dictionary<string, int> Workers);
+    private JobQueue WithRecurringJobs(JobQueue queue)
+    {
+        var jobs = queue.Row.Jobs!;
+        if (jobs.Overdue is not { } count || !_known!.OverdueSchedules.TryGetValue(jobs.Queue, out var recurring))
+        {
+            return queue;
+        }
+
+        return queue.With((recurring + new OverdueJobs(count, jobs.OldestOverdueAt)).ApplyTo(jobs));
+    }
+
+    private sealed record Installation(Dictionary<string, int> Workers, Dictionary<string, OverdueJobs> OverdueSchedules);
 }

@@ -7,7 +7,10 @@ namespace Quorate.Gateway.Redis;
 internal static class RqJob
 {
     private static readonly string[] Times =
-        ["created_at", "enqueued_at", "started_at", "ended_at", "origin", "status", "retries_left", "repeats_left"];
+    [
+        "created_at", "enqueued_at", "started_at", "ended_at", "origin", "status", "retries_left", "repeats_left",
+        "number_of_retries",
+    ];
 
     private static readonly string[] Brief =
         [.. Times, "description", "exc_info", "worker_name", "dependency_ids"];
@@ -108,14 +111,10 @@ internal static class RqJob
         // RQ leaves an entry in these registries when its id is enqueued again. Workers and the scheduler follow the other sets.
         var isRegistry = entry.Set.State is JobStates.Failed or JobStates.Completed or JobStates.Blocked;
         var state = StateOf(job["status"]);
-
-        // RQ counts no attempts. A job that has ended and waits again is being retried, unless it repeats.
-        var isRetried = job.Time("ended_at") is not null && job.Number("retries_left") is not null
-            && job.Number("repeats_left") is null && state is JobStates.Delayed or JobStates.Ready or JobStates.Active;
-        var failing = new FailingJob(IdOf(entry), null, job.Time("ended_at")) { NotBefore = job.Time("created_at") };
         return new(entry, IdOf(entry))
         {
-            Failing = isRetried ? failing : null,
+            Failing = FailingOf(IdOf(entry), job, state),
+            Attempts = job.Number("number_of_retries"),
             Name = RqFunction.NameIn(job.Bytes("data")),
             Arguments = job.Bytes("data") ?? [],
             Decompress = JobData.Inflate,
@@ -134,6 +133,27 @@ internal static class RqJob
                 ("call", job["description"]), ("worker", job["worker_name"]), ("retriesLeft", job["retries_left"]), ("dependsOn", job["dependency_ids"]),
             ],
             Hint = $"{job["created_at"]} {job["status"]}",
+        };
+    }
+
+    /// <summary>A job that has ended and waits again is being retried, unless it repeats.</summary>
+    private static FailingJob? FailingOf(string id, JobFields job, string? state)
+    {
+        // A job that raises an exception uses up retries_left. One that returns Retry increments number_of_retries.
+        var left = job.Number("retries_left");
+        var requested = job.Number("number_of_retries") ?? 0;
+        var endedAt = job.Time("ended_at");
+        var hasEnded = endedAt is not null || (requested > 0 && state == JobStates.Delayed);
+        var waits = state is JobStates.Delayed or JobStates.Ready or JobStates.Active;
+        if (!hasEnded || !waits || (left is null && requested <= 0) || job.Number("repeats_left") is not null)
+        {
+            return null;
+        }
+
+        return new(id, requested - (left ?? 0), endedAt)
+        {
+            FirstAt = requested == 1 && left is null ? endedAt : null,
+            NotBefore = job.Time("created_at"),
         };
     }
 

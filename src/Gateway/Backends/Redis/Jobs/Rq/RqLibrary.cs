@@ -57,7 +57,7 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
         prefix + queue, queue, prefix,
         [
             new(JobStates.Ready, $"{prefix}queue:{queue}", JobSetKind.List),
-            new(JobStates.Delayed, $"{prefix}scheduled:{queue}", JobSetKind.SortedSet),
+            new(JobStates.Delayed, $"{prefix}scheduled:{queue}", JobSetKind.SortedSet) { HasDueTimes = true },
             new(JobStates.Blocked, prefix + Deferred + queue, JobSetKind.SortedSet),
             new(JobStates.Active, $"{prefix}wip:{queue}", JobSetKind.SortedSet),
             new(JobStates.Failed, $"{prefix}failed:{queue}", JobSetKind.SortedSet, IsReversed: true) { Expires = true },

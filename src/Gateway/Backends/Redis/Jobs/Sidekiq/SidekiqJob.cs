@@ -125,20 +125,24 @@ internal static class SidekiqJob
         // ActiveJob's retry_on rescues the error, and enqueues a new Sidekiq job with the same job_id.
         var active = job.Member("args").Elements().FirstOrDefault();
         id = active.TextOf("job_class") is null ? id : active.TextOf("job_id") ?? id;
+
+        // A continuation also records each interruption there, although nothing has failed.
+        var rescued = active.Member("exception_executions").MembersExcept()
+            .Where(each => !each.Key.StartsWith("Interrupted", StringComparison.Ordinal)).ToList();
+        var rescues = rescued.Sum(each => JobData.NumberOf(each.Value.AsText()) ?? 1);
         if (job.NumberOf("retry_count") is >= 0 and var retries)
         {
-            return new(id, retries + 1, FailureTimeOf(job)) { FirstAt = JobData.TimeOf(job.NumberOf("failed_at")) };
+            return new(id, rescues + retries + 1, FailureTimeOf(job)) { FirstAt = JobData.TimeOf(job.NumberOf("failed_at")) };
         }
 
-        var rescued = active.Member("exception_executions").MembersExcept();
         if (rescued.Count == 0)
         {
             return null;
         }
 
         // The keys are the classes that retry_on names. The message is not stored.
-        var error = JobData.Cut(rescued.Keys.Last().Trim('[', ']'), Job.ListedBytes);
-        return new(id, active.NumberOf("executions"), JobData.TimeOf(job.NumberOf("created_at"))) { Error = error };
+        var error = JobData.Cut(rescued[^1].Key.Trim('[', ']'), Job.ListedBytes);
+        return new(id, rescues, JobData.TimeOf(job.NumberOf("created_at"))) { Error = error };
     }
 
     private static DateTimeOffset? FailureTimeOf(JsonElement job) =>

@@ -9,8 +9,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
 
     private readonly JobSet[] _sorted =
     [
-        new(JobStates.Delayed, prefix + "schedule", JobSetKind.SortedSet) { IsShared = true },
-        new(JobStates.Retrying, prefix + "retry", JobSetKind.SortedSet) { IsShared = true },
+        new(JobStates.Delayed, prefix + "schedule", JobSetKind.SortedSet) { IsShared = true, HasDueTimes = true },
+        new(JobStates.Retrying, prefix + "retry", JobSetKind.SortedSet) { IsShared = true, HasDueTimes = true },
         new(JobStates.Failed, prefix + "dead", JobSetKind.SortedSet, IsReversed: true)
         {
             IsShared = true,
@@ -27,6 +27,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     public IEnumerable<string> Registries => Fixed.Select(key => prefix + key);
 
     public IReadOnlyList<JobSet> SharedSets => _known is { } known ? [.. _sorted, .. known.Work] : [];
+
+    public string[] AttemptCounters => _known is null ? [] : [prefix + "stat:processed", prefix + "stat:failed"];
 
     public bool HasIds => false;
 

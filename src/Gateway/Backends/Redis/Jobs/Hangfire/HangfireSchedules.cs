@@ -1,0 +1,38 @@
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Hangfire's recurring jobs. The score of each is the time of its next run, or not positive if it has none.</summary>
+internal static class HangfireSchedules
+{
+    private const int MaxOverdue = 1000;
+    private const int MaxCallBytes = 2 << 10;
+
+    /// <param name="call">The field <c>Job</c>, whose queue takes precedence.</param>
+    /// <param name="stored">The field <c>Queue</c>.</param>
+    public static string QueueOf(JsonElement call, string? stored) =>
+        call.TextOf("Queue") ?? call.TextOf("q") ?? stored ?? HangfireJob.DefaultQueue;
+
+    /// <summary>Counts the recurring jobs whose run no server has started, by queue.</summary>
+    public static async Task<Dictionary<string, OverdueJobs>> ReadOverdueAsync(JobStore store, string prefix)
+    {
+        var limit = OverdueJobs.LimitAt(store.Time.GetUtcNow()).ToUnixTimeSeconds();
+        var due = await store.ReadEachAsync(
+            [prefix + "recurring-jobs"],
+            key => [["ZRANGEBYSCORE", key, "(0", limit, "WITHSCORES", "LIMIT", 0, MaxOverdue]],
+            omitsDenied: true);
+        var runs = JobData.Strings(due[0].Replies[0]).Chunk(2)
+            .Select(pair => (Key: $"{prefix}recurring-job:{pair[0]}", At: JobData.TimeOf(pair[1])));
+        var stored = await store.ReadEachAsync(
+            runs, run => [["HSTRLEN", run.Key, "Job"], ["HGET", run.Key, "Queue"]], omitsDenied: true);
+        var calls = await store.ReadEachAsync(
+            stored.Where(each => (long?)each.Replies[0] > 0),
+            each => (long?)each.Replies[0] <= MaxCallBytes ? [["HGET", each.Item.Key, "Job"]] : []);
+        Dictionary<string, OverdueJobs> overdue = [];
+        foreach (var ((run, fields), call) in calls)
+        {
+            var queue = QueueOf(JobData.Json((byte[]?)call.FirstOrDefault()), (string?)fields[1]);
+            overdue[queue] = overdue.GetValueOrDefault(queue) + new OverdueJobs(1, run.At);
+        }
+
+        return overdue;
+    }
+}
