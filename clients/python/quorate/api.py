@@ -633,6 +633,12 @@ class MissingRegion(TypedDict):
     reason: NotRequired[str | None]
 
 
+TimeGap = TypedDict("TimeGap", {
+    "from": str,
+    "to": str,
+})
+
+
 class PageOfBlobView(TypedDict):
     #: At most `limit` items (default 100, at most 1000), in the list's own order.
     items: list[BlobView]
@@ -642,6 +648,8 @@ class PageOfBlobView(TypedDict):
     total: int | None
     #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
     missing: NotRequired[list[MissingRegion] | None]
+    #: In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
+    gaps: NotRequired[list[TimeGap] | None]
 
 
 class PageOfCollectionView(TypedDict):
@@ -653,6 +661,8 @@ class PageOfCollectionView(TypedDict):
     total: int | None
     #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
     missing: NotRequired[list[MissingRegion] | None]
+    #: In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
+    gaps: NotRequired[list[TimeGap] | None]
 
 
 class PageOfConflictView(TypedDict):
@@ -664,6 +674,8 @@ class PageOfConflictView(TypedDict):
     total: int | None
     #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
     missing: NotRequired[list[MissingRegion] | None]
+    #: In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
+    gaps: NotRequired[list[TimeGap] | None]
 
 
 class PageOfDocumentView(TypedDict):
@@ -675,6 +687,8 @@ class PageOfDocumentView(TypedDict):
     total: int | None
     #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
     missing: NotRequired[list[MissingRegion] | None]
+    #: In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
+    gaps: NotRequired[list[TimeGap] | None]
 
 
 class PostTransferRequest(TypedDict):

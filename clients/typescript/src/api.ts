@@ -604,6 +604,11 @@ export interface MissingRegion {
   reason?: string | null;
 }
 
+export interface TimeGap {
+  from: string;
+  to: string;
+}
+
 export interface PageOfBlobView {
   /** At most `limit` items (default 100, at most 1000), in the list's own order. */
   items: Array<BlobView>;
@@ -613,6 +618,8 @@ export interface PageOfBlobView {
   total: number | null;
   /** In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded. */
   missing?: Array<MissingRegion> | null;
+  /** In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found. */
+  gaps?: Array<TimeGap> | null;
 }
 
 export interface PageOfCollectionView {
@@ -624,6 +631,8 @@ export interface PageOfCollectionView {
   total: number | null;
   /** In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded. */
   missing?: Array<MissingRegion> | null;
+  /** In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found. */
+  gaps?: Array<TimeGap> | null;
 }
 
 export interface PageOfConflictView {
@@ -635,6 +644,8 @@ export interface PageOfConflictView {
   total: number | null;
   /** In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded. */
   missing?: Array<MissingRegion> | null;
+  /** In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found. */
+  gaps?: Array<TimeGap> | null;
 }
 
 export interface PageOfDocumentView {
@@ -646,6 +657,8 @@ export interface PageOfDocumentView {
   total: number | null;
   /** In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded. */
   missing?: Array<MissingRegion> | null;
+  /** In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found. */
+  gaps?: Array<TimeGap> | null;
 }
 
 export interface PostTransferRequest {

@@ -15,6 +15,13 @@ public sealed record Page<T>(IReadOnlyList<T> Items, string? NextCursor, long? T
     /// <summary>In the audit log: where the available records end. Absent before that page, and if no record after <c>from</c> can be missing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AuditEnd? End { get; init; }
+
+    /// <summary>
+    /// In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the
+    /// other filters. They can reach beyond this page. Absent if none was found.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TimeGap>? Gaps { get; init; }
 }
 
 /// <summary>What can be shown beside that of other regions.</summary>

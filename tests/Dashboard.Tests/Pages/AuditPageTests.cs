@@ -25,6 +25,17 @@ public class AuditPageTests : ConsoleContext
         Assert.Equal($"{Routes.AuditExport}?level=manage", Find(page, "audit-export").GetAttribute("href"));
     }
 
+    [Fact]
+    public void CorruptRecords_AreANotice()
+    {
+        var entries = new Page<AuditEntry>([Forced], null) { Gaps = [new(Forced.At, Forced.At)] };
+        Gateway.Answer("GET", $"{Routes.Audit}?limit=100", entries);
+
+        var page = Open<AuditPage>("/audit");
+
+        Assert.Matches("around .*12:00.* are corrupt", Find(page, "list-gap").TextContent);
+    }
+
     [Theory]
     [InlineData("/audit?level=manage", "level=manage&", "lock_force_released", "lock force released")]
     [InlineData("/audit", "", "messages_awaited", "waited for messages")]

@@ -42,6 +42,18 @@ public class TimelinePageTests : ConsoleContext
     }
 
     [Fact]
+    public void CorruptEntries_AreANotice_AndAreHatchedInTheHistogram()
+    {
+        Assert.Empty(All(Show(), "list-gap"));
+        Gateway.Answer("GET", Routes.Timeline, View([Forced, Stopped]) with { Gaps = [new(Stopped.At, Forced.At)] });
+
+        var page = Open<TimelinePage>("/timeline");
+
+        Assert.Matches("between .*12:03.* and .*13:58.* are corrupt", Find(page, "list-gap").TextContent);
+        Assert.Equal("6900000", Find(page, "unrecorded").GetAttribute("data-ms"));
+    }
+
+    [Fact]
     public void ForceRelease_NamesItsOperator_InOneRow()
     {
         Answer("", new AuditedAction("forceReleaseLock", "locks/jobs%2Fnightly", "done", null).ToEvent(Forced.At, "admin"), Forced);

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Net;
+using Quorate.Gateway.Api.Problems;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Records;
@@ -11,6 +12,7 @@ namespace Quorate.Gateway.Tests.Archive;
 [Collection(nameof(Databases))]
 public sealed class CorruptionTests(Databases databases)
 {
+    private const int PageBytes = 4096;
     private const string Heartbeat = "quorate_has_quorum";
     private const string Chart = $"{Routes.Series}?query={Heartbeat}";
 
@@ -109,6 +111,100 @@ public sealed class CorruptionTests(Databases databases)
         var read = archive.Store.ScanAsync(new(RecordKinds.Change, "eu", null, null), null, default);
 
         Assert.Equal(600, await read.Select(row => row.Read<EventView>()).CountAsync());
+        Assert.Equal([new(change.At, change.At)], (await ChangesAsync(archive)).Gaps!.Distinct());
+    }
+
+    [Fact]
+    public async Task SqlitePage_OfRecords_CostsOnlyItsRows_AndIsAGapInTheList()
+    {
+        using var archive = new TestArchive();
+        var start = archive.Clock.Now;
+        await archive.AppendAsync([], [.. Enumerable.Range(0, 900).Select(Change)]);
+        Assert.Null((await ChangesAsync(archive)).Gaps);
+        var lost = await RuinPageAsync(archive, "change 450");
+
+        var page = await ChangesAsync(archive);
+
+        var gap = Assert.Single(page.Gaps!);
+        Assert.Equal(900 - lost, page.Items.Count);
+        Assert.Equal(lost - 1, (gap.To - gap.From).TotalSeconds);
+        Assert.InRange(start.AddSeconds(450), gap.From, gap.To);
+        await archive.AppendAsync([], [Change(900)]);
+        Assert.Equal("change 900", (await ChangesAsync(archive)).Items[0].Message);
+
+        RecordRow Change(int i)
+        {
+            var change = new EventView(0, start.AddSeconds(i), "system.key.changed", "info", "k", $"change {i}");
+            return RecordRow.Of(RecordKinds.Change, "eu", change.At, RecordRow.KeyOf(i), change);
+        }
+    }
+
+    [Fact]
+    public async Task SqlitePage_OfBlocks_IsAGapInTheChart()
+    {
+        using var archive = new TestArchive();
+        var start = archive.Clock.Now;
+        archive.Clock.Now = start.AddMinutes(16);
+        List<long> times = [.. Enumerable.Range(0, 900).Select(second => start.ToUnixTimeSeconds() + second)];
+        var values = times.ConvertAll(_ => 1.0);
+        await archive.AppendAsync([new("eu", "depth", times, values), new("eu", Heartbeat, times, values)]);
+        await archive.RollUpAsync();
+
+        // Between two fillers, the block has a page of its own.
+        await archive.SqlAsync($"""
+            INSERT INTO blocks VALUES (1, 1, 1, 0, zeroblob(4020));
+            UPDATE blocks SET rowid = 1000, data = CAST(data || 'marker' AS BLOB) WHERE step = 1
+                AND at = {times[300]} AND metric = {BlockRow.MetricOf("eu", "depth")};
+            INSERT INTO blocks VALUES (1, 2, 1, 0, zeroblob(4020));
+            """);
+        await RuinPageAsync(archive, "marker");
+
+        var chart = await archive.ChartAsync(start, start.AddMinutes(15));
+
+        Assert.Equal([new(start.AddSeconds(300), start.AddSeconds(600))], chart.Gaps);
+        Assert.NotEmpty(Assert.Single(chart.Lines).Points);
+    }
+
+    [Fact]
+    public async Task SqlitePage_OfAnIndex_FailsWithTheRemedy()
+    {
+        using var archive = new TestArchive();
+        await archive.AppendAsync([]);
+        var root = await archive.SqlAsync("SELECT rootpage FROM sqlite_master WHERE name = 'sqlite_autoindex_records_1'");
+        await EditFileAsync(archive, file => file.AsSpan((int)(root - 1) * PageBytes, PageBytes).Clear());
+
+        var failure = await Assert.ThrowsAsync<RefusedRequestException>(() => ChangesAsync(archive));
+
+        Assert.Contains("file is corrupt", failure.Message);
+        Assert.Contains("archive_behind", failure.Message);
+    }
+
+    [Fact]
+    public async Task Gateway_WithCorruptLines_ReportsTheirGaps_InTheTimelineAndTheAuditLog()
+    {
+        await using var cluster = await ClusterFixture.StartAsync([.. Quickly, "--Auth:Mode=Tokens"]);
+        var data = Path.GetDirectoryName(cluster.Service<ArchiveOptions>().Directory)!;
+        foreach (var role in (string[])["lost", "kept"])
+        {
+            (await cluster.Api.PutAsync(Routes.Role(role), """{"grants":[]}""")).Ok();
+            await HistoryTests.AwaitAsync(cluster, Routes.Audit, $"roles/{role}");
+        }
+
+        Assert.DoesNotContain("\"gaps\"", (await cluster.Api.GetAsync(Routes.Audit)).Text);
+        Assert.DoesNotContain("\"gaps\"", (await cluster.Api.GetAsync(Routes.Timeline)).Text);
+
+        await cluster.RestartAfterAsync(async () =>
+        {
+            await File.AppendAllTextAsync(Path.Combine(data, "timeline.jsonl"), "\n{}");
+            var acts = Directory.GetFiles(Path.Combine(data, "audit", "acts")).Single();
+            await File.WriteAllTextAsync(acts, (await File.ReadAllTextAsync(acts)).Replace("roles/lost", "\0"));
+        });
+
+        foreach (var list in (string[])[Routes.Timeline, Routes.Audit])
+        {
+            Assert.Equal(1, (await cluster.Api.GetAsync(list)).Ok()["gaps"].GetArrayLength());
+            Assert.DoesNotContain("\"gaps\"", (await cluster.Api.GetAsync($"{list}?to=2020-01-01T00:00:00Z")).Ok().Text);
+        }
     }
 
     [Fact]
@@ -200,6 +296,34 @@ public sealed class CorruptionTests(Databases databases)
         await cluster.Api.GetAsync("/metrics");
 
         Assert.Equal(2, _log.Lines.Count(line => line.Contains("quorate_broken")));
+    }
+
+    private static Task<Page<EventView>> ChangesAsync(TestArchive archive) => archive.Store.PageAsync<EventView>(
+        new(RecordKinds.Change, "eu", null, null), new(1000, null, false), _ => true, default);
+
+    /// <summary>Overwrites the page that contains a string with zeros.</summary>
+    /// <returns>The number of rows that it had.</returns>
+    private static async Task<int> RuinPageAsync(TestArchive archive, string text)
+    {
+        var rows = 0;
+        await EditFileAsync(archive, file =>
+        {
+            var at = file.AsSpan().LastIndexOf(System.Text.Encoding.UTF8.GetBytes(text));
+            var page = file.AsSpan(at - (at % PageBytes), PageBytes);
+            rows = System.Buffers.Binary.BinaryPrimitives.ReadUInt16BigEndian(page[3..]);
+            page.Clear();
+        });
+        return rows;
+    }
+
+    private static async Task EditFileAsync(TestArchive archive, Action<byte[]> edit)
+    {
+        // The last connection to close moves the write-ahead log into the file.
+        SqliteArchive.ClosePool(archive.Options.Directory);
+        var path = SqliteArchive.FileIn(archive.Options.Directory);
+        var file = await File.ReadAllBytesAsync(path);
+        edit(file);
+        await File.WriteAllBytesAsync(path, file);
     }
 
     private static string Literal(string kind, byte[] data) =>

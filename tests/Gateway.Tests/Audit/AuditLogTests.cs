@@ -74,6 +74,21 @@ public sealed class AuditLogTests : IDisposable
         Assert.Equal(2, log.Before(long.MaxValue, null, []).Count());
 
         Assert.Equal([3], lines);
+        Assert.Equal([new(Entry(1).At, Entry(3).At)], log.Gaps());
+    }
+
+    [Fact]
+    public void Line_ThatIsCorrupt_IsAGap_AlsoForAFilterThatMatchesNothing()
+    {
+        using var log = new AuditLog(_directory, MaxBytes);
+        log.Append(Lines([Entry(1), Entry(2), Entry(3)]), Position(1));
+        Assert.Equal(3, log.Before(long.MaxValue, null, []).Count());
+        Assert.Empty(log.Gaps());
+        SharedFile.WriteAllText(Single(), SharedFile.ReadAllText(Single()).Replace("\"id\":2", "\0\0\0\0\0\0"));
+
+        Assert.Empty(log.Before(long.MaxValue, null, ["mallory"u8.ToArray()]));
+
+        Assert.Single(log.Gaps());
     }
 
     [Fact]

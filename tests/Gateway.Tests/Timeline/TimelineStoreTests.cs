@@ -58,6 +58,7 @@ public sealed class TimelineStoreTests : IDisposable
         using var logs = new LoggerFactory([log]);
         using var store = new TimelineStore(_directory, TimeProvider.System, logs.CreateLogger<TimelineStore>());
         Assert.Contains("timeline.jsonl: 1.", Assert.Single(log.Lines));
+        Assert.Equal([new(Entry(1).At, Entry(2).At)], store.Gaps());
     }
 
     [Fact]

@@ -4,6 +4,7 @@ namespace Quorate.Dashboard.Components.Controls;
 public partial class DataTable<TRow>
 {
     private (object? Of, bool Begun) _pagesOf;
+    private readonly HashSet<TimeGap> _gaps = [];
     private string? _next;
     private int _pages;
     private bool _loaded;
@@ -16,6 +17,7 @@ public partial class DataTable<TRow>
     {
         (_held, _next, _loaded, _failure) = ([], null, false, null);
         _withheld = null;
+        _gaps.Clear();
         _age.Clear();
         return ReadPageAsync(null);
     }
@@ -35,6 +37,11 @@ public partial class DataTable<TRow>
             {
                 var page = cursor is null ? await ReadTopAsync() : await Pages!(cursor);
                 missing = Failures.Missing(page, Text);
+                if (_pagesOf.Equals(of))
+                {
+                    _gaps.UnionWith(page.Gaps ?? []);
+                }
+
                 if (isBackground && _editors.Any)
                 {
                     // The dialog was opened during this read. The table is read again after it has closed.

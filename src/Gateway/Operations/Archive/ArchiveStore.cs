@@ -41,8 +41,9 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {
             _isMigrated = false;
+            var cause = error.GetBaseException().Message + SqliteArchive.AdviceFor(error);
             throw new ArchiveException(
-                deadline.IsCancellationRequested ? $"The database did not respond within {limit.TotalSeconds:0} s." : error.GetBaseException().Message, error);
+                deadline.IsCancellationRequested ? $"The database did not respond within {limit.TotalSeconds:0} s." : cause, error);
         }
     }
 
@@ -81,7 +82,7 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
             // The narrowed period lets the database skip the partitions and index entries that were read.
             var (first, last) = range.OldestFirst ? (Math.Max(from, at), to - 1) : (from, Math.Min(to - 1, at));
             var query = new RecordQuery(range.Kind, range.Region, first, last) { NewestFirst = !range.OldestFirst, After = (at, key), Limit = Chunk };
-            rows = await ReadAsync((database, limit) => database.RecordsAsync(query, limit), cancel);
+            rows = await ReadAsync((database, limit) => ReadChunkAsync(database, query, range.Gaps, limit), cancel);
             foreach (var row in rows)
             {
                 (at, key) = (row.At, row.Key);
@@ -99,6 +100,20 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         {
             SqliteArchive.ClosePool(options.Directory);
         }
+    }
+
+    private static async Task<List<RecordRow>> ReadChunkAsync(
+        ArchiveDatabase database, RecordQuery query, ListGaps? gaps, CancellationToken cancel)
+    {
+        var rows = await database.RecordsAsync(query, cancel);
+        var skipped = database.Corrupt.Where(row => row != CorruptRow.Page).ToList();
+        if (skipped.Count > 0)
+        {
+            var latest = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+            gaps?.Add(skipped.ConvertAll(row => DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(row.AtMs, 0, latest))));
+        }
+
+        return rows;
     }
 
     private ArchiveDatabase Open()

@@ -35,6 +35,7 @@ internal sealed partial class CorruptionLog(ArchiveIntake intake, string region,
     private static partial void Skipped(ILogger logger, string table, string key);
 
     [LoggerMessage(3273, LogLevel.Warning,
-        "The archive's file has a corrupt page. Queries that need it fail until the archive is replaced.")]
+        "The archive's file has a corrupt page. Queries skip its rows where they can, and otherwise fail. "
+        + "To replace the archive, follow the runbook under archive_behind.")]
     private static partial void Malformed(ILogger logger);
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -13,7 +15,14 @@ public static partial class Routes
 /// <param name="Stretches">A histogram of the matching entries: at least two equal time buckets, oldest first. Empty if nothing matches.</param>
 /// <param name="Kinds">The kinds of object in the whole timeline, regardless of the filter.</param>
 public sealed record TimelineView(
-    IReadOnlyList<EventView> Items, string? NextCursor, long Total, long Worries, IReadOnlyList<TimelineStretch> Stretches, IReadOnlyList<string> Kinds);
+    IReadOnlyList<EventView> Items, string? NextCursor, long Total, long Worries, IReadOnlyList<TimelineStretch> Stretches, IReadOnlyList<string> Kinds)
+{
+    /// <summary>
+    /// The periods between <c>from</c> and <c>to</c> with corrupt entries, which can be missing. Absent if there are none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TimeGap>? Gaps { get; init; }
+}
 
 /// <param name="At">The start of the time bucket.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>: the highest severity in the bucket.</param>

@@ -8,7 +8,10 @@ namespace Quorate.Contracts;
 /// decide.
 /// </param>
 /// <param name="EmptyInSeconds">The estimated time until the value reaches 0; null unless it is shrinking.</param>
-/// <param name="InPerSecond">The rate of arrivals; null if it was not measured.</param>
+/// <param name="InPerSecond">
+/// The rate of arrivals; null if it was not measured. For a Kafka topic it counts offsets, which include transaction
+/// markers and aborted records.
+/// </param>
 /// <param name="OutPerSecond">
 /// The rate of consumption, for a topic or stream that of its slowest group; null if it was not measured.
 /// </param>

@@ -36,6 +36,8 @@ public partial class TimelinePage(TimeProvider time, OtherRegions others)
 
     private long Total => _read.Values.Sum(region => region.Found.Total);
 
+    private IEnumerable<TimeGap> Gaps => _read.Values.SelectMany(region => region.Found.Gaps ?? []).Distinct();
+
     private IEnumerable<string> Kinds => ["", .. _read.Values.SelectMany(region => region.Found.Kinds).Distinct().Order(StringComparer.Ordinal)];
 
     private IEnumerable<Choice> Levels =>

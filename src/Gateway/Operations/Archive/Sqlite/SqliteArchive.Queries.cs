@@ -10,26 +10,35 @@ internal sealed partial class SqliteArchive
         var (follows, order) = query.NewestFirst ? ("<", "DESC") : (">", "ASC");
         var kinds = IsPackable(query.Kind) ? $"{{0}}, {{0}} || '{Packed}'" : "{0}";
         var text = $$"""
-            SELECT kind, region, at, key, body FROM records WHERE kind IN ({{kinds}}) AND region = {1} AND at BETWEEN {2} AND {3}
+            FROM records WHERE kind IN ({{kinds}}) AND region = {1} AND at BETWEEN {2} AND {3}
                 AND ({4} IS NULL OR key IN (SELECT value FROM json_each({4}))) AND ({5} IS NULL OR (at, key) {{follows}} ({5}, {6}))
             ORDER BY at {{order}}, key {{order}} LIMIT {7}
             """;
         var keys = query.Keys is null ? null : JsonSerializer.Serialize(query.Keys);
-        return QueryAsync(
-            Sql(text, query.Kind, query.Region, query.From, query.To, keys, query.After?.At, query.After?.Key, query.Limit),
-            row => new RecordRow(query.Kind, row.GetString(1), row.GetInt64(2), row.GetString(3), BodyOf(row)),
-            cancel);
+        return QueryAroundCorruptPagesAsync(
+            "records", "body", Select, row => RecordOf(row, BodyOf(row)), row => RecordOf(row, ""), cancel);
+
+        FormattableString Select(string content) => Sql(
+            $"SELECT kind, region, at, key, {content} {text}",
+            query.Kind, query.Region, query.From, query.To, keys, query.After?.At, query.After?.Key, query.Limit);
+
+        RecordRow RecordOf(DbDataReader row, string body) =>
+            new(query.Kind, row.GetString(1), row.GetInt64(2), row.GetString(3), body);
     }
 
     protected override Task<List<BlockRow>> BlocksAsync(
-        int step, long metric, long from, long to, CancellationToken cancel) => QueryAsync(
-        $"""
-        SELECT * FROM blocks WHERE step = {step} AND at >= {BlockRow.StartOf(step, from)} AND at < {to}
-            AND metric = {metric}
-        UNION ALL SELECT * FROM blocks WHERE step = {BlockRow.Pending}
-        """,
-        BlockOf,
-        cancel);
+        int step, long metric, long from, long to, CancellationToken cancel)
+    {
+        return QueryAroundCorruptPagesAsync("blocks", "data", Select, BlockOf, row => BlockWith(row, []), cancel);
+
+        FormattableString Select(string content) => Sql(
+            $$"""
+            SELECT step, at, metric, part, {{content}} FROM blocks
+                WHERE step = {0} AND at >= {1} AND at < {2} AND metric = {3}
+            UNION ALL SELECT step, at, metric, part, {{content}} FROM blocks WHERE step = {4}
+            """,
+            step, BlockRow.StartOf(step, from), to, metric, BlockRow.Pending);
+    }
 
     protected override Task<List<BlockRow>> WindowsAsync(int step, long first, long last, CancellationToken cancel) =>
         QueryAsync($"SELECT * FROM blocks WHERE step = {step} AND at BETWEEN {first} AND {last}", BlockOf, cancel);
@@ -81,6 +90,8 @@ internal sealed partial class SqliteArchive
         return rows.ToDictionary();
     }
 
-    private static BlockRow BlockOf(DbDataReader row) =>
-        new(row.GetInt32(0), row.GetInt64(1), row.GetInt64(2), row.GetInt32(3), row.GetFieldValue<byte[]>(4));
+    private static BlockRow BlockOf(DbDataReader row) => BlockWith(row, row.GetFieldValue<byte[]>(4));
+
+    private static BlockRow BlockWith(DbDataReader row, byte[] data) =>
+        new(row.GetInt32(0), row.GetInt64(1), row.GetInt64(2), row.GetInt32(3), data);
 }

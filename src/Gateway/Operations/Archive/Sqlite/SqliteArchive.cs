@@ -68,7 +68,7 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
     /// <summary>A pooled connection keeps using a file that an operator has moved away.</summary>
     public override void Recover(Exception failure)
     {
-        if (failure.GetBaseException() is SqliteException { SqliteErrorCode: SQLitePCL.raw.SQLITE_CORRUPT })
+        if (IsCorruptPage(failure))
         {
             Corrupt.Add(CorruptRow.Page);
         }

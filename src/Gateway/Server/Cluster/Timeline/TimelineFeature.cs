@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Timeline;
 
@@ -31,7 +32,10 @@ internal static class TimelineFeature
             found.Count,
             found.Count(entry => entry.Severity != ProblemSeverities.Info),
             found.Count == 0 ? [] : Over(query.From ?? found.Min(entry => entry.At), query.To ?? time.GetUtcNow(), found),
-            [.. all.Select(entry => entry.Kind).Distinct().Order(StringComparer.Ordinal)]));
+            [.. all.Select(entry => entry.Kind).Distinct().Order(StringComparer.Ordinal)])
+        {
+            Gaps = ListGaps.Within(timeline.Gaps(), query.From, query.To),
+        });
     }
 
     /// <summary>

@@ -32,6 +32,8 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     /// <summary>Entries without a code. An earlier release stored them in other words, and the log replays them after an upgrade.</summary>
     private readonly HashSet<(DateTimeOffset At, string Topic, string? Subject)> _uncoded = [];
 
+    private readonly ListGaps _gaps = new();
+
     private long _last;
     private long _written;
     private int _lines;
@@ -44,9 +46,17 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         _lines = newest.Count;
         foreach (var entry in earlier.Concat(newest))
         {
+            if (entry is null)
+            {
+                _gaps.NoteCorrupt();
+                continue;
+            }
+
+            _gaps.NoteReadable(entry.At);
             Keep(entry);
         }
 
+        _gaps.NoteReadable(time.GetUtcNow());
         _written = _last;
         LastIdAtStart = _last;
     }
@@ -70,6 +80,16 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         lock (_gate)
         {
             return [.. _entries.Reverse()];
+        }
+    }
+
+    /// <summary>The periods of the corrupt lines that the start has found, unless they precede all kept entries.</summary>
+    internal List<TimeGap> Gaps()
+    {
+        lock (_gate)
+        {
+            var isFull = _entries.Count == KeptEntries;
+            return [.. _gaps.All.Where(gap => !isFull || gap.To > _entries.Peek().At)];
         }
     }
 
@@ -164,15 +184,17 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         }
     }
 
-    private List<EventView> Read(string file)
+    /// <returns>Null in place of what cannot be read.</returns>
+    private List<EventView?> Read(string file)
     {
         try
         {
             var lines = File.Exists(file) ? File.ReadAllLines(file).Where(line => line.Length > 0).ToList() : [];
-            var entries = lines.Select(Parse).OfType<EventView>().ToList();
-            if (entries.Count < lines.Count)
+            var entries = lines.Select(Parse).ToList();
+            var corrupt = entries.Count(entry => entry is null);
+            if (corrupt > 0)
             {
-                Skipped(_logger, file, lines.Count - entries.Count);
+                Skipped(_logger, file, corrupt);
             }
 
             return entries;
@@ -180,7 +202,7 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             NotRead(_logger, file, error.Message);
-            return [];
+            return [null];
         }
     }
 
@@ -188,7 +210,8 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     {
         try
         {
-            return JsonSerializer.Deserialize<EventView>(line, ContractJson.Options);
+            var entry = JsonSerializer.Deserialize<EventView>(line, ContractJson.Options);
+            return entry is { Topic: not null, Message: not null } ? entry : null;
         }
         catch (JsonException)
         {

@@ -1,7 +1,11 @@
 namespace Quorate.Gateway.Records;
 
 /// <summary>Which records are read; times that are null leave that end open.</summary>
-internal sealed record RecordRange(string Kind, string Region, DateTimeOffset? From, DateTimeOffset? To, bool OldestFirst = false);
+internal sealed record RecordRange(string Kind, string Region, DateTimeOffset? From, DateTimeOffset? To, bool OldestFirst = false)
+{
+    /// <summary>Receives the times of the corrupt records that a scan skips.</summary>
+    public ListGaps? Gaps { get; init; }
+}
 
 /// <summary>Reads archived records. Features use this class, so that only the archive depends on a database.</summary>
 internal abstract class RecordReader
@@ -23,11 +27,14 @@ internal abstract class RecordReader
             : position.Split(' ') is [var at, var key] && long.TryParse(at, CultureInfo.InvariantCulture, out var time) ? (time, key)
             : throw Cursor.Invalid();
         var (items, scanned, last) = (new List<T>(), 0, "");
-        await foreach (var row in ScanAsync(range, after, cancel))
+        var gaps = new ListGaps();
+        string? next = null;
+        await foreach (var row in ScanAsync(range with { Gaps = gaps }, after, cancel))
         {
             if (items.Count == page.Limit || scanned++ == MaxScanned)
             {
-                return new Page<T>(items, Cursor.Of(last));
+                next = Cursor.Of(last);
+                break;
             }
 
             last = $"{row.At} {row.Key}";
@@ -37,6 +44,6 @@ internal abstract class RecordReader
             }
         }
 
-        return new Page<T>(items, null);
+        return new Page<T>(items, next) { Gaps = ListGaps.Within(gaps.All, range.From, range.To) };
     }
 }

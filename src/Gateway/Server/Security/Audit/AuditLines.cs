@@ -40,7 +40,7 @@ internal sealed partial class AuditLines
 
     /// <summary>The entries of a file, newest first.</summary>
     /// <param name="texts">What occurs in the JSON of each entry that is wanted; most of the others are not parsed.</param>
-    /// <param name="skip">Receives the number of each line that is not JSON.</param>
+    /// <param name="skip">Receives the number of each parsed line that is neither an entry nor a seal.</param>
     public static IEnumerable<AuditEntry> Read(byte[] file, IReadOnlyList<byte[]> texts, Action<int>? skip = null)
     {
         var (lines, models) = (new List<ReadOnlyMemory<byte>>(), new Dictionary<int, AuditEntry?>());
@@ -53,23 +53,20 @@ internal sealed partial class AuditLines
         for (var line = lines.Count - 1; line >= 0; line--)
         {
             var model = lines[line].Span is [(byte)'[', .. var rest] && Utf8Parser.TryParse(rest, out int up, out _) && up > 0 && up <= line ? line - up : line;
-            if (HasAll(texts, lines[line].Span, lines[model].Span)
-                && (models.TryGetValue(model, out var known) ? known : models[model] = Parse<AuditEntry>(lines[model])) is { Id: > 0 } full
+            if (!HasAll(texts, lines[line].Span, lines[model].Span))
+            {
+                continue;
+            }
+
+            if ((models.TryGetValue(model, out var known) ? known : models[model] = Parse<AuditEntry>(lines[model])) is { Id: > 0 } full
                 && (model == line ? full : Expand(lines[line].Span, full)) is { } entry)
             {
                 yield return entry;
             }
-            else if (IsCorrupt(line))
+            else if (Parse<AuditLog.Seal>(lines[line]) is not { Hash: not null })
             {
                 skip?.Invoke(line + 1);
             }
-        }
-
-        bool IsCorrupt(int line)
-        {
-            // A seal is no entry either, but it is JSON.
-            var isNoEntry = models.TryGetValue(line, out var parsed) && parsed is null;
-            return isNoEntry && Parse<object>(lines[line]) is null;
         }
     }
 

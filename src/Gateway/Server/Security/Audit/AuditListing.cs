@@ -23,8 +23,17 @@ internal sealed class AuditListing(
     /// <summary>After this time, such a page is returned as it is, so that a database that hangs does not delay the files.</summary>
     private static readonly TimeSpan FillLimit = TimeSpan.FromSeconds(2);
 
+    private readonly ListGaps _archiveGaps = new();
+
     /// <exception cref="RefusedRequestException">The page depends on the archive, which is unavailable.</exception>
     public async Task<Page<AuditEntry>> ReadPageAsync(PageQuery page, CancellationToken cancel)
+    {
+        var found = await ReadEntriesAsync(page, cancel);
+        var inFiles = (recorder?.Logs ?? []).SelectMany(log => log.Gaps());
+        return found with { Gaps = ListGaps.Within(inFiles.Concat(_archiveGaps.All), query.From, query.To) };
+    }
+
+    private async Task<Page<AuditEntry>> ReadEntriesAsync(PageQuery page, CancellationToken cancel)
     {
         var cursor = AuditCursor.Of(page);
         cursor = cursor with { GapEnd = new[] { cursor.GapEnd, GapEnd() }.Max() };
@@ -209,7 +218,7 @@ internal sealed class AuditListing(
         }
 
         var listed = new Lazy<HashSet<long>>(() => HashListed(cursor));
-        var range = new RecordRange(RecordKinds.Audit, region, query.From, query.To);
+        var range = new RecordRange(RecordKinds.Audit, region, query.From, query.To) { Gaps = _archiveGaps };
         await foreach (var row in archive.ScanAsync(range, (cursor.RowAt!.Value, cursor.RowKey), cancel))
         {
             var entry = row.Read<AuditEntry>();

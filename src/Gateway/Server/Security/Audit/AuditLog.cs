@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
+using System.Text.Unicode;
+using Quorate.Gateway.Records;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Audit;
@@ -23,7 +25,9 @@ internal sealed class AuditLog : IDisposable
     private readonly string _directory;
     private readonly long _maxBytes;
     private readonly string _anchor;
-    private readonly ConcurrentDictionary<string, int> _corrupt = [];
+
+    /// <summary>The files with corrupt lines, each with its length when its gaps were found.</summary>
+    private readonly ConcurrentDictionary<string, (int Length, ListGaps Gaps)> _corrupt = [];
     private FileStream? _file;
 
     /// <summary>The number of the oldest file that has to be there; 0: there was none yet.</summary>
@@ -108,8 +112,12 @@ internal sealed class AuditLog : IDisposable
     /// <param name="texts">As in <see cref="AuditLines.Read"/>.</param>
     public IEnumerable<AuditEntry> Before(long id, DateTimeOffset? from, IReadOnlyList<byte[]> texts) => Files().AsEnumerable().Reverse()
         .Where(path => FirstOf(path) < id && !(File.GetLastWriteTimeUtc(path) < from?.UtcDateTime))
-        .SelectMany(path => AuditLines.Read(Read(path), texts, line => Skip(path, line)))
+        .SelectMany(path => EntriesOf(path, texts))
         .Where(entry => entry.Id < id);
+
+    /// <summary>The periods of the corrupt lines in the files that have been read.</summary>
+    public IEnumerable<TimeGap> Gaps() =>
+        _corrupt.Where(file => File.Exists(file.Key)).SelectMany(file => file.Value.Gaps.All);
 
     /// <summary>The time of the oldest entry, and whether older files were removed. Null if there is no entry.</summary>
     public (DateTimeOffset At, bool IsTruncated)? Start()
@@ -178,11 +186,54 @@ internal sealed class AuditLog : IDisposable
 
     public void Dispose() => _file?.Dispose();
 
-    private void Skip(string path, int line)
+    private IEnumerable<AuditEntry> EntriesOf(string path, IReadOnlyList<byte[]> texts)
     {
-        if (_corrupt.TryAdd(path, line))
+        // A filter parses few lines, so it would pass over most damage. JSON is UTF-8 without control characters.
+        var bytes = Read(path);
+        if (texts.Count > 0 && (bytes.AsSpan().ContainsAnyInRange((byte)0, (byte)8) || !Utf8.IsValid(bytes)))
         {
-            FoundCorrupt?.Invoke(path, line);
+            FindGaps(path, bytes);
+        }
+
+        return AuditLines.Read(bytes, texts, _ => FindGaps(path, bytes));
+    }
+
+    private void FindGaps(string path, byte[] bytes)
+    {
+        if (_corrupt.TryGetValue(path, out var known) && known.Length == bytes.Length)
+        {
+            return;
+        }
+
+        var gaps = new ListGaps();
+        DateTimeOffset oldest = File.GetLastWriteTimeUtc(path);
+        gaps.NoteReadable(oldest);
+        int? firstLine = null;
+        foreach (var entry in AuditLines.Read(bytes, [], Skip))
+        {
+            oldest = entry.At;
+            gaps.NoteReadable(oldest);
+        }
+
+        if (firstLine is not { } number)
+        {
+            return;
+        }
+
+        // Corrupt lines at the beginning follow the last write to the previous file.
+        var previous = Files().LastOrDefault(file => FirstOf(file) < FirstOf(path));
+        gaps.NoteReadable(previous is null ? oldest : File.GetLastWriteTimeUtc(previous));
+        if (_corrupt.TryAdd(path, (bytes.Length, gaps)))
+        {
+            FoundCorrupt?.Invoke(path, number);
+        }
+
+        _corrupt[path] = (bytes.Length, gaps);
+
+        void Skip(int line)
+        {
+            firstLine = line;
+            gaps.NoteCorrupt();
         }
     }
 
