@@ -64,7 +64,7 @@ internal static class LagWords
         null or { Behind: 0 } => null,
         { Caveats: { } caveats } row when caveats.Contains(SystemCaveats.NotAssigned) =>
             text["Topic.Diagnosis.Unassigned", row.Name, row.Reads, RowWords.Behind(row, text)],
-        { State: SystemStates.Stalled, Members: null } row =>
+        { State: SystemStates.Stopped or SystemStates.Stalled, Members: null } row =>
             text["Topic.Diagnosis.NotAdvancing", row.Name, row.Reads, RowWords.Behind(row, text)],
         { State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow } row =>
             text[$"Topic.Diagnosis.{row.State}", row.Name, row.Reads, RowWords.Behind(row, text)],

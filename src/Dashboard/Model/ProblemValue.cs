@@ -5,9 +5,9 @@ namespace Quorate.Dashboard.Model;
 /// <summary>Words the value of a problem, which can be a lower bound.</summary>
 internal static partial class ProblemValue
 {
-    /// <summary>Only the message records this. It stays with the value in alerts, peaks and events.</summary>
-    public static bool IsAtLeast(HealthProblem problem) =>
-        problem.Kind is ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind && Bound().IsMatch(problem.Message);
+    /// <summary>A release before 0.9.0 recorded this only in the message.</summary>
+    public static bool IsAtLeast(HealthProblem problem) => problem.IsAtLeast
+        ?? (problem.Kind is ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind && Bound().IsMatch(problem.Message));
 
     public static string Of(HealthProblem problem, Text text)
     {

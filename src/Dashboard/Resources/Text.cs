@@ -164,7 +164,8 @@ public sealed class Text(TimeProvider? time = null)
         {
             double? value = double.TryParse(given.GetValueOrDefault("value"), CultureInfo.InvariantCulture, out var number) ? number : null;
             var problem = new HealthProblem(kind, "", given.GetValueOrDefault("subject"), default, value, given.GetValueOrDefault("detail"), english, "");
-            message = message.With("problem", Of(problem with { Cause = given.GetValueOrDefault("cause") }));
+            bool? isAtLeast = bool.TryParse(given.GetValueOrDefault("isAtLeast"), out var stated) ? stated : null;
+            message = message.With("problem", Of(problem with { Cause = given.GetValueOrDefault("cause"), IsAtLeast = isAtLeast }));
         }
 
         return message?.Render(

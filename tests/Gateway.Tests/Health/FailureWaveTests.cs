@@ -1,4 +1,5 @@
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Tests.Health;
 

@@ -1,7 +1,9 @@
 using System.Text.Json;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.Health;
 
@@ -13,12 +15,12 @@ public sealed class JobRulesTests
     private static readonly JobQueueView Idle = new(JobLibraries.BullMq, "mail", Ready: 0, Delayed: 0, Active: 0, Failed: 0, IsPaused: false, Workers: 1);
     private static readonly JobQueueView Celery = new(JobLibraries.Celery, "mail", Ready: 0, Delayed: 0, null, null, null, null);
 
-    private readonly SystemTrends _trends = new();
-    private readonly JobWaits _waits = new();
+    private readonly SystemTracker _tracker = new();
     private readonly HealthJudge _judge = new();
     private readonly List<AlertView> _open = [];
     private DateTimeOffset _now = Start;
     private JobRules.Facts? _facts;
+    private FailureTimes? _failures;
 
     [Fact]
     public void FailedJobs_FireImmediately_AndResolveWhenNoneIsLeft()
@@ -35,11 +37,12 @@ public sealed class JobRulesTests
     {
         var misdated = Start.AddYears(1);
         _now = misdated;
-        Poll(1, _ => Idle with { Failed = 1, FailureTimes = FailureTimes.Of([misdated]) });
+        _failures = FailureTimes.Of([misdated]);
+        Poll(1, _ => Idle with { Failed = 1 });
 
         _now = Start;
-        var problem = Assert.Single(
-            Poll(1, _ => Idle with { Failed = 3, FailureTimes = FailureTimes.Of([misdated, Start, Start]) }));
+        _failures = FailureTimes.Of([misdated, Start, Start]);
+        var problem = Assert.Single(Poll(1, _ => Idle with { Failed = 3 }));
 
         Assert.Equal((Start, 2), (problem.Failures?.NewSince, problem.Failures?.NewCount));
     }
@@ -77,6 +80,23 @@ public sealed class JobRulesTests
     public void PausedQueueWithABacklog_IsOneProblem() => Assert.Equal(
         "Job queue 'bull:a/b' in shop is paused and has 5 ready jobs.",
         Assert.Single(Poll(60, _ => Idle with { Ready = 5, IsPaused = true, Workers = 0 })).Message);
+
+    [Theory]
+    [InlineData(0, false, 3, ProblemKinds.JobsUnattended, "has 200 overdue jobs but no worker.")]
+    [InlineData(1, true, 3, ProblemKinds.JobsPaused, "is paused and has 200 overdue jobs.")]
+    [InlineData(1, false, 15, ProblemKinds.JobsBehind, "it has 200 overdue jobs. The oldest has been due for 7 minutes.")]
+    public void OverdueJobs_AreWaiting(int workers, bool isPaused, int polls, string kind, string ending)
+    {
+        Poll(1, _ => Idle);
+        var dueAt = _now.AddSeconds(-20);
+        var jobs = Idle with { Delayed = 200, Overdue = 200, OldestOverdueAt = dueAt, Workers = workers, IsPaused = isPaused };
+
+        Assert.Empty(Poll(polls - 1, _ => jobs));
+        var problem = Assert.Single(Poll(1, _ => jobs));
+
+        Assert.Equal((kind, 200, dueAt), (problem.Kind, problem.Value, problem.Since));
+        Assert.EndsWith(ending, problem.Message);
+    }
 
     [Fact]
     public void ValuesThatAreNotAvailable_RaiseNoProblem() => Assert.Empty(Poll(60, poll => Celery with { Ready = 1000 - poll }));
@@ -140,18 +160,16 @@ public sealed class JobRulesTests
     [InlineData(false, 0, false)]
     public void Restart_KeepsAnAlertOnAStalledGroup_UntilItProgresses(bool isKnown, long progress, bool isKept)
     {
-        var (lag, none) = (new LagJudge(), new Dictionary<string, int>());
-        var view = new SystemView("shop", "kafka", "shop:9092", SystemFreshness.Live, Start, [], [], true, none, none, 0);
-        _open.Add(UnknownRuleTests.Firing(ProblemKinds.ReaderStuck, isKnown ? Group(0).Id : "other", Start.AddMinutes(-3)));
-        lag.Judge([Group(0)], Start);
-        var rows = lag.Judge([Group(progress)], Start.AddSeconds(5)).ToLookup(_ => SystemFacets.Lag, row => (SystemRow)row);
+        _open.Add(UnknownRuleTests.Firing(ProblemKinds.ReaderStuck, isKnown ? "shop/billing/orders" : "other", Start.AddMinutes(-3)));
+        _tracker.Assess(Group(0), Start);
+        var picture = _tracker.Poll(Polls.ReadingOf(Start.AddSeconds(5), Group(progress)), "shop");
 
-        var problems = _judge.Judge(new(Start, new SystemFacts(new SystemPicture(view, rows))) { Open = _open }).View.Items;
+        var problems = _judge.Judge(new(Start, new SystemFacts(picture)) { Open = _open }).View.Items;
 
-        Assert.Equal(isKept, problems.Any(problem => problem.Message.Contains("has stalled", StringComparison.Ordinal)));
+        Assert.Equal(isKept, problems.Any(problem => problem.Kind == ProblemKinds.ReaderStuck));
 
-        static SystemLag Group(long position) =>
-            new("billing", "group", SystemStates.Ok, "orders", "records", 1, [new(0, position, 100, Start.AddMinutes(-4))]) { System = "shop" };
+        static ReaderObservation Group(long position) =>
+            new("billing", "group", "orders", "records", 1, [new(0, position, 100, Start.AddMinutes(-4))]);
     }
 
     [Theory]
@@ -184,14 +202,10 @@ public sealed class JobRulesTests
         IReadOnlyList<HealthProblem> problems = [];
         for (var poll = 0; poll < times; poll++, _now += PollInterval)
         {
-            var (jobs, none) = (read(poll), new Dictionary<string, int>());
-            var reading = new Reading(_now);
-            var row = new SystemQueue("bull:a/b", jobs.Library, state, jobs.Ready, _now - oldest);
-            reading.Rows.Add(row with { System = "shop", Jobs = jobs });
-            var rows = _trends.Observe(reading, []);
-            var view = new SystemView("shop", "redis", "redis://shop", SystemFreshness.Live, _now, [], [], true, none, none, 0);
-            var queues = _waits.Observe([new SystemPicture(view, rows.ToLookup(_ => SystemFacets.Queues))]);
-            _facts = new(queues, new());
+            var jobs = read(poll);
+            var counts = new SystemQueue("bull:a/b", jobs.Library, state, jobs.Ready, _now - oldest) { Jobs = jobs };
+            var reading = Polls.ReadingOf(_now, new QueueObservation(counts) { FailureTimes = _failures });
+            _facts = new(new(_tracker.Poll(reading, "shop") with { FirstReadAt = null }));
             problems = ProblemWords.Checked(_judge.Judge(new(_now, _facts) { Open = _open }).View.Items);
         }
 

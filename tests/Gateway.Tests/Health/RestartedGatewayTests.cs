@@ -18,13 +18,13 @@ public sealed class RestartedGatewayTests
     [InlineData(1, SystemStates.Stalled)]
     public void StuckGroup_StaysStuckUntilItMoves_WhateverItsStoredSchedule(int members, string state)
     {
-        var peer = new LagJudge();
+        var peer = new SystemTracker();
         for (var second = 0; second < 1200; second += 30)
         {
             Poll(peer, second, position: Math.Min(second, 290), members);
         }
 
-        var restarted = new LagJudge { Stored = _ => new Schedule(TimeSpan.FromSeconds(200), Start.AddSeconds(290)) };
+        var restarted = new SystemTracker { Stored = _ => new Schedule(TimeSpan.FromSeconds(200), Start.AddSeconds(290)) };
         var first = Poll(restarted, 1201, position: 290, members);
         Assert.Equal((state, false), (first.State, first.IsUndecided));
         Assert.Equal(state, Poll(peer, 1210, position: 290, members).State);
@@ -37,12 +37,12 @@ public sealed class RestartedGatewayTests
     [Fact]
     public void Stall_SurvivesAReadingThatHasNotFoundItsGroupYet_AndIsDatedByItsStop()
     {
-        var peer = new LagJudge();
+        var peer = new SystemTracker();
         var rows = Enumerable.Range(0, 20).Select(poll => Poll(peer, poll * 30, Math.Min(poll * 30, 290), 1)).ToList();
         var partial = new Reading(Start.AddHours(1));
         partial.GapIf(true, "SCAN", "The first scan has not finished.");
 
-        Judge(new LagJudge(), partial);
+        Judge(new SystemTracker(), partial);
 
         Assert.Single(_stored!.Items);
         Assert.Equal(Start.AddSeconds(291), rows[^1].StoppedAt);
@@ -51,13 +51,13 @@ public sealed class RestartedGatewayTests
     [Fact]
     public void Stream_ThatStoppedJustBeforeTheStart_IsDatedByItsLastRead_AlsoAfterARestartOfRedis()
     {
-        var judge = new LagJudge();
-        SystemLag? row = null;
+        var judge = new SystemTracker();
+        ReaderAssessment? row = null;
         foreach (var (second, server) in new[] { (30, "first run"), (400, "first run"), (430, "second run") })
         {
             var reading = new Reading(Start.AddSeconds(second)) { ServerIds = { server } };
-            SystemPosition part = new(0, 0, second, Start, "1-0");
-            reading.Rows.Add(new SystemLag("ship", "group", SystemStates.Ok, "orders", "records", 0, [part])
+            PartitionObservation part = new(0, 0, second, Start, "1-0");
+            reading.Readers.Add(new ReaderObservation("ship", "group", "orders", "records", 0, [part])
             {
                 LastReadAt = Start,
             });
@@ -131,18 +131,18 @@ public sealed class RestartedGatewayTests
     }
 
     /// <summary>One record arrives each second.</summary>
-    private SystemLag Poll(LagJudge judge, int second, int position, int members)
+    private ReaderAssessment Poll(SystemTracker judge, int second, int position, int members)
     {
         var reading = new Reading(Start.AddSeconds(second));
-        SystemPosition part = new(0, position, second, Start.AddSeconds(position + 1), $"{position}");
-        reading.Rows.Add(new SystemLag("billing", "group", SystemStates.Ok, "orders", "records", members, [part]));
+        PartitionObservation part = new(0, position, second, Start.AddSeconds(position + 1), $"{position}");
+        reading.Readers.Add(new ReaderObservation("billing", "group", "orders", "records", members, [part]));
         return Judge(judge, reading)[0];
     }
 
-    private List<SystemLag> Judge(LagJudge judge, Reading reading)
+    private IReadOnlyList<ReaderAssessment> Judge(SystemTracker judge, Reading reading)
     {
         judge.Stalls.Stored = () => _stored;
-        var rows = judge.Judge(reading);
+        var rows = judge.Assess(reading).Readers;
         _stored = judge.Stalls.Take()!.After;
         return rows;
     }

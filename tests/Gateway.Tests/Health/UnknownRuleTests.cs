@@ -1,6 +1,7 @@
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.Health;
 
@@ -98,12 +99,7 @@ public sealed class UnknownRuleTests
     [InlineData(false)]
     public void LagBelowTheThreshold_IsUnknown_IfItIsALowerBound(bool isAtLeast)
     {
-        var group = new SystemLag("billing", "group", SystemStates.Slow, "orders", "records", 1, [])
-        {
-            System = "bus",
-            BehindSeconds = 5,
-            IsAtLeast = isAtLeast,
-        };
+        var group = Slow(5, isAtLeast);
 
         Assert.Equal(isAtLeast, IsKept(Behind, new(Start, new SystemFacts(Bus(Start, group)))));
     }
@@ -117,14 +113,14 @@ public sealed class UnknownRuleTests
         var first = Assert.Single(Judge(0, Slow(400), []));
         AlertView[] open = hasPendingAlert ? [Pending(first.Problem)] : [];
 
-        var during = Judge(60, Slow(5) with { IsAtLeast = true }, open);
+        var during = Judge(60, Slow(5, isAtLeast: true), open);
         var after = Assert.Single(Judge(120, Slow(520), open));
 
         // A pending alert without a verdict is deleted.
         Assert.Equal(open.Length, during.Count(verdict => verdict is { Fires: false, IsUnknown: true }));
         Assert.Equal((true, Start), (after.Fires, after.Problem.Since));
 
-        IReadOnlyList<Verdict> Judge(int second, SystemLag row, AlertView[] alerts)
+        IReadOnlyList<Verdict> Judge(int second, ReaderAssessment row, AlertView[] alerts)
         {
             var now = Start.AddSeconds(second);
             return judge.Judge(new(now, new SystemFacts(Bus(now, row))) { Open = alerts }).Verdicts;
@@ -135,18 +131,19 @@ public sealed class UnknownRuleTests
     public void LowerBound_AboveTheThreshold_Fires_AndSaysMoreThan()
     {
         var pending = Behind with { State = AlertStates.Pending };
-        var facts = new SystemFacts(Bus(Start, Slow(587) with { IsAtLeast = true }));
+        var facts = new SystemFacts(Bus(Start, Slow(587, isAtLeast: true)));
 
         var problem = Assert.Single(new HealthJudge().Judge(new(Start, facts) { Open = [pending] }).View.Items);
 
         Assert.Equal("'billing' in bus is more than 587 seconds behind 'orders'.", problem.Message);
+        Assert.True(problem.IsAtLeast);
     }
 
     [Fact]
     public void LowerBound_DoesNotReplaceTheHigherValueOfAnAlert()
     {
         var measured = Behind with { Problem = Behind.Problem with { Value = 10_000 } };
-        var facts = new SystemFacts(Bus(Start, Slow(587) with { IsAtLeast = true }));
+        var facts = new SystemFacts(Bus(Start, Slow(587, isAtLeast: true)));
 
         var evaluation = new HealthJudge().Judge(new(Start, facts) { Open = [measured] });
 
@@ -156,7 +153,7 @@ public sealed class UnknownRuleTests
     [Fact]
     public void RowThatWasNeverKnown_KeepsItsAlert()
     {
-        var row = Slow(0) with { State = SystemStates.Unknown, IsAtLeast = true };
+        var row = Slow(0, isAtLeast: true) with { State = SystemStates.Unknown };
 
         Assert.True(IsKept(Behind, new(Start, new SystemFacts(Bus(Start, row)))));
     }
@@ -185,22 +182,24 @@ public sealed class UnknownRuleTests
     public void GroupThatFallsBehind_FiresAfterItsDelay_AcrossARestart()
     {
         const int PassedAt = 630, RestartAt = PassedAt + 60;
-        var lag = new LagJudge();
+        var lag = new SystemTracker();
         var judge = new HealthJudge();
         AlertView[] open = [];
         for (var second = 0; second <= PassedAt + 120; second += 30)
         {
             if (second == RestartAt)
             {
+                var tracks = lag.Memory.SaveTracks();
                 lag = new();
+                lag.Restore(null, tracks, Start.AddSeconds(second));
                 judge = new();
             }
 
             var now = Start.AddSeconds(second);
             DateTimeOffset? written = second % 60 == 30 ? Start.AddSeconds(second / 2) : null;
-            var read = Slow(0) with { State = SystemStates.Ok, Parts = [new(0, second, 2 * second, written)] };
+            var read = Slow(0).Reader with { Parts = [new(0, second, 2 * second, written)] };
             var startedAt = Start.AddSeconds(second < RestartAt ? 0 : RestartAt);
-            var facts = new SystemFacts(Bus(now, lag.Judge([read], now)[0]))
+            var facts = new SystemFacts(Bus(now, lag.Assess(read, now)))
             {
                 ChangedAt = new Dictionary<string, DateTimeOffset> { ["bus"] = startedAt },
             };
@@ -232,12 +231,8 @@ public sealed class UnknownRuleTests
     private static AlertView Pending(HealthProblem problem) =>
         Behind with { State = AlertStates.Pending, Problem = problem };
 
-    private static SystemLag Slow(double seconds) =>
-        new("billing", "group", SystemStates.Slow, "orders", "records", 1, [])
-        {
-            System = "bus",
-            BehindSeconds = seconds,
-        };
+    private static ReaderAssessment Slow(double seconds, bool isAtLeast = false) =>
+        Polls.Assumed(SystemStates.Slow, new("billing", "group", "orders", "records", 1, [])) with { Age = new(seconds, isAtLeast) };
 
     private static bool IsKept(AlertView alert, HealthFacts facts)
     {
@@ -248,10 +243,9 @@ public sealed class UnknownRuleTests
         return isKept;
     }
 
-    private static SystemPicture Bus(DateTimeOffset? readAt, params SystemRow[] rows)
+    private static SystemPicture Bus(DateTimeOffset? readAt, params ReaderAssessment[] readers)
     {
-        var none = new Dictionary<string, int>();
-        var view = new SystemView("bus", "kafka", "bus:9092", SystemFreshness.Connecting, readAt, [], [], true, none, none, 0);
-        return new(view, rows.ToLookup(row => SystemFacets.Of(row.GetType())));
+        var picture = Polls.Unread("bus", "kafka").After(new(Start), SystemAssessment.None with { Readers = readers });
+        return picture with { View = picture.View with { ReadAt = readAt }, FirstReadAt = null };
     }
 }

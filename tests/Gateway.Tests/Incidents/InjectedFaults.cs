@@ -1,5 +1,7 @@
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
@@ -74,13 +76,21 @@ internal sealed class InjectedFaults
         now.Second % 2 == 0 ? fault.Cause : fault.OtherCause ?? fault.Cause;
 
     /// <summary>A group without a backlog has a consumer.</summary>
-    private static SystemRow GroupOf(Fault fault)
+    private static ReaderAssessment GroupOf(Fault fault)
     {
-        var path = fault.Subject!.Split('/');
-        SystemPosition[] parts = [new(0, 0, fault.Value!.Value) { Lost = fault.Lost }];
+        PartitionObservation[] parts = [new(0, 0, fault.Value!.Value) { Lost = fault.Lost }];
         var state = fault.Value == 0 ? SystemStates.Ok : SystemStates.Stopped;
         var members = fault.Value == 0 ? 1 : 0;
-        return new SystemLag(path[1], "group", state, "orders", "records", members, parts) { System = path[0] };
+        return Polls.Assumed(state, new(fault.Subject!.Split('/')[1], "group", "orders", "records", members, parts));
+    }
+
+    private static QueueAssessment QueueOf(Fault fault, DateTimeOffset now)
+    {
+        var jobs = new JobQueueView(
+            JobLibraries.BullMq, "mail", Ready: 0, Delayed: 0, Active: 0, fault.Value, IsPaused: false, Workers: 1);
+        var queue = new QueueObservation(new(fault.Subject!.Split('/')[1], "queue", SystemStates.Ok, 0, null) { Jobs = jobs });
+        var steady = new RowTrend(0, null, null, null);
+        return new(queue, steady, new(queue, now, now) { Trend = steady });
     }
 
     private IEnumerable<Fault> In(string system, string rule) =>
@@ -103,34 +113,30 @@ internal sealed class InjectedFaults
 
     private SystemPicture PictureOf(string system, DateTimeOffset now)
     {
-        var none = new Dictionary<string, int>();
-        var view =
-            new SystemView(system, "redis", $"{system}:6379", SystemFreshness.Connecting, now, [], [], true, none, none, 0);
-        var groups = In(system, ProblemKinds.ReaderStuck).Select(GroupOf);
-        var members = In(system, ProblemKinds.SystemDegraded).Select(SystemRow (fault) =>
+        var reading = new Reading(now);
+        reading.Rows.AddRange(In(system, ProblemKinds.SystemDegraded).Select(fault =>
             new SystemMember("primary", "primary", SystemStates.Ok, $"{system}:6379")
             {
-                System = system,
                 Cause = CauseOf(fault, now),
                 RejectsWrites = CauseOf(fault, now),
-            });
-        return new(
-            Find(ProblemKinds.SystemAway, system) is null
-                ? view
-                : view with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] },
-            groups.Concat(members).ToLookup(row => row is SystemLag ? SystemFacets.Lag : SystemFacets.Members));
+            }));
+        var picture = Polls.Unread(system, "redis").After(reading, SystemAssessment.None with
+        {
+            Readers = [.. In(system, ProblemKinds.ReaderStuck).Select(GroupOf)],
+            Queues = [.. In(system, ProblemKinds.JobsFailed).Select(fault => QueueOf(fault, now))],
+        });
+
+        // Each rule gets only its own fault.
+        var view = picture.View with { Troubled = new Dictionary<string, int>() };
+        if (Find(ProblemKinds.SystemAway, system) is not null)
+        {
+            view = view with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] };
+        }
+
+        return picture with { View = view, FirstReadAt = null };
     }
 
-    private JobRules.Facts JobsAt(DateTimeOffset now) => new(
-        [
-            .. from system in Systems
-               from fault in In(system, ProblemKinds.JobsFailed)
-               let jobs = new JobQueueView(
-                   JobLibraries.BullMq, "mail", Ready: 0, Delayed: 0, Active: 0, fault.Value, IsPaused: false, Workers: 1)
-               let row = new SystemQueue(fault.Subject!.Split('/')[1], "queue", SystemStates.Ok, 0, null) { System = system }
-               select new JobQueueFacts(row with { Trend = new(0, null, null, null) }, jobs, now, now),
-        ],
-        SystemsAt(now));
+    private JobRules.Facts JobsAt(DateTimeOffset now) => new(SystemsAt(now));
 
     private sealed class FakeArea(Func<DateTimeOffset, AreaFacts?> read) : IRuleArea
     {

@@ -1,6 +1,4 @@
-using System.Runtime.CompilerServices;
 using Quorate.Gateway.Health;
-using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
@@ -9,7 +7,7 @@ namespace Quorate.Gateway.Tests.Incidents;
 /// </summary>
 public abstract class PastTestBase : IAsyncLifetime
 {
-    private readonly StrongBox<Dictionary<string, Schedule>> _schedules = new([]);
+    private readonly SimulatedStore _store = new();
     private int _read;
 
     private protected RoundHarness Round { get; } = new();
@@ -75,15 +73,13 @@ public abstract class PastTestBase : IAsyncLifetime
 
     private IEnumerable<IRuleArea> Areas()
     {
-        var trends = new JobWaits();
         var faults = new FaultStarts();
         SimulatedPoller[] pollers =
         [
-            new("jobs", () => Members.Concat(Queues.Select(queue => queue.Row)), _schedules) { Dormant = () => Dormant },
-            new("events", () => Groups.Select(group => group.Row), _schedules) { Dormant = () => Dormant },
+            new("jobs", () => [.. Members, .. Queues.Select(queue => queue.Observe(Now))], _store) { Dormant = () => Dormant },
+            new("events", () => Groups.Select(group => group.Row), _store) { Dormant = () => Dormant },
         ];
-        return InjectedFaults.AreasOf(
-            Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
+        return InjectedFaults.AreasOf(Systems, now => new JobRules.Facts(Systems(now)));
 
         SystemFacts Systems(DateTimeOffset now)
         {

@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Redis;
 using Quorate.Gateway.Systems;
@@ -35,7 +35,7 @@ internal sealed class SimulatedDay
     /// <summary>The day begins amid a backlog of this many seconds.</summary>
     private const int Backlog = 3 * 3600;
 
-    private readonly StrongBox<Dictionary<string, Schedule>> _schedules = new([]);
+    private readonly SimulatedStore _store = new();
     private readonly SlowStreamGroup[] _streamGroups;
     private readonly int[] _edits;
     private readonly DateTimeOffset _midnight;
@@ -84,7 +84,7 @@ internal sealed class SimulatedDay
 
         // An earlier gateway has seen the last nightly runs.
         var past = -4 * Seconds;
-        var earlier = new SimulatedPoller("jobs", () => [nightly.RowAt(midnight, past)], _schedules);
+        var earlier = new SimulatedPoller("jobs", () => [nightly.RowAt(midnight, past)], _store);
         for (; past < 0; past += 30)
         {
             earlier.Read(At(past));
@@ -117,14 +117,13 @@ internal sealed class SimulatedDay
     /// <summary>The facts of a gateway that has just started.</summary>
     public IEnumerable<IRuleArea> Areas()
     {
-        var (nodes, members, trends) = (new Restarts(), new Restarts(), new JobWaits());
+        var (nodes, members) = (new Restarts(), new Restarts());
         SimulatedPoller[] pollers =
         [
-            new("events", KafkaRows, _schedules) { Dormant = () => Dormant },
-            new("jobs", RedisRows, _schedules) { Dormant = () => Dormant },
+            new("events", KafkaRows, _store) { Dormant = () => Dormant },
+            new("jobs", RedisRows, _store) { Dormant = () => Dormant },
         ];
-        return InjectedFaults.AreasOf(
-            Cluster, Systems, now => new JobRules.Facts(trends.Observe(Systems(now).Systems), Systems(now)));
+        return InjectedFaults.AreasOf(Cluster, Systems, now => new JobRules.Facts(Systems(now)));
 
         ClusterFacts Cluster(DateTimeOffset now)
         {
@@ -175,7 +174,7 @@ internal sealed class SimulatedDay
         _ => (NodeHealths.Healthy, false),
     };
 
-    private IEnumerable<SystemRow> KafkaRows()
+    private IEnumerable<object> KafkaRows()
     {
         string[] up = [.. Enumerable.Range(0, 3).Where(i => !Covers(_brokers[i]) && (i, Fault) != (0, RealFault.BrokerStaysDown))
             .Select(i => $"{i}")];
@@ -188,7 +187,7 @@ internal sealed class SimulatedDay
         ];
     }
 
-    private SystemLag LagOf(Group group)
+    private ReaderObservation LagOf(Group group)
     {
         var hasLeft = group.IsAssigned || IsDeploying || (group.Name, Fault) == ("fast", RealFault.GroupLeaves);
         var written = _second;
@@ -198,12 +197,12 @@ internal sealed class SimulatedDay
         }
 
         DateTimeOffset? nextAt = _second / 30 % group.ProbeEvery == 0 ? At(written) - group.Backdated : null;
-        var position = new SystemPosition(0, group.Committed, group.End(_second), nextAt, $"{group.Committed}");
-        return new(group.Name, "group", SystemStates.Ok, "orders", "records", hasLeft ? 0 : 1, [position]);
+        var position = new PartitionObservation(0, group.Committed, group.End(_second), nextAt, $"{group.Committed}");
+        return new(group.Name, "group", "orders", "records", hasLeft ? 0 : 1, [position]);
     }
 
     /// <returns>Null while Redis is unreachable.</returns>
-    private IEnumerable<SystemRow>? RedisRows()
+    private IEnumerable<object>? RedisRows()
     {
         if (Fault == RealFault.RedisIsUnreachable || Array.Exists(_failover, Covers))
         {
@@ -228,7 +227,7 @@ internal sealed class SimulatedDay
         var retry = Array.Find(_retries, Covers);
         var pending = retry is null ? 0 : 1;
         var entries = _retries.Count(each => each.Start <= _second);
-        var stream = new SystemPosition(0, entries - pending, entries, At(retry?.Start ?? 0), $"{entries}, {pending} pending");
+        var stream = new PartitionObservation(0, entries - pending, entries, At(retry?.Start ?? 0), $"{entries}, {pending} pending");
         return
         [
             Fault == RealFault.RedisIsFull
@@ -240,7 +239,7 @@ internal sealed class SimulatedDay
             Jobs("hooks", pending, Now.AddHours(-1), failed: 0, workers: 2),
             .. CeleryRows(),
             .. _past.RedisRows,
-            new SystemLag("senders", "group", SystemStates.Ok, "outbox", "records", 1, [stream]) { Pending = pending },
+            new ReaderObservation("senders", "group", "outbox", "records", 1, [stream]) { Pending = pending },
             .. _streamGroups.Select(group => group.RowAt(_midnight, _second)),
         ];
 

@@ -1,21 +1,50 @@
-using System.Runtime.CompilerServices;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
-/// <summary>Polls as an unwatched <see cref="SystemWatch"/> does, and shares schedules as a gateway does.</summary>
-/// <param name="read">Returns null while the system is unreachable.</param>
-/// <param name="schedules">Stands for the replicated record of <see cref="ScheduleStore"/>.</param>
-internal sealed class SimulatedPoller(
-    string name, Func<IEnumerable<SystemRow>?> read, StrongBox<Dictionary<string, Schedule>> schedules)
+/// <summary>What the gateways store in the cluster about the readers of their systems.</summary>
+internal sealed class SimulatedStore
 {
-    private readonly LagJudge _lag = new() { Stored = reader => ScheduleStore.Find(schedules.Value, name, reader) };
-    private readonly SystemTrends _trends = new();
-    private SystemPicture? _picture;
+    public Dictionary<string, Schedule> Schedules { get; set; } = [];
+
+    /// <summary>By system.</summary>
+    public Dictionary<string, Observations<ReaderStall>> Stalls { get; } = [];
+}
+
+/// <summary>Polls as a <see cref="SystemWatch"/> does, and shares schedules and stalls as a gateway does.</summary>
+internal sealed class SimulatedPoller
+{
+    private readonly string _name;
+    private readonly Func<DateTimeOffset, Reading?> _read;
+    private readonly SimulatedStore _store;
     private DateTimeOffset _dueAt;
     private int _failures;
     private int _revision;
+
+    /// <param name="read">Returns null while the system is unreachable.</param>
+    public SimulatedPoller(string name, Func<DateTimeOffset, Reading?> read, SimulatedStore store)
+    {
+        _name = name;
+        _read = read;
+        _store = store;
+        Picture = Polls.Unread(name);
+        Tracker = new() { Stored = reader => ScheduleStore.Find(store.Schedules, name, reader) };
+        Tracker.Stalls.Stored = () => store.Stalls.GetValueOrDefault(name);
+    }
+
+    /// <param name="observe">Returns the observations of a poll, or null while the system is unreachable.</param>
+    public SimulatedPoller(string name, Func<IEnumerable<object>?> observe, SimulatedStore store)
+        : this(name, now => observe() is { } observations ? Polls.ReadingOf(now, [.. observations]) : null, store)
+    {
+    }
+
+    public SystemTracker Tracker { get; }
+
+    public SystemPicture Picture { get; private set; }
+
+    public bool IsViewed { get; init; }
 
     /// <summary>Returns the system's option <c>dormant</c>.</summary>
     public Func<TimeSpan?> Dormant { get; init; } = () => null;
@@ -23,42 +52,37 @@ internal sealed class SimulatedPoller(
     /// <param name="revision">Changes with each edit of the system, which then has no rows for a moment.</param>
     public SystemPicture Read(DateTimeOffset now, int revision = 0)
     {
-        if (revision != _revision && _picture is not null)
+        if (revision != _revision && Picture.View.ReadAt is not null)
         {
-            var view = _picture.View with { Freshness = SystemFreshness.Connecting, ReadAt = null, Gaps = [] };
-            _picture = new(view, Array.Empty<SystemRow>().ToLookup(_ => ""));
+            Picture = Polls.Unread(_name) with { View = Picture.View with { Freshness = SystemFreshness.Connecting, ReadAt = null, Gaps = [] } };
             _dueAt = now.AddSeconds(1);
         }
 
         _revision = revision;
         if (now >= _dueAt)
         {
-            var rows = read()?.ToList();
-            _picture = PictureOf(rows, now);
-            _failures = rows is null ? _failures + 1 : 0;
-            _dueAt = now + SystemWatch.Pause(isWatched: false, busy: default, _failures, false, _picture.HasFreshFailures());
-            schedules.Value = ScheduleStore.Merge(schedules.Value ?? [], new() { [name] = _lag }, now);
+            Poll(now);
+            var hasJobs = Picture.JobQueues.Count > 0;
+            _dueAt = now + SystemWatch.Pause(IsViewed, busy: default, _failures, hasJobs, Picture.HasFreshFailures());
         }
 
-        return _picture!;
+        return Picture;
     }
 
-    private SystemPicture PictureOf(List<SystemRow>? read, DateTimeOffset now)
+    private void Poll(DateTimeOffset now)
     {
-        var reading = new Reading(now);
-        reading.ServerIds.Add(name);
-        reading.Rows.AddRange(read ?? []);
-        var rows = (read is null ? [] : _trends.Observe(reading, _lag.Judge(reading)))
-            .ToLookup(row => SystemFacets.Of(row.GetType()), row => row with { System = name });
-        var troubled = rows.ToDictionary(
-            facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity)));
-        var view = new SystemView(name, "", name, SystemFreshness.Live, now, [], [], true, troubled, troubled, 0)
+        var view = Picture.View with { DormantAfterMs = (long?)Dormant()?.TotalMilliseconds };
+        if (_read(now) is not { } reading)
         {
-            DormantAfterMs = (long?)Dormant()?.TotalMilliseconds,
-        };
-        var last = _picture ?? new(view with { ReadAt = null }, rows);
-        return read is null
-            ? last with { View = last.View with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] } }
-            : new(view, rows) { FirstReadAt = last.FirstReadAt ?? now };
+            _failures++;
+            Tracker.Interrupt();
+            Picture = Picture with { View = view with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] } };
+            return;
+        }
+
+        _failures = 0;
+        Picture = (Picture with { View = view }).After(reading, Tracker.Assess(reading));
+        _store.Schedules = ScheduleStore.Merge(_store.Schedules, new() { [_name] = Tracker }, now);
+        _store.Stalls[_name] = Tracker.Stalls.Take()!.After;
     }
 }

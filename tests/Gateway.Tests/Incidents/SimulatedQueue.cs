@@ -1,6 +1,9 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Metrics;
+
 namespace Quorate.Gateway.Tests.Incidents;
 
-/// <summary>A fake job queue. Its row is what a poll of Redis would report.</summary>
+/// <summary>A fake job queue. Its observation is what a poll of Redis would report.</summary>
 internal sealed class SimulatedQueue(string name)
 {
     private readonly List<DateTimeOffset> _failures = [];
@@ -19,21 +22,22 @@ internal sealed class SimulatedQueue(string name)
 
     public DateTimeOffset? FilledAt { get; private set; }
 
-    public RetryWave? Retries { get; set; }
+    /// <summary>Returns the jobs that wait for a retry at a time.</summary>
+    public Func<DateTimeOffset, IEnumerable<FailingJob>> Retrying { get; set; } = _ => [];
 
-    public bool AreRetriesUnknown { get; set; }
-
-    public SystemQueue Row => new(name, JobLibraries.BullMq, SystemStates.Ok, Ready, OldestAt)
+    public QueueObservation Observe(DateTimeOffset now)
     {
-        Jobs = new(JobLibraries.BullMq, name, Ready, Delayed: 0, Active: 0, _failures.Count, IsPaused: false, Workers)
+        var jobs = new JobQueueView(JobLibraries.BullMq, name, Ready, Delayed: 0, Active: 0, _failures.Count, IsPaused: false, Workers)
+        {
+            LastFailedAt = _times?.LastAt,
+        };
+        return new(new(name, JobLibraries.BullMq, SystemStates.Ok, Ready, OldestAt) { Jobs = jobs })
         {
             FailureTimes = _times,
-            LastFailedAt = _times?.LastAt,
             LastActiveAt = FilledAt,
-            RetryWave = Retries,
-            AreRetriesUnknown = AreRetriesUnknown,
-        },
-    };
+            Retries = new(now, [.. Retrying(now)], IsSample: false),
+        };
+    }
 
     public SimulatedQueue Fail(int count, DateTimeOffset at)
     {
@@ -72,8 +76,8 @@ internal sealed class SimulatedGroup(string name)
     /// <summary>The time of the first unread record; null if it cannot be read.</summary>
     public DateTimeOffset? NextAt { get; set; }
 
-    public SystemLag Row => new(
-        name, "group", SystemStates.Ok, "old", "records", Members, [new(0, Committed, End, NextAt, $"{Committed}")]);
+    public ReaderObservation Row => new(
+        name, "group", "old", "records", Members, [new(0, Committed, End, NextAt, $"{Committed}")]);
 }
 
 /// <summary>What a year has left in a Redis and a Kafka. Each kind exceeds the alerts that one burst gets.</summary>
@@ -94,9 +98,9 @@ internal sealed class SimulatedPast(DateTimeOffset now)
             .Select(i => new SimulatedGroup($"abandoned-{i}") { End = 1_000_000, NextAt = now.AddDays(-3) }),
     ];
 
-    public IEnumerable<SystemRow> RedisRows => Failed.Concat(Obsolete).Select(queue => queue.Row);
+    public IEnumerable<object> RedisRows => Failed.Concat(Obsolete).Select(queue => queue.Observe(now));
 
-    public IEnumerable<SystemRow> KafkaRows => Abandoned.Select(group => group.Row);
+    public IEnumerable<object> KafkaRows => Abandoned.Select(group => group.Row);
 
     public static bool Has(HealthProblem problem) =>
         problem.Target.Name?.Split('-')[0] is "failed" or "obsolete" or "abandoned";

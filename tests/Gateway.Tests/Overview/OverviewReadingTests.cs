@@ -15,7 +15,7 @@ public sealed class OverviewReadingTests
     [Fact]
     public void UnknownRegion_IsNamed_AndItsLastKnownRowsAreNotCounted()
     {
-        var reading = Reading([Queue("orders", "eu", 5), FacetState.AsLastKnown(Queue("mails", "us", 900))], [UsIsUnknown]);
+        var reading = Reading([Queue("orders", "eu", 5), RowStatus.AsLastKnown(Queue("mails", "us", 900))], [UsIsUnknown]);
 
         var all = reading.ViewFor(Rights.All, Everything);
         Assert.Equal((5L, RowSeverities.Unknown), (all.Queues.Depth!.Value, all.Severity));
@@ -94,7 +94,7 @@ public sealed class OverviewReadingTests
         var bus = new SystemView("bus", "kafka", "kafka://a:9092", SystemFreshness.Live, Now, [], [], false, none, none, 0);
         UnknownScope[] unknown = isUsUnreachable ? [UsIsUnknown with { Reason = UnknownReasons.Unreachable }] : [];
         var facets = SystemFacets.All.Select(facet => FacetState.Merge(
-            [In(facet, topic, []), In(facet, isUsUnreachable ? FacetState.AsLastKnown(copy) : copy, unknown)]));
+            [In(facet, topic, []), In(facet, isUsUnreachable ? RowStatus.AsLastKnown(copy) : copy, unknown)]));
 
         var queues = new OverviewReading(Now, ["eu", "us"], [.. facets], [], [], hasData: true).ViewFor(Rights.All, new(null, "bus")).Queues;
 

@@ -32,7 +32,7 @@ public sealed class BacklogAgeTests(GuardedFixture gateways) : IDisposable
             var reading = new Reading(DateTimeOffset.UnixEpoch.AddMinutes(poll));
             await system.Get<ISystemMonitor>().ReadAsync(reading);
 
-            Assert.Equal(2, reading.Rows.OfType<SystemLag>().Count(row => row.Parts[0].NextAt is not null));
+            Assert.Equal(2, reading.Readers.Count(row => row.Parts[0].NextAt is not null));
         }
     }
 

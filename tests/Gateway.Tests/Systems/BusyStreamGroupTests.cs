@@ -1,3 +1,4 @@
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -10,17 +11,17 @@ public sealed class BusyStreamGroupTests
     [Fact]
     public void Backlog_ThatIsOnlyCountedInPart_KeepsItsAge()
     {
-        var judge = new LagJudge();
+        var judge = new SystemTracker();
         for (var second = 0; second < 120; second += 5)
         {
             var end = 2_000_000 + (100 * second);
             var now = Start.AddSeconds(second);
-            var position = new SystemPosition(0, end - 1000, end, now.AddHours(-3), $"{second}-0, 0 pending")
+            var position = new PartitionObservation(0, end - 1000, end, now.AddHours(-3), $"{second}-0, 0 pending")
             {
                 IsCountCapped = true,
             };
 
-            var row = judge.Judge([Group(position, members: 1)], now)[0];
+            var row = judge.RowOf(Group(position, members: 1), now);
 
             Assert.Equal(3 * 3600, row.BehindSeconds);
         }
@@ -32,14 +33,14 @@ public sealed class BusyStreamGroupTests
     [InlineData("5-0", 600, 595)]
     public void CappedCount_KeepsABetterBound_WhileTheGroupStandsStill(string lastId, long length, long behind)
     {
-        var judge = new LagJudge();
-        var exact = new SystemPosition(0, 5, 15_000, Start, "5-0") { Retained = 15_000 };
-        var capped = new SystemPosition(0, 14_510, 15_010, Start, lastId) { Retained = length, IsCountCapped = true };
-        judge.Judge([Group(exact, members: 1)], Start);
+        var judge = new SystemTracker();
+        var exact = new PartitionObservation(0, 5, 15_000, Start, "5-0") { Retained = 15_000 };
+        var capped = new PartitionObservation(0, 14_510, 15_010, Start, lastId) { Retained = length, IsCountCapped = true };
+        judge.RowOf(Group(exact, members: 1), Start);
 
         for (var second = 20; second <= 40; second += 20)
         {
-            var row = judge.Judge([Group(capped, members: 1)], Start.AddSeconds(second))[0];
+            var row = judge.RowOf(Group(capped, members: 1), Start.AddSeconds(second));
 
             Assert.Equal(behind, row.Behind);
             Assert.True(row.IsCountCapped);
@@ -50,22 +51,22 @@ public sealed class BusyStreamGroupTests
     [Fact]
     public void Consumer_ThatAcknowledgesALongBatch_IsNeverOverdue()
     {
-        var judge = new PolledReader();
+        var judge = new SystemTracker();
         var readAt = Start.AddMinutes(-6);
-        SystemLag? row = null;
+        ReaderAssessment? row = null;
         for (var acknowledged = 0; acknowledged < 90; acknowledged++)
         {
-            var position = new SystemPosition(0, acknowledged, 100, readAt, $"9-0, {100 - acknowledged} pending");
+            var position = new PartitionObservation(0, acknowledged, 100, readAt, $"9-0, {100 - acknowledged} pending");
 
             // Acknowledging does not reset a consumer's idle time, so Redis reports no connected consumer.
-            row = judge.Judge(
+            row = judge.Assess(
                 Group(position, members: 0) with { LastReadAt = readAt }, Start.AddSeconds(5 * acknowledged));
 
-            Assert.True(row.IsUndecided || row.State is not (SystemStates.Stopped or SystemStates.Stalled));
+            Assert.True(row.IsUndecided || !row.IsStuck);
         }
 
         Assert.Equal(SystemStates.CatchingUp, row?.State);
-        Assert.NotNull(row?.CaughtUpInSeconds);
+        Assert.NotNull(row?.Trend?.EmptyInSeconds);
     }
 
     [Theory]
@@ -73,17 +74,17 @@ public sealed class BusyStreamGroupTests
     [InlineData(1)]
     public void OneAcknowledgement_PredictsNoEnd(int members)
     {
-        var judge = new PolledReader();
-        judge.Judge(After(acknowledged: 0), Start);
+        var judge = new SystemTracker();
+        judge.RowOf(After(acknowledged: 0), Start);
 
-        var row = judge.Judge(After(acknowledged: 8), Start.AddSeconds(5));
+        var row = judge.RowOf(After(acknowledged: 8), Start.AddSeconds(5));
 
         Assert.Equal(SystemStates.Ok, row.State);
         Assert.Null(row.CaughtUpInSeconds);
 
-        SystemLag After(int acknowledged)
+        ReaderObservation After(int acknowledged)
         {
-            var position = new SystemPosition(0, acknowledged, 20, Start, $"8-0, {8 - acknowledged} pending");
+            var position = new PartitionObservation(0, acknowledged, 20, Start, $"8-0, {8 - acknowledged} pending");
             return Group(position, members) with { LastReadAt = Start, Consumers = [] };
         }
     }
@@ -91,7 +92,7 @@ public sealed class BusyStreamGroupTests
     [Fact]
     public void PauseOfTwoMinutes_IsKnownToAGatewayThatStartsDuringABurst()
     {
-        var first = new LagJudge();
+        var first = new SystemTracker();
         var stored = new Dictionary<string, Schedule>();
         var writes = 0;
         for (var second = 70; second < 2100; second += 5)
@@ -102,7 +103,7 @@ public sealed class BusyStreamGroupTests
             stored = merged;
         }
 
-        var next = new LagJudge { Stored = reader => ScheduleStore.Find(stored, "s", reader) };
+        var next = new SystemTracker { Stored = reader => ScheduleStore.Find(stored, "s", reader) };
 
         Assert.InRange(writes, 1, 5);
         for (var second = 2100; second < 2700; second += 5)
@@ -112,13 +113,13 @@ public sealed class BusyStreamGroupTests
     }
 
     /// <summary>The group works for 70 s, and then pauses for 140 s.</summary>
-    private static string Poll(LagJudge judge, int second)
+    private static string Poll(SystemTracker judge, int second)
     {
         var read = second - Math.Max(0, (second % 210) - 70);
-        var position = new SystemPosition(0, read, second + 1, Start.AddSeconds(read), $"{read}-0, 0 pending");
-        return judge.Judge([Group(position, members: 1)], Start.AddSeconds(second))[0].State;
+        var position = new PartitionObservation(0, read, second + 1, Start.AddSeconds(read), $"{read}-0, 0 pending");
+        return judge.RowOf(Group(position, members: 1), Start.AddSeconds(second)).State;
     }
 
-    private static SystemLag Group(SystemPosition position, int members) =>
-        new("g", "group", SystemStates.Ok, "s", "records", members, [position]) { Pending = 0, ConsumerCount = 1 };
+    private static ReaderObservation Group(PartitionObservation position, int members) =>
+        new("g", "group", "s", "records", members, [position]) { Pending = 0, ConsumerCount = 1 };
 }

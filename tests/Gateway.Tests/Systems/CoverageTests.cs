@@ -61,7 +61,7 @@ public sealed class CoverageTests(GuardedFixture gateways)
         await system.RowAsync<SystemQueue>("shop:jobs", row => row.Jobs is { Ready: 0, Workers: null });
         await system.UntilAsync(view => view.Gaps.Count >= 4);
 
-        Assert.Null(system.Watch.Picture.Loss);
+        Assert.Null(system.Watch.Picture.Coverage.Loss);
     }
 
     [RedisFact]
@@ -75,7 +75,7 @@ public sealed class CoverageTests(GuardedFixture gateways)
         var evicted = (await system.RowsAsync<SystemMember>())[0].EvictedKeys;
 
         await redis.SayAsync("ACL SETUSER watch -info");
-        await system.UntilAsync(_ => system.Watch.Picture.Loss is not null);
+        await system.UntilAsync(_ => system.Watch.Picture.Coverage.Loss is not null);
         Assert.True(new SystemFacts(system.Watch.Picture).IsUnknown(writes));
 
         await redis.SayAsync("CONFIG SET min-replicas-to-write 0", Granted);
@@ -96,7 +96,7 @@ public sealed class CoverageTests(GuardedFixture gateways)
         replica.Kill();
         await system.RowAsync<SystemMember>(replica.Address, row => row.State == SystemStates.Unreachable);
 
-        Assert.Null(system.Watch.Picture.Loss);
+        Assert.Null(system.Watch.Picture.Coverage.Loss);
     }
 
     [RedisFact]
@@ -117,7 +117,7 @@ public sealed class CoverageTests(GuardedFixture gateways)
             await gateways.Admin.PutSystemAsync(system.Name, address + "?dormant=1d");
             await system.UntilAsync(view => view is { DormantAfterMs: > 0, ReadAt: not null });
             var picture = system.Watch.Picture;
-            Assert.Null(picture.Loss);
+            Assert.Null(picture.Coverage.Loss);
             Assert.Contains("('sidekiq:mail')", CoverageFindings.Of(picture, await FiringAsync(system))?.Message);
 
             // The edit ends the pause that follows a denial.

@@ -28,12 +28,12 @@ public sealed class KafkaProbeTests : IDisposable
     {
         var log = _kafka.Create("compacted").Partitions[0];
         await _kafka.ProduceAsync("compacted", ("k", "1"), ("k", "2"), ("k", "3"));
-        await UntilAsync(second: 0, reading => reading.Rows.OfType<SystemQueue>().Single() is { Depth: 3, OldestAt: not null });
+        await UntilAsync(second: 0, reading => reading.Queues.Single().Counts is { Depth: 3, OldestAt: not null });
 
         log.Batches.RemoveRange(0, 2);
 
-        await UntilAsync(second: 59, reading => reading.Rows.OfType<SystemQueue>().Single().Depth == 3);
-        await UntilAsync(second: 60, reading => reading.Rows.OfType<SystemQueue>().Single().Depth == 1);
+        await UntilAsync(second: 59, reading => reading.Queues.Single().Counts.Depth == 3);
+        await UntilAsync(second: 60, reading => reading.Queues.Single().Counts.Depth == 1);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class KafkaProbeTests : IDisposable
 
         await UntilAsync(second: 0, reading =>
         {
-            var behind = reading.Rows.OfType<SystemLag>().Single().Parts.Where(part => part.End > part.Position).ToList();
+            var behind = reading.Readers.Single().Parts.Where(part => part.End > part.Position).ToList();
             Assert.All(behind, part => Assert.Equal(SystemCaveats.MayBeMarker, part.Caveat));
             return behind is [];
         });
@@ -69,8 +69,8 @@ public sealed class KafkaProbeTests : IDisposable
 
         await UntilAsync(second: 0, reading =>
         {
-            Assert.All(reading.Rows.OfType<SystemLag>(), row => Assert.Null(row.Caveats));
-            return reading.Rows.OfType<SystemLag>().Count() == 5;
+            Assert.All(reading.Readers, row => Assert.Null(row.Caveats));
+            return reading.Readers.Count == 5;
         });
     }
 

@@ -130,7 +130,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
             await topology.ReadAsync(reading);
             await tracker.ReadAsync(reading);
             return reading.Gaps.Count == 0
-                && reading.Rows.Where(row => row is SystemQueue or SystemLock).Select(row => row.Name).ToList() is ["plain", "fake:7:lock"];
+                && reading.Queues is [{ Name: "plain" }] && reading.Rows.OfType<SystemLock>().ToList() is [{ Name: "fake:7:lock" }];
         });
         await stop.CancelAsync();
 

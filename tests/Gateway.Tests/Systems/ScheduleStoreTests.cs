@@ -13,14 +13,14 @@ public sealed class ScheduleStoreTests(GuardedFixture gateways)
     public async Task NightlyGroup_IsHealthyAtANewGateway_UntilItMissesTwoRuns()
     {
         var midnight = DateTimeOffset.UtcNow.AddHours(-3 * Day);
-        var earlier = new LagJudge();
+        var earlier = new SystemTracker();
         for (var hour = 0; hour <= 2 * Day; hour++)
         {
             Judge(earlier, hour, hour / Day * Day);
         }
 
         await SyncAsync(earlier);
-        var restarted = new LagJudge();
+        var restarted = new SystemTracker();
         Assert.Equal(SystemStates.Stopped, Judge(restarted, 60, 2 * Day));
         await Eventually.HoldsAsync(async () =>
         {
@@ -31,11 +31,11 @@ public sealed class ScheduleStoreTests(GuardedFixture gateways)
         Assert.Equal(SystemStates.CatchingUp, Judge(restarted, 4 * Day, 2 * Day));
         Assert.Equal(SystemStates.Stopped, Judge(restarted, 5 * Day, 2 * Day));
 
-        string Judge(LagJudge judge, int hour, int committed)
+        string Judge(SystemTracker judge, int hour, int committed)
         {
-            var position = new SystemPosition(0, committed, hour + 1, midnight.AddHours(committed));
-            var row = new SystemLag("nightly", "group", SystemStates.Ok, "t", "records", 0, [position]);
-            return judge.Judge([row], midnight.AddHours(hour))[0].State;
+            var position = new PartitionObservation(0, committed, hour + 1, midnight.AddHours(committed));
+            var row = new ReaderObservation("nightly", "group", "t", "records", 0, [position]);
+            return judge.RowOf(row, midnight.AddHours(hour)).State;
         }
     }
 
@@ -74,7 +74,7 @@ public sealed class ScheduleStoreTests(GuardedFixture gateways)
         var partial = new Reading(At(2 * Day).AddMinutes(1));
         partial.GapIf(true, "SCAN", "The first scan has not finished.");
 
-        judge.Judge(partial);
+        judge.Assess(partial);
 
         Assert.Equal(SystemStates.Ok, Poll(judge, 60));
     }
@@ -94,19 +94,19 @@ public sealed class ScheduleStoreTests(GuardedFixture gateways)
     private static DateTimeOffset At(int hour) => DateTimeOffset.UnixEpoch.AddHours(hour);
 
     /// <summary>Polls a group that commits at each midnight.</summary>
-    private static string Poll(LagJudge judge, int hour, string? server = "first")
+    private static string Poll(SystemTracker judge, int hour, string? server = "first")
     {
         var committed = hour / Day * Day;
         var reading = new Reading(At(hour));
         reading.ServerIds.AddRange(new[] { server }.OfType<string>());
-        var position = new SystemPosition(0, committed, hour + 1, At(committed));
-        reading.Rows.Add(new SystemLag("nightly", "group", SystemStates.Ok, "t", "records", 0, [position]));
-        return judge.Judge(reading)[0].State;
+        var position = new PartitionObservation(0, committed, hour + 1, At(committed));
+        reading.Readers.Add(new ReaderObservation("nightly", "group", "t", "records", 0, [position]));
+        return judge.Assess(reading).Readers[0].State;
     }
 
-    private static LagJudge Trained()
+    private static SystemTracker Trained()
     {
-        var judge = new LagJudge();
+        var judge = new SystemTracker();
         for (var hour = 0; hour <= 2 * Day; hour++)
         {
             Poll(judge, hour);
@@ -115,13 +115,13 @@ public sealed class ScheduleStoreTests(GuardedFixture gateways)
         return judge;
     }
 
-    private static LagJudge Restarted(Dictionary<string, Schedule> stored) =>
+    private static SystemTracker Restarted(Dictionary<string, Schedule> stored) =>
         new() { Stored = reader => ScheduleStore.Find(stored, "events", reader) };
 
-    private static Dictionary<string, Schedule> Stored(Dictionary<string, Schedule> stored, LagJudge judge, int hour) =>
+    private static Dictionary<string, Schedule> Stored(Dictionary<string, Schedule> stored, SystemTracker judge, int hour) =>
         ScheduleStore.Merge(stored, new() { ["events"] = judge }, At(hour));
 
-    private Task SyncAsync(LagJudge judge)
+    private Task SyncAsync(SystemTracker judge)
     {
         var store = new ScheduleStore(gateways.Plain.Cluster, TimeProvider.System);
         store.Connect("events", judge);

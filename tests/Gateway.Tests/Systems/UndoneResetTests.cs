@@ -13,7 +13,7 @@ public sealed class UndoneResetTests(GuardedFixture gateways)
         await using var kafka = TestKafka.Start();
         await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}");
         var history = gateways.Plain.Service<SystemSet>().OffsetHistoryOf(system.Watch.View);
-        var judge = new LagJudge();
+        var judge = new SystemTracker();
         var reset = new OffsetChange(At(1), null, new() { [0] = "0" }, new() { [0] = "100" });
         var undo = new OffsetChange(At(2), null, reset.After, reset.Before);
         Assert.Equal(SystemStates.Stopped, StateAt(second: 0, commit: 0));
@@ -26,9 +26,9 @@ public sealed class UndoneResetTests(GuardedFixture gateways)
 
         string StateAt(int second, long commit)
         {
-            var position = new SystemPosition(0, commit, 100 + second, Cursor: $"{commit}");
-            var group = new SystemLag("billing", "group", SystemStates.Ok, "orders", "records", 0, [position]);
-            return judge.Judge([group], At(second), history)[0].State;
+            var position = new PartitionObservation(0, commit, 100 + second, Cursor: $"{commit}");
+            var group = new ReaderObservation("billing", "group", "orders", "records", 0, [position]);
+            return judge.Assess(Polls.ReadingOf(At(second), group), history).Readers[0].State;
         }
     }
 

@@ -54,12 +54,13 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
         return turn;
     }
 
-    /// <param name="what">Its name in a gap, by which somebody finds the permission.</param>
+    /// <param name="request">It names the request in a gap.</param>
     /// <param name="commands">How many travel in this request.</param>
     /// <param name="timeout">Replaces <see cref="Patience"/>. It holds even if <paramref name="ask"/> blocks or ignores its token.</param>
     /// <exception cref="SystemFailure">The system does not answer, or refuses.</exception>
-    public async Task<T> AskAsync<T>(string what, Func<CancellationToken, Task<T>> ask, int commands = 1, TimeSpan? timeout = null)
+    public async Task<T> AskAsync<T>(SystemRequest request, Func<CancellationToken, Task<T>> ask, int commands = 1, TimeSpan? timeout = null)
     {
+        var what = request.Name;
         stop.ThrowIfCancellationRequested();
         await _requests.WaitAsync(stop);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -74,14 +75,14 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
             var cancel = limit.Token;
             var response = await Task.Run(() => ask(cancel), cancel).WaitAsync(extended + Grace, RealTime.Clock, stop);
             Interlocked.Increment(ref _responses);
-            Polls.Note(what, failure: null);
+            Polls.Note(request, failure: null);
             return response;
         }
         catch (Exception error) when (error is RedisException or RedisCommandException or KafkaException or RpcException or IOException or SocketException or TimeoutException or OperationCanceledException
             && !stop.IsCancellationRequested)
         {
             var gap = GapOf(what, error);
-            Polls.Note(what, gap);
+            Polls.Note(request, gap);
             throw new SystemFailure(gap);
         }
         finally

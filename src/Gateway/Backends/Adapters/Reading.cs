@@ -1,5 +1,6 @@
 namespace Quorate.Gateway.Adapters;
 
+/// <summary>The observations of one poll of a system.</summary>
 internal sealed class Reading(DateTimeOffset at)
 {
     public DateTimeOffset At => at;
@@ -10,15 +11,23 @@ internal sealed class Reading(DateTimeOffset at)
     /// <summary>By the address of each server.</summary>
     public SharedObservations<ServerPast> Servers { get; init; } = new();
 
+    /// <summary>The members, leaders, locks and conflicts. One poll shows their states.</summary>
     public List<SystemRow> Rows { get; } = [];
+
+    public List<QueueObservation> Queues { get; } = [];
+
+    public List<ReaderObservation> Readers { get; } = [];
 
     /// <summary>The lists and streams behind the rows of job queues. They are not listed, but each has a depth series under its key.</summary>
     public List<SystemQueue> RawRows { get; } = [];
 
     public HashSet<SystemGap> Gaps { get; } = [];
 
-    /// <summary>The gaps of data that a monitor has read before, and whose absence no row shows.</summary>
-    public List<SystemGap> Losses { get; } = [];
+    /// <summary>The requests that have succeeded since the previous reading.</summary>
+    public List<SystemRequest> Succeeded { get; } = [];
+
+    /// <summary>The requests that have failed since the previous reading.</summary>
+    public List<RequestFailure> Failures { get; } = [];
 
     /// <summary>
     /// Identifies the system, most stable id first. Readings with no id in common are of different systems. Empty if
@@ -33,11 +42,11 @@ internal sealed class Reading(DateTimeOffset at)
     /// <param name="request">The request, or the name of the only facet that is incomplete.</param>
     public void GapIf(bool isIncomplete, string request, string why) => Gaps.UnionWith(isIncomplete ? [new(request, why)] : []);
 
-    /// <inheritdoc cref="Losses"/>
+    /// <summary>Adds a gap of data that the backend has read before, and whose absence no row shows.</summary>
     public void AddLoss(SystemGap gap)
     {
         Gaps.Add(gap);
-        Losses.Add(gap);
+        Failures.Add(new(gap.Request, gap) { IsLoss = true });
     }
 
     /// <returns>Nothing when it fails, which is noted as a gap.</returns>

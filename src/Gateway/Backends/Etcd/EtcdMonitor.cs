@@ -58,13 +58,12 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
                 .Select(alarm => new SystemConflict(name, "corrupt_member", SystemStates.Conflict, [alarm])));
             if (status is not null && leader?.Status is { } ahead && each != leader)
             {
-                reading.Rows.Add(
-                    new SystemLag(name, role, SystemStates.Ok, "log", "records", 1, [new(0, (long)status.RaftAppliedIndex, (long)ahead.RaftIndex)]));
+                reading.Readers.Add(new(name, role, "log", "records", 1, [new(0, (long)status.RaftAppliedIndex, (long)ahead.RaftIndex)]));
             }
             else if (each != leader && !each.IsStatusDenied)
             {
                 // Without a row, an alert on the member's lag would end.
-                reading.Rows.Add(new SystemLag(name, role, SystemStates.Unknown, "log", "records", null, []));
+                reading.Readers.Add(new(name, role, "log", "records", null, []) { IsUnread = true });
             }
         }
 
@@ -122,7 +121,7 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             // A range that begins and ends with a zero byte covers all keys.
             var bounds = prefix == "" ? new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) } : EtcdConnection.Prefix(prefix);
             var range = new RangeRequest(bounds) { Limit = MaxKeys, Serializable = true };
-            var found = await reading.OrGapAsync(budget.AskAsync($"Range {prefix}", cancel => connection.RangeAsync(range, cancel)));
+            var found = await reading.OrGapAsync(budget.AskAsync(new("Range", Prefix: prefix), cancel => connection.RangeAsync(range, cancel)));
             _keys[prefix] = found?.Kvs.Where(key => key.Lease != 0).ToList() ?? _keys.GetValueOrDefault(prefix, []);
             names.AddRange(found?.Kvs.Select(key => key.Key.ToStringUtf8()) ?? []);
             unreadable.AddRange(found is null ? [prefix] : []);

@@ -37,7 +37,7 @@ internal sealed class PatroniClusters(ConnectionString address, EtcdConnection c
         foreach (var prefix in address.List("patroni", DefaultNamespace).Where(_ => !isGuess || reading.At >= _retryAt))
         {
             var range = new RangeRequest(EtcdConnection.Prefix(prefix)) { Limit = MaxKeys, Serializable = true, KeysOnly = true };
-            var found = await attempt.OrGapAsync(budget.AskAsync($"Range {prefix}", cancel => connection.RangeAsync(range, cancel)));
+            var found = await attempt.OrGapAsync(budget.AskAsync(new("Range", Prefix: prefix), cancel => connection.RangeAsync(range, cancel)));
             keys.AddRange(found?.Kvs.Select(key => key.Key.ToStringUtf8()) ?? []);
             attempt.GapIf(found is { More: true }, $"Range {prefix}", $"Only the first {MaxKeys} keys are searched for Patroni clusters.");
         }

@@ -18,7 +18,7 @@ internal sealed record PolledGroup(string Name, KafkaGroup? Description, Diction
     public Dictionary<TopicPartition, DateTimeOffset> MovedAt { get; init; } = [];
 
     /// <summary>Null until the offsets of its topics have been read. The same rows are repeated until its next poll.</summary>
-    public SystemLag[]? Rows { get; set; }
+    public ReaderObservation[]? Rows { get; set; }
 
     /// <summary>Whether the broker reports neither members nor commits, as for a share group.</summary>
     public bool IsUnsupported => Description is { Members: null } && Commits.Count == 0;
@@ -48,6 +48,8 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerP
 
     /// <summary>The time of the first poll; null before it.</summary>
     public DateTimeOffset? Since { get; private set; }
+
+    private bool NeedsPartitions => kafka.IsOld || kafka.SimulatedGroups is not null;
 
     /// <summary>When the current commits of a group were first seen, if they have changed while it had no members.</summary>
     public Dictionary<TopicPartition, DateTimeOffset> MovesOf(
@@ -88,8 +90,7 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerP
 
         // Brokers that cannot list groups also need the partitions to be named.
         var all = topics.SelectMany(KafkaTopics.PartitionsOf).ToList();
-        var needsNames = kafka.IsOld || kafka.SimulatedGroups is not null;
-        var named = needsNames || (listed is null && all.Count <= KafkaTopics.PartitionsPerRequest) ? all : null;
+        var named = NeedsPartitions || (listed is null && all.Count <= KafkaTopics.PartitionsPerRequest) ? all : null;
         var turn = all is [] ? names : Budget.InTurn(names, GroupsPerReading, ref _last);
         var commits = all is [] ? [] : await ReadCommitsAsync(reading, turn.FindAll(CanBeRead), named);
 
@@ -106,7 +107,7 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerP
                     Unmoved = [.. offsets.Where(it => before.Commits.GetValueOrDefault(it.Key, it.Value) == it.Value)],
                     MovedAt = MovesOf(name, offsets, reading.At),
                 }
-                : before with { Rows = Array.ConvertAll(before.Rows ?? [], Reading.AsUnknown) };
+                : before with { Rows = Array.ConvertAll(before.Rows ?? [], row => row.AsUnread()) };
         }
 
         _listed = listed;
@@ -115,6 +116,27 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, BrokerP
         reading.GapIf(
             described.Any(each => each.Value.Members > 0 && listed?.ContainsKey(each.Key) == false),
             "ListGroups", "A broker did not list its groups, so some groups may be missing.");
+    }
+
+    /// <summary>
+    /// Reads again the commits that the start of a log has just passed. A Streams application deletes what it has
+    /// committed, so only a commit that is read after the start shows a loss.
+    /// </summary>
+    public async Task ConfirmLossesAsync(Reading reading, List<PolledGroup> polled, LogPoller logs)
+    {
+        var passed = polled.FindAll(group => group.Commits.Any(commit => logs.HasJustPassed(commit.Key, commit.Value)));
+        var partitions = passed.SelectMany(group => group.Commits.Keys).Distinct().ToList();
+        var again = await ReadCommitsAsync(reading, passed.ConvertAll(group => group.Name), NeedsPartitions ? partitions : null);
+        foreach (var group in passed)
+        {
+            foreach (var (partition, commit) in group.Commits.Where(each => logs.HasJustPassed(each.Key, each.Value)).ToList())
+            {
+                // The end is older than the new commit. Without a new commit, the next poll decides.
+                var range = logs.Ranges[partition];
+                var current = again.GetValueOrDefault(group.Name)?.GetValueOrDefault(partition, commit) ?? range.Low;
+                group.Commits[partition] = Math.Min(current, range.High);
+            }
+        }
     }
 
     /// <summary>A group whose coordinator does not respond would end the turn of all further groups.</summary>

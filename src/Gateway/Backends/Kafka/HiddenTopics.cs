@@ -21,7 +21,7 @@ internal sealed class HiddenTopics(KafkaClient kafka, BrokerPoller brokers)
 
     private readonly Dictionary<string, Entry> _hidden = [];
     private List<TopicMetadata> _listed = [];
-    private List<SystemRow> _rows = [];
+    private Reading _last = new(default);
 
     /// <summary>The last metadata of each hidden topic.</summary>
     public List<TopicMetadata> All => [.. _hidden.Values.Select(entry => entry.Topic)];
@@ -57,22 +57,20 @@ internal sealed class HiddenTopics(KafkaClient kafka, BrokerPoller brokers)
     {
         if (_hidden.Count > 0)
         {
-            var present = reading.Rows.OfType<SystemLag>().Select(row => row.Id).ToHashSet();
-            var kept = _rows.Where(row => _hidden.ContainsKey(TopicOf(row)));
-            var missing = kept.Where(row => row is not SystemLag || !present.Contains(row.Id));
-            reading.Rows.AddRange(missing.Select(Reading.AsUnknown));
+            var leaders = _last.Rows.OfType<SystemLeader>().Where(row => _hidden.ContainsKey(row.Name[..row.Name.LastIndexOf(':')]));
+            reading.Rows.AddRange(leaders.Select(Reading.AsUnknown));
+            reading.Queues.AddRange(_last.Queues.Where(queue => _hidden.ContainsKey(queue.Name)).Select(queue => queue.AsUnread()));
+            var present = reading.Readers.Select(reader => reader.Id).ToHashSet();
+            var readers = _last.Readers.Where(reader => _hidden.ContainsKey(reader.Reads) && !present.Contains(reader.Id));
+            reading.Readers.AddRange(readers.Select(reader => reader.AsUnread()));
         }
 
-        _rows = [.. reading.Rows];
+        // The leaders of the reading get their timelines later, so it is copied.
+        _last = new(reading.At);
+        _last.Rows.AddRange(reading.Rows);
+        _last.Queues.AddRange(reading.Queues);
+        _last.Readers.AddRange(reading.Readers);
     }
-
-    private static string TopicOf(SystemRow row) => row switch
-    {
-        SystemQueue => row.Name,
-        SystemLeader => row.Name[..row.Name.LastIndexOf(':')],
-        SystemLag lag => lag.Reads,
-        _ => "",
-    };
 
     private async Task CheckAsync(Reading reading, Metadata cluster)
     {

@@ -67,8 +67,6 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
         }
 
         var reading = new Reading(described.ReadAt);
-        var partitions = polled.SelectMany(row => row.Parts, (row, part) => new TopicPartition(row.Reads, part.Partition)).ToList();
-        var commits = partitions is [] ? null : await reading.OrGapAsync(groups.CommitsAsync(group, partitions));
         if (polled is [])
         {
             var unpolled = await reading.OrGapAsync(groups.CommitsAsync(group, null));
@@ -78,7 +76,7 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
 
         return described with
         {
-            Topics = [.. polled.Select(row => KafkaLag.WithCommits(row, commits ?? []))],
+            Topics = polled,
             Gaps = [.. described.Gaps, .. reading.Gaps],
         };
     }

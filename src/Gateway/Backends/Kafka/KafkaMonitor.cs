@@ -13,14 +13,18 @@ internal sealed class KafkaMonitor(
     private const int NamedGroups = 3;
     private const int MaxIdRequests = 3;
 
+    /// <summary>Kafka's own topics. Other names that begin with two underscores belong to applications.</summary>
+    private static readonly string[] Internal =
+        ["__consumer_offsets", "__transaction_state", "__share_group_state", "__remote_log_metadata", "__cluster_metadata"];
+
     private Dictionary<string, (long End, DateTimeOffset? GrewAt)> _ends = [];
     private Dictionary<string, DateTimeOffset> _readAt = [];
     private string _lastTopic = "";
     private string? _clusterId;
     private int _idRequests;
 
-    /// <summary>The lag rows of the last poll, by topic.</summary>
-    public ILookup<string, SystemLag> Readers { get; private set; } = Array.Empty<SystemLag>().ToLookup(row => row.Reads);
+    /// <summary>The groups of the last poll, by topic.</summary>
+    public ILookup<string, ReaderObservation> Readers { get; private set; } = Array.Empty<ReaderObservation>().ToLookup(row => row.Reads);
 
     public async Task ReadAsync(Reading reading)
     {
@@ -34,28 +38,30 @@ internal sealed class KafkaMonitor(
         await replays.ReadCommitsAsync(groups.HasListedReplays);
 
         var polled = groups.All.Where(group => group.Rows is null).ToList();
-        var shown = all.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
+        var shown = all.Keys.Except(Internal).Order(StringComparer.Ordinal).ToList();
         var due = Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(polled.SelectMany(group => group.Topics)).Where(all.ContainsKey).ToList();
         await logs.ReadRangesAsync(reading, all, due);
+        await groups.ConfirmLossesAsync(reading, polled, logs);
         due.ForEach(topic => _readAt[topic] = logs.RangesReadAt);
         _readAt = shown.Where(_readAt.ContainsKey).ToDictionary(topic => topic, topic => _readAt[topic]);
         NoteWrites(shown.Select(topic => all[topic]), reading.At);
         var progress = await replays.ResolveAsync(reading, shown);
         await reading.OrGapAsync(logs.ProbeAsync(reading, groups.All.Append(progress)));
-        polled.ForEach(group => group.Rows = Array.ConvertAll(KafkaLag.RowsOf(group, all, logs), row => row with { ReadAt = reading.At }));
+        polled.ForEach(group => group.Rows = Array.ConvertAll(KafkaLag.ObservationsOf(group, all, logs), row => row with { ReadAt = reading.At }));
 
         var readers = Readers = groups.All.SelectMany(group => group.Rows!).ToLookup(row => row.Reads);
         var queues = shown.ConvertAll(topic => QueueOf(all[topic], leaders[topic], readers[topic]));
-        reading.Rows.AddRange([.. queues, .. readers.SelectMany(rows => rows)]);
+        reading.Queues.AddRange(queues);
+        reading.Readers.AddRange(readers.SelectMany(rows => rows));
         hidden.AddTo(reading);
 
-        var unknown = queues.Count(queue => queue.State == SystemStates.Unknown);
+        var unknown = queues.Count(queue => queue.IsUnread);
         reading.GapIf(unknown > 0, SystemFacets.Queues, $"The offsets of {unknown} of {queues.Count} topics have not been read.");
         var unsupported = groups.All.Where(group => group.IsUnsupported).Select(group => $"'{group.Name}'").ToList();
         var names = string.Join(", ", unsupported.Take(NamedGroups)) + (unsupported.Count > NamedGroups ? $" and {unsupported.Count - NamedGroups} more" : "");
         reading.GapIf(unsupported.Count > 0, SystemFacets.Lag, $"The lag of share groups and other unsupported group types cannot be read: {names}.");
         reading.GapIf(
-            reading.Gaps.Any(gap => gap.Request == SystemFacets.Lag) && queues.Exists(queue => queue.Depth > queue.Backlog),
+            reading.Gaps.Any(gap => gap.Request == SystemFacets.Lag) && queues.Exists(queue => queue.Counts.Depth > queue.Counts.Backlog),
             SystemFacets.Queues, "Backlogs may be larger, because the lag of some groups is unknown.");
     }
 
@@ -97,7 +103,7 @@ internal sealed class KafkaMonitor(
     private List<long> EndsOf(TopicMetadata topic) =>
         KafkaTopics.PartitionsOf(topic).All(logs.IsCurrent) ? [.. KafkaTopics.PartitionsOf(topic).Select(each => logs.Ranges[each].High)] : [];
 
-    private SystemQueue QueueOf(TopicMetadata topic, IEnumerable<SystemLeader> leaders, IEnumerable<SystemLag> readers)
+    private QueueObservation QueueOf(TopicMetadata topic, IEnumerable<SystemLeader> leaders, IEnumerable<ReaderObservation> readers)
     {
         var known = (from partition in KafkaTopics.PartitionsOf(topic).Where(logs.Ranges.ContainsKey)
                      let range = logs.Ranges[partition]
@@ -108,16 +114,19 @@ internal sealed class KafkaMonitor(
         var state = rejecting?.State ?? (known.Count > 0 && KafkaTopics.PartitionsOf(topic).All(logs.IsCurrent) ? SystemStates.Ok : SystemStates.Unknown);
         long? depth = known is [] ? null : known.Sum(each => each.Depth);
         var caveats = new[] { depth > 0 && !readers.Any() ? SystemCaveats.NoGroup : null, logs.IsDenied(topic.Topic) ? SystemCaveats.ReadDenied : null };
-        return new(topic.Topic, "topic", state, depth, known.Min(each => each.Time), topic.Partitions.Count)
+        var counts = new SystemQueue(topic.Topic, "topic", state, depth, known.Min(each => each.Time), topic.Partitions.Count)
         {
             IsAtMost = depth > 0,
             Backlog = known is [] ? null : known.Sum(each => Math.Min(behind[each.Id].Append(0).Max(), each.Depth)),
-            Appended = EndsOf(topic) is [_, ..] ends ? ends.Aggregate((sum, end) => unchecked(sum + end)) : null,
-            Generation = logs.GenerationOf(topic.Topic),
-            AppendedAt = _readAt.TryGetValue(topic.Topic, out var readAt) ? readAt : null,
             Unreplayed = replays.CountOf(topic),
             RejectsWrites = rejecting?.RejectsWrites,
             Caveats = caveats.OfType<string>().ToList() is [_, ..] some ? some : null,
+        };
+        return new(counts)
+        {
+            Appended = EndsOf(topic) is [_, ..] ends ? ends.Aggregate((sum, end) => unchecked(sum + end)) : null,
+            Generation = logs.GenerationOf(topic.Topic),
+            AppendedAt = _readAt.TryGetValue(topic.Topic, out var readAt) ? readAt : null,
         };
     }
 }

@@ -29,7 +29,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
     private Dictionary<(TopicPartition Partition, long Offset), Probe> _probes = [];
     private Dictionary<string, (int Count, long RetryAt)> _denials = [];
     private HashSet<(TopicPartition Partition, long Offset)> _deferred = [];
-    private Dictionary<TopicPartition, long> _previousEnds = [];
+    private Dictionary<TopicPartition, OffsetRange> _previous = [];
     private Dictionary<(string Group, TopicPartition Partition), long> _backlogTurns = [];
     private ILookup<TopicPartition, Probe> _dated = Array.Empty<Probe>().ToLookup(_ => new TopicPartition("", 0));
     private Dictionary<string, int> _generations = [];
@@ -48,6 +48,10 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
     public IReadOnlyDictionary<TopicPartition, OffsetRange> Ranges => _ranges;
 
     public bool IsCurrent(TopicPartition partition) => _ranges.ContainsKey(partition) && !_unreadable.Contains(partition);
+
+    /// <summary>Whether the log's start can have passed an offset only after the previous poll.</summary>
+    public bool HasJustPassed(TopicPartition partition, long offset) =>
+        IsCurrent(partition) && offset < _ranges[partition].Low && offset >= _previous.GetValueOrDefault(partition).Low;
 
     public bool IsDenied(string topic) => _denials.ContainsKey(topic);
 
@@ -71,7 +75,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
         var due = names.Where(all.ContainsKey).Select(name => all[name]).ToList();
         var existing = all.Values.SelectMany(KafkaTopics.PartitionsOf).ToHashSet();
         _ranges = _ranges.Where(range => existing.Contains(range.Key)).ToDictionary();
-        _previousEnds = _ranges.ToDictionary(range => range.Key, range => range.Value.High);
+        _previous = _ranges.ToDictionary();
         _denials = _denials.Where(denial => all.ContainsKey(denial.Key)).ToDictionary();
         _fetchedTopics.IntersectWith(all.Keys);
         if (_denials.Keys.FirstOrDefault(_fetchedTopics.Contains) is { } denied)
@@ -123,7 +127,13 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
 
         // Where probes fail, waiting for them would hide every stall.
         var hasTimedOut = turn.Count > 0 && found.Rest.Count == turn.Count && found.Errors.Count == 0;
-        reading.GapIf(hasTimedOut, "Fetch", Budget.TimedOut);
+        if (hasTimedOut)
+        {
+            var gap = new SystemGap("Fetch", Budget.TimedOut);
+            reading.Gaps.Add(gap);
+            reading.Failures.Add(new("Fetch", gap));
+        }
+
         var records = _probes.Where(probe => probe.Value.IsRecord).ToLookup(
             probe => probe.Key.Partition, probe => probe.Value.Offset);
         _deferred = hasTimedOut ? [] : [.. unmoved.Where(place => CanProbe(place.Partition, place.Offset)
@@ -147,7 +157,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics, BrokerPol
         _backlogTurns = _backlogTurns.IntersectBy(readers, each => each.Key).ToDictionary();
         var backlogs = groups.Where(group => group.Rows is null)
             .SelectMany(group => group.Commits, (group, it) => (Reader: (group.Name, it.Key), it.Key, it.Value))
-            .Where(each => each.Value < _previousEnds.GetValueOrDefault(each.Key, long.MaxValue))
+            .Where(each => !_previous.TryGetValue(each.Key, out var range) || each.Value < range.High)
             .Where(each => !earlier.Errors.ContainsKey(each.Key))
             .OrderBy(each => _backlogTurns.GetValueOrDefault(each.Reader)).ThenByDescending(each => each.Value).ToList();
         for (var fetch = 0; fetch < BacklogFetches; fetch++)

@@ -58,12 +58,12 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
             var subscriptions = await asked.OrGapAsync(locks.SubscriptionsAsync(primary, queried));
             subscriptions?.SelectMany(RedisLocks.LockNamesOf).Where(key => key.Length <= Names.MaxBytes).ToList().ForEach(key => keys.Locks.Offer(key, null));
             await RefreshAsync(primary, keys.Locks, locks.Known, lockNames, reading,
-                (type, alike) => locks.RowsAsync(primary, type, alike, subscriptions, reading));
+                async (type, alike) => (await locks.RowsAsync(primary, type, alike, subscriptions, reading)).ConvertAll(KeyObservation.Of));
             empty.UnionWith(await RefreshAsync(primary, keys.Queues, queues.Known, queueNames, reading,
                 (type, alike) => queues.RowsAsync(primary, type, alike, reading)));
 
             // PUBSUB matters only to Redisson's locks, and managed services often disable it.
-            var hasRedisson = keys.Locks.Rows.Any(row => row.Type == RedisLocks.Redisson);
+            var hasRedisson = keys.Locks.All.Any(key => key.Lock!.Type == RedisLocks.Redisson);
             reading.Gaps.UnionWith(asked.Gaps.Where(_ => hasRedisson)
                 .Select(gap => gap with { Request = SystemFacets.Locks, Why = $"The waiters of Redisson locks are unknown. {gap.Request}: {gap.Why}" }));
         }
@@ -73,8 +73,11 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
         queues.Known.Settle(key => all.Exists(each => each.Value.Queues.Contains(key)), IsWanted, reading.At);
         reading.GapIf(locks.Known.IsFull, SystemFacets.Locks, "Too many released locks are known to read them all. Narrow the option 'locks'.");
         reading.GapIf(queues.Known.IsFull, SystemFacets.Queues, "Too many empty queues are known to list them all. Narrow the option 'queues'.");
-        reading.Rows.AddRange([.. all.SelectMany(each => each.Value.Queues.Rows), .. queues.EmptyRows(empty, reading.At)]);
-        reading.Rows.AddRange(_disputes.Merge(all.SelectMany(each => each.Value.Locks.Rows, (each, row) => (each.Key, (SystemLock)row)), live.ContainsKey));
+        var found = all.SelectMany(each => each.Value.Queues.All).ToList();
+        reading.Queues.AddRange(found.Select(key => key.Queue!));
+        reading.Queues.AddRange(queues.EmptyRows(empty, reading.At).Select(row => new QueueObservation(row)));
+        reading.Readers.AddRange(found.SelectMany(key => key.Groups));
+        reading.Rows.AddRange(_disputes.Merge(all.SelectMany(each => each.Value.Locks.All, (each, key) => (each.Key, key.Lock!)), live.ContainsKey));
 
         static List<string> DirectNames(KnownKeys known) => [.. known.Named.Union(known.Absent.Select(key => key.Name))];
     }
@@ -145,7 +148,7 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
     /// <returns>The keys that do not exist.</returns>
     private async Task<List<string>> RefreshAsync(
         RedisNode primary, TrackedKeys keys, KnownKeys known, List<string> direct, Reading reading,
-        Func<string, List<string>, Task<List<SystemRow>>> read)
+        Func<string, List<string>, Task<List<KeyObservation>>> read)
     {
         var turn = keys.TakeTurn(IsWanted, out var unread);
         var (names, missing) = (turn.Keys.Union(direct.Where(key => primary.Owns(key) && IsWanted(key))).ToList(), new List<string>());
@@ -173,12 +176,18 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
                 continue;
             }
 
-            var rows = found.ToLookup(row => row is SystemLag lag ? lag.Reads : row.Name);
+            var byKey = found.ToLookup(each => each.Key);
             missing.AddRange(alike.Key == "none" ? alike : []);
             foreach (var key in alike)
             {
-                keys.Set(key, [.. rows[key].Select(row => row is SystemQueue queue ? queue with { ReadAt = reading.At } : row)]);
-                var type = rows[key].FirstOrDefault() is { } first ? (first is SystemLock ? RememberedKey.Lock : alike.Key)
+                var observed = byKey[key].FirstOrDefault();
+                if (observed?.Queue is { } queue)
+                {
+                    observed = observed with { Queue = queue with { Counts = queue.Counts with { ReadAt = reading.At } } };
+                }
+
+                keys.Set(key, observed);
+                var type = observed is not null ? (observed.Lock is not null ? RememberedKey.Lock : alike.Key)
                     : alike.Key == "none" ? turn.GetValueOrDefault(key) : null;
                 if (type is not null)
                 {

@@ -49,7 +49,7 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
 
     /// <summary>Reads the locks among keys of one type.</summary>
     /// <param name="subscriptions">Null if they could not be read.</param>
-    public async Task<List<SystemRow>> RowsAsync(RedisNode server, string type, List<string> keys, List<Subscription>? subscriptions, Reading reading) =>
+    public async Task<List<SystemLock>> RowsAsync(RedisNode server, string type, List<string> keys, List<Subscription>? subscriptions, Reading reading) =>
     [
         .. type switch
         {

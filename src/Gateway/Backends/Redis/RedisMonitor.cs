@@ -18,7 +18,7 @@ internal sealed class RedisMonitor(
         await reading.OrGapAsync(keys.ReadAsync(reading));
         await jobs.ReadAsync(reading);
         reading.RawRows.AddRange(jobs.All.SelectMany(queue => queue.RawRows).Where(row => queues.Accepts(row.Name, row.Type)));
-        var lists = jobs.All.SelectMany(queue => queue.RawRows).Concat(reading.Rows.OfType<SystemQueue>());
+        var lists = jobs.All.SelectMany(queue => queue.RawRows).Concat(reading.Queues.Select(queue => queue.Counts));
         topology.ReadableKey = lists.FirstOrDefault(row => row is { State: SystemStates.Ok, Depth: not null, Jobs: null })?.Name;
     }
 }

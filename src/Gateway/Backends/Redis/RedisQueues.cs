@@ -26,17 +26,19 @@ internal sealed class RedisQueues(ConnectionString address, RedisServers redis, 
     public bool IsKnownList(string key) =>
         Known.All is var all && (all.Find(each => each.Name == key) is { } seen ? seen.Type == "list" : IsWholeName(key, all));
 
-    public async Task<List<SystemRow>> RowsAsync(RedisNode server, string type, List<string> found, Reading reading)
+    public async Task<List<KeyObservation>> RowsAsync(RedisNode server, string type, List<string> found, Reading reading)
     {
         var keys = found.FindAll(key => Accepts(key, type));
         return keys is [] ? []
             : type == "stream" ? await streams.ReadAsync(server, keys, reading)
-            : [.. keys.Zip(await redis.EachAsync(server, type == "list" ? "LLEN" : "ZCARD", keys), (key, length) => RowOf(key, type, (long?)length))];
+            : [.. keys.Zip(await redis.EachAsync(server, type == "list" ? "LLEN" : "ZCARD", keys), (key, length) => Observe(key, (long?)length))];
+
+        KeyObservation Observe(string key, long? length) => KeyObservation.Of(new QueueObservation(RowOf(key, type, length)));
     }
 
     /// <summary>The queues without a key. Redis keeps an empty stream, so a stream without a key was deleted and has no row.</summary>
     /// <param name="empty">The keys that this poll found not to exist.</param>
-    public IEnumerable<SystemRow> EmptyRows(HashSet<string> empty, DateTimeOffset now)
+    public IEnumerable<SystemQueue> EmptyRows(HashSet<string> empty, DateTimeOffset now)
     {
         var all = Known.All;
         var seen = Known.Absent.Where(key => key.Type != "stream")

@@ -78,7 +78,7 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
         foreach (var some in arguments.Chunk(PerRequest))
         {
             answers.AddRange(await budget.AskAsync(
-                $"{command} at {server}",
+                new(command, server),
                 async limit =>
                 {
                     var connected = await ConnectAsync(server);
@@ -123,7 +123,7 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
         [_database == 0 ? script : $"redis.call('SELECT', {_database})\n{script}", keys.Length, .. keys, .. arguments];
 
     /// <exception cref="SystemFailure">The server does not have the configured database, or denies access to it.</exception>
-    public Task RequireDatabaseAsync(string server) => _database == 0 ? Task.CompletedTask : budget.AskAsync($"SELECT at {server}", async limit =>
+    public Task RequireDatabaseAsync(string server) => _database == 0 ? Task.CompletedTask : budget.AskAsync(new("SELECT", server), async limit =>
     {
         await SelectAsync(await ConnectAsync(server)).WaitAsync(limit);
         return true;
@@ -131,7 +131,7 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
 
     /// <inheritdoc cref="RedisProbe.PingAsync"/>
     public Task<(string? Error, string? Second)> ProbeAsync(string server, string[] second) =>
-        budget.AskAsync($"PING at {server}", _ => RedisProbe.PingAsync(address, server, second));
+        budget.AskAsync(new("PING", server), _ => RedisProbe.PingAsync(address, server, second));
 
     public void Forget(string server)
     {
@@ -176,7 +176,7 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     /// <summary>Runs one request of the budget in the configured database.</summary>
     private Task<T> UseAsync<T>(string server, string what, int commands, Func<IServer, Task<T>> use) =>
         budget.AskAsync(
-            $"{what} at {server}",
+            new(what, server),
             async limit =>
             {
                 var connected = await ConnectAsync(server);

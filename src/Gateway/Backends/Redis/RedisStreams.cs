@@ -36,7 +36,7 @@ internal sealed class RedisStreams(RedisServers redis)
         $"{info["name"]}", (long)info["pending"], redis.Ago(info["idle"]),
         info.GetValueOrDefault("inactive", info["idle"]) is var ms && (long)ms >= 0 ? redis.Ago(ms) : null);
 
-    private SystemLag LagOf(RedisStreamGroup group, RedisPage unread, RedisResult pending, RedisResult? consumers)
+    private ReaderObservation LagOf(RedisStreamGroup group, RedisPage unread, RedisResult pending, RedisResult? consumers)
     {
         var entries = RedisServers.Items(pending)
             .Select(entry => new SystemPendingEntry($"{entry[0]}", $"{entry[1]}", redis.Ago(entry[2]), (long)entry[3])).ToList();
@@ -45,14 +45,14 @@ internal sealed class RedisStreams(RedisServers redis)
         var end = group.Added ?? group.Length;
         var behind = (unread.Rows is [] ? 0 : group.Lag ?? unread.Rows.Count) + group.Pending;
         var nextId = entries.FirstOrDefault()?.Id ?? unread.Rows.FirstOrDefault()?[0].ToString();
-        var position = new SystemPosition(0, end - behind, end, TimeOf(nextId), $"{group.LastId}, {group.Pending} pending")
+        var position = new PartitionObservation(0, end - behind, end, TimeOf(nextId), $"{group.LastId}, {group.Pending} pending")
         {
             IsCountCapped = unread.Next is not null,
             Retained = group.Length,
             Lost = group.Lost is > 0 and var lost ? lost : null,
             Caveat = group.Lost is null ? SystemCaveats.MayBeTrimmed : null,
         };
-        return new SystemLag(group.Name, "group", SystemStates.Ok, group.Key, "records", infos?.Count(info => (long)info["idle"] < ConsumerIdleMs), [position])
+        return new(group.Name, ReaderObservation.Group, group.Key, "records", infos?.Count(info => (long)info["idle"] < ConsumerIdleMs), [position])
         {
             Caveats = position.Caveat is { } caveat ? [caveat] : null,
             LastReadAt = all?.Max(consumer => consumer.LastReadAt),
@@ -64,7 +64,7 @@ internal sealed class RedisStreams(RedisServers redis)
     }
 
     /// <param name="groups">Null if some of them were not read.</param>
-    private static SystemQueue QueueOf(string key, Dictionary<string, RedisResult> stream, List<SystemLag>? groups)
+    private static QueueObservation QueueOf(string key, Dictionary<string, RedisResult> stream, List<ReaderObservation>? groups)
     {
         var length = (long)stream["length"];
         long? backlog = null;
@@ -73,15 +73,15 @@ internal sealed class RedisStreams(RedisServers redis)
             backlog = Math.Min(groups.Select(group => group.Behind).Append(0).Max(), length);
         }
 
-        return new(key, "stream", SystemStates.Ok, length, TimeOf(RedisStreamGroup.FirstIdOf(stream)))
+        var counts = new SystemQueue(key, "stream", SystemStates.Ok, length, TimeOf(RedisStreamGroup.FirstIdOf(stream)))
         {
             Backlog = backlog,
-            Appended = (long?)stream.GetValueOrDefault("entries-added"),
             Caveats = groups is [] && length > 0 ? [SystemCaveats.NoGroup] : null,
         };
+        return new(counts) { Appended = (long?)stream.GetValueOrDefault("entries-added") };
     }
 
-    public async Task<List<SystemRow>> ReadAsync(RedisNode server, List<string> keys, Reading reading)
+    public async Task<List<KeyObservation>> ReadAsync(RedisNode server, List<string> keys, Reading reading)
     {
         var streams = keys.Zip(await redis.EachAsync(server, "XINFO STREAM", keys)).Where(each => !each.Second.IsNull)
             .ToDictionary(each => each.First, each => each.Second.ToDictionary());
@@ -107,7 +107,8 @@ internal sealed class RedisStreams(RedisServers redis)
             groups.Select((group, i) => LagOf(group, unread[group], pending[i], consumers.GetValueOrDefault(group))).ToList();
         var (readers, unlisted) = (lags.ToLookup(lag => lag.Reads), all.Skip(MaxGroups).Select(group => group.Key).ToHashSet());
         unlisted.UnionWith(streams.Keys.Except(listable));
-        return [.. streams.Select(each => QueueOf(each.Key, each.Value, unlisted.Contains(each.Key) ? null : [.. readers[each.Key]])), .. lags];
+        var queues = streams.Select(each => QueueOf(each.Key, each.Value, unlisted.Contains(each.Key) ? null : [.. readers[each.Key]]));
+        return [.. queues.Select(queue => KeyObservation.Of(queue, [.. readers[queue.Name]]))];
     }
 
     /// <summary>Reads the next entry of each group, and further ones if Redis does not report the group's lag.</summary>

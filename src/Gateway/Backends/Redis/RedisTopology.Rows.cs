@@ -8,7 +8,7 @@ internal sealed partial class RedisTopology
     private static bool IsInSync(RedisNode replica) => replica.IsLinked || replica.ReportedOffset is not null;
 
     /// <param name="isMajorityLed">Whether most groups have a primary, which is all that a RedLock needs.</param>
-    private static IEnumerable<SystemRow> RowsOf(IGrouping<string?, RedisNode> group, bool isMajorityLed)
+    private static void AddGroup(Reading reading, IGrouping<string?, RedisNode> group, bool isMajorityLed)
     {
         // A restarted former primary claims its role until Sentinel reconfigures it.
         var primary = group.Where(server => server is { IsUp: true, Role: "primary" })
@@ -30,23 +30,21 @@ internal sealed partial class RedisTopology
         };
         var isSyncUnknown = primary is { HasInfo: false } && leader.State == SystemStates.UnderReplicated
             && group.All(server => server.IsUp || server.IsDenied);
-        yield return isSyncUnknown ? Reading.AsUnknown(leader) : leader;
+        reading.Rows.Add(isSyncUnknown ? Reading.AsUnknown(leader) : leader);
         foreach (var replica in group.Where(server => server.Role == "replica"))
         {
-            var position = replica.Offset ?? 0;
-            var row = new SystemLag(
-                replica.Address, "replica", SystemStates.Unknown, group.Key!, "bytes", IsInSync(replica) ? 1 : 0, []);
+            var isDown = replica.State == SystemStates.Unreachable;
+            PartitionObservation[] parts = [];
             if (primary?.Number("master_repl_offset") is { } end)
             {
-                row = row with { State = SystemStates.Ok, Parts = [new(0, position, end)] };
+                parts = [new(0, replica.Offset ?? 0, end)];
             }
 
-            if (replica.State == SystemStates.Unreachable)
+            reading.Readers.Add(new(replica.Address, "replica", group.Key!, "bytes", IsInSync(replica) ? 1 : 0, parts)
             {
-                row = row with { State = SystemStates.Stopped, Condition = NodeConditions.Down };
-            }
-
-            yield return row;
+                IsUnread = parts is [] && !isDown,
+                Condition = isDown ? NodeConditions.Down : null,
+            });
         }
     }
 

@@ -101,7 +101,11 @@ internal sealed partial class RedisTopology(ConnectionString address, RedisServe
         reading.Rows.AddRange(isComplete ? new RedisStops(servers).AddTo(MemberOf) : servers.Select(MemberOf));
         var copies = servers.Where(server => server.Role is "primary" or "replica" && !IsReplaced(server));
         var groups = copies.GroupBy(GroupOf).ToList();
-        reading.Rows.AddRange(groups.SelectMany(group => RowsOf(group, isMajorityLed: 2 * led.Count > groups.Count)));
+        foreach (var group in groups)
+        {
+            AddGroup(reading, group, isMajorityLed: 2 * led.Count > groups.Count);
+        }
+
         reading.Rows.AddRange(
             from one in Primaries
             from other in Primaries.SkipWhile(each => each != one).Skip(1)

@@ -10,14 +10,14 @@ internal sealed class TrackedKeys
     private const int KeysPerPoll = 1000;
 
     private readonly Lock _gate = new();
-    private readonly SortedDictionary<string, SystemRow[]> _rows = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, KeyObservation> _rows = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (string? Type, int Pass)> _candidates = [];
     private string _last = "";
     private int _pass;
     private int _overflowPass = -2;
     private int _deniedPass = -2;
 
-    public IEnumerable<SystemRow> Rows => _rows.Values.SelectMany(rows => rows);
+    public IEnumerable<KeyObservation> All => _rows.Values;
 
     /// <summary>Whether keys were left out in the current scan or the previous one.</summary>
     public bool IsFull => _rows.Count >= MaxKeys || Volatile.Read(ref _overflowPass) >= Volatile.Read(ref _pass) - 1;
@@ -68,7 +68,7 @@ internal sealed class TrackedKeys
     {
         lock (_gate)
         {
-            _candidates.Keys.Concat(_rows.Keys).Where(key => !isWanted(key)).ToList().ForEach(key => Set(key, []));
+            _candidates.Keys.Concat(_rows.Keys).Where(key => !isWanted(key)).ToList().ForEach(key => Set(key, null));
             var drawn = _candidates.Shuffle().Take(Math.Clamp(MaxKeys - _rows.Count, 0, KeysPerPoll)).ToDictionary(each => each.Key, each => each.Value.Type);
             unread = _candidates.Count - drawn.Count;
             Budget.InTurn(_rows.Keys, KeysPerPoll, ref _last).ForEach(key => drawn[key] = null);
@@ -76,16 +76,16 @@ internal sealed class TrackedKeys
         }
     }
 
-    /// <summary>Replaces the rows of a key. A key without rows is no longer tracked.</summary>
-    public void Set(string key, SystemRow[] rows)
+    /// <summary>Replaces the observation of a key. A key without one is no longer tracked.</summary>
+    public void Set(string key, KeyObservation? observed)
     {
         lock (_gate)
         {
             _candidates.Remove(key);
             _rows.Remove(key);
-            if (rows.Length > 0 && _rows.Count < MaxKeys)
+            if (observed is not null && _rows.Count < MaxKeys)
             {
-                _rows[key] = rows;
+                _rows[key] = observed;
             }
         }
     }
@@ -93,5 +93,5 @@ internal sealed class TrackedKeys
     /// <summary>Keys that cannot be read keep their rows, with the state <c>unknown</c>.</summary>
     /// <param name="keys">Null for all keys.</param>
     public void MarkUnknown(IEnumerable<string>? keys = null) =>
-        (keys ?? _rows.Keys).Where(Contains).ToList().ForEach(key => Set(key, Array.ConvertAll(_rows[key], Reading.AsUnknown)));
+        (keys ?? _rows.Keys).Where(Contains).ToList().ForEach(key => Set(key, _rows[key].AsUnread()));
 }

@@ -22,24 +22,28 @@ internal sealed class OwnTrendSampler(ClusterClient cluster, OwnCluster own, Tre
 
             // Writes wait while the state is read, so the readings are judged afterwards.
             var queues = cluster.Peek(state => state.Queues.Range("").Select(ReadingOf).ToList());
-            var now = time.GetUtcNow();
-            foreach (var (name, reading) in queues)
-            {
-                trends.Add(name, null, now, reading);
-            }
-
-            foreach (var reader in own.Rows(SystemFacets.Lag).Cast<SystemLag>())
-            {
-                trends.Add(reader.Name, reader.Reads, now, SystemTrends.ReadingOf(reader, appended: null));
-            }
-
-            trends.EndRound(now, isComplete: true);
+            var readers = own.Rows(SystemFacets.Lag).Cast<SystemLag>().Select(ReadingOf);
+            trends.Add(time.GetUtcNow(), [.. queues, .. readers]);
         }
     }
 
-    private static (string Name, TrendReading Reading) ReadingOf(MessageQueue queue)
+    private static (string Name, string? Source, TrendReading? Reading) ReadingOf(MessageQueue queue)
     {
         var reading = new TrendReading(queue.Ready, queue.Counters.Enqueued, queue.Counters.Acked);
-        return (queue.Name, reading with { Generation = queue.CreatedAt.GetHashCode() });
+        return (queue.Name, null, reading with { Generation = queue.CreatedAt.GetHashCode() });
+    }
+
+    private static (string Name, string? Source, TrendReading? Reading) ReadingOf(SystemLag reader)
+    {
+        if (reader.State == SystemStates.Unknown || reader is { Node: not null, Parts: [] })
+        {
+            return (reader.Name, reader.Reads, null);
+        }
+
+        // A reader that was stuck can be reset, which is no consumption.
+        var position = reader.Parts.Sum(part => part.Position);
+        var isStuck = reader.State is SystemStates.Stopped or SystemStates.Stalled;
+        var reading = new TrendReading(reader.Behind, null, position) { Basis = isStuck ? ~position : 1, IsStuck = isStuck };
+        return (reader.Name, reader.Reads, reading);
     }
 }

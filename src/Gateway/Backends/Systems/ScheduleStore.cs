@@ -32,14 +32,14 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
     private TimeSpan _dueAt;
 
     /// <summary>Returns the schedules to store: the latest of each reader, within the limits.</summary>
-    /// <param name="judges">By system.</param>
+    /// <param name="trackers">By system.</param>
     public static Dictionary<string, Schedule> Merge(
-        Dictionary<string, Schedule> stored, Dictionary<string, LagJudge> judges, DateTimeOffset now)
+        Dictionary<string, Schedule> stored, Dictionary<string, SystemTracker> trackers, DateTimeOffset now)
     {
         var all = stored.ToDictionary();
-        foreach (var (system, judge) in judges)
+        foreach (var (system, tracker) in trackers)
         {
-            foreach (var (reader, observed) in judge.Observed.Where(each => each.Value.Length > LagJudge.Patience))
+            foreach (var (reader, observed) in tracker.Observed.Where(each => each.Value.Length > Pace.MinPatience))
             {
                 var key = KeyOf(system, reader);
                 var known = all.GetValueOrDefault(key);
@@ -61,16 +61,16 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
     public static Schedule? Find(Dictionary<string, Schedule>? stored, string system, string reader) =>
         stored is { Count: > 0 } && stored.TryGetValue(KeyOf(system, reader), out var found) ? found : null;
 
-    /// <summary>Gives a judge the stored schedules. Call it before the first poll, which already needs them.</summary>
-    public void Connect(string system, LagJudge judge)
+    /// <summary>Gives a tracker the stored schedules. Call it before the first poll, which already needs them.</summary>
+    public void Connect(string system, SystemTracker tracker)
     {
         _stored ??= Records.ReadCurrent(cluster)?.GetValueOrDefault(Name)?.Value;
-        judge.Stored = reader => Find(_stored, system, reader);
+        tracker.Stored = reader => Find(_stored, system, reader);
     }
 
     /// <summary>Merges the stored schedules with the observed ones, unless it did so recently.</summary>
-    /// <param name="judges">By system.</param>
-    public async Task SyncAsync(Dictionary<string, LagJudge> judges, CancellationToken cancel)
+    /// <param name="trackers">By system.</param>
+    public async Task SyncAsync(Dictionary<string, SystemTracker> trackers, CancellationToken cancel)
     {
         if (time.GetUptime() < _dueAt || Records.ReadCurrent(cluster) is not { } records)
         {
@@ -81,7 +81,7 @@ internal sealed class ScheduleStore(ClusterClient cluster, TimeProvider time)
         var record = records.GetValueOrDefault(Name);
         var stored = record?.Value ?? [];
         _stored = stored;
-        var merged = Merge(stored, judges, time.GetUtcNow());
+        var merged = Merge(stored, trackers, time.GetUtcNow());
         if (merged.Count != stored.Count || merged.Except(stored).Any())
         {
             await Records.TryPutAsync(cluster, Name, merged.Count == 0 ? null : merged, record?.Revision ?? 0, cancel);

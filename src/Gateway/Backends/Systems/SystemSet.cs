@@ -58,7 +58,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         _faults = faults;
         _policies = new(region.Cluster);
         _schedules = new(region.Cluster, time);
-        _stalls = new(region.Cluster, "stalls", watch => watch.Lag.Stalls);
+        _stalls = new(region.Cluster, "stalls", watch => watch.Tracker.Stalls);
         _servers = new(region.Cluster, "servers", watch => watch.Servers);
         lifetime.ApplicationStopping.Register(() => _stopping.CancelAfter(ShutdownGrace));
         (_cluster, _feed, _backends, Protector) = (region.Cluster, feed, backends, protection.CreateProtector("systems"));
@@ -245,7 +245,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
             await RecordPoliciesAsync(stop);
             await Task.WhenAll(_checkpoints.Values.Select(each => each.FlushAsync())).WaitAsync(stop);
             await names.SyncAsync(All.Skip(1)).WaitAsync(stop);
-            await _schedules.SyncAsync(All.Skip(1).ToDictionary(watch => watch.View.Name, watch => watch.Lag), stop);
+            await _schedules.SyncAsync(All.Skip(1).ToDictionary(watch => watch.View.Name, watch => watch.Tracker), stop);
             foreach (var watch in All.Skip(1))
             {
                 await _stalls.SyncAsync(watch, stop);
@@ -268,7 +268,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     private void Start(SystemWatch watch)
     {
-        _schedules.Connect(watch.View.Name, watch.Lag);
+        _schedules.Connect(watch.View.Name, watch.Tracker);
         _stalls.Connect(watch);
         _servers.Connect(watch);
         Starting?.Invoke(watch);

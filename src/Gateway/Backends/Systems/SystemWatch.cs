@@ -9,7 +9,7 @@ using Quorate.Node.Hosting;
 namespace Quorate.Gateway.Systems;
 
 /// <summary>Polls one system: often while somebody looks, seldom otherwise, and less the longer it takes to answer. Viewers get the last reading, and cost it nothing.</summary>
-internal sealed partial class SystemWatch : IAsyncDisposable
+internal sealed class SystemWatch : IAsyncDisposable
 {
     private const int MaxUsersOfAccount = 9;
     private const int MaxColdAttempts = 3;
@@ -63,9 +63,7 @@ internal sealed partial class SystemWatch : IAsyncDisposable
 
     public SystemPicture Picture { get; private set; }
 
-    public LagJudge Lag { get; private set; } = new();
-
-    public SystemTrends Trends { get; private set; } = new();
+    public SystemTracker Tracker { get; private set; } = new();
 
     /// <inheritdoc cref="Reading.Servers"/>
     public SharedObservations<ServerPast> Servers { get; } = new();
@@ -167,20 +165,20 @@ internal sealed partial class SystemWatch : IAsyncDisposable
 
         if (former.View.Kind == View.Kind)
         {
-            Lag = former.Lag;
-            Trends = former.Trends;
+            Tracker = former.Tracker;
+            Tracker.Reconnect();
         }
     }
 
     public SavedSystem Save() =>
-        new(View.Name, RecordRow.KeyOf(View.Address), Trends.Server, Trends.Set.Save(), _leaders.Save());
+        new(View.Name, RecordRow.KeyOf(View.Address), Tracker.Memory.Server, Tracker.Memory.SaveTracks(), _leaders.Save());
 
     /// <summary>Continues what an earlier run, or another gateway, has observed at the same address.</summary>
     public void Restore(SavedSystem saved)
     {
         if (saved.Address == RecordRow.KeyOf(View.Address))
         {
-            Trends.Restore(saved.Server, saved.Tracks);
+            Tracker.Restore(saved.Server, saved.Tracks, Time.GetUtcNow());
             _leaders.Restore(saved.Leaders);
             Refresh();
         }
@@ -285,7 +283,7 @@ internal sealed partial class SystemWatch : IAsyncDisposable
                 var freshness = gap.IsDenied ? SystemFreshness.Denied : SystemFreshness.Down;
                 var view = View with { Freshness = freshness, Gaps = [gap], Commands = _budget.Commands };
                 Picture = Picture with { View = view };
-                Trends.Set.Interrupt();
+                Tracker.Interrupt();
                 return false;
             }
 
@@ -301,13 +299,17 @@ internal sealed partial class SystemWatch : IAsyncDisposable
         try
         {
             await SuperviseAsync(Task.Run(() => Attached.Get<ISystemMonitor>().ReadAsync(reading)));
+            _budget.Polls.EndPoll(reading);
+            var assessment = SystemAssessment.None;
             if (View.Kind != SystemView.Own)
             {
                 var wasRead = View.Freshness is SystemFreshness.Live or SystemFreshness.Partial;
                 _leaders.AddTo(reading, wasInterrupted: !wasRead);
+                assessment = Tracker.Assess(reading, _resets);
             }
 
-            Picture = PictureOf(reading);
+            var picture = Picture.After(reading, assessment);
+            Picture = picture with { View = picture.View with { Commands = _budget.Commands } };
             return null;
         }
         catch (Exception error) when (!_stop.IsCancellationRequested)
@@ -360,7 +362,7 @@ internal sealed partial class SystemWatch : IAsyncDisposable
             Picture = Picture with { View = View with { Freshness = freshness, Gaps = [.. gaps] } };
             if (freshness == SystemFreshness.Down)
             {
-                Trends.Set.Interrupt();
+                Tracker.Interrupt();
             }
 
             _changed?.Invoke();
@@ -387,7 +389,7 @@ internal sealed partial class SystemWatch : IAsyncDisposable
             var commands = _budget.Commands;
             failures = await ReadAsync() ? 0 : failures + 1;
             _hasCheapJobs = _budget.Commands - commands < CheapPoll
-                && Picture.Rows[SystemFacets.Queues].Any(row => row is SystemQueue { Jobs: not null });
+                && Picture.JobQueues.Count > 0;
             _isFailing = Picture.HasFreshFailures();
             (_busy, readAt) = (_budget.Busy - before, Time.GetUptime());
             _read.Beat();

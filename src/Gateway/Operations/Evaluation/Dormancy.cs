@@ -57,21 +57,20 @@ internal sealed class Dormancy(HealthEvaluation evaluation)
     }
 
     /// <summary>Describes each topic and stream that has a dormant group by its other groups.</summary>
-    public IEnumerable<SystemRow> WithoutDormantGroups(IEnumerable<SystemRow> rows, SystemPicture system)
-    {
-        ILookup<string, SystemLag>? groups = null;
-        foreach (var row in rows)
-        {
-            if (_quiet.Count == 0 || row is not SystemQueue { IsLog: true } log)
-            {
-                yield return row;
-                continue;
-            }
+    public IEnumerable<SystemRow> WithoutDormantGroups(IEnumerable<SystemRow> rows, SystemPicture system) =>
+        rows.Select(row => ActiveGroupsOf(row, system) is { } active ? LogBacklog.OfActive((SystemQueue)row, active) : row);
 
-            groups ??= system.Rows[SystemFacets.Lag].OfType<SystemLag>().ToLookup(group => group.Reads);
-            var active = groups[log.Name].Where(group => !Mark(group).IsDormant).ToList();
-            yield return active.Count == groups[log.Name].Count() ? log : LogBacklog.OfActive(log, active);
+    /// <returns>Null unless the row is a topic or stream that also has a dormant group.</returns>
+    public List<ReaderAssessment>? ActiveGroupsOf(SystemRow row, SystemPicture system)
+    {
+        if (_quiet.Count == 0 || row is not SystemQueue { IsLog: true })
+        {
+            return null;
         }
+
+        var groups = system.GroupsOf(row.Name).ToList();
+        var active = groups.FindAll(group => !Mark(group.Row).IsDormant);
+        return active.Count == groups.Count ? null : active.ConvertAll(group => group.Assessment);
     }
 
     /// <summary>Whether the rules have seen the system's rows, so that the dormant ones are known.</summary>

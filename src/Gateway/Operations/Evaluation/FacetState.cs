@@ -24,7 +24,7 @@ internal sealed record FacetState(
     /// Elections follow the logs.</remarks>
     public static string KeyOf(SystemRow row) => row switch
     {
-        SystemLeader { Parent: { } topic } => $"{KeyOf(topic)}\0{row.Name[(topic.Name.Length + 1)..].PadLeft(10, '0')}",
+        SystemLeader part when TopicLeaders.TopicOf(part) is { } topic => $"{KeyOf(topic)}\0{row.Name[(topic.Name.Length + 1)..].PadLeft(10, '0')}",
         { IsElection: true } => $"{row.System}/~{row.Name}\0{row.Region}",
         { Region: null } => row.Id,
         SystemMember { System: SystemView.Own } => $"{row.System}/{row.Region}\0{row.Name}",
@@ -41,22 +41,6 @@ internal sealed record FacetState(
 
     public static int RankOf(string severity, RecentFailures? failures) =>
         (2 * RowSeverities.Rank(severity)) + (failures is { IsWave: true } ? 1 : 0);
-
-    /// <summary>Keeps a row's values, and withdraws the claim that they are current.</summary>
-    public static SystemRow AsLastKnown(SystemRow row)
-    {
-        row = row switch
-        {
-            SystemMember member => member with { IfStopped = null, FaultTolerance = null },
-            SystemQueue { Trend: { } trend } queue =>
-                queue with { Trend = RowTrend.Unknown with { History = trend.History } },
-            SystemLag { Trend: { } trend } lag =>
-                lag with { Trend = RowTrend.Unknown with { History = trend.History }, CaughtUpInSeconds = null },
-            _ => row,
-        };
-
-        return row with { State = SystemStates.Unknown, Severity = RowSeverities.Unknown, LastState = row.LastState ?? row.State };
-    }
 
     /// <summary>Combines regions. An external system, a link or a document conflict that several regions report is listed once, in its worst state.</summary>
     public static FacetState Merge(IReadOnlyList<FacetState> regions)

@@ -97,45 +97,6 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             row is SystemLeader { Leader: { } leader } ? parties.Contains(leader) : row is SystemMember && parties.Contains(row.Name);
     }
 
-    /// <summary>
-    /// A pending alert outlasts a doubt, and the rules see each poll a moment late. The row states neither.
-    /// </summary>
-    private static bool Contradicts(SystemRow row, Verdict verdict) => verdict.Problem.Kind switch
-    {
-        ProblemKinds.ElectionVacant => row.State != SystemStates.Leaderless,
-        _ when verdict.Fires => false,
-        ProblemKinds.JobsGrowing or ProblemKinds.QueueGrowing => row is not SystemQueue { Trend.GrowthPerSecond: > 0 },
-
-        // Every batch waits while it is worked off.
-        ProblemKinds.QueueBehind => row is SystemQueue { Trend: { GrowthPerSecond: <= 0, OutPerSecond: > 0 } },
-        _ => false,
-    };
-
-    private static SystemRow Apply(SystemRow row, List<Verdict> verdicts)
-    {
-        verdicts.RemoveAll(verdict => Contradicts(row, verdict));
-        if (verdicts.Count == 0)
-        {
-            return row;
-        }
-
-        if (row is SystemQueue queue)
-        {
-            var failures = verdicts.Select(verdict => verdict.Problem.Failures).OfType<RecentFailures>();
-            row = queue with { Failures = failures.FirstOrDefault() };
-        }
-
-        var firing = verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem.Severity).ToList();
-        var state = row.State is not (SystemStates.Ok or SystemStates.CatchingUp) ? row.State : firing.Count > 0 ? SystemStates.Alerting : SystemStates.Pending;
-        var hasOwnSeverity = row.RejectsWrites is not null || row.IsElection;
-        return row with
-        {
-            State = state,
-            Severity = RowSeverities.Worst(firing.Append(hasOwnSeverity ? row.Severity : RowSeverities.Of(state))),
-            Problems = [.. verdicts.OrderByDescending(verdict => verdict.Fires).Select(verdict => verdict.Problem.Kind).Distinct()],
-        };
-    }
-
     /// <summary>Adds what the other rows of a system say about these.</summary>
     private IEnumerable<SystemRow> Complete(IEnumerable<SystemRow> rows, SystemPicture picture) =>
         WithConflicts(Dormancy.WithoutDormantGroups(rows, picture), picture.Rows[SystemFacets.Conflicts]);
@@ -184,7 +145,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         {
             var link = read is SystemLag { System: SystemView.Own, Type: OwnCluster.Link } lag ? lag : null;
             var ofRegions = link is null ? [] : verdicts[null].Where(verdict => Affects(verdict.Problem, link));
-            var row = Apply(read.Region is null && Id is not null ? read with { Region = Id } : read, [.. verdicts[read.Id], .. ofRegions]);
+            var row = RowStatus.WithAlerts(read.Region is null && Id is not null ? read with { Region = Id } : read, [.. verdicts[read.Id], .. ofRegions]);
             if (row is SystemLeader { State: SystemStates.Ok } && SystemCauses.IsOfServer(row.Cause))
             {
                 // The server's own row reports the fault. Its leadership is intact.
@@ -197,7 +158,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
 
             // The nodes report their lag themselves, so it needs neither a quorum nor the mirror.
             isKnown |= read is SystemLag { Node: not null } && own.Unknown is not null;
-            yield return isKnown ? row : FacetState.AsLastKnown(row);
+            yield return isKnown ? row : RowStatus.AsLastKnown(row);
         }
     }
 

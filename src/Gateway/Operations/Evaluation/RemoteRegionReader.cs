@@ -44,7 +44,7 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
         failure ??= isWatched ? null : (await CopyAsync(region, SystemFacets.Members, isWatched)).Failure;
         return failure is null ? state! : new FacetState(
             facet,
-            [.. (state?.Rows ?? []).Select(FacetState.AsLastKnown)],
+            [.. (state?.Rows ?? []).Select(RowStatus.AsLastKnown)],
             [new UnknownScope(SystemView.Own, region, UnknownReasons.Unreachable, failure, readAt)],
             state?.Problems ?? [],
             [.. (state?.Systems ?? []).Select(system => system with { Freshness = SystemFreshness.Down, Gaps = [new($"Region {region}", failure)] })]);

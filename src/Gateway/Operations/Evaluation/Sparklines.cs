@@ -9,29 +9,42 @@ internal sealed class Sparklines(RegionSet regions, RegionServices services, Tim
 {
     public SystemRow Add(SystemRow row) => row switch
     {
-        SystemQueue { HasDormantGroups: true, SlowestGroup: { } group, Trend: { } trend } log =>
-            log with { Trend = Add(trend, row, group, log.Name) },
-        SystemQueue { HasDormantGroups: false, Trend: { } trend } queue =>
-            queue with { Trend = Add(trend, row, queue.Name, null) },
-        SystemLag { Trend: { } trend } lag => lag with { Trend = Add(trend, row, lag.Name, lag.Reads) },
+        SystemQueue { Trend: { } trend } queue => queue with { Trend = Add(trend, row) },
+        SystemLag { Trend: { } trend } lag => lag with { Trend = Add(trend, row) },
         _ => row,
     };
 
     /// <summary>The rows of a remote region arrive with their history.</summary>
-    private RowTrend Add(RowTrend trend, SystemRow row, string name, string? source) =>
-        trend with { History = SetOf(row)?.HistoryOf(name, source, time.GetUtcNow()) ?? trend.History };
+    private RowTrend Add(RowTrend trend, SystemRow row) =>
+        trend with { History = TrackOf(row)?.History(time.GetUtcNow()) ?? trend.History };
 
-    /// <summary>A link is listed under its target, which can be remote, but every region observes it.</summary>
-    private TrendSet? SetOf(SystemRow row)
+    private TrendTrack? TrackOf(SystemRow row)
     {
+        // A link is listed under its target, which can be remote, but every region observes it.
         var region = regions.Find(row.Region ?? regions.First.Id) ?? (row.IsRegionLink ? regions.First : null);
         if (region is null)
         {
             return null;
         }
 
-        return row.System == SystemView.Own
-            ? services.Of(region).GetRequiredService<TrendSet>()
-            : services.Of(region).GetRequiredService<SystemSet>().Find(row.System)?.Trends.Set;
+        var local = services.Of(region);
+        var source = (row as SystemLag)?.Reads;
+        if (row.System == SystemView.Own)
+        {
+            return local.GetRequiredService<TrendSet>().TrackOf(row.Name, source);
+        }
+
+        if (local.GetRequiredService<SystemSet>().Find(row.System) is not { } watch)
+        {
+            return null;
+        }
+
+        // The own track of a topic or stream includes the backlog of its dormant groups.
+        if (local.GetRequiredService<RegionEvaluator>().Dormancy.ActiveGroupsOf(row, watch.Picture) is { } active)
+        {
+            return LogBacklog.Slowest(active) is { } group ? watch.Tracker.Memory.TrackOf(group.Reader.Name, row.Name) : null;
+        }
+
+        return watch.Tracker.Memory.TrackOf(row.Name, source);
     }
 }

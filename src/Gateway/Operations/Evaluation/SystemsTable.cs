@@ -8,7 +8,7 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
 
     public static IReadOnlyDictionary<string, Func<TRow, long?>> Figures { get; } = new (string Name, Delegate Of)[]
     {
-        ("state", long? (SystemRow row) => FacetState.Weight((row as SystemLeader)?.Parent ?? row)),
+        ("state", long? (SystemRow row) => FacetState.Weight(TopicLeaders.TopicOf(row) ?? row)),
         ("bytes", long? (SystemMember row) => row.Bytes),
         ("term", long? (SystemMember row) => row.Node?.Term),
         ("commit", long? (SystemMember row) => row.Node?.CommitIndex),
@@ -17,8 +17,8 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
         ("contact", long? (SystemMember row) => Thousandths(row.Node?.LastContactMs)),
         ("fsync", long? (SystemMember row) => Thousandths(row.Node?.FsyncP99Ms)),
         ("uptime", long? (SystemMember row) => row.Node?.UptimeMs),
-        ("inSync", long? (SystemLeader row) => (row.Parent ?? row).InSyncCount),
-        ("lastChange", long? (SystemLeader row) => (row.Parent ?? row).LastChange?.At.UtcTicks),
+        ("inSync", long? (SystemLeader row) => (TopicLeaders.TopicOf(row) ?? row).InSyncCount),
+        ("lastChange", long? (SystemLeader row) => (TopicLeaders.TopicOf(row) ?? row).LastChange?.At.UtcTicks),
         ("waiters", long? (SystemLock row) => row.Waiters),
         ("expiresAt", long? (SystemLock row) => row.ExpiresAt?.UtcTicks),
         ("heldSince", long? (SystemLock row) => row.Lock?.Holders.Min(holder => (long?)holder.AcquiredAt.UtcTicks)),
@@ -57,7 +57,7 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
         item.Name, item.System == SystemView.Own ? null : item.System, item.State, .. item.Problems ?? [],
         item.IsDormant ? "dormant" : null, .. (SystemRow)item switch
         {
-            SystemLeader { Parts: { } parts } => [.. parts.SelectMany(SystemsTable<SystemLeader>.TextsOf)],
+            SystemLeader { Topic: not null } topic => [.. TopicLeaders.PartsOf(topic).SelectMany(SystemsTable<SystemLeader>.TextsOf)],
             SystemLag lag => [lag.Reads, .. lag.Consumers?.Select(consumer => consumer.Name) ?? []],
             SystemLeader leader => [leader.Leader, .. leader.Election?.Waiting ?? []],
             SystemLock held =>

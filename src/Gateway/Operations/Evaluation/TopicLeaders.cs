@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Evaluation;
@@ -5,6 +6,16 @@ namespace Quorate.Gateway.Evaluation;
 /// <summary>Replaces the partitions of each topic with one row.</summary>
 internal static class TopicLeaders
 {
+    // The list sorts and searches its rows through static functions. The keys are the rows of one request.
+    private static readonly ConditionalWeakTable<SystemRow, SystemLeader> Topics = [];
+    private static readonly ConditionalWeakTable<SystemLeader, List<SystemLeader>> Partitions = [];
+
+    /// <returns>The topic's row, for a partition that is listed below it; otherwise null.</returns>
+    public static SystemLeader? TopicOf(SystemRow row) => Topics.TryGetValue(row, out var topic) ? topic : null;
+
+    /// <summary>The partitions behind the row of a topic.</summary>
+    public static List<SystemLeader> PartsOf(SystemLeader topic) => Partitions.TryGetValue(topic, out var parts) ? parts : [];
+
     /// <param name="rows">In the order of <see cref="FacetState.KeyOf"/>.</param>
     /// <param name="expanded">The id of the topic whose partitions follow its row.</param>
     public static List<SystemRow> Group(IEnumerable<SystemRow> rows, string? expanded)
@@ -20,9 +31,13 @@ internal static class TopicLeaders
         {
             var topic = RowOf(parts.Key.Name, [.. parts]);
             listed.Add(topic);
-            if (topic.Id == expanded)
+            Partitions.Add(topic, [.. parts]);
+            foreach (var part in parts.Where(_ => topic.Id == expanded))
             {
-                listed.AddRange(parts.Select(part => part with { Parent = topic }));
+                // Other requests share the row.
+                var copy = part with { };
+                Topics.Add(copy, topic);
+                listed.Add(copy);
             }
         }
 
@@ -44,7 +59,6 @@ internal static class TopicLeaders
             Topic = new(parts.Count, leaderless, leaders.Count, parts.Sum(part => part.InSync.Count)),
             Timeline = parts.Count == 1 ? worst.Timeline : TimelineOf(parts),
             LastChange = LastChangeOf(parts),
-            Parts = parts,
         };
     }
 

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Systems;
 using static System.FormattableString;
 
 namespace Quorate.Gateway.Health;
@@ -11,7 +12,7 @@ internal readonly record struct Finding(
     double? Measure = null)
 {
     /// <summary>The longest that routine work delays an alert.</summary>
-    public static readonly TimeSpan MaxGrace = TimeSpan.FromHours(1);
+    public static readonly TimeSpan MaxGrace = TimeSpan.FromSeconds(TrendTrack.MaxDrainSeconds);
 
     /// <summary>Raises a warning to critical. The finding needs its own subject, so that it is a new alert.</summary>
     public bool IsCritical { get; init; }
@@ -24,6 +25,12 @@ internal readonly record struct Finding(
 
     /// <summary>The true measure can be greater, so a measure below the threshold means unknown.</summary>
     public bool IsLowerBound { get; init; }
+
+    /// <inheritdoc cref="HealthProblem.IsAtLeast"/>
+    public bool? IsValueAtLeast { get; init; }
+
+    /// <inheritdoc cref="HealthProblem.Unreadable"/>
+    public UnreadableParts? Unreadable { get; init; }
 
     /// <summary>What the rule's threshold compares.</summary>
     public Estimate Compared => new(Measure ?? Value ?? 0, IsLowerBound);
@@ -59,16 +66,6 @@ internal readonly record struct Finding(
 
     /// <summary>When the object was read, if that can precede the reading of its system.</summary>
     public DateTimeOffset? ReadAt { get; init; }
-
-    /// <summary>
-    /// The grace of a backlog that will be gone within an hour at its present pace, as after a batch. It also applies
-    /// while a trend is undecided, but not beyond one cycle of batches.
-    /// </summary>
-    public static TimeSpan WhileDraining(RowTrend? trend)
-    {
-        var mayDrain = trend is { GrowthPerSecond: null, StaysUndecided: false };
-        return mayDrain || trend?.EmptyInSeconds <= MaxGrace.TotalSeconds ? MaxGrace : default;
-    }
 
     /// <summary>
     /// Reports a growing backlog, since the rise began. While the trend is undecided, an alert continues.

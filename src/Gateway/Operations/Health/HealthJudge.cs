@@ -147,6 +147,8 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         return new(rule.Kind, severity, target.Subject, since, found.Value, found.Detail, found.Message, advice)
         {
             Cause = found.Cause,
+            IsAtLeast = found.IsValueAtLeast,
+            Unreadable = found.Unreadable,
             Facet = target.Facet,
             Target = target,
         };

@@ -44,8 +44,8 @@ internal static class FailureErrors
 
         if (RetryWave.IsIn(problem))
         {
-            var row = watch.Picture.Find(SystemFacets.Queues, problem.Target.Row!) as SystemQueue;
-            return ([.. row?.Jobs?.RetryWave?.Errors.Select(ErrorOf) ?? []], watch.View.Payloads);
+            var queue = watch.Picture.JobQueues.GetValueOrDefault(problem.Target.Row!);
+            return ([.. queue?.Assessment.Failing?.Errors.Select(ErrorOf) ?? []], watch.View.Payloads);
         }
 
         try

@@ -36,7 +36,14 @@ internal static partial class AlertOutcome
         .FirstOrDefault(alert => alert.Ending.LeavesCondition());
 
     public static HealthProblem AtPeak(AlertView alert) => alert.Peak is { } peak
-        ? alert.Problem with { Value = peak.Value, Detail = peak.Detail, Message = peak.Message, Failures = peak.Failures }
+        ? alert.Problem with
+        {
+            Value = peak.Value,
+            Detail = peak.Detail,
+            Message = peak.Message,
+            Failures = peak.Failures,
+            IsAtLeast = peak.IsAtLeast,
+        }
         : alert.Problem;
 
     /// <summary>The problem of a firing alert that has no present measurement.</summary>
@@ -57,7 +64,7 @@ internal static partial class AlertOutcome
     /// <returns>Null if the problem has no value.</returns>
     public static AlertPeak? Measure(HealthProblem problem, DateTimeOffset now) =>
         problem.Value is { } value
-            ? new(now, value, problem.Detail, problem.Message) { Failures = problem.Failures }
+            ? new(now, value, problem.Detail, problem.Message) { Failures = problem.Failures, IsAtLeast = problem.IsAtLeast }
             : null;
 
     /// <summary>The worse of two measurements of a problem, or the earlier if they are equal.</summary>

@@ -103,6 +103,10 @@ public sealed record AlertPeak(DateTimeOffset At, double Value, string? Detail, 
     /// <summary>The problem's failures at that time; absent if it had none. A new wave begins a new peak.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RecentFailures? Failures { get; init; }
+
+    /// <summary>The problem's <c>isAtLeast</c> at that time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsAtLeast { get; init; }
 }
 
 /// <summary>An error that was recorded while an alert fired.</summary>

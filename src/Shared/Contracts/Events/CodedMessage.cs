@@ -18,7 +18,7 @@ public sealed partial record CodedMessage(string Code, IReadOnlyDictionary<strin
     /// <summary>Creates the message of an alert, with the values from which a client translates the problem.</summary>
     internal static CodedMessage Of(string code, HealthProblem problem) => Of(
         code, ("problem", problem.Message), ("kind", problem.Kind), ("subject", problem.Subject), ("value", problem.Value),
-        ("detail", problem.Detail), ("cause", problem.Cause));
+        ("detail", problem.Detail), ("cause", problem.Cause), ("isAtLeast", problem.IsAtLeast));
 
     internal CodedMessage With(string name, string value) =>
         this with { Arguments = new Dictionary<string, string>(Arguments) { [name] = value } };

@@ -91,6 +91,20 @@ public sealed record HealthProblem(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? RenewedAt { get; init; }
 
+    /// <summary>
+    /// For the lag of a consumer group or replica, whether <c>value</c> is only a lower bound. Absent for other problems,
+    /// and if a release before 0.9.0 recorded the problem.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsAtLeast { get; init; }
+
+    /// <summary>
+    /// For a system that is only partly monitored, what is missing. Absent for other problems, and if a release before
+    /// 0.9.0 recorded the problem.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UnreadableParts? Unreadable { get; init; }
+
     internal ProblemKindInfo Info => ProblemKindInfo.Of(Kind);
 
     /// <summary>

@@ -23,7 +23,4 @@ public sealed record RowTrend(
     /// <summary>The highest reading in each of up to 30 intervals, over at most 15 minutes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OverviewTrend? History { get; init; }
-
-    /// <summary>Whether the direction has been undecided for longer than a cycle of batches.</summary>
-    internal bool StaysUndecided { get; init; }
 }

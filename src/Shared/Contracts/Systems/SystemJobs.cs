@@ -130,24 +130,6 @@ public sealed record JobQueueView(string Library, string Queue, long? Ready, lon
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? LastFailedAt { get; init; }
 
-    /// <summary>Null without failed jobs, and if their times are not known.</summary>
-    internal FailureTimes? FailureTimes { get; init; }
-
-    /// <summary>When the failure times were last read, if a later read has failed.</summary>
-    internal DateTimeOffset? FailuresReadAt { get; init; }
-
-    /// <summary>Null unless jobs with retries left keep failing.</summary>
-    internal RetryWave? RetryWave { get; init; }
-
-    /// <summary>Whether the lack of a <see cref="RetryWave"/> proves nothing yet.</summary>
-    internal bool AreRetriesUnknown { get; init; }
-
-    /// <summary>
-    /// The latest time that the library has recorded for adding, taking or finishing a job. Null unless jobs are ready,
-    /// the newest of them has a time, and the queue is paused or has no known worker.
-    /// </summary>
-    internal DateTimeOffset? LastActiveAt { get; init; }
-
     /// <summary>Returns the number of jobs in one of <see cref="JobStates"/>; null if it is not available.</summary>
     public long? CountOf(string state) => state switch
     {

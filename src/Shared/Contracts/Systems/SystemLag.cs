@@ -31,46 +31,6 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
 
     internal Estimate TimeLag => State == SystemStates.Unknown ? Estimate.Unknown : new(BehindSeconds, IsAtLeast);
 
-    /// <summary>When the oldest unread record arrived; null unless that is measured.</summary>
-    internal DateTimeOffset? UnreadSince { get; init; }
-
-    /// <summary>
-    /// When this gateway began to observe a reader that is behind. An edit of its system does not change it.
-    /// </summary>
-    internal DateTimeOffset FirstSeenAt { get; init; }
-
-    /// <summary>When a stuck reader stopped; null unless this gateway saw it working.</summary>
-    internal DateTimeOffset? StoppedAt { get; init; }
-
-    /// <summary>Null while a group has a consumer, and for a replica.</summary>
-    internal ObjectActivity? Activity { get; init; }
-
-    /// <summary>Whether this gateway has seen the reader advance repeatedly.</summary>
-    internal bool HasPace { get; init; }
-
-    /// <summary>
-    /// Whether the reader advances, but is further behind than twice its longest known interval. A new gateway also
-    /// allows for a longer interval that it has not seen yet, unless the trend is known.
-    /// </summary>
-    internal bool ExceedsInterval { get; init; }
-
-    /// <summary>For how long a rise of the lag can be the reader's usual pause, as between two commits.</summary>
-    internal TimeSpan UsualPause { get; init; }
-
-    /// <summary>How long the reader has been behind without progress in any one partition.</summary>
-    internal TimeSpan StillFor { get; init; }
-
-    /// <summary>Whether the group had members, and all of them have left.</summary>
-    internal bool IsDeserted { get; init; }
-
-    /// <summary>Whether this gateway has seen neither progress nor a pause that is too long for the reader.</summary>
-    internal bool IsUndecided { get; init; }
-
-    /// <summary>
-    /// Whether the oldest unread record predates this gateway's observations, so that a backfill can look like lag.
-    /// </summary>
-    internal bool IsAgeUnverified { get; init; }
-
     /// <summary>Estimated seconds until the slowest partition has caught up; null if one is not catching up.</summary>
     public double? CaughtUpInSeconds { get; init; }
 
@@ -146,12 +106,4 @@ public sealed record SystemPosition(int Partition, long Position, long End, Date
     /// <summary>Whether only some unread records were counted, so that the true position is further behind.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsCountCapped { get; init; }
-
-    /// <summary>
-    /// If the next record has no known time: that of a later record, which cannot have arrived before it.
-    /// </summary>
-    internal DateTimeOffset? LaterAt { get; init; }
-
-    /// <summary>The length of a Redis stream.</summary>
-    internal long Retained { get; init; }
 }

@@ -194,12 +194,6 @@ public sealed record SystemLeader(string Name, string Type, string State, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TopicLeadership? Topic { get; init; }
 
-    /// <summary>The partitions behind the row of a topic.</summary>
-    internal IReadOnlyList<SystemLeader>? Parts { get; init; }
-
-    /// <summary>The topic's row, for a partition that is listed below it.</summary>
-    internal SystemLeader? Parent { get; init; }
-
     internal int InSyncCount => Topic?.InSync ?? InSync.Count;
 
     public static SystemLeader Of(string name, string type, string? leader, IReadOnlyList<string> inSync, int copies, long? epoch = null) =>
@@ -313,20 +307,6 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
 
     /// <summary>Whether consumer groups read it.</summary>
     internal bool IsLog => Type is "topic" or "stream";
-
-    internal bool HasDormantGroups { get; init; }
-
-    /// <summary>The group whose trend a topic or stream has.</summary>
-    internal string? SlowestGroup { get; init; }
-
-    /// <summary>The messages ever added to the queue; null if the system does not count them.</summary>
-    internal long? Appended { get; init; }
-
-    /// <summary>When the ends of a Kafka topic were read. Thousands of topics are read in turns.</summary>
-    internal DateTimeOffset? AppendedAt { get; init; }
-
-    /// <summary>Changes when the polls find that a topic was recreated.</summary>
-    internal int Generation { get; init; }
 
     /// <summary>
     /// The rate that the console shows and sorts by. An archived row has only the rates that were stored.

@@ -75,7 +75,7 @@ public sealed class ReleasedBehaviorTests
         var reader = data.Facts.GetProperty("scheduledReader").GetString()!["cache".Length..];
         var schedules = Read<Dictionary<string, Schedule>>(RecordBudget.Schedules).Single();
         var schedule = ScheduleStore.Find(schedules, "cache", reader);
-        Assert.InRange(schedule!.Value.Length, LagJudge.Patience, ScheduleStore.Short);
+        Assert.InRange(schedule!.Value.Length, Pace.MinPatience, ScheduleStore.Short);
         Assert.NotNull(schedule.Value.Server);
 
         IEnumerable<T> Read<T>(RecordLimit store) => state.GatewayRecords.Range(store.Prefix)

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Redis;
 using static Quorate.Testing.ScriptedJobDriver;
 

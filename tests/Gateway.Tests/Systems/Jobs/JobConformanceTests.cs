@@ -75,12 +75,12 @@ public sealed class JobConformanceTests(GuardedFixture gateways)
     private static async Task AgreeOnTimesAsync(AttachedQueue queue, DateTimeOffset began)
     {
         // The API does not return the failures per second.
-        var rows = queue.System.Watch.Picture.Rows[SystemFacets.Queues];
-        var jobs = Assert.Single(rows.Cast<SystemQueue>()).Jobs!;
-        var seconds = jobs.FailureTimes!.Seconds;
-        Assert.Equal(5, jobs.FailureTimes.CountSince(0));
+        var observed = Assert.Single(queue.System.Watch.Picture.JobQueues.Values).Assessment.Queue;
+        var jobs = observed.Counts.Jobs!;
+        var seconds = observed.FailureTimes!.Seconds;
+        Assert.Equal(5, observed.FailureTimes.CountSince(0));
         Assert.InRange(seconds[0].At, began.ToUnixTimeSeconds(), DateTimeOffset.UtcNow.ToUnixTimeSeconds());
-        Assert.InRange(jobs.LastActiveAt!.Value, jobs.LastFailedAt!.Value, DateTimeOffset.UtcNow);
+        Assert.InRange(observed.LastActiveAt!.Value, jobs.LastFailedAt!.Value, DateTimeOffset.UtcNow);
         Assert.Empty((await queue.ListSinceAsync(jobs.LastFailedAt.Value.AddSeconds(1))).Items);
 
         var expected = seconds[^1].Count;

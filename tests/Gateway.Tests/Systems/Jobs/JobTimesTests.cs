@@ -1,3 +1,4 @@
+using Quorate.Gateway.Metrics;
 using static Quorate.Contracts.JobLibraries;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -38,7 +39,7 @@ public sealed class JobTimesTests
         await library.PollAsync();
         await library.FailAsync(2, 3, $"{Old}");
 
-        Assert.Equal([new(Old, 2), new(_now, 1)], (await library.PollAsync()).FailureTimes!.Seconds);
+        Assert.Equal([new(Old, 2), new(_now, 1)], (await library.ObserveAsync()).FailureTimes!.Seconds);
     }
 
     [RedisFact]
@@ -53,7 +54,7 @@ public sealed class JobTimesTests
         await library.FailAsync(2004, 2005, $"{_now}", ttl: "math.huge");
         await library.FailAsync(2006, 2006, $"{_now}", ttl: "3600");
 
-        Assert.Equal(6, (await library.PollAsync()).FailureTimes!.CountSince(_now));
+        Assert.Equal(6, (await library.ObserveAsync()).FailureTimes!.CountSince(_now));
     }
 
     [RedisFact]
@@ -72,10 +73,10 @@ public sealed class JobTimesTests
 
         await library.PollAsync();
         Assert.Equal(2000, library.Queues.Count(jobs => jobs.LastFailedAt?.ToUnixTimeSeconds() == _now));
-        Assert.Contains(library.Queues, jobs => jobs.FailureTimes!.IsCut);
+        Assert.Contains(library.Observations, queue => queue.FailureTimes!.IsCut);
 
         await library.PollAsync();
-        Assert.All(library.Queues, jobs => Assert.Equal(jobs.Failed, jobs.FailureTimes!.CountSince(0)));
+        Assert.All(library.Observations, queue => Assert.Equal(queue.Counts.Jobs!.Failed, queue.FailureTimes!.CountSince(0)));
         Assert.Equal(4000, await library.CallsOfPollAsync("zcount|z.*range.*"));
     }
 
@@ -85,23 +86,23 @@ public sealed class JobTimesTests
         await using var library = await PolledLibrary.StartAsync(BullMq);
         await library.FailAsync(1, 1, $"{Old}");
         await library.Redis.SayAsync($"HSET bull:mail:1 timestamp {Old * 1000}", "LPUSH bull:mail:wait 1");
-        var known = await library.PollAsync();
+        var known = await library.ObserveAsync();
         Assert.NotNull(known.LastActiveAt);
 
         await library.Redis.SayAsync("ACL SETUSER quorate -zrevrangebyscore");
-        var jobs = await library.PollAsync();
+        var jobs = await library.ObserveAsync();
         Assert.Same(known.FailureTimes, jobs.FailureTimes);
         Assert.NotNull(jobs.FailuresReadAt);
         Assert.True(Assert.Single(library.Gaps).IsDenied);
 
         await library.Redis.SayAsync("ACL SETUSER quorate +zrevrangebyscore resetkeys ~bull:mail:[^f]*");
-        jobs = await library.PollAsync();
-        Assert.Null(jobs.Failed);
+        jobs = await library.ObserveAsync();
+        Assert.Null(jobs.Counts.Jobs!.Failed);
         Assert.Equal(known.LastActiveAt, jobs.LastActiveAt);
         Assert.True(Assert.Single(library.Gaps).IsDenied);
 
         await library.Redis.SayAsync("ACL SETUSER quorate ~*");
-        Assert.Null((await library.PollAsync()).FailuresReadAt);
+        Assert.Null((await library.ObserveAsync()).FailuresReadAt);
         Assert.Empty(library.Gaps);
     }
 
@@ -121,8 +122,8 @@ public sealed class JobTimesTests
 
         while (!failing.IsCompleted)
         {
-            var jobs = await library.PollAsync();
-            Assert.Equal(jobs.Failed - 90, jobs.FailureTimes!.CountSince(_now));
+            var jobs = await library.ObserveAsync();
+            Assert.Equal(jobs.Counts.Jobs!.Failed - 90, jobs.FailureTimes!.CountSince(_now));
         }
 
         await failing;
@@ -177,38 +178,38 @@ public sealed class JobTimesTests
     }
 
     private static async Task<long?> ActiveAtAsync(PolledLibrary library) =>
-        (await library.PollAsync()).LastActiveAt?.ToUnixTimeSeconds();
+        (await library.ObserveAsync()).LastActiveAt?.ToUnixTimeSeconds();
 
     private async Task FollowAsync(string name, string key, int wave)
     {
         await using var library = await PolledLibrary.StartAsync(name);
         await library.FailAsync(1, 90, $"{Old} - 90 + i");
-        var old = await library.PollAsync();
-        Assert.Equal(Old, old.LastFailedAt!.Value.ToUnixTimeSeconds());
+        var old = await library.ObserveAsync();
+        Assert.Equal(Old, old.Counts.Jobs!.LastFailedAt!.Value.ToUnixTimeSeconds());
         Assert.Equal(old.FailureTimes!.CountSince(0) < 90, old.FailureTimes.IsCut);
-        Assert.Same(old.FailureTimes, (await library.PollAsync()).FailureTimes);
+        Assert.Same(old.FailureTimes, (await library.ObserveAsync()).FailureTimes);
 
         await library.FailAsync(101, 100 + wave, $"{_now} + i % 5");
         await library.FailAsync(1, 7, $"{_now}", "video");
-        var times = (await library.PollAsync()).FailureTimes!;
+        var times = (await library.ObserveAsync()).FailureTimes!;
         var expected = Enumerable.Range(0, 5).Select(second => new FailureSecond(_now + second, wave / 5));
         Assert.Equal([new(Old, 1), .. expected], times.Seconds.TakeLast(6));
         Assert.Null(times.MissingUntil);
-        Assert.Same(times, (await library.PollAsync()).FailureTimes);
+        Assert.Same(times, (await library.ObserveAsync()).FailureTimes);
 
         // The newest job is retried and fails again. The first poll after that must show it.
         await library.FailAsync(100 + wave - 1, 100 + wave - 1, $"{_now + 60}");
-        Assert.Equal(1, (await library.PollAsync()).FailureTimes!.CountSince(_now + 5));
+        Assert.Equal(1, (await library.ObserveAsync()).FailureTimes!.CountSince(_now + 5));
 
         await library.FailAsync(99, 99, $"{_now + (2 * Day)}");
-        Assert.Equal(_now + 60, (await library.PollAsync()).FailureTimes!.Seconds[^1].At);
+        Assert.Equal(_now + 60, (await library.ObserveAsync()).FailureTimes!.Seconds[^1].At);
 
         await library.Redis.SayAsync($"ZREMRANGEBYRANK {key} 90 -1");
-        Assert.Equal(Old, (await library.PollAsync()).FailureTimes!.Seconds[^1].At);
+        Assert.Equal(Old, (await library.ObserveAsync()).FailureTimes!.Seconds[^1].At);
 
         await library.FailAsync(1, 1, $"{_now}", "video");
         await library.Redis.SayAsync($"ZREMRANGEBYRANK {key} 0 89", "SADD queues mail", "SADD {hangfire}:queues mail");
-        Assert.True(await library.PollAsync() is { Failed: 0, FailureTimes: null, LastFailedAt: null });
+        Assert.True(await library.ObserveAsync() is { Counts.Jobs: { Failed: 0, LastFailedAt: null }, FailureTimes: null });
     }
 
     private async Task TrimAsync(string name, string key)
@@ -219,13 +220,13 @@ public sealed class JobTimesTests
 
         await library.FailAsync(101, 160, $"{_now}");
         await library.Redis.SayAsync($"ZREMRANGEBYRANK {key} 0 -101");
-        var times = (await library.PollAsync()).FailureTimes!;
+        var times = (await library.ObserveAsync()).FailureTimes!;
         Assert.Equal([new(_now - 100, 100), new(_now, 60)], times.Seconds);
         Assert.Null(times.MissingUntil);
 
         await library.FailAsync(200, 499, $"{_now} + math.floor(i / 100)");
         await library.Redis.SayAsync($"ZREMRANGEBYRANK {key} 0 -101");
-        times = (await library.PollAsync()).FailureTimes!;
+        times = (await library.ObserveAsync()).FailureTimes!;
         Assert.Equal([new(_now - 100, 100), new(_now, 60), new(_now + 4, 100)], times.Seconds);
         Assert.Equal(_now + 4, times.MissingUntil);
     }

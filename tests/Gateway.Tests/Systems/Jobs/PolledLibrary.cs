@@ -37,6 +37,8 @@ internal sealed class PolledLibrary : IAsyncDisposable
 
     public IEnumerable<JobQueueView> Queues => _installation.Queues.Select(queue => queue.Row.Jobs!);
 
+    public IEnumerable<QueueObservation> Observations => _installation.Queues.Select(queue => queue.Observation);
+
     public JobCounter Counter => _installation.Counter;
 
     public JobQueue QueueOf(string queue) => _installation.Queues.Single(each => each.Layout.Queue == queue);
@@ -61,6 +63,13 @@ internal sealed class PolledLibrary : IAsyncDisposable
             return _installation.Queues.All(each => each.Row.Caveats?.Contains(SystemCaveats.Counting) != true);
         });
         return Queues.Single(jobs => jobs.Queue == queue);
+    }
+
+    /// <summary>Like <see cref="PollAsync"/>, with the evidence that the public counts lack.</summary>
+    public async Task<QueueObservation> ObserveAsync(string queue = "mail")
+    {
+        await PollAsync(queue);
+        return QueueOf(queue).Observation;
     }
 
     /// <summary>Writes the failed jobs <c>{queue}{first}</c> to <c>{queue}{last}</c> as the library does.</summary>

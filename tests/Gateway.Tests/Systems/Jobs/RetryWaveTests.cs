@@ -1,4 +1,4 @@
-using Quorate.Gateway.Redis;
+using Quorate.Gateway.Systems;
 using static Quorate.Testing.ScriptedJobDriver;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -8,8 +8,6 @@ public sealed class RetryWaveTests
 {
     private const int Jobs = 16;
     private const string Error = "down for 3600 s";
-
-    private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
 
     [JobLibraryFact(Sidekiq)]
     [Trait("Category", "Slow")]
@@ -51,59 +49,9 @@ public sealed class RetryWaveTests
                 """);
         }
 
-        library.Ahead = TimeSpan.FromSeconds(90);
-        Assert.Equal("Net::ReadTimeout", Assert.Single((await library.PollAsync()).RetryWave!.Errors).Error);
-        Assert.Null((await library.PollAsync("video")).RetryWave);
-    }
-
-    /// <param name="every">The seconds between two new jobs that fail.</param>
-    /// <param name="lasts">The seconds until such a job succeeds.</param>
-    [Theory]
-    [InlineData(0.5, 9999, true)]
-    [InlineData(10, 9999, true)]
-    [InlineData(30, 9999, false)]
-    [InlineData(0.5, 45, false)]
-    [InlineData(0.5, 90, false)]
-    public void OnlyJobsThatKeepFailing_AreAWave_WithinFourMinutes(double every, int lasts, bool isWave)
-    {
-        var log = new RetryLog();
-        for (var second = 0; second <= 1800; second += 30)
-        {
-            var starts = Enumerable.Range(0, (int)(second / every)).Select(id => id * every);
-            var failing = starts.Where(at => second - at < lasts).Select(at => new FailingJob($"{at}", 1, null));
-            log.Update([.. failing], isSample: false, Start.AddSeconds(second));
-            if (second >= 240 || !isWave)
-            {
-                Assert.Equal(isWave, log.Wave is not null);
-            }
-        }
-
-        log.Update([], isSample: false, Start.AddSeconds(1860));
-        Assert.Null(log.Wave);
-    }
-
-    [Fact]
-    public void OldJobsWithoutTimes_AreNoWave_HoweverOftenTheyFail()
-    {
-        var log = new RetryLog();
-        for (var poll = 0; poll < 60; poll++)
-        {
-            var failing = Enumerable.Range(0, 500).Select(id => new FailingJob($"{id}", 1 + poll, null));
-            log.Update([.. failing], isSample: false, Start.AddSeconds(30 * poll));
-            Assert.Null(log.Wave);
-            Assert.Equal(poll < 10, log.IsUnknown);
-        }
-    }
-
-    [Fact]
-    public void AGateway_ThatStartsDuringAWave_CountsAllOfIt()
-    {
-        var log = new RetryLog();
-        var wave = Enumerable.Range(0, 600).Select(age => new FailingJob($"{age}", 1, Start.AddSeconds(-age)));
-
-        log.Update([.. wave, new("earlier", 1, Start.AddSeconds(-800))], isSample: false, Start);
-
-        Assert.Equal((600, Start.AddSeconds(-599), false), (log.Wave!.Count, log.Wave.Since, log.Wave.IsAtLeast));
+        var failing = (await library.ObserveAsync()).Retries!.Jobs;
+        Assert.Equal(Enumerable.Repeat("Net::ReadTimeout", Jobs), failing.Select(job => job.Error));
+        Assert.Empty((await library.ObserveAsync("video")).Retries!.Jobs);
     }
 
     /// <param name="driver">Null for Hangfire.</param>
@@ -118,7 +66,7 @@ public sealed class RetryWaveTests
         await app.StartWorkerAsync();
         await app.AddAsync("first");
         await Eventually.HoldsAsync(() => app.Runs.Length == 1);
-        await library.PollAsync(queue);
+        var memory = RetryAssessor.Assess(RetryMemory.Empty, await library.ObserveAsync(queue));
         for (var job = 0; job < Jobs; job++)
         {
             await app.AddAsync("scheduled", isDelayed: true);
@@ -131,17 +79,19 @@ public sealed class RetryWaveTests
 
         await Eventually.HoldsAsync(async () =>
             await library.PollAsync(queue) is var jobs && jobs.Delayed + (jobs.Retrying ?? 0) == 2 * Jobs);
-        await WaveAtAsync(20);
-        var wave = await WaveAtAsync(100);
+        Assert.Null(await WaveAtAsync(20));
+        Assert.Null(await WaveAtAsync(100));
+        var wave = await WaveAtAsync(225);
         Assert.Equal(Jobs, wave!.Count);
         Assert.Equal(hasErrors ? Jobs : 0, wave.Errors.Where(each => each.Error.EndsWith(Error)).Sum(each => each.Count));
         Assert.True(library.Queues.Single().Failed is null or 0);
         Assert.Null(await WaveAtAsync(400));
 
-        async Task<RetryWave?> WaveAtAsync(int seconds)
+        async Task<FailingJobs?> WaveAtAsync(int seconds)
         {
             library.Ahead = TimeSpan.FromSeconds(seconds);
-            return (await library.PollAsync(queue)).RetryWave;
+            memory = RetryAssessor.Assess(memory, await library.ObserveAsync(queue));
+            return memory.Failing;
         }
     }
 }

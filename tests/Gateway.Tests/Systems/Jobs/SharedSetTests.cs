@@ -113,7 +113,7 @@ public sealed class SharedSetTests
         Assert.True((await CountAfterAsync("HSET bull:mail:meta paused 1")).IsPaused);
         Assert.Null((await CountAfterAsync("SET bull:mail:active text")).Active);
         await CountAfterAsync("INCRBY bull:mail:id 7");
-        Assert.Equal(7, queues.Queues.Single().Row.Appended);
+        Assert.Equal(7, queues.Queues.Single().Appended);
 
         async Task<JobQueueView> CountAfterAsync(string command)
         {

@@ -1,3 +1,5 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>
@@ -62,21 +64,21 @@ internal sealed class GeneratedWorkload
 
     public long BacklogAt(int second) => PartsAt(Math.Max(second, 0)).Sum(part => part.End - part.Position);
 
-    public List<SystemRow> RowsAt(int second)
+    public List<object> ObservationsAt(int second)
     {
         var parts = PartsAt(second);
         var backlog = BacklogAt(second);
         var appended = parts.Sum(part => part.End);
         if (Type != "topic")
         {
-            return [new SystemQueue("q", Type, SystemStates.Ok, backlog, null) { Appended = Type == "list" ? null : appended }];
+            return [new QueueObservation(new("q", Type, SystemStates.Ok, backlog, null)) { Appended = Type == "list" ? null : appended }];
         }
 
         var members = _leaves && PaceAt(second) == 0 ? 0 : 1;
         return
         [
-            new SystemQueue("q", Type, SystemStates.Ok, appended, null) { Backlog = backlog, Appended = appended },
-            new SystemLag("g", "group", SystemStates.Ok, "q", "records", members, parts),
+            new QueueObservation(new("q", Type, SystemStates.Ok, appended, null) { Backlog = backlog }) { Appended = appended },
+            new ReaderObservation("g", "group", "q", "records", members, parts),
         ];
     }
 
@@ -84,8 +86,8 @@ internal sealed class GeneratedWorkload
         $"{Type}, {_rate}/s, batches {BatchEvery} s, takes {TakeEvery} s, headroom {_headroom}, noise {_isNoisy}, "
         + $"{_shares.Length} partitions, purge {_purgeAt}, faults {string.Join(' ', _faults)}";
 
-    private List<SystemPosition> PartsAt(int second) =>
-        [.. _shares.Select((_, part) => new SystemPosition(part, _positions[second, part], _ends[second, part]))];
+    private List<PartitionObservation> PartsAt(int second) =>
+        [.. _shares.Select((_, part) => new PartitionObservation(part, _positions[second, part], _ends[second, part]))];
 
     private T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
 

@@ -4,7 +4,7 @@ namespace Quorate.Gateway.Tests.Systems;
 
 public class PurgeTrendTests
 {
-    private readonly TrendTrack _track = new();
+    private TrendTrack _track = TrendTrack.Empty;
 
     [Theory]
     [InlineData(150)]
@@ -14,10 +14,10 @@ public class PurgeTrendTests
         for (var second = 3; second < purgeAt + 400; second += 6)
         {
             Add(second, new(2 * (second < purgeAt ? second : second - purgeAt)));
-            Assert.True(second < purgeAt || _track.Trend.GrowthPerSecond is null or > 0, $"At {second} s");
+            Assert.True(second < purgeAt || _track.Trend!.GrowthPerSecond is null or > 0, $"At {second} s");
         }
 
-        Assert.Equal(2, _track.Trend.GrowthPerSecond);
+        Assert.Equal(2, _track.Trend!.GrowthPerSecond);
     }
 
     [Fact]
@@ -28,10 +28,10 @@ public class PurgeTrendTests
             Add(second, new(2000 - (5 * second)));
         }
 
-        Assert.NotNull(_track.Trend.EmptyInSeconds);
+        Assert.NotNull(_track.Trend!.EmptyInSeconds);
         Add(115, new(1450) { IsStuck = true });
-        Assert.Equal((null, null), (_track.Trend.GrowthPerSecond, _track.Trend.EmptyInSeconds));
+        Assert.Equal((null, null), (_track.Trend!.GrowthPerSecond, _track.Trend!.EmptyInSeconds));
     }
 
-    private void Add(int second, TrendReading reading) => _track.Add(DateTimeOffset.UnixEpoch.AddSeconds(second), reading);
+    private void Add(int second, TrendReading reading) => _track = _track.With(DateTimeOffset.UnixEpoch.AddSeconds(second), reading);
 }

@@ -1,4 +1,3 @@
-using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -9,8 +8,7 @@ internal sealed class SimulatedGateway(GeneratedWorkload workload, Random random
     private static readonly DateTimeOffset Start = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
 
     private readonly int _stopAt = random.Next(400, GeneratedWorkload.Seconds);
-    private LagJudge _lag = new();
-    private SystemTrends _trends = new();
+    private SystemTracker _tracker = new();
     private double _dueAt = random.Next(300);
     private int _spacing = random.GetItems([2, 5, 30], 1)[0];
     private bool _hasRestarted;
@@ -37,15 +35,14 @@ internal sealed class SimulatedGateway(GeneratedWorkload workload, Random random
         IsRunning = true;
         if (random.Next(40) == 0)
         {
-            _trends.Set.Interrupt();
+            _tracker.Interrupt();
             Rows = [];
             _dueAt += random.Next(1, 5);
             return;
         }
 
-        var reading = new Reading(Start.AddSeconds(_dueAt));
-        reading.Rows.AddRange(workload.RowsAt(second));
-        Rows = _trends.Observe(reading, _lag.Judge(reading));
+        var picture = _tracker.Poll(Polls.ReadingOf(Start.AddSeconds(_dueAt), workload.ObservationsAt(second)));
+        Rows = [.. picture.Rows.SelectMany(rows => rows)];
         PolledAt = second;
 
         // A viewer comes or goes about every five minutes.
@@ -60,11 +57,10 @@ internal sealed class SimulatedGateway(GeneratedWorkload workload, Random random
     /// <summary>The cluster keeps the schedules of the readers, and the gateway its tracks.</summary>
     private void Restart(int second)
     {
-        var schedules = _lag.Observed;
-        var tracks = _trends.Set.Save();
-        _lag = new() { Stored = reader => schedules.GetValueOrDefault(reader) };
-        _trends = new();
-        _trends.Restore(null, tracks);
+        var schedules = _tracker.Observed;
+        var tracks = _tracker.Memory.SaveTracks();
+        _tracker = new() { Stored = reader => schedules.GetValueOrDefault(reader) };
+        _tracker.Restore(null, tracks, Start.AddSeconds(second));
         _hasRestarted = true;
         _dueAt = second + random.Next(10, 60);
         IsRunning = false;

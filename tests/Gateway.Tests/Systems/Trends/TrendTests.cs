@@ -1,20 +1,27 @@
 using Quorate.Gateway.Adapters;
-using Quorate.Gateway.Health;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 
 public class TrendTests
 {
+    /// <summary>The members of a group.</summary>
+    private const int Running = 1, Stopped = 0;
+
     private static readonly DateTimeOffset Start = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
 
-    private SystemTrends _trends = new();
-    private List<SystemRow> _rows = [];
+    private SystemTracker _tracker = new();
+    private SystemPicture _picture = Polls.Unread("");
     private int _second;
 
-    private RowTrend Trend => ((SystemQueue)_rows[0]).Trend!;
+    private RowTrend Trend => Queue.Trend!;
 
-    private IReadOnlyList<double?> History => _trends.Set.HistoryOf("q", null, Start.AddSeconds(_second))!.Values;
+    private SystemQueue Queue => (SystemQueue)_picture.Rows[SystemFacets.Queues].Single();
+
+    private TrendTrack Track => _tracker.Memory.TrackOf("q", null);
+
+    private IReadOnlyList<double?> History => Track.History(Start.AddSeconds(_second))!.Values;
 
     [Fact]
     public void Growth_AtIrregularIntervals_IsPerSecond()
@@ -36,11 +43,11 @@ public class TrendTests
         // The backlog changes at each poll, and never keeps a direction or a pace.
         List(300, Erratic, interval: 150);
         Assert.Null(Trend.GrowthPerSecond);
-        Assert.Equal(Finding.MaxGrace, Finding.WhileDraining(Trend));
+        Assert.True(Track.MayDrain);
 
         List(300, Erratic, interval: 150);
         Assert.Null(Trend.GrowthPerSecond);
-        Assert.Equal(TimeSpan.Zero, Finding.WhileDraining(Trend));
+        Assert.False(Track.MayDrain);
 
         static long Erratic(int second) => (long)Math.Pow(10, second / 150);
     }
@@ -156,12 +163,12 @@ public class TrendTests
         Poll(60, 5, () =>
         [
             Log(10_000),
-            Group("g", SystemStates.Ok, new(0, 20 * _second, 5000 + (written * _second)), new(1, 20 * _second, 5000 + (5 * _second))),
+            Group("g", Running, new(0, 20 * _second, 5000 + (written * _second)), new(1, 20 * _second, 5000 + (5 * _second))),
         ]);
 
         Assert.True(Trend.GrowthPerSecond < 0);
         Assert.Equal(end, Trend.EmptyInSeconds);
-        Assert.Equal(end, ((SystemLag)_rows[1]).CaughtUpInSeconds);
+        Assert.Equal(end, _picture.Readers["/g/q"].Row.CaughtUpInSeconds);
     }
 
     [Fact]
@@ -170,12 +177,12 @@ public class TrendTests
         Poll(120, 5, () =>
         [
             Log(20 * _second),
-            Group("old", SystemStates.Stopped, new SystemPosition(0, 0, 20 * _second)),
-            Group("billing", SystemStates.Ok, new SystemPosition(0, 20 * _second, 20 * _second)),
+            Group("old", Stopped, new PartitionObservation(0, 0, 20 * _second)),
+            Group("billing", Running, new PartitionObservation(0, 20 * _second, 20 * _second)),
         ]);
         Assert.Equal(new(20, null, 20, 0), Trend);
 
-        var active = LogBacklog.OfActive((SystemQueue)_rows[0], [(SystemLag)_rows[2]]);
+        var active = LogBacklog.OfActive(Queue, [_picture.Readers["/billing/q"].Assessment]);
 
         Assert.Equal(new(0, null, 20, 20), active.Trend);
         Assert.Equal((0, 2400), (active.Waiting, active.Backlog));
@@ -186,9 +193,9 @@ public class TrendTests
     {
         var stream = new SystemQueue("q", "stream", SystemStates.Ok, 2877, null);
 
-        Poll(120, 5, () => [stream, Group("g", SystemStates.Stopped, new SystemPosition(0, 0, 1000) { IsCountCapped = true })]);
+        Poll(120, 5, () => [stream, Group("g", Stopped, new PartitionObservation(0, 0, 1000) { IsCountCapped = true })]);
 
-        Assert.True(_rows[0] is SystemQueue { Waiting: 1000, IsAtLeast: true, Backlog: null });
+        Assert.True(Queue is { Waiting: 1000, IsAtLeast: true, Backlog: null });
         Assert.Null(Trend.GrowthPerSecond);
     }
 
@@ -198,9 +205,9 @@ public class TrendTests
     public void FailedPolls_LeaveAGap(int outage, double? growthAfter)
     {
         List(120, second => 3 * second);
-        _trends.Set.Interrupt();
+        _tracker.Interrupt();
         _second += outage;
-        Assert.Equal(RowTrend.Unknown, _trends.Set.Of("q", null));
+        Assert.Equal(RowTrend.Unknown, Track.Trend);
         Assert.Null(History[^1]);
 
         List(5, second => 3 * second);
@@ -213,9 +220,9 @@ public class TrendTests
     public void Restart_WithSavedTracks_ChangesNoStatement()
     {
         Topic(300, second => 41 * second, second => 13 * second);
-        var saved = _trends.Set.Save();
-        _trends = new();
-        _trends.Restore(null, saved);
+        var saved = _tracker.Memory.SaveTracks();
+        _tracker = new();
+        _tracker.Restore(null, saved, Start.AddSeconds(_second));
         _second += 20;
 
         Topic(5, second => 41 * second, second => 13 * second);
@@ -226,10 +233,11 @@ public class TrendTests
     [Fact]
     public void Restart_OfAGatewayWithSavedTracks_KeepsASlowGroupSlow()
     {
-        var lag = new LagJudge();
         Assert.Equal(SystemStates.Slow, StateAfter(560));
 
-        lag = new LagJudge();
+        var saved = _tracker.Memory.SaveTracks();
+        _tracker = new();
+        _tracker.Restore(null, saved, Start.AddSeconds(_second));
         _second += 20;
 
         Assert.Equal(SystemStates.Slow, StateAfter(15));
@@ -239,22 +247,20 @@ public class TrendTests
             for (var end = _second + seconds; _second < end; _second += 5)
             {
                 var read = 3 * _second / 2;
-                var reading = new Reading(Start.AddSeconds(_second));
-                var position = new SystemPosition(0, read, 2 * _second, Start.AddSeconds(read / 2));
-                reading.Rows.Add(Group("g", SystemStates.Ok, position));
-                _rows = _trends.Observe(reading, lag.Judge(reading));
+                var position = new PartitionObservation(0, read, 2 * _second, Start.AddSeconds(read / 2));
+                _picture = _tracker.Poll(Polls.ReadingOf(Start.AddSeconds(_second), Group("g", Running, position)));
             }
 
-            return _rows[0].State;
+            return _picture.Readers["/g/q"].Row.State;
         }
     }
 
     [Fact]
     public void Record_ThatArrivesDuringASlowFirstPoll_IsNoBacklogOfUnknownAge()
     {
-        var group = Group("g", SystemStates.Ok, new SystemPosition(0, 100, 102, Start.AddSeconds(4)));
+        var group = Group("g", Running, new PartitionObservation(0, 100, 102, Start.AddSeconds(4)));
 
-        Assert.True(new PolledReader().Judge(group, Start) is { State: SystemStates.Ok, IsAtLeast: false });
+        Assert.True(new SystemTracker().RowOf(group, Start) is { State: SystemStates.Ok, IsAtLeast: false });
     }
 
     [Fact]
@@ -299,8 +305,8 @@ public class TrendTests
     [InlineData(8000)]
     public void OffsetReset_IsNotConsumption(long offset)
     {
-        Topic(60, _ => 9000, _ => 500, SystemStates.Stopped);
-        Topic(10, _ => 9000, _ => offset, SystemStates.Stopped);
+        Topic(60, _ => 9000, _ => 500, Stopped);
+        Topic(10, _ => 9000, _ => offset, Stopped);
 
         Assert.Equal(new(null, null, 0, 0), Trend);
     }
@@ -356,34 +362,33 @@ public class TrendTests
     {
         List(60, second => second);
 
-        _trends.Observe(new Reading(Start.AddSeconds(65)), []);
+        _tracker.Assess(new Reading(Start.AddSeconds(65)));
 
-        Assert.Null(_trends.Set.Of("q", null));
+        Assert.Null(Track.Trend);
     }
 
-    private static SystemQueue Log(long end) => new("q", "topic", SystemStates.Ok, end, null) { Backlog = end, Appended = end };
+    private static QueueObservation Log(long end, long read = 0) =>
+        new(new("q", "topic", SystemStates.Ok, end, null) { Backlog = end - read }) { Appended = end };
 
-    private static SystemLag Group(string name, string state, params SystemPosition[] parts) =>
-        new(name, "group", state, "q", "records", 1, parts);
+    private static ReaderObservation Group(string name, int members, params PartitionObservation[] parts) =>
+        new(name, "group", "q", "records", members, parts);
 
     private void List(int seconds, Func<int, long> depth, int interval = 5) =>
         Poll(seconds, interval, () => [new SystemQueue("q", "list", SystemStates.Ok, depth(_second), null)]);
 
-    private void Topic(int seconds, Func<int, long> end, Func<int, long> read, string state = SystemStates.Ok) =>
+    private void Topic(int seconds, Func<int, long> end, Func<int, long> read, int members = Running) =>
         Poll(seconds, 5, () =>
         [
-            Log(end(_second)) with { Backlog = end(_second) - read(_second) },
-            Group("g", state, new SystemPosition(0, read(_second), end(_second))),
+            Log(end(_second), read(_second)),
+            Group("g", members, new PartitionObservation(0, read(_second), end(_second))),
         ]);
 
-    private void Poll(int seconds, int interval, Func<SystemRow[]> rows)
+    private void Poll(int seconds, int interval, Func<object[]> observe)
     {
         for (var poll = 0; poll < seconds / interval; poll++)
         {
             _second += interval;
-            var reading = new Reading(Start.AddSeconds(_second));
-            reading.Rows.AddRange(rows());
-            _rows = _trends.Observe(reading, reading.Rows.OfType<SystemLag>());
+            _picture = _tracker.Poll(Polls.ReadingOf(Start.AddSeconds(_second), observe()));
         }
     }
 }

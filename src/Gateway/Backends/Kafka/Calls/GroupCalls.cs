@@ -20,6 +20,15 @@ internal sealed record KafkaGroup(
 
     /// <summary>The id of the broker; null if it is unknown.</summary>
     public int? Coordinator { get; init; }
+
+    /// <summary>The id of the member that reads each partition. Empty if that is unknown.</summary>
+    public Dictionary<TopicPartition, string> Assignment { get; init; } = [];
+
+    /// <summary>A partition that two members claim counts for the first.</summary>
+    public static Dictionary<TopicPartition, string> AssignmentOf(
+        IEnumerable<(string Id, List<TopicPartition> Partitions)> members) => members
+        .SelectMany(member => member.Partitions, (member, partition) => (Partition: partition, member.Id))
+        .DistinctBy(each => each.Partition).ToDictionary();
 }
 
 /// <summary>Lists groups of all types, but has the members of classic groups only. It can omit the groups of a failing broker without an error.</summary>
@@ -28,7 +37,11 @@ internal sealed record ListGroups : KafkaCall<Dictionary<string, KafkaGroup>>
     public override Task<Dictionary<string, KafkaGroup>> RunAsync(KafkaSession session, CancellationToken cancel) => KafkaConnection.Blocking(() =>
         session.Kafka.Admin.ListGroups(KafkaClient.BrokerTimeout).DistinctBy(group => group.Group).ToDictionary(
             group => group.Group,
-            group => GroupOf(session, group) with { Coordinator = group.Broker?.BrokerId }));
+            group => GroupOf(session, group) with { Coordinator = group.Broker?.BrokerId, Assignment = AssignmentOf(group) }));
+
+    private static Dictionary<TopicPartition, string> AssignmentOf(GroupInfo group) => group.ProtocolType == "consumer"
+        ? KafkaGroup.AssignmentOf(group.Members.Select(member => (member.MemberId, Assigned(member.MemberAssignment))))
+        : [];
 
     private static KafkaGroup GroupOf(KafkaSession session, GroupInfo group) =>
         group.Error.IsError || (group.State == "Dead" && !session.Kafka.IsOld) ? new KafkaGroup(null, [])
@@ -85,6 +98,8 @@ internal sealed record DescribeGroups(IReadOnlyList<string> Groups) : KafkaCall<
         {
             WasJoinedClassically = group is { IsSimpleConsumerGroup: false, GroupType: ConsumerGroupType.Classic },
             Coordinator = group.Coordinator?.Id,
+            Assignment = KafkaGroup.AssignmentOf(
+                group.Members.Select(member => (member.ConsumerId, member.Assignment?.TopicPartitions ?? []))),
         });
 
         static bool IsDescribed(ConsumerGroupDescription group) => group.Error.Code is ErrorCode.NoError or ErrorCode.GroupIdNotFound;

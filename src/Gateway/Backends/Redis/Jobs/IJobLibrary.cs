@@ -145,6 +145,9 @@ internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[
 
     public int? Workers { get; init; }
 
+    /// <inheritdoc cref="Adapters.QueueObservation.QuietWorkers"/>
+    public int QuietWorkers { get; init; }
+
     public bool? IsPaused { get; init; }
 
     /// <summary>Whether the queue is paused, or has no known worker.</summary>

@@ -130,6 +130,17 @@ internal sealed record Job(JobEntry Entry, string Id)
 
     private bool HasFailed => Error is not null || State is JobStates.Failed or JobStates.Retrying;
 
+    /// <returns>Null unless the job waits for a retry, and can have begun to fail recently.</returns>
+    public FailingJob? RecentlyFailing(DateTimeOffset now)
+    {
+        if (Failing is null || State is JobStates.Failed or JobStates.Completed || now - Failing.FirstAt > RetryWave.Window)
+        {
+            return null;
+        }
+
+        return Failing with { State = State, Error = Error is null ? Failing.Error : Headline };
+    }
+
     public static string HeadlineOf(string? error) => JobData.Cut(ErrorPattern.HeadlineOf(error), MaxHeadline)!;
 
     public static string GroupOf(string headline) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(headline)), 0, 8);

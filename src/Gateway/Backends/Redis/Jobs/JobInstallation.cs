@@ -100,8 +100,8 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
     {
         foreach (var (name, queue) in _queues)
         {
-            var jobs = queue.Row.Jobs! with { FailureTimes = null, LastFailedAt = null, LastActiveAt = null };
-            _queues[name] = queue with { Row = Reading.AsUnknown(queue.Row with { Jobs = jobs }) };
+            var row = queue.Row with { Jobs = queue.Row.Jobs! with { LastFailedAt = null } };
+            _queues[name] = queue with { Row = Reading.AsUnknown(row), FailureTimes = null, LastActiveAt = null };
         }
     }
 

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Redis;
 
@@ -19,7 +20,33 @@ internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout L
     /// <summary>The parts of this reading that have failed.</summary>
     public IReadOnlyList<SystemGap> Gaps { get; init; } = [];
 
+    /// <inheritdoc cref="QueueObservation.Appended"/>
+    public long? Appended { get; init; }
+
+    /// <inheritdoc cref="QueueObservation.SucceededInAllQueues"/>
+    public long? SucceededInAllQueues { get; init; }
+
+    /// <inheritdoc cref="QueueObservation.FailureTimes"/>
+    public FailureTimes? FailureTimes { get; init; }
+
+    /// <inheritdoc cref="QueueObservation.FailuresReadAt"/>
+    public DateTimeOffset? FailuresReadAt { get; init; }
+
+    /// <inheritdoc cref="QueueObservation.LastActiveAt"/>
+    public DateTimeOffset? LastActiveAt { get; init; }
+
     public QueuePast Past { get; init; } = new();
+
+    public QueueObservation Observation => new(Row)
+    {
+        Appended = Appended,
+        SucceededInAllQueues = SucceededInAllQueues,
+        FailureTimes = FailureTimes,
+        FailuresReadAt = FailuresReadAt,
+        LastActiveAt = LastActiveAt,
+        Retries = Past.Retries.Latest,
+        QuietWorkers = Layout.QuietWorkers,
+    };
 
     public JobReader Reader => new(Store, Library);
 

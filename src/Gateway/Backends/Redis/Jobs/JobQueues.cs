@@ -198,8 +198,8 @@ internal sealed class JobQueues : IJobKeys
 
         // A name in the option is otherwise taken for an empty list.
         var named = All.Select(queue => queue.Name).Where(_named.Contains).ToHashSet();
-        reading.Rows.RemoveAll(row => row is SystemQueue { Depth: 0 } && named.Contains(row.Name));
-        reading.Rows.AddRange(All.Select(queue => queue.Row).OrderBy(row => row.State == SystemStates.Unknown));
+        reading.Queues.RemoveAll(queue => queue.Counts.Depth == 0 && named.Contains(queue.Name));
+        reading.Queues.AddRange(All.Select(queue => queue.Observation).OrderBy(queue => queue.IsUnread));
     }
 
     /// <exception cref="SystemFailure">Several independent servers have such a queue.</exception>

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Health;
 

@@ -1,3 +1,5 @@
+using Quorate.Gateway.Metrics;
+
 namespace Quorate.Gateway.Health;
 
 /// <summary>

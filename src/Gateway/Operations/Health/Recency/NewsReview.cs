@@ -37,7 +37,7 @@ internal static class NewsReview
         var hasNewCause = firing is null && cause is not null && cause != known.Cause;
         if (newsAt is null && !hasNewCause)
         {
-            if (isRetried && !IsNew(problem, known))
+            if (isRetried && !IsNew(problem, found, known))
             {
                 known = known with { RetriesUntil = reported.RetriesUntil };
             }
@@ -58,12 +58,12 @@ internal static class NewsReview
     /// </summary>
     private static long RetriesUntil(DateTimeOffset now) => ((now.ToUnixTimeSeconds() / 60) + 2) * 60;
 
-    private static bool IsNew(HealthProblem problem, ProblemNote known)
+    private static bool IsNew(HealthProblem problem, Finding found, ProblemNote known)
     {
         var since = problem.Failures?.NewSince?.ToUnixTimeSeconds();
         if (RetryWave.IsIn(problem))
         {
-            return since > known.RetriesUntil.GetValueOrDefault();
+            return since > known.RetriesUntil.GetValueOrDefault() || found.NewFaultAt > known.At;
         }
 
         return since > (known.WavesUntil ?? known.At.ToUnixTimeSeconds());
@@ -87,7 +87,7 @@ internal static class NewsReview
         var isLarge = rule.Expression == ProblemKindInfo.Of(rule.Kind).Expression
             || Threshold.Parse(rule.Expression)?.Holds(count) != false;
         var hasLasted = rule.After == TimeSpan.Zero || now - since >= rule.After;
-        if (!IsNew(problem, known) || !isLarge || !hasLasted)
+        if (!IsNew(problem, found, known) || !isLarge || !hasLasted)
         {
             return null;
         }

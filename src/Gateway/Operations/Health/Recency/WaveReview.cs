@@ -1,3 +1,5 @@
+using Quorate.Gateway.Metrics;
+
 namespace Quorate.Gateway.Health;
 
 /// <summary>Follows the waves of every problem that counts failures, and adds their times to its verdict.</summary>

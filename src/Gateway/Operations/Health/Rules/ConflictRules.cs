@@ -1,4 +1,5 @@
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Regions;
 using static Quorate.Contracts.ProblemTarget;
 using static Quorate.Gateway.Health.Finding;

@@ -1,10 +1,14 @@
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Systems;
+using static Quorate.Gateway.Health.Finding;
 
 namespace Quorate.Gateway.Health;
 
 /// <summary>Reports the parts of an attached system that the gateway can no longer read.</summary>
 internal static class CoverageFindings
 {
+    private const int NamedRows = 3;
+
     /// <summary>Rows that no poll finds for this long count as deleted.</summary>
     private static readonly TimeSpan MaxAbsence = TimeSpan.FromDays(1);
 
@@ -13,16 +17,19 @@ internal static class CoverageFindings
     {
         var name = system.View.Name;
         var target = ProblemTarget.OfSystem(name);
-        if (system.Loss is { } loss)
+        if (system.Coverage.Loss is { } loss)
         {
-            var message = $"{name} is only partly monitored. The gateway can no longer read {ListOf(loss.Parts)}.";
-            return new(target, message, loss.Count, DetailOf(loss.Cause));
+            List<string> parts = [.. loss.Rows.GroupBy(row => row.Noun).Select(PartOf), .. loss.Parts];
+            var message = $"{name} is only partly monitored. The gateway can no longer read {ListOf(parts)}.";
+            var ids = loss.Rows.Where(row => row.IsLasting).Take(UnreadableParts.MaxRows).Select(row => name + row.Id);
+            var gap = loss.Cause.Gap;
+            return new(target, message, loss.Count, $"{gap.Request}: {gap.Why}") { Unreadable = new(gap.Request, [.. ids]) };
         }
 
         var problem = open.FirstOrDefault(alert => alert.Problem.Subject == name)?.Problem;
         if (problem?.Since < system.FirstReadAt && Persists(problem!, system))
         {
-            return new(target, problem!.Message, problem.Value, problem.Detail);
+            return new(target, problem!.Message, problem.Value, problem.Detail) { Unreadable = problem.Unreadable };
         }
 
         return null;
@@ -31,44 +38,71 @@ internal static class CoverageFindings
     /// <summary>Whether a loss can explain why a problem of the system is no longer found.</summary>
     public static bool MayHide(SystemPicture system, HealthProblem problem)
     {
+        var coverage = system.Coverage;
         if (problem.Kind == ProblemKinds.SystemUnreadable)
         {
             // An outage explains the unread rows, but does not show that the earlier cause has ended.
-            return system.HasUnreadRows && system.Failures.Count > 0;
+            return coverage.HasUnreadRows && coverage.Failures.Count > 0;
         }
 
-        if (system.Loss is null)
+        if (coverage.Loss is null)
         {
             return false;
         }
 
         return problem.Kind is ProblemKinds.SystemConflict or ProblemKinds.Custom
-            || (problem.Kind == ProblemKinds.SystemDegraded && system.Failures.Any(IsDenialOfServerState));
+            || (problem.Kind == ProblemKinds.SystemDegraded && coverage.Failures.Any(IsDenialOfServerState));
     }
 
-    private static bool IsDenialOfServerState(SystemGap gap) =>
-        gap.IsDenied && gap.Request.Split(' ')[0] is "INFO" or "CLUSTER" or "SENTINEL" or "Status" or "DescribeConfigs";
+    private static bool IsDenialOfServerState(RequestFailure failure) => failure.Gap.IsDenied && failure.Request.Command
+        is "INFO" or "CLUSTER NODES" or "SENTINEL MASTERS" or "SENTINEL REPLICAS" or "Status" or "DescribeConfigs";
 
     /// <summary>
     /// A gateway that started after the loss has never read those parts, and may not even find them. The alert then
-    /// lasts until a row that it names is read, or as long as its request fails.
+    /// lasts until all of its rows are read. An alert without rows lasts as long as its request fails.
     /// </summary>
     private static bool Persists(HealthProblem problem, SystemPicture system)
     {
-        var read = system.Rows.SelectMany(rows => rows).Where(row => !Coverage.IsUnread(row));
-        var namesRows = CoverageLoss.NamesRows(problem.Message);
-        if (namesRows && read.Any(row => CoverageLoss.Names(problem.Message, row)))
+        if (problem.Unreadable is not { } parts)
+        {
+            return ReleasedPersists(problem, system);
+        }
+
+        var unread = parts.Rows.Count(id => !IsRead(system.Find(SystemFacets.Queues, id) ?? system.Find(SystemFacets.Lag, id)));
+        var awaitsRows = unread > 0 && system.View.ReadAt - problem.Since < MaxAbsence;
+        var stillFails = system.Coverage.Failures.Any(failure => failure.Gap.Request == parts.Request);
+        return awaitsRows || (stillFails && unread == parts.Rows.Count);
+    }
+
+    /// <summary>Release 0.8.0 recorded the rows only in the message, and the request only in the detail.</summary>
+    private static bool ReleasedPersists(HealthProblem problem, SystemPicture system)
+    {
+        var namesRows = problem.Message.Contains(" ('", StringComparison.Ordinal);
+        var named = system.Rows.SelectMany(rows => rows).Where(row => namesRows && Names(row.Name));
+
+        // A group can have a readable row in another topic.
+        if (named.Any(row => IsRead(row) && (row is not SystemLag group || Names(group.Reads))))
         {
             return false;
         }
 
         var awaitsRows = namesRows && system.View.ReadAt - problem.Since < MaxAbsence;
-        return awaitsRows || system.Failures.Any(gap => DetailOf(gap) == problem.Detail);
+        return awaitsRows || system.Coverage.Failures.Any(each => $"{each.Gap.Request}: {each.Gap.Why}" == problem.Detail);
+
+        bool Names(string name) => problem.Message.Contains($"'{name}'", StringComparison.Ordinal);
     }
 
-    private static string DetailOf(SystemGap gap) => $"{gap.Request}: {gap.Why}";
+    private static bool IsRead(SystemRow? row) => row is not null && !CoverageAssessor.IsUnread(row);
 
-    private static string ListOf(IReadOnlyList<string> parts)
+    /// <summary>Returns a noun phrase, such as "2 queues ('mail', 'video')".</summary>
+    private static string PartOf(IGrouping<string, MonitoredRow> rows)
+    {
+        var names = string.Join(", ", rows.Take(NamedRows).Select(row => $"'{row.Name}'"));
+        var more = rows.Count() > NamedRows ? ", …" : "";
+        return $"{Many(rows.Count(), rows.Key)} ({names}{more})";
+    }
+
+    private static string ListOf(List<string> parts)
     {
         if (parts is [var only])
         {

@@ -36,9 +36,9 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
     private static ObjectActivity? ActivityOf(ProblemTarget target, SeriesSelector selector, SystemFacts systems)
     {
         var row = target.IsAttached ? systems.RowOf(target) : null;
-        if (row is SystemLag reader)
+        if (row is SystemLag)
         {
-            return selector.Labels.ContainsKey("reader") ? null : reader.Activity;
+            return selector.Labels.ContainsKey("reader") ? null : systems.ReaderOf(target)?.Activity;
         }
 
         if (row is not SystemQueue { Jobs: { } jobs } || selector.Labels.ContainsKey("source"))
@@ -47,8 +47,9 @@ internal sealed class CustomRules(ClusterClient cluster, SeriesSampler sampler, 
         }
 
         var countsFailures = target.Series!.Labels.GetValueOrDefault("state") == JobStates.Failed;
-        var lastAt = countsFailures ? jobs.LastFailedAt : jobs.LastActiveAt;
-        if (lastAt is null || systems.SystemOf(target)!.FirstReadAt is not { } firstReadAt)
+        var system = systems.SystemOf(target)!;
+        var lastAt = countsFailures ? jobs.LastFailedAt : system.JobQueues[row.Id].Assessment.Queue.LastActiveAt;
+        if (lastAt is null || system.FirstReadAt is not { } firstReadAt)
         {
             return null;
         }

@@ -1,57 +1,35 @@
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Systems;
 using static Quorate.Contracts.ProblemTarget;
 using static Quorate.Gateway.Health.Finding;
+using JobQueue = Quorate.Gateway.Systems.Assessed<Quorate.Contracts.SystemQueue, Quorate.Gateway.Systems.JobAssessment>;
 
 namespace Quorate.Gateway.Health;
 
-/// <summary>Job queues. A value that is not available raises no problem.</summary>
+/// <summary>Words the assessments of job queues as findings. A value that is not available raises no problem.</summary>
 internal sealed class JobRules(SystemRules systems) : IRuleArea
 {
-    private readonly JobWaits _waits = new();
-
-    public AreaFacts Read(DateTimeOffset now)
-    {
-        var facts = systems.Read(now);
-        return new Facts(_waits.Observe(facts.Systems), facts);
-    }
+    public AreaFacts Read(DateTimeOffset now) => new Facts(systems.Read(now));
 
     [Finds(ProblemKinds.JobsUnattended)]
     public static IEnumerable<Finding> Unattended(Facts facts) =>
         from queue in facts.Queues
-        where IsUnattended(queue.Jobs)
-        select new Finding(Of(queue.Row), $"{NameOf(queue)} has {ReadyOf(queue)} but no worker.", queue.Jobs.Ready)
-        {
-            Activity = queue.Activity,
-            ReadAt = queue.ReadAt,
-        };
+        where queue.Assessment.Wait == JobWait.Unattended
+        select OfWaiting(queue, $"{NameOf(queue)} has {WaitingOf(queue)} but no worker.");
 
     /// <summary>A paused queue that keeps growing still fills the memory of Redis.</summary>
     [Finds(ProblemKinds.JobsGrowing)]
     public static IEnumerable<Finding> Growing(Facts facts) =>
         from queue in facts.Queues
-        where queue.Row.Trend?.GrowthPerSecond is null or > 0 && !IsUnattended(queue.Jobs)
-        let message =
-            $"{NameOf(queue)}{(queue.Jobs.IsPaused == true ? " is paused and" : "")} keeps growing: it has {ReadyOf(queue)}."
-        select OfGrowth(Of(queue.Row), message, queue.Jobs.Ready, queue.Row.Trend, queue.ReadAt);
+        let assessed = queue.Assessment
+        where assessed.Trend?.GrowthPerSecond is null or > 0 && assessed.Wait != JobWait.Unattended
+        let paused = assessed.Jobs.IsPaused == true ? " is paused and" : ""
+        let message = $"{NameOf(queue)}{paused} keeps growing: it has {WaitingOf(queue)}."
+        select OfGrowth(Of(queue.Row), message, assessed.Waiting, assessed.Trend, assessed.ReadAt);
 
-    /// <summary>Without enqueue times, the wait is the time since the ready jobs last decreased.</summary>
     [Finds(ProblemKinds.JobsBehind)]
     public static IEnumerable<Finding> Behind(Facts facts) =>
-        from queue in facts.Queues
-        where queue.Jobs is { Ready: > 0, IsPaused: not true, Workers: not 0 }
-        let wait = queue.ReadAt - (queue.EmptyAt > queue.Row.OldestAt ? queue.EmptyAt.Value : queue.Row.OldestAt ?? queue.FellAt)
-        let evidence = queue.Row.OldestAt is null ? "Their number has not decreased for" : "The oldest has waited"
-        let workers = queue.Jobs.Workers is null ? " The number of workers is not available." : ""
-        let isBound = queue.Row.OldestAt is null && (queue.IsFirstWait || queue.HadTimes)
-        let minutes = new Estimate(wait.TotalSeconds, isBound).Qualifier + Many((long)wait.TotalMinutes, "minute")
-        let message = $"{NameOf(queue)} is backlogged: it has {ReadyOf(queue)}. {evidence} {minutes}.{workers}"
-        select new Finding(Of(queue.Row), message, queue.Jobs.Ready, Measure: wait.TotalSeconds)
-        {
-            IsLowerBound = isBound,
-            Activity = queue.Activity,
-            ReadAt = queue.ReadAt,
-            Grace = WhileDraining(queue.Row.Trend),
-        };
+        facts.Queues.Where(queue => queue.Assessment.Wait == JobWait.ForWorkers).Select(OfBacklog);
 
     [Finds(ProblemKinds.JobsFailed)]
     public static IEnumerable<Finding> Failed(Facts facts)
@@ -60,17 +38,18 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             .Select(problem => problem.Subject).ToHashSet();
         foreach (var queue in facts.Queues)
         {
-            var jobs = queue.Jobs;
-            if (jobs.RetryWave is { } wave && !AreDying(queue, wave))
+            var assessed = queue.Assessment;
+            var mayStillRetry = assessed.AreRetriesUnknown && retried.Count > 0 && retried.Contains(queue.Row.Id);
+            if (assessed.Failing is { } wave && !AreDying(assessed, wave))
             {
                 yield return OfRetries(queue, wave);
             }
-            else if (jobs.Failed is > 0 and { } failed && !(jobs.AreRetriesUnknown && retried.Contains(queue.Row.Id)))
+            else if (assessed.Jobs.Failed is > 0 and { } failed && !mayStillRetry)
             {
                 yield return new(Of(queue.Row), $"{NameOf(queue)} has {Many(failed, "failed job")}.", failed)
                 {
-                    Failures = jobs.FailureTimes,
-                    ReadAt = jobs.FailuresReadAt ?? queue.ReadAt,
+                    Failures = assessed.Queue.FailureTimes,
+                    ReadAt = assessed.Queue.FailuresReadAt ?? assessed.ReadAt,
                 };
             }
         }
@@ -79,65 +58,105 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
     [Finds(ProblemKinds.JobsPaused)]
     public static IEnumerable<Finding> Paused(Facts facts) =>
         from queue in facts.Queues
-        where queue.Jobs is { Ready: > 0, IsPaused: true }
-        select new Finding(Of(queue.Row), $"{NameOf(queue)} is paused and has {ReadyOf(queue)}.", queue.Jobs.Ready)
+        where queue.Assessment.Wait == JobWait.Paused
+        select OfWaiting(queue, $"{NameOf(queue)} is paused and has {WaitingOf(queue)}.");
+
+    private static Finding OfWaiting(JobQueue queue, string message) =>
+        new(Of(queue.Row), message, queue.Assessment.Waiting)
         {
-            Activity = queue.Activity,
-            ReadAt = queue.ReadAt,
+            Activity = queue.Assessment.Activity,
+            BeganAt = queue.Assessment.OverdueSince,
+            ReadAt = queue.Assessment.ReadAt,
         };
 
-    /// <summary>Whether many jobs have just run out of retries. Their wave is then the more important one.</summary>
-    private static bool AreDying(JobQueueFacts queue, RetryWave wave)
+    /// <summary>The rule compares the longer of the two waits. Only the ready jobs can be a backlog that drains.</summary>
+    private static Finding OfBacklog(JobQueue queue)
     {
-        var from = Math.Max(wave.Since.ToUnixTimeSeconds(), queue.ReadAt.ToUnixTimeSeconds() - FailureWave.MinQuiet);
-        return queue.Jobs.FailureTimes?.CountSince(from) >= Math.Max(FailureSurge.MinCount, wave.Count / 4);
+        var assessed = queue.Assessment;
+        var wait = assessed.ReadyWait;
+        var evidence = assessed.Queue.Counts.OldestAt is null ? "Their number has not decreased for" : "The oldest has waited";
+        var isOverdue = assessed.OverdueWait.TotalSeconds > wait.Value;
+        if (isOverdue)
+        {
+            wait = new(assessed.OverdueWait.TotalSeconds);
+            evidence = "The oldest has been due for";
+        }
+
+        var minutes = wait.Qualifier + Many((long)(wait.Value / 60), "minute");
+        var message = $"{NameOf(queue)} is backlogged: it has {WaitingOf(queue)}. {evidence} {minutes}.{WorkersOf(assessed)}";
+        return OfWaiting(queue, message) with
+        {
+            Measure = wait.Value,
+            IsLowerBound = wait.IsAtLeast,
+            Grace = assessed.MayDrain && !isOverdue ? MaxGrace : default,
+        };
+    }
+
+    /// <summary>Returns a sentence on why the workers may not take the jobs, after a space; or nothing.</summary>
+    private static string WorkersOf(JobAssessment assessed) => assessed switch
+    {
+        { Jobs.Workers: null } => " The number of workers is not available.",
+        _ when assessed.Queue.QuietWorkers == assessed.Jobs.Workers => " All of its workers are quiet.",
+        { IsThrottled: true } => " The queue is rate limited.",
+        _ => "",
+    };
+
+    /// <summary>Whether many jobs have just run out of retries. Their wave is then the more important one.</summary>
+    private static bool AreDying(JobAssessment assessed, FailingJobs wave)
+    {
+        var from = Math.Max(wave.Since.ToUnixTimeSeconds(), assessed.ReadAt.ToUnixTimeSeconds() - FailureWave.MinQuiet);
+        return assessed.Queue.FailureTimes?.CountSince(from) >= Math.Max(FailureSurge.MinCount, wave.Count / 4);
     }
 
     /// <summary>The two counts are not added, so each must meet a raised threshold by itself.</summary>
-    private static Finding OfRetries(JobQueueFacts queue, RetryWave wave)
+    private static Finding OfRetries(JobQueue queue, FailingJobs wave)
     {
-        var failed = queue.Jobs.Failed ?? 0;
+        var failed = queue.Assessment.Jobs.Failed ?? 0;
         var count = (wave.IsAtLeast ? "at least " : "") + Many(wave.Count, "failing job");
         var others = failed > 0 ? $", and {Many(failed, "failed job")} with none" : "";
         var message = $"{NameOf(queue)} has {count} with retries left{others}.";
         return new(Of(queue.Row), message, wave.Count, wave.State, Measure: Math.Max(wave.Count, failed))
         {
             Failures = FailureTimes.Of([wave.Since, wave.LastAt], wave.IsAtLeast),
-            ReadAt = queue.ReadAt,
+            BeganAt = wave.Since,
+            NewFaultAt = wave.IsChange ? wave.Since : null,
+            ReadAt = queue.Assessment.ReadAt,
         };
     }
-
-    private static bool IsUnattended(JobQueueView jobs) => jobs is { Ready: > 0, Workers: 0, IsPaused: not true };
 
     /// <summary>A Celery queue has the state <c>failed</c> only while the gateway may watch it.</summary>
     private static bool IsNoLongerWatched(HealthProblem problem, JobQueueView? jobs) =>
         problem.Kind == ProblemKinds.JobsFailed && jobs is { States: [_, ..] }
         && !jobs.States.Contains(JobStates.Failed);
 
-    private static string NameOf(JobQueueFacts queue) => $"Job queue '{queue.Row.Name}' in {queue.Row.System}";
+    private static string NameOf(JobQueue queue) => $"Job queue '{queue.Row.Name}' in {queue.Row.System}";
 
-    private static string ReadyOf(JobQueueFacts queue) => Many(queue.Jobs.Ready ?? 0, "ready job");
-
-    public sealed record Facts(IReadOnlyList<JobQueueFacts> Queues, SystemFacts Systems) : AreaFacts
+    private static string WaitingOf(JobQueue queue) => queue.Assessment.Jobs switch
     {
-        private readonly Lazy<ILookup<string?, JobQueueFacts>> _byRow =
-            new(() => Queues.ToLookup(queue => (string?)queue.Row.Id));
+        { Ready: > 0 and var ready, Overdue: > 0 and var late } => $"{Many(ready, "ready job")} and {Many(late, "overdue job")}",
+        { Overdue: > 0 and var late } => Many(late, "overdue job"),
+        var jobs => Many(jobs.Ready ?? 0, "ready job"),
+    };
+
+    public sealed record Facts(SystemFacts Systems) : AreaFacts
+    {
+        public IEnumerable<JobQueue> Queues => Systems.Systems.SelectMany(system => system.NotableJobQueues);
 
         public override bool IsUnknown(HealthProblem problem)
         {
-            var facts = _byRow.Value[problem.Target.Row].FirstOrDefault();
-            var jobs = facts?.Jobs;
+            var assessed = Find(problem);
+            var jobs = assessed?.Jobs;
 
             // While the workers are unknown, only a decrease of the ready jobs proves that one has arrived.
-            if (problem.Kind == ProblemKinds.JobsUnattended && jobs is { Ready: > 0, Workers: null, IsPaused: not true }
-                && (facts!.IsFirstWait || facts.FellAt <= problem.Since))
+            if (problem.Kind == ProblemKinds.JobsUnattended && assessed is { Wait: JobWait.ForWorkers, Jobs.Workers: null }
+                && (assessed.IsFirstWait || assessed.FellAt <= problem.Since || assessed.Jobs.Overdue > 0))
             {
                 return true;
             }
 
             if (RetryWave.IsIn(problem))
             {
-                return jobs?.AreRetriesUnknown == true || Systems.IsUnknown(problem);
+                return assessed?.AreRetriesUnknown == true || Systems.IsUnknown(problem);
             }
 
             if (IsNoLongerWatched(problem, jobs))
@@ -145,7 +164,10 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
                 return false;
             }
 
-            var count = problem.Kind == ProblemKinds.JobsFailed ? jobs?.Failed : jobs?.Ready;
+            // A gateway that has just started is still counting the overdue jobs of a shared set.
+            var isCounting = assessed?.Queue.Counts.Caveats?.Contains(SystemCaveats.Counting) == true;
+            var waiting = isCounting && jobs!.Overdue is null ? null : jobs?.Ready;
+            var count = problem.Kind == ProblemKinds.JobsFailed ? jobs?.Failed : waiting;
             return (jobs is not null && count is null) || Systems.IsUnknown(problem);
         }
 
@@ -157,20 +179,23 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
 
         public override AlertEnding? EndingOf(HealthProblem problem)
         {
-            var jobs = _byRow.Value[problem.Target.Row].FirstOrDefault()?.Jobs;
-            if (RetryWave.IsIn(problem) && jobs is { RetryWave: null })
+            var assessed = Find(problem);
+            if (RetryWave.IsIn(problem) && assessed is { Failing: null })
             {
                 return new(
                     AlertEndings.Cleared,
                     "The jobs had stopped failing. They had succeeded, were removed, or were waiting for a later retry.");
             }
 
-            if (IsNoLongerWatched(problem, jobs))
+            if (IsNoLongerWatched(problem, assessed?.Jobs))
             {
                 return new(AlertEndings.Unobserved, "The gateway no longer watched Celery. Failed tasks can remain.");
             }
 
             return Systems.EndingOf(problem);
         }
+
+        private JobAssessment? Find(HealthProblem problem) =>
+            Systems.SystemOf(problem.Target)?.JobQueues.GetValueOrDefault(problem.Target.Row ?? "")?.Assessment;
     }
 }

@@ -15,6 +15,9 @@ internal sealed record QueueFacts(
 {
     public RowTrend? Trend { get; init; }
 
+    /// <inheritdoc cref="TrendTrack.MayDrain"/>
+    public bool MayDrain { get; init; }
+
     /// <summary>When its dead letters died; null without any.</summary>
     public FailureTimes? DeadTimes { get; init; }
 }
@@ -53,6 +56,7 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
         {
             OldestAt = _emptyAt[queue.Name] > queue.OldestAt ? _emptyAt[queue.Name] : queue.OldestAt,
             Trend = trends.Of(queue.Name, null),
+            MayDrain = trends.TrackOf(queue.Name, null).MayDrain,
         }))
         {
             ScannedAt = _scan.At,
@@ -84,7 +88,7 @@ internal sealed class QueueRules(ClusterClient cluster, TrendSet trends, TimePro
         let message = $"Queue '{queue.Name}' is backlogged: {Waits(queue.Ready, "message")} for its consumers."
         select new Finding(Named(queue.Name), message, queue.Ready, Since: queue.OldestAt)
         {
-            Grace = WhileDraining(queue.Trend),
+            Grace = queue.MayDrain ? MaxGrace : default,
         };
 
     [Finds(ProblemKinds.QueueGrowing)]

@@ -26,6 +26,8 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     /// <summary>Returns this gateway's name, which is created on first use.</summary>
     public Func<string> Gateway { get; init; } = () => "";
 
+    public IEnumerable<Assessed<SystemLag, ReaderAssessment>> Readers => Systems.SelectMany(system => system.Readers.Values);
+
     public IEnumerable<TRow> Rows<TRow>() =>
         Systems.SelectMany(system => system.Rows[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();
 
@@ -47,6 +49,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
             { View.ReadAt: null } => true,
             var system when CoverageFindings.MayHide(system, problem) => true,
             _ when IsUnread(RowOf(target)) => true,
+            _ when problem.Kind == ProblemKinds.ReaderStuck && ReaderOf(target)?.IsUndecided == true => true,
 
             // A gateway that has just started needs several polls to call a silent broker unreachable.
             var system when problem.Cause == SystemCauses.NoResponse =>
@@ -99,6 +102,10 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
     public SystemRow? RowOf(ProblemTarget target) =>
         target.Row is null ? null : SystemOf(target)?.Find(target.Facet!, target.Row);
 
+    public ReaderAssessment? ReaderOf(ProblemTarget target) => target.Facet == SystemFacets.Lag
+        ? SystemOf(target)?.Readers.GetValueOrDefault(target.Row ?? "")?.Assessment
+        : null;
+
     /// <summary>A group whose only doubt is a possible transaction marker has no backlog, and does not count.</summary>
     private static bool IsUnread(SystemRow? row) =>
         row is { State: SystemStates.Unknown } and ({ LastState: not null } or SystemLag { IsAtLeast: true });
@@ -110,8 +117,11 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
 /// <summary>Attached systems. A system that does not respond keeps the problems of its last reading.</summary>
 internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayId gateway, TimeProvider time) : IRuleArea
 {
-    /// <summary>The longest commit interval, or time for one message, that is assumed until the gateway knows better.</summary>
-    private static readonly TimeSpan SlowConsumer = TimeSpan.FromMinutes(5);
+    /// <summary>
+    /// A failover leaves two primaries until the former one is demoted. Sentinel takes up to 20 s for that. The time is
+    /// shorter than the pause between two polls, so that it does not delay the alert of an unviewed system.
+    /// </summary>
+    private static readonly TimeSpan Failover = TimeSpan.FromSeconds(28);
 
     /// <summary>A gateway that has just started needs this time to compare its first poll with the other gateways.</summary>
     private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(30);
@@ -173,88 +183,18 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
         from conflict in facts.Rows<SystemConflict>()
         let claims = string.Join("; ", conflict.Claims)
         let message = $"Conflict on '{conflict.Name}' in {conflict.System}: {conflict.Type.Replace('_', ' ')} ({claims})."
-        select new Finding(Of(conflict), message, Detail: claims);
+        select new Finding(Of(conflict), message, Detail: claims)
+        {
+            Grace = conflict.Type == "two_primaries" ? Failover : default,
+        };
 
-    /// <summary>The answer is unknown until the gateway has seen either a stall or progress.</summary>
     [Finds(ProblemKinds.ReaderStuck)]
     public static IEnumerable<Finding> StuckReaders(SystemFacts facts) =>
-        from reader in facts.Rows<SystemLag>()
-        let isUnknown = reader is { IsUndecided: true, State: not SystemStates.Stopped, Lost: not > 0 }
-        let assumed = reader.Members == 0 ? SystemStates.Stopped : SystemStates.Stalled
-        let state = isUnknown ? assumed : reader.State
-        let isStuck = state is SystemStates.Stopped or SystemStates.Stalled
-
-        // A server that is down has the problem of its member.
-        where (isStuck || reader.Lost > 0) && reader is not { Type: "replica", Condition: NodeConditions.Down }
-        let verb = isStuck ? $"has {state} and is" : "is"
-        let unit = reader.Unit[..^1]
-        let count = new Estimate(reader.Behind, reader.IsCountCapped).Qualifier + Many(reader.Behind, unit)
-        select new Finding(
-            Of(reader),
-            $"'{reader.Name}' in {reader.System} {verb} {count} behind '{reader.Reads}'."
-                + (reader.Lost is { } lost ? $" It lost up to {Many(lost, unit)}, deleted unread." : "")
-                + (reader.Caveats?.Contains(SystemCaveats.NoCommit) == true
-                    ? " Partitions without a commit count from their start." : ""),
-            reader.Behind + (reader.Lost ?? 0),
-            Detail: reader.Lost > 0 ? SystemCauses.RecordsLost : state)
-        {
-            Cause = reader.Lost > 0 ? SystemCauses.RecordsLost : null,
-            IsUnknown = isUnknown,
-            Activity = reader.Activity,
-            BeganAt = reader.StoppedAt,
-            Grace = GraceOf(reader, facts),
-            GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
-        };
+        facts.Readers.Where(ReaderFindings.IsStuck).Select(reader => ReaderFindings.Stuck(reader, facts));
 
     [Finds(ProblemKinds.ReaderBehind)]
     public static IEnumerable<Finding> ReadersBehind(SystemFacts facts) =>
-        from reader in facts.Rows<SystemLag>()
-        where reader.State is SystemStates.Slow or SystemStates.CatchingUp
-        let lag = reader.TimeLag.Qualifier + Many((long)reader.BehindSeconds, "second")
-        let message = $"'{reader.Name}' in {reader.System} is {lag} behind '{reader.Reads}'."
-        let draining = WhileDraining(reader.IsCountCapped ? null : reader.Trend)
-        select new Finding(Of(reader), message, Math.Round(reader.BehindSeconds))
-        {
-            IsLowerBound = reader.IsAtLeast,
-            Activity = reader.Activity,
-            Grace = new[] { draining, GraceOfAge(reader, facts) }.Max(),
-            GraceFrom = facts.ChangedAt.GetValueOrDefault(reader.System),
-        };
-
-    /// <summary>
-    /// Timestamps can be backdated, so a new gateway first observes the lag itself. An alert that was pending before
-    /// the gateway started waits only until it is clear whether the backlog drains.
-    /// </summary>
-    private static TimeSpan GraceOfAge(SystemLag reader, SystemFacts facts)
-    {
-        if (!reader.IsAgeUnverified || facts.Now - reader.FirstSeenAt >= SlowConsumer)
-        {
-            return default;
-        }
-
-        var subject = Of(reader).Subject;
-        var wasPending = facts.Open.Any(
-            alert => alert.Problem.Subject == subject && alert.Problem.Since < reader.FirstSeenAt);
-        return wasPending && reader.HasPace ? default : SlowConsumer;
-    }
-
-    private static TimeSpan GraceOf(SystemLag reader, SystemFacts facts) => reader switch
-    {
-        _ when MayBeDormant(reader, facts) => SlowConsumer,
-        { Lost: > 0 } => default,
-        { Type: not "group" } => Restarts.Grace,
-        _ when facts.Systems.Any(system => system.View.IsSimulated && system.View.Name == reader.System) => default,
-
-        // A consumer that assigns its own partitions is no member, and one that retries an entry leaves it pending.
-        { IsUndecided: true } => SlowConsumer,
-        { Members: > 0 } when reader.Pending == reader.Behind && reader.StillFor < SlowConsumer => SlowConsumer,
-        _ => default,
-    };
-
-    /// <summary>The records that date the unused groups of a large system are probed over several polls.</summary>
-    private static bool MayBeDormant(SystemLag reader, SystemFacts facts) =>
-        reader is { Behind: > 0, Activity: { ObservedAt: null, RecordedAt: null, WaitingSince: null } }
-        && facts.SystemOf(Of(reader))?.View.DormantAfterMs > 0;
+        facts.Readers.Where(reader => reader.Assessment.IsBehind).Select(reader => ReaderFindings.Behind(reader, facts));
 
     /// <summary>A row with a known cause has a finding of its own. A full one counts here as well.</summary>
     private static IEnumerable<Finding> UnhealthyRows(SystemFacts facts) =>

@@ -11,8 +11,19 @@ internal sealed record SavedTrack(string Name, string? Source, IReadOnlyList<lon
 {
     private const int Width = 5;
 
+    /// <summary>Bounds what a gateway writes each minute for one system.</summary>
+    private const int MaxSaved = 5000;
+
     [JsonIgnore]
     public int Count => Changes.Count / Width;
+
+    /// <summary>Saves the tracks with the most changes.</summary>
+    public static List<SavedTrack> Of(IEnumerable<(string Name, string? Source, TrendTrack Track)> tracks)
+    {
+        var read = tracks.Where(each => each.Track.Points is not []);
+        var busiest = read.OrderByDescending(each => each.Track.Points.Length).Take(MaxSaved);
+        return [.. busiest.Select(each => Of(each.Name, each.Source, each.Track.Points))];
+    }
 
     public static SavedTrack Of(string name, string? source, IEnumerable<TrendPoint> points)
     {

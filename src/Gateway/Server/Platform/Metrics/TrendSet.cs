@@ -1,115 +1,58 @@
 namespace Quorate.Gateway.Metrics;
 
-/// <summary>The tracks of one system's objects. Each reading is judged once, when it is added.</summary>
+/// <summary>The tracks of the cluster's own objects. Each reading is judged once, when it is added.</summary>
 internal sealed class TrendSet
 {
-    /// <summary>Bounds what a gateway writes each minute. The tracks with the most changes are saved.</summary>
-    private const int MaxSaved = 5000;
-
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string Name, string? Source), TrendTrack> _tracks = [];
-    private int _round;
+    private Dictionary<(string Name, string? Source), TrendTrack> _tracks = [];
 
-    /// <param name="source">What a reader reads; null for a queue.</param>
-    /// <param name="reading">Null if the object exists, but its backlog is unknown.</param>
-    /// <returns>As <see cref="Of"/>.</returns>
-    public RowTrend? Add(string name, string? source, DateTimeOffset at, TrendReading? reading)
+    /// <summary>Records one round of readings, and evicts the objects that it lacks.</summary>
+    /// <param name="readings">A reading is null if the object exists, but its backlog is unknown.</param>
+    public void Add(DateTimeOffset at, IReadOnlyList<(string Name, string? Source, TrendReading? Reading)> readings)
     {
         lock (_gate)
         {
-            if (reading is null && !_tracks.ContainsKey((name, source)))
+            Dictionary<(string Name, string? Source), TrendTrack> tracks = new(readings.Count);
+            foreach (var (name, source, reading) in readings)
             {
-                return null;
+                tracks[(name, source)] = TrackOf(name, source).With(at, reading);
             }
 
-            var track = TrackOf(name, source);
-            track.Round = _round;
-            track.IsInterrupted |= reading is null;
-            if (reading is { } known)
-            {
-                track.Add(at, known);
-            }
-
-            return track.Trend;
+            _tracks = tracks;
         }
     }
 
-    /// <summary>Evicts the objects that a complete poll lacked. An incomplete poll gives them a gap first.</summary>
-    public void EndRound(DateTimeOffset at, bool isComplete)
-    {
-        lock (_gate)
-        {
-            foreach (var (key, track) in _tracks.Where(each => each.Value.Round != _round))
-            {
-                track.IsInterrupted = true;
-                if (isComplete || TrendTrack.SecondsOf(at) - track.Points[^1].At > TrendTrack.KeptSeconds)
-                {
-                    _tracks.Remove(key);
-                }
-            }
-
-            _round++;
-        }
-    }
-
-    /// <summary>Records a failed poll.</summary>
+    /// <summary>Records a round without readings.</summary>
     public void Interrupt()
     {
         lock (_gate)
         {
-            foreach (var track in _tracks.Values)
-            {
-                track.IsInterrupted = true;
-            }
+            _tracks = _tracks.ToDictionary(each => each.Key, each => each.Value.Interrupted());
         }
     }
+
+    /// <param name="source">What a reader reads; null for a queue.</param>
+    public TrendTrack TrackOf(string name, string? source) =>
+        Volatile.Read(ref _tracks).GetValueOrDefault((name, source), TrendTrack.Empty);
 
     /// <returns>The result of the last reading, without the history; null if the object has never been read.</returns>
-    public RowTrend? Of(string name, string? source)
-    {
-        lock (_gate)
-        {
-            return _tracks.GetValueOrDefault((name, source))?.Trend;
-        }
-    }
+    public RowTrend? Of(string name, string? source) => TrackOf(name, source).Trend;
 
-    public OverviewTrend? HistoryOf(string name, string? source, DateTimeOffset now)
-    {
-        lock (_gate)
-        {
-            return _tracks.GetValueOrDefault((name, source))?.History(now);
-        }
-    }
-
-    public List<SavedTrack> Save()
-    {
-        lock (_gate)
-        {
-            var busiest = _tracks.OrderByDescending(each => each.Value.Points.Count).Take(MaxSaved);
-            return [.. busiest.Select(each => SavedTrack.Of(each.Key.Name, each.Key.Source, each.Value.Points))];
-        }
-    }
+    public List<SavedTrack> Save() =>
+        SavedTrack.Of(Volatile.Read(ref _tracks).Select(each => (each.Key.Name, each.Key.Source, each.Value)));
 
     /// <summary>The next reading is judged together with the restored points.</summary>
     public void Restore(IEnumerable<SavedTrack> saved)
     {
         lock (_gate)
         {
+            var tracks = _tracks.ToDictionary();
             foreach (var track in saved.Where(track => track.Count > 0))
             {
-                TrackOf(track.Name, track.Source).Restore(track.Points());
+                tracks[(track.Name, track.Source)] = TrackOf(track.Name, track.Source).After(track.Points());
             }
-        }
-    }
 
-    private TrendTrack TrackOf(string name, string? source)
-    {
-        if (!_tracks.TryGetValue((name, source), out var track))
-        {
-            track = new() { Round = _round - 1 };
-            _tracks[(name, source)] = track;
+            _tracks = tracks;
         }
-
-        return track;
     }
 }

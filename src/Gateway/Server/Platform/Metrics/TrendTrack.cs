@@ -11,7 +11,7 @@ internal readonly record struct TrendReading(long Value, long? In = null, long? 
     /// <summary>Changes when another object takes the name.</summary>
     public int Generation { get; init; }
 
-    /// <summary>The backlog of each partition; null if there is only one, or if all are empty.</summary>
+    /// <summary>The backlog of each consumer or partition; null if there is only one, or if all are empty.</summary>
     public float[]? Parts { get; init; }
 
     /// <summary>How long the consumer usually shows no progress, in seconds, as between two commits.</summary>
@@ -34,97 +34,128 @@ internal readonly record struct TrendPoint(double At, long Value, long? In, long
 /// <summary>
 /// The last 15 minutes of one backlog: the latest reading, and the lowest and highest of every 10 seconds. The
 /// intervals are aligned to the clock, so that gateways keep alike readings. An idle object takes two points.
+/// The value is immutable.
 /// </summary>
-internal sealed class TrendTrack
+internal sealed record TrendTrack
 {
     public const int KeptSeconds = 900;
 
     /// <summary>Readings further apart have a gap between them, even if no poll failed.</summary>
     public const int MaxSpacing = 300;
 
+    /// <summary>A backlog that is gone within this time is routine work.</summary>
+    public const int MaxDrainSeconds = 3600;
+
     private const int Interval = 10;
     private const int MaxValues = 30;
 
-    private readonly List<TrendPoint> _points = [];
-    private TrendReading? _last;
-    private RowTrend _trend = RowTrend.Unknown;
-    private double? _undecidedSince;
+    public static readonly TrendTrack Empty = new();
 
-    public IReadOnlyList<TrendPoint> Points => _points;
+    public TrendPoint[] Points { get; private init; } = [];
 
     /// <summary>Whether the last attempt to read the backlog failed.</summary>
-    public bool IsInterrupted { get; set; }
+    public bool IsInterrupted { get; private init; }
 
-    /// <summary>The last round of its <see cref="TrendSet"/> that listed the object.</summary>
-    public int Round { get; set; }
+    /// <summary>Null if the backlog has never been read.</summary>
+    public RowTrend? Trend => this switch
+    {
+        { Points: [] } => null,
+        { IsInterrupted: true } => RowTrend.Unknown,
+        _ => Judged,
+    };
 
-    public RowTrend Trend => IsInterrupted ? RowTrend.Unknown : _trend;
+    /// <summary>
+    /// Whether the backlog will be gone within an hour at its present pace. An undecided trend counts too, but not
+    /// beyond one cycle of batches.
+    /// </summary>
+    public bool MayDrain => Trend switch
+    {
+        null => false,
+        { GrowthPerSecond: null } => IsInterrupted || !(Points[^1].At - UndecidedSince > Swings.MaxCycle),
+        var trend => trend.EmptyInSeconds <= MaxDrainSeconds,
+    };
+
+    private TrendReading? Last { get; init; }
+
+    private RowTrend Judged { get; init; } = RowTrend.Unknown;
+
+    private double? UndecidedSince { get; init; }
 
     public static double SecondsOf(DateTimeOffset time) => time.ToUnixTimeMilliseconds() / 1000.0;
 
-    public void Add(DateTimeOffset at, TrendReading reading)
+    /// <summary>Records an attempt that did not read the backlog.</summary>
+    public TrendTrack Interrupted() => IsInterrupted ? this : this with { IsInterrupted = true };
+
+    /// <param name="read">Null if the object exists, but its backlog is unknown.</param>
+    public TrendTrack With(DateTimeOffset at, TrendReading? read)
     {
+        if (read is not { } reading)
+        {
+            return Interrupted();
+        }
+
         var point = new TrendPoint(SecondsOf(at), reading.Value, reading.In, reading.Out) { Parts = reading.Parts };
-        if (_points is [.., var previous])
+        var points = new List<TrendPoint>(Points.Length + 1);
+        if (Points is [.., var previous])
         {
             var elapsed = point.At - previous.At;
             if (elapsed is <= 0 and > -MaxSpacing)
             {
                 // The object was not read again. A larger step back is a change of the clock.
-                return;
+                return this;
             }
 
             point = point with { FollowsGap = IsInterrupted || elapsed > MaxSpacing };
-            DropIncomparable(previous, point, reading);
+            points.AddRange(ComparableWith(point, reading));
         }
 
-        Append(point);
-        _last = reading;
-        IsInterrupted = false;
-        var trend = TrendJudge.Judge([.. _points], reading);
-        _undecidedSince = trend.GrowthPerSecond is null ? _undecidedSince ?? point.At : null;
-        if (point.At - _undecidedSince > Swings.MaxCycle)
+        Append(points, point);
+        TrendPoint[] kept = [.. points];
+        var trend = TrendJudge.Judge(kept, reading);
+        return new()
         {
-            trend = trend with { StaysUndecided = true };
-        }
-
-        if (trend != _trend)
-        {
-            _trend = trend;
-        }
+            Points = kept,
+            Last = reading,
+            Judged = trend,
+            UndecidedSince = trend.GrowthPerSecond is null ? UndecidedSince ?? point.At : null,
+        };
     }
 
     /// <summary>Puts the points of an earlier run, or of another gateway, before the own ones.</summary>
-    public void Restore(IEnumerable<TrendPoint> saved)
+    public TrendTrack After(IEnumerable<TrendPoint> saved)
     {
-        if (_points is not [var first, ..])
+        if (Points is not [var first, .. var rest])
         {
-            _points.AddRange(saved);
-            IsInterrupted = true;
-            return;
+            return this with { Points = [.. saved], IsInterrupted = true };
         }
 
         var earlier = saved.Where(point => point.At < first.At).ToList();
         if (earlier is not [.., var last] || last.In > first.In)
         {
-            return;
+            return this;
         }
 
-        _points[0] = first with { FollowsGap = first.FollowsGap || first.At - last.At > 3 * Interval };
-        _points.InsertRange(0, earlier);
+        var joined = first with { FollowsGap = first.FollowsGap || first.At - last.At > 3 * Interval };
+        return this with { Points = [.. earlier, joined, .. rest] };
     }
 
     /// <summary>Returns the highest reading of each interval. A young track has shorter intervals.</summary>
-    public OverviewTrend History(DateTimeOffset now)
+    /// <returns>Null if the backlog has never been read.</returns>
+    public OverviewTrend? History(DateTimeOffset now)
     {
-        var end = IsInterrupted ? Math.Max(SecondsOf(now), _points[^1].At) : _points[^1].At;
+        if (Points is [])
+        {
+            return null;
+        }
+
+        var end = IsInterrupted ? Math.Max(SecondsOf(now), Points[^1].At) : Points[^1].At;
         var step = StepUntil(end);
         var last = (long)(end / step);
-        var first = Math.Max((long)(_points[0].At / step), last - Math.Min(MaxValues, KeptSeconds / step) + 1);
+        var first = Math.Max((long)(Points[0].At / step), last - Math.Min(MaxValues, KeptSeconds / step) + 1);
         var values = new double?[last - first + 1];
-        for (var i = 0; i < _points.Count; i++)
+        for (var i = 0; i < Points.Length; i++)
         {
-            var point = _points[i];
+            var point = Points[i];
             var index = (long)(point.At / step) - first;
             if (index < 0)
             {
@@ -138,7 +169,7 @@ internal sealed class TrendTrack
             }
 
             // An interval without a point repeats the last reading. No value is interpolated.
-            var before = _points[i - 1];
+            var before = Points[i - 1];
             for (var empty = Math.Max((long)(before.At / step) - first + 1, 0); empty < index; empty++)
             {
                 values[empty] = before.Value;
@@ -148,67 +179,69 @@ internal sealed class TrendTrack
         return new(DateTimeOffset.FromUnixTimeSeconds(first * step), step, values, []);
     }
 
+    private static void Append(List<TrendPoint> points, TrendPoint point)
+    {
+        if (points is [.., var before, { FollowsGap: false } last] && !point.FollowsGap
+            && before.IsLike(last) && last.IsLike(point))
+        {
+            points[^1] = point;
+        }
+        else
+        {
+            ThinLastInterval(points);
+            points.Add(point);
+        }
+
+        while (points.Count > 1 && point.At - points[1].At >= KeptSeconds)
+        {
+            points.RemoveAt(0);
+        }
+    }
+
+    /// <summary>Of three points in one interval, removes the one whose value lies between the others.</summary>
+    private static void ThinLastInterval(List<TrendPoint> points)
+    {
+        if (points is not [.., var first, _, var last] || (long)(first.At / Interval) != (long)(last.At / Interval))
+        {
+            return;
+        }
+
+        var index = Enumerable.Range(points.Count - 3, 3).OrderBy(i => points[i].Value).ElementAt(1);
+        if (points[index].FollowsGap && index + 1 < points.Count)
+        {
+            points[index + 1] = points[index + 1] with { FollowsGap = true };
+        }
+
+        points.RemoveAt(index);
+    }
+
     /// <summary>Short intervals need frequent polls. Otherwise most of them would only repeat a reading.</summary>
     private int StepUntil(double end)
     {
-        var isYoung = end - _points[0].At < Interval * (MaxValues - 1);
-        var isSparse = _points.Zip(_points.Skip(1), IsSparse).Contains(true);
+        var isYoung = end - Points[0].At < Interval * (MaxValues - 1);
+        var isSparse = Points.Zip(Points.Skip(1), IsSparse).Contains(true);
         return isYoung && !isSparse ? Interval : KeptSeconds / MaxValues;
 
         static bool IsSparse(TrendPoint one, TrendPoint next) =>
             next.At - one.At > 2 * Interval && next.Value != one.Value && !next.FollowsGap;
     }
 
-    private void DropIncomparable(TrendPoint previous, TrendPoint point, TrendReading reading)
+    /// <summary>The earlier points, without what a new reading shows to be of another object or another basis.</summary>
+    private TrendPoint[] ComparableWith(TrendPoint point, TrendReading reading)
     {
         // A restored track has no last reading, so only its counters show that the object was replaced.
-        var last = _last ?? reading;
+        var previous = Points[^1];
+        var last = Last ?? reading;
         if (point.At < previous.At || point.In < previous.In || reading.Generation != last.Generation)
         {
-            _points.Clear();
-        }
-        else if (point.Out < previous.Out || reading.Basis != last.Basis)
-        {
-            for (var i = 0; i < _points.Count; i++)
-            {
-                _points[i] = _points[i] with { Out = null };
-            }
-        }
-    }
-
-    private void Append(TrendPoint point)
-    {
-        if (_points is [.., var before, { FollowsGap: false } last] && !point.FollowsGap
-            && before.IsLike(last) && last.IsLike(point))
-        {
-            _points[^1] = point;
-        }
-        else
-        {
-            ThinLastInterval();
-            _points.Add(point);
+            return [];
         }
 
-        while (_points.Count > 1 && point.At - _points[1].At >= KeptSeconds)
+        if (point.Out < previous.Out || reading.Basis != last.Basis)
         {
-            _points.RemoveAt(0);
-        }
-    }
-
-    /// <summary>Of three points in one interval, removes the one whose value lies between the others.</summary>
-    private void ThinLastInterval()
-    {
-        if (_points is not [.., var first, _, var last] || (long)(first.At / Interval) != (long)(last.At / Interval))
-        {
-            return;
+            return Array.ConvertAll(Points, each => each with { Out = null });
         }
 
-        var index = Enumerable.Range(_points.Count - 3, 3).OrderBy(i => _points[i].Value).ElementAt(1);
-        if (_points[index].FollowsGap && index + 1 < _points.Count)
-        {
-            _points[index + 1] = _points[index + 1] with { FollowsGap = true };
-        }
-
-        _points.RemoveAt(index);
+        return Points;
     }
 }

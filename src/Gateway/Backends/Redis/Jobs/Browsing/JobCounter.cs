@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Metrics;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
@@ -82,7 +83,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         var queues = counted.ConvertAll(each =>
         {
             var ends = each.Ends.Jobs ?? [.. each.Item.Sets.SelectMany(set => next[set])];
-            var row = RowOf(each.Item, sizes, own.Denied, ends, now) with { Appended = AddedOf(each.Item, each.Replies) };
+            var row = RowOf(each.Item, sizes, own.Denied, ends, now);
             if (OverdueIn(each.Item, sizes, overdue) is { } late)
             {
                 row = row with { Jobs = late.ApplyTo(row.Jobs!) };
@@ -95,6 +96,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             return new JobQueue(library, store, layout, row)
             {
                 RawRows = [.. raw],
+                Appended = AddedOf(each.Item, each.Replies),
+                SucceededInAllQueues = Succeeded,
+                FailureTimes = SharedFailuresOf(each.Item, row.Jobs!.Failed),
                 Gaps = each.Item.Sets.Any(own.Denied.Contains) ? [DeniedGap] : [],
                 LastReadyAt = each.Item.IsUnattended && row.Depth > 0 ? LastReadyAt(ends, now) : null,
                 ReturnedSince = ends.Min(job => job.ReturnedSince),
@@ -216,8 +220,6 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             ?? layout.Sets.Where(set => sizes.GetValueOrDefault(set, 0) is null)
                 .Select(set => $"The key '{set.Key}' does not have the type that {library.Title} uses.").FirstOrDefault();
         var failed = Count(JobStates.Failed);
-        var shared = failed > 0 ? Array.Find(layout.Sets, set => set.State == JobStates.Failed && set.IsShared) : null;
-        var times = shared is null ? null : _tallies.GetValueOrDefault(shared)?.Failures.Of(layout.Queue);
         var jobs = new JobQueueView(
             library.Name, layout.Queue, Count(JobStates.Ready), Count(JobStates.Delayed), Count(JobStates.Active),
             failed == 0 && layout.MayMissFailures ? null : failed, layout.IsPaused, layout.Workers)
@@ -233,8 +235,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             Actions = readOnly is null ? offer.Actions : [],
             Version = JobData.Cut(layout.Version, 40),
             ReadOnlyReason = readOnly,
-            FailureTimes = times,
-            LastFailedAt = times?.LastAt,
+            LastFailedAt = SharedFailuresOf(layout, failed)?.LastAt,
         };
         var isCounting = layout.Sets.Any(set => _tallies.GetValueOrDefault(set)?.IsCounting == true);
         var limit = failed >= layout.MaxFailed ? SystemCaveats.FailuresCapped : null;
@@ -265,6 +266,13 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         long? Size(JobSet set) => sizes.GetValueOrDefault(set) is not { } size ? null
             : set.IsShared ? _tallies.GetValueOrDefault(set)?.Counts?.GetValueOrDefault(layout.Queue)
             : size;
+    }
+
+    /// <returns>Null unless the queue has failed jobs in a set that all queues share.</returns>
+    private FailureTimes? SharedFailuresOf(JobLayout layout, long? failed)
+    {
+        var shared = failed > 0 ? Array.Find(layout.Sets, set => set.State == JobStates.Failed && set.IsShared) : null;
+        return shared is null ? null : _tallies.GetValueOrDefault(shared)?.Failures.Of(layout.Queue);
     }
 
     private Offer OfferOf(JobLayout layout)

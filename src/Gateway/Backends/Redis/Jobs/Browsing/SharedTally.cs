@@ -125,7 +125,7 @@ internal abstract class SharedTally(JobReader reader, JobSet set)
 
     private TalliedJob QueueOf(Job job)
     {
-        TalliedJob tallied = job.State == set.State ? new(job.Queue, FailingJob.Of(job, reader.Now)) : default;
+        TalliedJob tallied = job.State == set.State ? new(job.Queue, job.RecentlyFailing(reader.Now)) : default;
         return set.HasDueTimes && job.State != JobStates.Active ? tallied with { DueAt = job.RunAt } : tallied;
     }
 }

@@ -29,7 +29,7 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
             {
                 Add(pass.Counts, job.Queue);
                 pass.Due.Add(job, Reader.Now);
-                if (job.Failing is not null && pass.Failing.Count < RetryLog.MaxJobs)
+                if (job.Failing is not null && pass.Failing.Count < RetrySample.MaxJobs)
                 {
                     pass.Failing.Add(job);
                 }

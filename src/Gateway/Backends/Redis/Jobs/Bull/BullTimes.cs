@@ -1,3 +1,5 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Gateway.Adapters;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;

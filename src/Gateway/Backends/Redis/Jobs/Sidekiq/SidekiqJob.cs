@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 

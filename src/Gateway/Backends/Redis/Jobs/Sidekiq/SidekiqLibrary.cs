@@ -59,16 +59,18 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
 
         // A process that has died stays in the set, but its hash expires. Version 7 renamed the hash of its work.
         var processes = (await store.ReadEachAsync(
-                await store.MembersAsync(prefix + "processes"), id => [["HGET", prefix + id, "info"], ["EXISTS", $"{prefix}{id}:workers"]]))
-            .Select(each => (Id: each.Item, Info: JobData.Json((byte[]?)each.Replies[0]), Work: (long?)each.Replies[1] == 1 ? "workers" : "work"))
+                await store.MembersAsync(prefix + "processes"),
+                id => [["HGET", prefix + id, "info"], ["EXISTS", $"{prefix}{id}:workers"], ["HGET", prefix + id, "quiet"]]))
+            .Select(each => (
+                Id: each.Item, Info: JobData.Json((byte[]?)each.Replies[0]), Work: (long?)each.Replies[1] == 1 ? "workers" : "work",
+                IsQuiet: $"{each.Replies[2]}" is "true" or "1"))
             .Where(process => (process.Info.TextOf("identity") ?? process.Info.TextOf("concurrency")) is not null).ToList();
         if (_known is null && processes is [] && !await HasJobsAsync(queues))
         {
             return [];
         }
 
-        var workers = processes.SelectMany(process => process.Info.Member("queues").Elements().Select(queue => queue.AsText()).OfType<string>().Distinct())
-            .CountBy(queue => queue).ToDictionary();
+        var workers = CountByQueue(processes.Select(process => process.Info));
         var versions = processes.Select(process => process.Info.TextOf("version")).OfType<string>();
 
         // Without a process, an empty set shows that no job is active.
@@ -76,13 +78,17 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
             [.. queues, .. workers.Keys], workers, [.. processes.Select(process => process.Id)],
             [.. processes.Select(process => $"{process.Id}:{process.Work}").DefaultIfEmpty(":work")
                 .Select(key => new JobSet(JobStates.Active, prefix + key, JobSetKind.Hash) { IsShared = true })],
-            versions.OrderBy(version => WhyReadOnly(version) is null).FirstOrDefault() ?? _known?.Version);
+            versions.OrderBy(version => WhyReadOnly(version) is null).FirstOrDefault() ?? _known?.Version)
+        {
+            Quiet = CountByQueue(processes.Where(process => process.IsQuiet).Select(process => process.Info)),
+        };
         return known.Queues;
     }
 
     public JobLayout LayoutOf(string queue) => new($"{prefix}sidekiq:{queue}", queue, prefix, [ReadyOf(queue), .. SharedSets])
     {
         Workers = _known!.Workers.GetValueOrDefault(queue),
+        QuietWorkers = _known.Quiet.GetValueOrDefault(queue),
         Version = _known.Version,
         ReadOnlyReason = WhyReadOnly(_known.Version),
         ConsequenceOf = _ => "Sidekiq middleware and callbacks, such as those for unique jobs, do not run for this change.",
@@ -125,6 +131,10 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
 
     public RedisValue DataOf(Job job) => SidekiqJob.Enqueued(job.Entry, store.Time.GetUtcNow());
 
+    private static Dictionary<string, int> CountByQueue(IEnumerable<JsonElement> processes) => processes
+        .SelectMany(info => info.Member("queues").Elements().Select(queue => queue.AsText()).OfType<string>().Distinct())
+        .CountBy(queue => queue).ToDictionary();
+
     /// <summary>The statistics, and the running jobs of a process.</summary>
     private static bool IsBookkeeping(string name) => name.StartsWith("stat:", StringComparison.Ordinal)
         || name.EndsWith(":work", StringComparison.Ordinal) || name.EndsWith(":workers", StringComparison.Ordinal);
@@ -147,6 +157,9 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
 
     private sealed record Installation(HashSet<string> Queues, Dictionary<string, int> Workers, HashSet<string> Processes, JobSet[] Work, string? Version)
     {
+        /// <summary>The processes that take no more jobs, by queue.</summary>
+        public required Dictionary<string, int> Quiet { get; init; }
+
         /// <summary>A registry that was too large to read completely can contain any name.</summary>
         public bool MayHave(string queue) => Queues.Count > JobSite.MaxQueues || Queues.Contains(queue);
     }

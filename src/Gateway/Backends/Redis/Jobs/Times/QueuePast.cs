@@ -46,10 +46,11 @@ internal sealed class QueuePast
             return queue;
         }
 
-        var jobs = queue.Row.Jobs with { FailureTimes = times, LastFailedAt = times.LastAt };
+        var jobs = queue.Row.Jobs with { LastFailedAt = times.LastAt };
+        queue = queue with { FailureTimes = times };
         if (!isCurrent)
         {
-            return queue.With(jobs with { FailuresReadAt = _failuresReadAt });
+            return queue.With(jobs) with { FailuresReadAt = _failuresReadAt };
         }
 
         // Jobs can fail between the two reads. The total must come from the one that has counted their times.
@@ -69,12 +70,7 @@ internal sealed class QueuePast
             _activeAt = new[] { _activeAt, Activity.LastActiveAt(queue) }.Max();
         }
 
-        return queue.With(queue.Row.Jobs! with
-        {
-            LastActiveAt = HasReadyTime(queue) ? _activeAt : null,
-            RetryWave = Retries.Log.Wave,
-            AreRetriesUnknown = Retries.Log.IsUnknown,
-        });
+        return queue with { LastActiveAt = HasReadyTime(queue) ? _activeAt : null };
     }
 
     private void NoteSize(JobQueue queue)

@@ -1,11 +1,19 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>
 /// Finds the jobs of one queue that wait for a retry. It samples the queue's own sets, and takes the jobs in shared
-/// sets from their tallies. A queue is read only after its counts have changed, or while it has recent failures.
+/// sets from their tallies. A queue is read only after its counts have changed, or while its failing jobs change.
 /// </summary>
 internal sealed class RetrySample
 {
+    /// <summary>The failing jobs that are kept of one queue.</summary>
+    public const int MaxJobs = 50_000;
+
+    /// <summary>A larger count is a lower bound.</summary>
+    public const int ExactJobs = 1000;
+
     private const int EntriesPerPoll = 20_000;
 
     /// <summary>A set with more pages is sampled at this many evenly spaced ranks.</summary>
@@ -16,23 +24,29 @@ internal sealed class RetrySample
     /// <summary>The ready and active jobs that are read at each end of their set.</summary>
     private const int End = 50;
 
-    /// <summary>The jobs of a wave whose errors are looked up apart from them.</summary>
+    /// <summary>The jobs whose errors one poll looks up apart from them.</summary>
     private const int MaxLookups = 200;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
+    /// <summary>Time alone can end an outage for this long after its last failure.</summary>
+    private static readonly TimeSpan Following = TimeSpan.FromMinutes(7);
+
     /// <summary>The delayed jobs by <see cref="JobEntry.Identity"/>. A new attempt changes a job's score.</summary>
     private Dictionary<long, FailingJob?> _delayed = [];
     private (long?, long?, long?, long?, long?) _counts;
-    private DateTimeOffset? _readAt;
+    private DateTimeOffset? _changedAt;
 
-    public RetryLog Log { get; } = new();
+    /// <summary>The errors that were looked up, by the job's id and attempts. Null if the library has none.</summary>
+    private Dictionary<(string Id, double? Attempts), string?> _errors = [];
+
+    public RetryObservation? Latest { get; private set; }
 
     public static async Task ReadAsync(JobStore store, JobCounter counter, List<JobQueue> queues, DateTimeOffset now)
     {
         var budget = (long)EntriesPerPoll;
         var due = queues.Where(queue => queue.Past.Retries.IsDue(queue, now))
-            .OrderBy(queue => queue.Past.Retries._readAt);
+            .OrderBy(queue => queue.Past.Retries.Latest?.At);
         var taken = new List<(JobQueue Queue, List<FailingJob> Shared)>();
         foreach (var queue in due.TakeWhile(_ => budget > 0))
         {
@@ -71,6 +85,8 @@ internal sealed class RetrySample
             set => set.State is JobStates.Delayed or JobStates.Active || (set.State == JobStates.Ready && isServed));
     }
 
+    private static (string Id, double? Attempts) AttemptOf(FailingJob job) => (job.Id, job.Attempts);
+
     private static int LimitOf(JobSet set) => set.State == JobStates.Delayed ? DelayedPages * DelayedPage : 2 * End;
 
     private static IEnumerable<(JobSet, RedisRange)> RangesOf(JobSet set, long size)
@@ -88,12 +104,12 @@ internal sealed class RetrySample
         JobReader reader, List<JobEntry> entries, DateTimeOffset now)
     {
         var jobs = await reader.Library.ReadAsync(entries, JobDepth.Times);
-        var failing = jobs.FindAll(job => FailingJob.Of(job, now) is not null);
-        var found = failing.ToDictionary(job => job.Entry, job => FailingJob.Of(job, now));
-        var newest = failing.OrderByDescending(job => job.Failing!.LastAt).Take(RetryLog.ExactJobs);
+        var failing = jobs.FindAll(job => job.RecentlyFailing(now) is not null);
+        var found = failing.ToDictionary(job => job.Entry, job => job.RecentlyFailing(now));
+        var newest = failing.OrderByDescending(job => job.Failing!.LastAt).Take(ExactJobs);
         foreach (var job in await reader.ReadAllAsync(newest.Select(job => job.Entry), JobDepth.Brief))
         {
-            found[job.Entry] = FailingJob.Of(job, now);
+            found[job.Entry] = job.RecentlyFailing(now);
         }
 
         return found;
@@ -105,12 +121,12 @@ internal sealed class RetrySample
     private bool IsDue(JobQueue queue, DateTimeOffset now)
     {
         // A set that may not be read would look empty.
-        if (queue.Gaps is not [] || (now - _readAt)?.Duration() < Interval)
+        if (queue.Gaps is not [] || (now - Latest?.At)?.Duration() < Interval)
         {
             return false;
         }
 
-        return _readAt is null || Log.IsFollowing || _counts != CountsOf(queue.Row.Jobs!);
+        return Latest is null || (now - _changedAt)?.Duration() < Following || _counts != CountsOf(queue.Row.Jobs!);
     }
 
     private IEnumerable<JobEntry> Unknown(List<JobEntry> entries) =>
@@ -140,13 +156,33 @@ internal sealed class RetrySample
         var jobs = queue.Row.Jobs!;
         var hasUnreadReady = jobs.Ready > (IsServed(jobs) ? 2 * End : 0);
         var isSample = hasUnreadReady || jobs.Active > 2 * End || delayed.Count >= DelayedPages * DelayedPage;
-        Log.Update(failing, isSample, now);
+        var before = Latest?.Jobs.Select(AttemptOf).ToHashSet() ?? [];
+        if (!before.SetEquals(failing.Select(AttemptOf)))
+        {
+            _changedAt = now;
+        }
+
+        Latest = new(now, await WithErrorsAsync(queue.Library, failing), isSample);
         _delayed = delayed;
         _counts = CountsOf(jobs);
-        _readAt = now;
-        if (Log.Wave is { Errors: [] })
+    }
+
+    /// <summary>Celery stores the error of a retry apart from the job.</summary>
+    private async Task<List<FailingJob>> WithErrorsAsync(IJobLibrary library, List<FailingJob> failing)
+    {
+        var lacking = failing.Where(job => job.Error is null).Select(AttemptOf).ToHashSet();
+        var errors = _errors.Where(each => lacking.Contains(each.Key)).ToDictionary();
+        var due = lacking.Except(errors.Keys).Take(Math.Min(MaxLookups, ExactJobs - errors.Count)).ToList();
+        if (due.Count > 0)
         {
-            Log.AddErrors(await queue.Library.ErrorsOfAsync(Log.Ids.Take(MaxLookups)));
+            var found = await library.ErrorsOfAsync(due.Select(attempt => attempt.Id).Distinct());
+            foreach (var attempt in due)
+            {
+                errors[attempt] = found.GetValueOrDefault(attempt.Id);
+            }
         }
+
+        _errors = errors;
+        return failing.ConvertAll(job => job with { Error = job.Error ?? errors.GetValueOrDefault(AttemptOf(job)) });
     }
 }

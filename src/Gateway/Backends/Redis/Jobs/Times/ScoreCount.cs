@@ -1,3 +1,4 @@
+using Quorate.Gateway.Metrics;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;

@@ -1,3 +1,5 @@
+using Quorate.Gateway.Metrics;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>The failures in one slice of a <see cref="ScoreTally"/>. They are added from the lowest score.</summary>

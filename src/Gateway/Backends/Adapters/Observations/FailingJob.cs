@@ -1,4 +1,4 @@
-namespace Quorate.Gateway.Redis;
+namespace Quorate.Gateway.Adapters;
 
 /// <summary>A job that has failed, and that its library will retry. A time is null if it is not recorded.</summary>
 /// <param name="Id">The same for all attempts.</param>
@@ -8,28 +8,13 @@ namespace Quorate.Gateway.Redis;
 /// </param>
 internal sealed record FailingJob(string Id, double? Attempts, DateTimeOffset? LastAt)
 {
-    /// <inheritdoc cref="RetryWave.Window"/>
-    public static readonly TimeSpan Window = RetryWave.Window;
-
     /// <summary>The first failure.</summary>
     public DateTimeOffset? FirstAt { get; init; } = Attempts == 1 ? LastAt : null;
 
     /// <summary>The earliest time at which the job can have failed.</summary>
     public DateTimeOffset? NotBefore { get; init; }
 
-    public string State { get; private init; } = "";
+    public string State { get; init; } = "";
 
     public string? Error { get; init; }
-
-    /// <returns>Null unless the job can have begun to fail recently.</returns>
-    public static FailingJob? Of(Job job, DateTimeOffset now)
-    {
-        if (job.Failing is not { } failing || job.State is JobStates.Failed or JobStates.Completed
-            || now - failing.FirstAt > Window)
-        {
-            return null;
-        }
-
-        return failing with { State = job.State, Error = job.Error is null ? failing.Error : job.Headline };
-    }
 }

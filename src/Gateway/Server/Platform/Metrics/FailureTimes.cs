@@ -1,4 +1,4 @@
-namespace Quorate.Contracts;
+namespace Quorate.Gateway.Metrics;
 
 /// <summary>The number of failures in one second.</summary>
 /// <param name="At">Unix time in seconds.</param>

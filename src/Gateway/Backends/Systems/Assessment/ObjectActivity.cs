@@ -1,4 +1,4 @@
-namespace Quorate.Contracts;
+namespace Quorate.Gateway.Systems;
 
 /// <summary>What a gateway knows about the last use of a job queue or a consumer group.</summary>
 /// <param name="FirstSeenAt">When this gateway first read the object.</param>

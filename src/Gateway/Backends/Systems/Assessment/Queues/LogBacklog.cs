@@ -7,8 +7,7 @@ namespace Quorate.Gateway.Systems;
 internal static class LogBacklog
 {
     /// <summary>Adds the age of the backlog, and takes its trend from the group that matters most.</summary>
-    /// <param name="groups">With their trends.</param>
-    public static SystemQueue Of(SystemQueue log, IReadOnlyList<SystemLag> groups)
+    public static SystemQueue Of(SystemQueue log, IReadOnlyList<ReaderAssessment> groups)
     {
         if (groups.Count == 0)
         {
@@ -24,36 +23,37 @@ internal static class LogBacklog
     }
 
     /// <summary>Describes a topic or stream that also has dormant groups by its other groups.</summary>
-    public static SystemQueue OfActive(SystemQueue log, IReadOnlyList<SystemLag> active)
+    public static SystemQueue OfActive(SystemQueue log, IReadOnlyList<ReaderAssessment> active)
     {
         log = log with
         {
             ActiveBacklog = active.Select(group => group.Behind).Append(0).Max(),
-            IsAtLeast = active.Any(group => group.IsCountCapped),
-            HasDormantGroups = true,
+            IsAtLeast = active.Any(group => group.Reader.IsCountCapped),
         };
-        var arrivals = log.Trend?.InPerSecond;
         if (active.Count > 0)
         {
             return Follow(log, active);
         }
 
-        return log with { OldestUnreadAt = null, SlowestGroup = null, Trend = new(0, null, arrivals, null) };
+        return log with { OldestUnreadAt = null, Trend = new(0, null, log.Trend?.InPerSecond, null) };
     }
 
-    private static SystemQueue Follow(SystemQueue log, IReadOnlyList<SystemLag> groups)
+    /// <summary>The backlog grows while one group's does, and it ends with that of the last group.</summary>
+    /// <returns>The group whose trend the topic or stream has; null without groups.</returns>
+    public static ReaderAssessment? Slowest(IReadOnlyList<ReaderAssessment> groups) => groups.MaxBy(Urgency);
+
+    private static SystemQueue Follow(SystemQueue log, IReadOnlyList<ReaderAssessment> groups)
     {
         var arrivals = groups.Where(group => group.Behind > 0).Select(group => group.UnreadSince).ToList();
-        log = log with { OldestUnreadAt = arrivals.Contains(null) ? null : arrivals.Min() };
-
-        // The backlog grows while one group's does, and it ends with that of the last group.
-        var slowest = groups.MaxBy(Urgency)!;
-        var trend = slowest.Trend ?? RowTrend.Unknown;
-        trend = trend with { InPerSecond = trend.InPerSecond ?? log.Trend?.InPerSecond };
-        return log with { Trend = trend, SlowestGroup = slowest.Name };
+        var trend = Slowest(groups)!.Trend ?? RowTrend.Unknown;
+        return log with
+        {
+            OldestUnreadAt = arrivals.Contains(null) ? null : arrivals.Min(),
+            Trend = trend with { InPerSecond = trend.InPerSecond ?? log.Trend?.InPerSecond },
+        };
     }
 
-    private static (int Rank, double Size) Urgency(SystemLag group) => group switch
+    private static (int Rank, double Size) Urgency(ReaderAssessment group) => group switch
     {
         { Trend.GrowthPerSecond: > 0 } => (4, group.Trend.GrowthPerSecond.Value),
         { State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow } => (3, group.Behind),

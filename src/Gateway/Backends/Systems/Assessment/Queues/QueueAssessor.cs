@@ -1,0 +1,78 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>What the polls have shown of one topic, stream, list or job queue. The value is immutable.</summary>
+internal sealed record QueueMemory
+{
+    public static readonly QueueMemory Empty = new();
+
+    public TrendTrack Track { get; init; } = TrendTrack.Empty;
+
+    /// <summary>Null unless it is a job queue that has been read.</summary>
+    public JobAssessment? Jobs { get; init; }
+
+    public RetryMemory Retries { get; init; } = RetryMemory.Empty;
+
+    /// <summary>When a poll last listed the queue.</summary>
+    public DateTimeOffset ListedAt { get; init; }
+}
+
+/// <summary>A queue after one poll, and what the rules and its row need to know.</summary>
+/// <param name="Queue">The observation that was assessed.</param>
+/// <param name="Trend">That of its own backlog. The groups of a topic or stream have theirs.</param>
+/// <param name="Jobs">
+/// Null unless it is a job queue. While the queue cannot be read, this is the last assessment of its jobs.
+/// </param>
+internal sealed record QueueAssessment(QueueObservation Queue, RowTrend? Trend, JobAssessment? Jobs);
+
+/// <summary>Assesses the topics, streams, lists and job queues of attached systems. All methods are pure.</summary>
+internal static class QueueAssessor
+{
+    public static (QueueMemory Memory, QueueAssessment Assessment) Assess(
+        QueueMemory memory, QueueObservation queue, DateTimeOffset now)
+    {
+        var readAt = queue.Counts.ReadAt ?? queue.AppendedAt ?? now;
+        var track = memory.Track.With(readAt, ReadingOf(queue));
+        var jobs = memory.Jobs;
+        var retries = memory.Retries;
+
+        // Only polls advance the time of a job queue, so an outage neither raises nor resolves an alert.
+        if (queue.Counts.Jobs is null)
+        {
+            jobs = null;
+        }
+        else if (jobs is null || (readAt != jobs.ReadAt && !queue.IsUnread))
+        {
+            retries = RetryAssessor.Assess(retries, queue);
+            jobs = JobAssessment.After(jobs, queue, readAt) with
+            {
+                Trend = track.Trend,
+                MayDrain = track.MayDrain,
+                Failing = retries.Failing,
+                AreRetriesUnknown = retries.IsUnknown,
+            };
+        }
+
+        var next = new QueueMemory { Track = track, Jobs = jobs, Retries = retries, ListedAt = now };
+        return (next, new(queue, track.Trend, jobs));
+    }
+
+    /// <returns>Null if the backlog is not known.</returns>
+    private static TrendReading? ReadingOf(QueueObservation queue)
+    {
+        var counts = queue.Counts;
+        var backlog = counts.IsLog ? counts.Backlog : counts.Depth + (counts.Jobs?.Overdue ?? 0);
+        if (queue.IsUnread || backlog is null)
+        {
+            return null;
+        }
+
+        return new(backlog.Value, queue.Appended)
+        {
+            Generation = queue.Generation,
+            IsStuck = counts.Jobs is { IsPaused: true } or { Workers: 0, Active: 0 },
+        };
+    }
+}

@@ -1,0 +1,137 @@
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>What the polls have shown of one reader in one partition: when it moves, and how often it usually does.</summary>
+/// <param name="Last">The position at the last poll.</param>
+/// <param name="FirstAt">When this gateway first read it.</param>
+internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffset FirstAt)
+{
+    /// <summary>Acknowledgements before this many polls in a row come from a consumer, and not from a repair.</summary>
+    private const int SteadyMoves = 3;
+
+    /// <summary>Half of the 5 minutes that Kafka allows a consumer between two polls.</summary>
+    private static readonly TimeSpan AssumedCommitInterval = TimeSpan.FromSeconds(150);
+
+    public Arrivals Arrivals { get; private init; } = Arrivals.None;
+
+    /// <summary>Since when it has been behind without progress.</summary>
+    public DateTimeOffset StillSince { get; init; } = FirstAt;
+
+    /// <summary>When its consumer last moved it forward; null if no poll has seen that.</summary>
+    public DateTimeOffset? MovedAt { get; private init; }
+
+    /// <summary>How long the next record had waited before that move, or after it if that is longer.</summary>
+    public TimeSpan AgeAtMove { get; private init; }
+
+    /// <summary>Whether it has been assessed as stopped or stalled since its last progress.</summary>
+    public bool IsStuck { get; init; }
+
+    /// <summary>Whether it has waited for its turn since its last progress.</summary>
+    public bool HasWaitedItsTurn { get; init; }
+
+    /// <summary>Whether its consumer has left it stuck while keeping up in another partition.</summary>
+    public bool WasSkipped { get; init; }
+
+    /// <summary>Whether entries of a stuck stream group were acknowledged, but none was read since.</summary>
+    public bool WasOnlyAcknowledged { get; private init; }
+
+    /// <summary>Whether it has been behind without progress for as long as this gateway has seen it.</summary>
+    public bool IsUnchanged => StillSince <= FirstAt;
+
+    /// <summary>Whether this gateway saw it working before it stood still. One move after a stall is not enough.</summary>
+    public bool WasWorking => !IsUnchanged && StillSince > ResumedAt;
+
+    public bool HasMovedTwice => Commits.Moves >= 2;
+
+    /// <summary>Its longest recent interval, and when that ended.</summary>
+    public Schedule Longest => Commits.Interval.Length > Reads.Interval.Length ? Commits.Interval : Reads.Interval;
+
+    private Pace Commits { get; init; } = new(AssumedCommitInterval);
+
+    private Pace Reads { get; init; } = new(TimeSpan.Zero);
+
+    private DateTimeOffset LastAt { get; init; } = FirstAt;
+
+    private DateTimeOffset ResumedAt { get; init; }
+
+    private int MovesInARow { get; init; }
+
+    private bool HasMovedWhileStuck { get; init; }
+
+    /// <param name="isCommitting">Whether the position advances only with a periodic commit.</param>
+    public TimeSpan PatienceOf(bool isCommitting) => isCommitting ? Commits.Patience : Reads.Patience;
+
+    /// <summary>How long its next record has waited; zero if it has read everything.</summary>
+    public TimeSpan AgeAt(DateTimeOffset now) => Last.Behind > 0 ? now - Arrivals.At : TimeSpan.Zero;
+
+    /// <summary>Takes over an interval that another gateway, or an earlier run of this one, has observed.</summary>
+    public PartitionProgress With(Schedule stored)
+    {
+        if (stored.Length <= ScheduleStore.Short && stored.At < FirstAt)
+        {
+            // A short interval is stored rarely. With its stored time, the next burst of work would replace it.
+            stored = stored with { At = FirstAt };
+        }
+
+        // The reader may have counted as stuck only because its schedule was not known.
+        var isStuck = IsStuck && stored.Length <= Longest.Length;
+        return this with { IsStuck = isStuck, Commits = Commits.With(stored), Reads = Reads.With(stored) };
+    }
+
+    /// <param name="isReset">Whether an operator has set this position.</param>
+    public PartitionProgress After(
+        ReaderObservation reader, PartitionObservation part, DateTimeOffset now, Func<PartitionObservation, bool> isReset)
+    {
+        var hasMoved = part.Cursor is null ? part.Position != Last.Position : part.Cursor != Last.Cursor;
+        var hasRead = reader.Pending is null || part.Delivered != Last.Delivered;
+        var movesInARow = hasMoved ? Math.Min(MovesInARow + 1, SteadyMoves) : 0;
+
+        // Any tool can acknowledge entries or move an offset, so a stuck reader must prove that its consumer is back.
+        var isWorking = hasRead || movesInARow == SteadyMoves;
+        var isOwnMove = hasMoved && (!IsStuck || (isWorking && !isReset(part) && Resumes(reader, part)));
+        var staysStill = !isOwnMove && part.Behind > 0;
+        var staysStuck = IsStuck && staysStill;
+        var next = this with
+        {
+            Last = part,
+            LastAt = now,
+            Arrivals = Arrivals.After(part, Last.Position, now),
+            MovesInARow = movesInARow,
+            StillSince = isOwnMove || Last.Behind == 0 ? now : StillSince,
+            ResumedAt = IsStuck && isOwnMove ? now : ResumedAt,
+            IsStuck = staysStuck,
+            HasMovedWhileStuck = staysStuck && (HasMovedWhileStuck || hasMoved),
+            WasOnlyAcknowledged = staysStuck && (hasMoved ? !hasRead : WasOnlyAcknowledged),
+            HasWaitedItsTurn = staysStill && HasWaitedItsTurn,
+            WasSkipped = staysStill && WasSkipped,
+        };
+        return isOwnMove && part.Position >= Last.Position ? Learn(next, now) : next;
+    }
+
+    /// <summary>Adds a move forward to the progress that follows this one.</summary>
+    private PartitionProgress Learn(PartitionProgress next, DateTimeOffset now)
+    {
+        next = next with { MovedAt = now, AgeAtMove = new[] { AgeAt(LastAt), next.AgeAt(now) }.Max() };
+        if (HasWaitedItsTurn)
+        {
+            return next with { Commits = Commits.After(now), Reads = Reads.After(now) };
+        }
+
+        var waited = Last.Behind == 0 ? TimeSpan.Zero : now - StillSince;
+        var atMost = waited;
+        if (IsUnchanged && Last.Behind > 0)
+        {
+            // A pause that began before the first observation is a lower bound. The next record's age limits it.
+            atMost = now - Arrivals.Stamp ?? TimeSpan.MaxValue;
+        }
+
+        return next with { Commits = Commits.After(now, waited, atMost), Reads = Reads.After(now, waited, atMost) };
+    }
+
+    private bool Resumes(ReaderObservation reader, PartitionObservation part)
+    {
+        var keepsAdvancing = part.Position > Last.Position && (HasMovedWhileStuck || part.Position >= Last.End);
+        return reader.Members != 0 || reader.LastContactAt > LastAt || keepsAdvancing;
+    }
+}

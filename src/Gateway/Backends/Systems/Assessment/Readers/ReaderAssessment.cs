@@ -1,0 +1,59 @@
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>The state of a reader after one poll, and what the rules and its row need to know.</summary>
+/// <param name="Reader">The observation that was assessed.</param>
+/// <param name="State">One of <see cref="SystemStates"/>. It follows from the evidence alone.</param>
+internal sealed record ReaderAssessment(ReaderObservation Reader, ReaderEvidence Evidence, string State)
+{
+    /// <summary>The observed positions, with the best known bound in place of a capped count.</summary>
+    public IReadOnlyList<PartitionObservation> Parts { get; init; } = Reader.Parts;
+
+    /// <summary>The last known state of a reader that could not be read.</summary>
+    public string? LastState { get; init; }
+
+    /// <summary>How long the oldest unread record has waited, in seconds.</summary>
+    public Estimate Age { get; init; }
+
+    /// <summary>When the oldest unread record arrived; null unless that is measured.</summary>
+    public DateTimeOffset? UnreadSince { get; init; }
+
+    /// <summary>Whether that record predates this gateway's polls, so that a backfill can look like lag.</summary>
+    public bool IsAgeUnverified { get; init; }
+
+    /// <summary>When this gateway first read the partition of that record. An edit of the system does not change it.</summary>
+    public DateTimeOffset FirstSeenAt { get; init; }
+
+    /// <summary>Whether this gateway has seen that partition advance repeatedly.</summary>
+    public bool HasPace { get; init; }
+
+    /// <summary>How long the reader has been behind without progress in any one partition.</summary>
+    public TimeSpan StillFor { get; init; }
+
+    /// <summary>Whether this gateway has seen neither progress nor a pause that is too long for the reader.</summary>
+    public bool IsUndecided { get; init; }
+
+    /// <summary>When a stuck reader stopped; null unless this gateway saw it working.</summary>
+    public DateTimeOffset? StoppedAt { get; init; }
+
+    /// <summary>What the other gateways must know; null unless a partition is overdue.</summary>
+    public ReaderStall? Stall { get; init; }
+
+    /// <summary>Null while a group has a consumer, and for a replica.</summary>
+    public ObjectActivity? Activity { get; init; }
+
+    public RowTrend? Trend { get; init; }
+
+    /// <summary>Whether the backlog may be gone within an hour.</summary>
+    public bool MayDrain { get; init; }
+
+    /// <summary>Whether the source is a Kafka topic.</summary>
+    public bool ReadsTopic { get; init; }
+
+    public long Behind => Parts.Sum(part => part.Behind);
+
+    public bool IsStuck => State is SystemStates.Stopped or SystemStates.Stalled;
+
+    public bool IsBehind => State is SystemStates.Slow or SystemStates.CatchingUp;
+}

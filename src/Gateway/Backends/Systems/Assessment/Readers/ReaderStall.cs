@@ -1,0 +1,28 @@
+using System.Text.Json.Serialization;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>A reader that a gateway has seen stand still for too long. It stays stuck until it moves.</summary>
+/// <param name="Cursor">Where it stands in that partition.</param>
+/// <param name="Since">When it was first seen there, in Unix milliseconds.</param>
+internal sealed record ReaderStall(int Partition, string Cursor, long Since)
+{
+    /// <summary>For each system, at about 110 bytes each. The newest are kept.</summary>
+    public const int MaxShared = 2000;
+
+    /// <inheritdoc cref="PartitionProgress.WasSkipped"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Skipped { get; init; }
+
+    public static ReaderStall Of(PartitionProgress part) =>
+        new(part.Last.Partition, CursorOf(part.Last), part.StillSince.ToUnixTimeMilliseconds())
+        {
+            Skipped = part.WasSkipped,
+        };
+
+    public bool Holds(PartitionObservation part) => part.Partition == Partition && CursorOf(part) == Cursor;
+
+    private static string CursorOf(PartitionObservation part) =>
+        part.Cursor ?? part.Position.ToString(CultureInfo.InvariantCulture);
+}

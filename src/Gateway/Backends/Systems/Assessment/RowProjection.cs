@@ -1,0 +1,53 @@
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>Builds the public rows of an attached system from their assessments. It decides nothing.</summary>
+internal static class RowProjection
+{
+    public static SystemLag RowOf(ReaderAssessment assessed, string system)
+    {
+        var reader = assessed.Reader;
+        SystemPosition[] parts = [.. assessed.Parts.Select(PositionOf)];
+        return new(reader.Name, reader.Type, assessed.State, reader.Reads, reader.Unit, reader.Members, parts)
+        {
+            System = system,
+            LastState = assessed.LastState,
+            Condition = reader.Condition,
+            Caveats = reader.Caveats,
+            BehindSeconds = assessed.Age.Value,
+            IsAtLeast = assessed.Age.IsAtLeast,
+            CaughtUpInSeconds = assessed.Trend?.EmptyInSeconds,
+            ReadsPerSecond = assessed.ReadsTopic ? assessed.Trend?.OutPerSecond : null,
+            ReadAt = reader.ReadAt,
+            LastReadAt = reader.LastReadAt,
+            Pending = reader.Pending,
+            ConsumerCount = reader.ConsumerCount,
+            Consumers = reader.Consumers,
+            PendingEntries = reader.PendingEntries,
+            Trend = assessed.Trend,
+        };
+    }
+
+    /// <param name="groups">The groups that read a topic or stream.</param>
+    public static SystemQueue RowOf(QueueAssessment assessed, IReadOnlyList<ReaderAssessment> groups, string system)
+    {
+        var row = assessed.Queue.Counts with { System = system, Trend = assessed.Trend };
+        if (!row.IsLog)
+        {
+            return row;
+        }
+
+        row = LogBacklog.Of(row, groups);
+        return row.Type == "topic" ? row with { WritesPerSecond = row.Trend?.InPerSecond } : row;
+    }
+
+    private static SystemPosition PositionOf(PartitionObservation part) =>
+        new(part.Partition, part.Position, part.End, part.NextAt, part.Cursor)
+        {
+            OpenTransactionAt = part.OpenTransactionAt,
+            Lost = part.Lost,
+            Caveat = part.Caveat,
+            IsCountCapped = part.IsCountCapped,
+        };
+}

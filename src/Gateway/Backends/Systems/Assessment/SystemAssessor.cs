@@ -1,0 +1,119 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Records;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>What the gateways have stored about the readers of one system.</summary>
+internal sealed record StoredReaders
+{
+    /// <summary>Returns the schedule of a reader, by its id.</summary>
+    public Func<string, Schedule?> ScheduleOf { get; init; } = _ => null;
+
+    /// <summary>By the key of each reader's id.</summary>
+    public IReadOnlyDictionary<string, ReaderStall> Stalls { get; init; } = new Dictionary<string, ReaderStall>();
+
+    /// <summary>Whether an operator has set a position.</summary>
+    public Func<ReaderObservation, PartitionObservation, bool> IsReset { get; init; } = (_, _) => false;
+}
+
+/// <summary>The objects of one system after one poll.</summary>
+internal sealed record SystemAssessment(
+    IReadOnlyList<ReaderAssessment> Readers, IReadOnlyList<QueueAssessment> Queues, CoverageAssessment Coverage)
+{
+    public static readonly SystemAssessment None = new([], [], CoverageAssessment.Complete);
+}
+
+/// <summary>
+/// Turns the memory of a system and a reading into new memory and an assessment. The function is pure, and runs once for
+/// each poll. See ADR 46.
+/// </summary>
+internal static class SystemAssessor
+{
+    /// <summary>How long an object is remembered while incomplete readings lack it.</summary>
+    private static readonly TimeSpan MaxAbsence = TimeSpan.FromSeconds(TrendTrack.KeptSeconds);
+
+    /// <summary>The objects that a complete reading lacks are forgotten, and so are those of another server.</summary>
+    public static (SystemMemory Memory, SystemAssessment Assessment) Assess(
+        SystemMemory memory, Reading reading, StoredReaders stored)
+    {
+        var server = ServerIdentity.Of(reading.ServerIds) ?? memory.Server;
+        if (ServerIdentity.AreDifferent(server, memory.Server))
+        {
+            memory = SystemMemory.Empty with { Coverage = memory.Coverage };
+        }
+
+        var (readerMemory, readers) = AssessReaders(memory with { Server = server }, reading, stored);
+        var (queueMemory, queues) = AssessQueues(memory, reading);
+        var (coverageMemory, coverage) = CoverageAssessor.Assess(memory.Coverage, reading);
+        return (new(server, readerMemory, queueMemory, coverageMemory), new(readers, queues, coverage));
+    }
+
+    private static (Dictionary<(string Name, string Source), ReaderMemory>, List<ReaderAssessment>) AssessReaders(
+        SystemMemory memory, Reading reading, StoredReaders stored)
+    {
+        var logs = reading.Queues.Where(queue => queue.Counts.IsLog).ToLookup(log => log.Name);
+        var next = new Dictionary<(string Name, string Source), ReaderMemory>(reading.Readers.Count);
+        foreach (var group in reading.Readers.DistinctBy(KeyOf).GroupBy(reader => reader.Name))
+        {
+            var sources = group.Select(reader => (MemoryOf(reader), reader, ContextOf(reader))).ToList();
+            foreach (var assessed in ReaderAssessor.Assess(sources))
+            {
+                next[KeyOf(assessed.Last!.Reader)] = assessed;
+            }
+        }
+
+        var assessments = next.Values.Select(each => each.Last!).ToList();
+        foreach (var (key, absent) in memory.Readers.Where(each => !next.ContainsKey(each.Key)))
+        {
+            if (MayExist(absent.ListedAt, reading))
+            {
+                next[key] = absent with { Track = absent.Track.Interrupted() };
+            }
+        }
+
+        return (next, assessments);
+
+        static (string, string) KeyOf(ReaderObservation reader) => (reader.Name, reader.Reads);
+
+        ReaderMemory MemoryOf(ReaderObservation reader) => memory.Readers.GetValueOrDefault(KeyOf(reader), ReaderMemory.Empty);
+
+        ReaderContext ContextOf(ReaderObservation reader)
+        {
+            var schedule = stored.ScheduleOf(reader.Id);
+            return new(reading.At)
+            {
+                Source = logs[reader.Reads].FirstOrDefault(),
+                Schedule = ServerIdentity.AreDifferent(schedule?.Server, memory.Server) ? null : schedule,
+                Stall = stored.Stalls.Count == 0 ? null : stored.Stalls.GetValueOrDefault(RecordRow.KeyOf(reader.Id)),
+                IsReset = part => stored.IsReset(reader, part),
+            };
+        }
+    }
+
+    private static (Dictionary<string, QueueMemory>, List<QueueAssessment>) AssessQueues(SystemMemory memory, Reading reading)
+    {
+        var next = new Dictionary<string, QueueMemory>(reading.Queues.Count);
+        var assessments = new List<QueueAssessment>(reading.Queues.Count);
+        foreach (var queue in reading.Queues.Where(queue => !next.ContainsKey(queue.Name)))
+        {
+            var before = memory.Queues.GetValueOrDefault(queue.Name, QueueMemory.Empty);
+            var (after, assessment) = QueueAssessor.Assess(before, queue, reading.At);
+            next[queue.Name] = after;
+            assessments.Add(assessment);
+        }
+
+        foreach (var (name, absent) in memory.Queues.Where(each => !next.ContainsKey(each.Key)))
+        {
+            if (MayExist(absent.ListedAt, reading))
+            {
+                next[name] = absent with { Track = absent.Track.Interrupted() };
+            }
+        }
+
+        return (next, assessments);
+    }
+
+    private static bool MayExist(DateTimeOffset listedAt, Reading reading) =>
+        reading.Gaps.Count > 0 && reading.At - listedAt < MaxAbsence;
+}

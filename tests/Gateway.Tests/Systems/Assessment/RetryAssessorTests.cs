@@ -1,0 +1,182 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>Which jobs with retries left count as failing, in generated queues that are polled every 30 seconds.</summary>
+public sealed class RetryAssessorTests
+{
+    private const int OutageAt = 900;
+
+    private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
+
+    /// <summary>The library decides which counters exist, and the backoff is its default or a common one.</summary>
+    public static TheoryData<string, int, double> Queues()
+    {
+        TheoryData<string, int, double> queues = [];
+        (string, int)[] libraries =
+        [
+            (JobLibraries.BullMq, 5), (JobLibraries.BullMq, 60), (JobLibraries.BullMq, 120), (JobLibraries.BullMq, 900),
+            (JobLibraries.Sidekiq, 30), (JobLibraries.Celery, 180), (JobLibraries.Rq, 60),
+        ];
+        foreach (var (library, backoff) in libraries)
+        {
+            foreach (var rate in (double[])[0.1, 2, 30])
+            {
+                queues.Add(library, backoff, rate);
+            }
+        }
+
+        return queues;
+    }
+
+    [Theory]
+    [MemberData(nameof(Queues))]
+    public void RetriesThatSucceed_AreRoutine_AndAnOutageIsFoundInTime(string library, int backoff, double rate)
+    {
+        var found = Play(new(library, backoff, Every(rate)) { FailsFrom = OutageAt }, until: OutageAt + 1200);
+
+        Assert.All(found.Where(each => each.Second <= OutageAt), each => Assert.Null(each.Failing));
+        Assert.All(found.Where(each => each.Second >= OutageAt + 270), each => Assert.NotNull(each.Failing));
+        var since = Assert.Single(found.Select(each => each.Failing?.Since).OfType<DateTimeOffset>().Distinct());
+
+        // A few usual retries have no rate, so one that the outage has caught can date it.
+        Assert.InRange((since - Start).TotalSeconds, OutageAt - (rate < 1 ? 120 : 10), OutageAt + 30);
+    }
+
+    [Theory]
+    [InlineData(JobLibraries.BullMq, 30)]
+    [InlineData(JobLibraries.BullMq, 180)]
+    [InlineData(JobLibraries.Sidekiq, 30)]
+    [InlineData(JobLibraries.Celery, 180)]
+    public void Batches_WhoseRetriesSucceed_AreRoutine(string library, int backoff)
+    {
+        var batches = Enumerable.Range(0, 6000).Select(job => 40 + (job / 600 * 330) + (job % 600 / 100.0));
+
+        Assert.All(Play(new(library, backoff, batches), until: 3600), each => Assert.Null(each.Failing));
+    }
+
+    [Theory]
+    [InlineData(JobLibraries.BullMq, 0.65)]
+    [InlineData(JobLibraries.Sidekiq, 0.65)]
+    [InlineData(JobLibraries.Celery, 0.9)]
+    public void MostAttemptsFailing_IsAnOutage(string library, double share)
+    {
+        var queue = new GeneratedQueue(library, library == JobLibraries.Celery ? 180 : 30, Every(2));
+
+        Assert.NotNull(Play(queue with { FailsFrom = OutageAt, FailedShare = share }, until: OutageAt + 270)[^1].Failing);
+    }
+
+    [Theory]
+    [InlineData(JobLibraries.BullMq)]
+    [InlineData(JobLibraries.Sidekiq)]
+    public void BriefFault_IsNoOutage_AndALongOneEndsWithItsRetries(string library)
+    {
+        var queue = new GeneratedQueue(library, 20, Every(2)) { FailsFrom = OutageAt };
+
+        Assert.All(Play(queue with { FailsUntil = OutageAt + 60 }, until: 1800), each => Assert.Null(each.Failing));
+        var found = Play(queue with { FailsUntil = OutageAt + 300 }, until: 1800).FindAll(each => each.Failing is not null);
+        Assert.InRange(found[^1].Second, OutageAt + 300, OutageAt + 390);
+    }
+
+    [Fact]
+    public void OldJobsWithoutTimes_AreNoOutage_HoweverOftenTheyFail()
+    {
+        var memory = RetryMemory.Empty;
+        for (var poll = 0; poll < 60; poll++)
+        {
+            var failing = Enumerable.Range(0, 500).Select(id => new FailingJob($"{id}", 2 + poll, null));
+            memory = RetryAssessor.Assess(memory, Observe(JobLibraries.Celery, 30 * poll, [.. failing]));
+
+            Assert.Null(memory.Failing);
+            Assert.Equal(poll < 10, memory.IsUnknown);
+        }
+    }
+
+    [Fact]
+    public void AGateway_ThatStartsDuringAnOutage_FindsItsStart()
+    {
+        var queue = new GeneratedQueue(JobLibraries.BullMq, 60, Every(1)) { FailsFrom = OutageAt, RetriedShare = 0 };
+
+        var wave = Play(queue, from: OutageAt + 600, until: OutageAt + 630)[^1].Failing;
+
+        Assert.Equal((Start.AddSeconds(OutageAt), 631L, false), (wave?.Since, wave?.Count, wave?.IsAtLeast));
+    }
+
+    private static IEnumerable<double> Every(double rate) => Enumerable.Range(0, (int)(2200 * rate)).Select(job => job / rate);
+
+    private static QueueObservation Observe(string library, int second, List<FailingJob> failing)
+    {
+        var jobs = new JobQueueView(library, "mail", Ready: 0, failing.Count, Active: 0, Failed: 0, IsPaused: false, Workers: 1);
+        var at = Start.AddSeconds(second);
+        return new(new("mail", library, SystemStates.Ok, 0, null) { Jobs = jobs }) { Retries = new(at, failing, IsSample: false) };
+    }
+
+    private static List<(int Second, FailingJobs? Failing)> Play(GeneratedQueue queue, int until, int from = 0)
+    {
+        var random = new Random(queue.Backoff);
+        var jobs = queue.Arrivals.Select(at => (At: at, Failures: queue.FailuresOf(at, until, random))).ToList();
+        var memory = RetryMemory.Empty;
+        List<(int, FailingJobs?)> found = [];
+        for (var second = from; second <= until; second += 30)
+        {
+            var added = jobs.FindAll(job => job.At <= second);
+            var failing = added.Where(job => second < job.At + ((double)job.Failures * queue.Backoff))
+                .Select(job => queue.JobOf(job.At, second)).ToList();
+            var observed = Observe(queue.Library, second, failing) with
+            {
+                Appended = queue.Library == JobLibraries.BullMq ? added.Count : null,
+                SucceededInAllQueues = queue.Library == JobLibraries.Sidekiq ? added.Count - failing.Count : null,
+            };
+            memory = RetryAssessor.Assess(memory, observed);
+            found.Add((second, memory.Failing));
+        }
+
+        return found;
+    }
+
+    /// <param name="Arrivals">The second of each job's first attempt.</param>
+    private sealed record GeneratedQueue(string Library, int Backoff, IEnumerable<double> Arrivals)
+    {
+        /// <summary>The share of the jobs that fail once or twice.</summary>
+        public double RetriedShare { get; init; } = 0.08;
+
+        public int FailsFrom { get; init; } = int.MaxValue;
+
+        public int FailsUntil { get; init; } = int.MaxValue;
+
+        /// <summary>The share of the attempts that fail during the outage.</summary>
+        public double FailedShare { get; init; } = 1;
+
+        public int FailuresOf(double at, int until, Random random)
+        {
+            var usual = random.NextDouble() < RetriedShare ? random.Next(1, 3) : 0;
+            var failures = 0;
+            for (; at <= until; at += Backoff)
+            {
+                var isHit = at >= FailsFrom && at < FailsUntil && random.NextDouble() < FailedShare;
+                if (failures >= usual && !isHit)
+                {
+                    break;
+                }
+
+                failures++;
+            }
+
+            return failures;
+        }
+
+        /// <summary>Celery records no time of a failure.</summary>
+        public FailingJob JobOf(double at, int second)
+        {
+            var retries = (int)((second - at) / Backoff);
+            var job = new FailingJob($"{at}", 1 + retries, null) { State = JobStates.Delayed };
+            if (Library == JobLibraries.Celery)
+            {
+                return job;
+            }
+
+            return job with { FirstAt = Start.AddSeconds(at), LastAt = Start.AddSeconds(at + (retries * Backoff)) };
+        }
+    }
+}
