@@ -110,6 +110,54 @@ public sealed class UpgradeTests : IAsyncLifetime
             EventuallyAsync(async () => (await gateway.Http.GetStringAsync($"/api/v1/{path}")).Contains(text), $"{path} shows {text}");
     }
 
+    [EarlierVersionFact(needsPostgres: true)]
+    public async Task ReleasedGateway_sharesPostgres_withChecksummedBlocks()
+    {
+        // The first byte of a block is 2 if it has a checksum. Pending batches have the step 0.
+        const string Sealed = "get_byte(data, 0) = 2";
+        var releasedGateway = await Release.BuildGatewayAsync();
+        await StartAllAsync([await Release.BuildNodeAsync()]);
+        await using var postgres = new LocalPostgres();
+        await postgres.StartAsync();
+        var connection = Path.Combine(_data.Path, "archive-connection");
+        await File.WriteAllTextAsync(connection, postgres.Connection());
+        string[] settings =
+        [
+            "--members", Members, "--Auth:Mode", "None", "--Archive:IntervalMs", "100",
+            "--ConnectionStrings:ArchiveFile", connection,
+        ];
+        var began = DateTimeOffset.UtcNow;
+        await using var current = await Gateway.StartAsDeliveredAsync([.. settings, Gateway.OwnProcess]);
+        await EventuallyAsync(async () => (await TimesAsync(current)).Count > 0, "measurements are archived");
+        await EventuallyAsync(() => HasBlockAsync($"step > 0 AND {Sealed}"), "this version has rolled up");
+        var first = await TimesAsync(current);
+
+        await using var earlier = await Gateway.StartVersionAsync(releasedGateway, settings);
+        Assert.Superset(first, await TimesAsync(earlier));
+        var shared = await TimesAsync(current);
+        await current.StopAsync();
+
+        await EventuallyAsync(
+            async () => await HasBlockAsync($"step > 0 AND NOT {Sealed}") && !await HasBlockAsync($"step = 0 AND {Sealed}"),
+            "the release has merged batches and blocks that have a checksum");
+        var all = await TimesAsync(earlier);
+        Assert.ProperSuperset(shared, all);
+        await current.RestartAsync();
+        Assert.Superset(all, await TimesAsync(current));
+        Assert.DoesNotContain("corrupt", current.Log);
+
+        async Task<bool> HasBlockAsync(string condition) =>
+            await postgres.QueryAsync($"SELECT 1 FROM blocks WHERE {condition} LIMIT 1") is not null;
+
+        async Task<HashSet<DateTimeOffset>> TimesAsync(Gateway gateway)
+        {
+            var range = $"from={began.UtcDateTime:s}Z&to={began.AddMinutes(4).UtcDateTime:s}Z";
+            var chart = await gateway.Http.GetFromJsonAsync<SeriesView>(
+                $"/api/v1/series?query=quorate_keys&{range}", ContractJson.Options);
+            return [.. chart!.Lines.SelectMany(line => line.Points).Select(point => point.At)];
+        }
+    }
+
     [EarlierVersionFact]
     public async Task Cluster_goesForwardAndBackWhileItServes_untilTheUpgradeIsFinished()
     {

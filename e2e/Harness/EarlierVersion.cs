@@ -82,9 +82,9 @@ internal sealed record EarlierVersion(string Number, string Commit, int Format)
 /// <summary>Skipped in a shallow clone, and in a copy without history.</summary>
 internal sealed class EarlierVersionFactAttribute : FactAttribute
 {
-    public EarlierVersionFactAttribute()
+    public EarlierVersionFactAttribute(bool needsPostgres = false)
     {
-        Skip = LocalServer.WhyMissing("git");
+        Skip = LocalServer.WhyMissing("git") ?? (needsPostgres ? LocalPostgres.WhyMissing : null);
 
         // The oldest commit that the tests build. A clone that has it also has the later ones.
         var commit = EarlierVersion.Version040.Commit;
