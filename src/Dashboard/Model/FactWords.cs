@@ -78,7 +78,7 @@ internal static class FactWords
         var word = StateWords.Of(rows[0]);
         return rows switch
         {
-            [{ State: SystemStates.Unknown }, ..] => text["Fact.Unknown", name],
+            _ when word == StateWords.Of("SystemState", SystemStates.Unknown) => text["Fact.Unknown", name],
             [SystemLeader { Type: ConsortiumRowNames.Consensus, State: SystemStates.UnderReplicated }] =>
                 text["Consensus.Degraded"],
             [SystemConflict { System: SystemView.Own }] => text["Fact.Conflict", name],
@@ -114,7 +114,8 @@ internal static class FactWords
     /// <summary>Only the names of nodes, logs and partitions repeat in other systems and regions.</summary>
     private static string? PlaceOf(SystemRow row) => row switch
     {
-        not (SystemMember or SystemLeader or SystemLag { Node: not null }) => null,
+        not (SystemMember or SystemLeader or SystemLag { Node: not null }
+            or SystemLag { Condition: NodeConditions.NotReachable }) => null,
         { System: SystemView.Own } => row.Region,
         _ => row.System,
     };

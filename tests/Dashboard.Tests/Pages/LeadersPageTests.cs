@@ -40,6 +40,33 @@ public class LeadersPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Headline_OfAnEtcd_NamesItsUnreachableMember_AsLagDoes()
+    {
+        const string Sentence = "e1 in config is not reachable from this gateway";
+        _log = SystemLeader.Of("log", "raft", "e2", ["e2", "e3"], 3) with { System = "config", Severity = RowSeverities.Warning };
+        var member = new SystemMember("e1", NodeRoles.Follower, SystemStates.Unreachable, "e1:2379")
+        {
+            System = "config", Severity = RowSeverities.Warning, Condition = NodeConditions.NotReachable,
+        };
+        var lag = new SystemLag("e1", NodeRoles.Follower, SystemStates.Unknown, "log", "records", null, [])
+        {
+            System = "config", Condition = NodeConditions.NotReachable,
+        };
+        var etcd = KafkaExamples.Kafka() with
+        {
+            Name = "config", Kind = "etcd", Troubled = new Dictionary<string, int> { [SystemFacets.Leaders] = 1 },
+        };
+        var summary = new FacetSummary("leaders", RowSeverities.Warning, 1, 1, new Dictionary<string, int>(), [], [], [etcd]);
+        Gateway.Answer("GET", $"{Routes.FacetSummary}?facet=leaders", summary);
+        Gateway.Rows<SystemMember>(() => [member]);
+
+        var page = Open<LeadersPage>("/leaders");
+
+        Eventually(page, () => Assert.Equal(Sentence, Find(page, "headline").TextContent));
+        Assert.Equal(Sentence, Dashboard.Model.FactWords.Of([lag], new Dashboard.Resources.Text()));
+    }
+
+    [Fact]
     public void AddressOfATerm_OpensItsPanel()
     {
         var page = Open<LeadersPage>("/leaders?range=day&term=7");

@@ -79,6 +79,14 @@ public class OverviewBoardTests : ConsoleContext
     }
 
     [Fact]
+    public void UnknownSource_ThatTheHeadlineLacks_IsNamedInItsPanel()
+    {
+        var page = Show(Healthy with { Queues = new(null, null, null, null) { Unknown = [UsIsUnknown] } });
+
+        Assert.Null(Find(page, "overview-unknown").QuerySelector(".visually-hidden"));
+    }
+
+    [Fact]
     public void UnknownSource_IsNamed_AndNeverReadsAsNoProblems()
     {
         var view = Healthy;
@@ -91,6 +99,7 @@ public class OverviewBoardTests : ConsoleContext
 
         Assert.Equal("No quorum in us", Find(page, "problems-title").TextContent);
         Assert.Equal("No current data from region us", Find(page, "overview-unknown").TextContent.Trim());
+        Assert.NotNull(Find(page, "overview-unknown").QuerySelector(".visually-hidden"));
         Assert.Equal("–", All(page, "overview-figure")[3].TextContent);
         Assert.Equal("2", Find(page, "overview-chart").GetAttribute("data-gaps"));
     }

@@ -120,6 +120,9 @@ internal static class StateWords
     /// <summary>The most specific word for an evaluated row.</summary>
     public static string Of(SystemRow row) => row switch
     {
+        // The lag of such a member is unknown, but the state of the member is not.
+        SystemLag { Condition: NodeConditions.NotReachable, System: not SystemView.Own } =>
+            Of("Condition", NodeConditions.NotReachable),
         { State: SystemStates.Unknown } => Of("SystemState", row.State),
         { IsDormant: true } => Of("Row", "dormant"),
         { Condition: { } condition and not NodeConditions.Healthy } => Of("Condition", condition),

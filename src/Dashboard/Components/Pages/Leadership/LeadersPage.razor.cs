@@ -13,6 +13,9 @@ public partial class LeadersPage
     /// <summary>The rows that changed last.</summary>
     private IReadOnlyList<SystemLeader> _latest = [];
 
+    /// <summary>The members that need attention, by the name of their etcd.</summary>
+    private Dictionary<string, List<SystemMember>> _faultyMembers = [];
+
     [Inject]
     private ShownRegion Shown { get; set; } = default!;
 
@@ -73,9 +76,15 @@ public partial class LeadersPage
         return Text["Map.ChangedAgo", claim, Text.Duration((Now - change.At).Duration())];
     }
 
-    /// <summary>The cluster's log lacks a replica or a leader because of its nodes, so the headline names them.</summary>
+    /// <summary>A Raft log lacks a replica or a leader because of its nodes, so the headline names them.</summary>
     private string? SentenceOf(SystemRow row)
     {
+        if (row is { Type: "raft", State: SystemStates.UnderReplicated }
+            && _faultyMembers.TryGetValue(row.System, out var members))
+        {
+            return FactWords.Headline(members, 0, Text);
+        }
+
         var isOwnLog = row is { System: SystemView.Own, Type: "raft", State: not SystemStates.Unknown };
         if (!isOwnLog || Client.PointInTime is not null
             || Others.StoreOf(row.Region) is not { Topology: { } cluster } store)
@@ -106,5 +115,26 @@ public partial class LeadersPage
                 Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), SampledRows, "-lastChange"),
             Text);
         _latest = page?.Items ?? [];
+        await ReadFaultyMembersAsync();
+    }
+
+    /// <summary>After a failure, the headline describes the log instead.</summary>
+    private async Task ReadFaultyMembersAsync()
+    {
+        Dictionary<string, List<SystemMember>> faulty = [];
+        var degraded = (Summary?.Systems ?? [])
+            .Where(system => system.Kind == "etcd" && system.Troubled.GetValueOrDefault(SystemFacets.Leaders) > 0);
+        foreach (var system in degraded)
+        {
+            await Failures.OfAsync(
+                async () =>
+                {
+                    var members = await Client.ListSystemRowsAsync<SystemMember>(system.Name);
+                    faulty[system.Name] = [.. members.Items.Where(FactWords.IsNotable)];
+                },
+                Text);
+        }
+
+        _faultyMembers = faulty;
     }
 }

@@ -65,6 +65,10 @@ public partial class BoardPanel(OtherRegions others)
     private string? UnknownOf(OverviewPanel panel) =>
         Text.Unknown(panel.Unknown) ?? (panel.UnknownRows > 0 ? Text["Board.UnknownRows", Format.Number(panel.UnknownRows)] : null);
 
+    /// <summary>The page's headline names the unknown sources, so a panel that lacks them only has a mark.</summary>
+    private bool IsNamedInHeadline(OverviewPanel panel) => panel.Unknown.Count > 0 && panel.Unknown.All(
+        scope => View!.Sources.Any(source => source.Unknown?.System == scope.System && source.Unknown.Region == scope.Region));
+
     private string Explain(UnknownScope scope) => $"{Text["Board.Place", Text.Source(scope.System, scope.Region)]} "
         + (Text.Translation("UnknownReason", scope.Reason) ?? scope.Detail);
 
