@@ -33,6 +33,10 @@ internal static class SystemCommands
     private static readonly Option<string> Header = Flag<string>("--header", "Only records with this header: name or name=value.");
     private static readonly Option<string> Field = Flag<string>("--field", "Only records with this JSON field: customer.id or customer.id=7.");
     private static readonly Option<string> Text = Flag<string>("--text", "Only records that contain this string, ignoring case.");
+    private static readonly Option<string> KeyType = Flag<string>(
+        "--key-type", "Read Kafka's keys as short, integer, long, float, double, uuid-text or uuid-bytes.");
+    private static readonly Option<string> ValueType = Flag<string>("--value-type", "Read the values as one of the same types.");
+    private static readonly Option<string> WantedValue = Flag<string>("--value", "Only records with this value. Requires --value-type.");
 
     public static Command Create() => new("system", "Lists and repairs attached systems, and uses their records, values, channels and locks.")
     {
@@ -40,10 +44,13 @@ internal static class SystemCommands
         LagCommand.Create(),
         ActionCommand.Create(),
         ProduceCommand().Runs(ProduceAsync),
-        new Command("consume", "Prints the records of a consumer group, and acknowledges each printed batch.") { Name, Topic, Group, Count }.Runs(ConsumeAsync),
+        new Command("consume", "Prints the records of a consumer group, and acknowledges each printed batch.")
+        {
+            Name, Topic, Group, Count, KeyType, ValueType,
+        }.Runs(ConsumeAsync),
         new Command("tail", "Prints records as they arrive. Commits nothing.")
         {
-            Name, Topic, Position, From, Newest, Until, To, Key, Header, Field, Text, Partition, Count,
+            Name, Topic, Position, From, Newest, Until, To, Key, Header, Field, Text, Partition, Count, KeyType, ValueType, WantedValue,
         }.Runs(TailAsync),
     };
 
@@ -169,7 +176,11 @@ internal static class SystemCommands
     {
         for (var left = call.Get(Count) ?? long.MaxValue; left > 0;)
         {
-            var request = new ConsumeRecordsRequest(call.Get(Group)!, (int)Math.Min(left, BatchRecords), Outages.LongPollMs);
+            var request = new ConsumeRecordsRequest(call.Get(Group)!, (int)Math.Min(left, BatchRecords), Outages.LongPollMs)
+            {
+                KeyType = call.Get(KeyType),
+                ValueType = call.Get(ValueType),
+            };
             var batch = await call.Client.ConsumeRecordsAsync(call.Get(Name), call.Get(Topic), request, call.Stop);
             left -= Print(call, batch.Records, batch.Missed, batch.Warning, left);
             if (batch.Receipt is { } receipt)
@@ -184,7 +195,12 @@ internal static class SystemCommands
     private static async Task TailAsync(Call call)
     {
         var left = call.Get(Count) ?? long.MaxValue;
-        var start = new TailOptions(call.Get(Position), call.Get(From), call.Get(Key), call.Get(Header), call.Get(Field), call.Get(Text), call.Get(Partition));
+        var start = new TailOptions(call.Get(Position), call.Get(From), call.Get(Key), call.Get(Header), call.Get(Field), call.Get(Text), call.Get(Partition))
+        {
+            KeyType = call.Get(KeyType),
+            ValueType = call.Get(ValueType),
+            Value = call.Get(WantedValue),
+        };
         (start, var undecoded) = (start with { Newest = call.Get(Newest), Until = call.Get(Until), To = call.Get(To) }, 0L);
         await foreach (var message in call.Client.TailRecordsAsync(call.Get(Name), call.Get(Topic), start, call.Stop))
         {

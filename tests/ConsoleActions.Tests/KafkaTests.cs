@@ -37,6 +37,29 @@ public sealed class KafkaTests(OneNode gateway) : SystemTest(gateway), IClassFix
     public void Dispose() => _kafka.Dispose();
 
     [Fact]
+    public async Task Records_AreShownAndSearched_AsTheChosenTypes()
+    {
+        await _kafka.ProduceAsync("returns", ("\0\0\0\0\0\0\0*", "\0\0\0\u0007"), ("\0\0\0\0\0\0\0+", "\0\0\0\u0008"), ("a", "1"));
+        await OpenAsync($"/queues/topic?system={Name}&topic=returns");
+        See("record-key", "0x000000000000002A");
+
+        Choose("records-key-type", RecordTypes.JavaLong);
+        SeeExactly("record-key", "42");
+        Choose("records-value-type", RecordTypes.JavaInteger);
+        SeeExactly("record-value", "7");
+        Type("records-value", "8");
+        Click("records-search");
+
+        See("records", "The type integer has 4 bytes, but the data has 1.");
+        SeeNo("record", "0:0");
+        Click("record", "0:1");
+        SeeExactly("record-panel-key", "43");
+        Click("record-same-key");
+        SeeAddress("key=43");
+        SeeRow("record", "0:1");
+    }
+
+    [Fact]
     public async Task Topic_IsCreated_AndChanged()
     {
         await OpenAsync($"/systems/{Name}");

@@ -264,6 +264,8 @@ class ConsumeRecordsRequest(TypedDict):
     #: Milliseconds after which an unacknowledged batch is delivered again: 1 to 3,600,000. Default 30,000.
     visibilityMs: NotRequired[int | None]
     encoding: NotRequired[Literal["text", "json", "base64"] | None]
+    keyType: NotRequired[Literal["short", "integer", "long", "float", "double", "uuid-text", "uuid-bytes"] | None]
+    valueType: NotRequired[Literal["short", "integer", "long", "float", "double", "uuid-text", "uuid-bytes"] | None]
 
 
 class RawRecordHeader(TypedDict):
@@ -274,7 +276,7 @@ class RawRecordHeader(TypedDict):
 
 
 class DecodedData(TypedDict):
-    #: The data as JSON; null if there is an error. An Avro or Protobuf integer beyond 53 bits is a string.
+    #: The data as JSON; null if there is an error. An integer beyond 53 bits is a string, except with a JSON Schema.
     json: Any
     #: Why the bytes could not be decoded; null if they were.
     error: str | None
@@ -285,6 +287,8 @@ class DecodedData(TypedDict):
     messageName: str | None
     #: The value to produce again, if `json` would lose something. It names the branches of similar Avro union members, and contains the bytes of unknown Protobuf fields. Absent if `json` is enough.
     exactJson: NotRequired[Any]
+    #: The `keyType` or `valueType` of the request; absent if a schema applies.
+    type: NotRequired[str | None]
 
 
 class SystemRecord(TypedDict):
@@ -304,9 +308,9 @@ class SystemRecord(TypedDict):
     headers: dict[str, str]
     #: All other headers. Absent if there are none.
     rawHeaders: NotRequired[list[RawRecordHeader] | None]
-    #: The key according to its schema. Absent if the key refers to no schema, or the system has no Schema Registry.
+    #: The key according to `keyType`, or to its schema in the Schema Registry. Absent without either.
     decodedKey: NotRequired[DecodedData | None]
-    #: The value according to its schema. Absent if the value refers to no schema, or the system has no Schema Registry.
+    #: The value according to `valueType`, or to its schema in the Schema Registry. Absent without either.
     decodedValue: NotRequired[DecodedData | None]
 
 

@@ -238,6 +238,8 @@ export interface ConsumeRecordsRequest {
   /** Milliseconds after which an unacknowledged batch is delivered again: 1 to 3,600,000. Default 30,000. */
   visibilityMs?: number | null;
   encoding?: "text" | "json" | "base64" | null;
+  keyType?: "short" | "integer" | "long" | "float" | "double" | "uuid-text" | "uuid-bytes" | null;
+  valueType?: "short" | "integer" | "long" | "float" | "double" | "uuid-text" | "uuid-bytes" | null;
 }
 
 export interface RawRecordHeader {
@@ -248,7 +250,7 @@ export interface RawRecordHeader {
 }
 
 export interface DecodedData {
-  /** The data as JSON; null if there is an error. An Avro or Protobuf integer beyond 53 bits is a string. */
+  /** The data as JSON; null if there is an error. An integer beyond 53 bits is a string, except with a JSON Schema. */
   json: unknown;
   /** Why the bytes could not be decoded; null if they were. */
   error: string | null;
@@ -259,6 +261,8 @@ export interface DecodedData {
   messageName: string | null;
   /** The value to produce again, if `json` would lose something. It names the branches of similar Avro union members, and contains the bytes of unknown Protobuf fields. Absent if `json` is enough. */
   exactJson?: unknown;
+  /** The `keyType` or `valueType` of the request; absent if a schema applies. */
+  type?: string | null;
 }
 
 export interface SystemRecord {
@@ -278,9 +282,9 @@ export interface SystemRecord {
   headers: Record<string, string>;
   /** All other headers. Absent if there are none. */
   rawHeaders?: Array<RawRecordHeader> | null;
-  /** The key according to its schema. Absent if the key refers to no schema, or the system has no Schema Registry. */
+  /** The key according to `keyType`, or to its schema in the Schema Registry. Absent without either. */
   decodedKey?: DecodedData | null;
-  /** The value according to its schema. Absent if the value refers to no schema, or the system has no Schema Registry. */
+  /** The value according to `valueType`, or to its schema in the Schema Registry. Absent without either. */
   decodedValue?: DecodedData | null;
 }
 

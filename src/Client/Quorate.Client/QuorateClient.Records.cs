@@ -73,7 +73,8 @@ public sealed partial class QuorateClient
             start => WithQuery(
                 Routes.OfSystem(system, "records", topic, "tail"), ("position", start.Position), ("from", start.From?.ToString("O")), ("key", start.Key),
                 ("header", start.Header), ("field", start.Field), ("text", start.Text), ("partition", Text(start.Partition)),
-                ("newest", Text(start.Newest)), ("until", start.Until), ("to", start.To?.ToString("O")), ("encoding", start.Encoding)),
+                ("newest", Text(start.Newest)), ("until", start.Until), ("to", start.To?.ToString("O")), ("encoding", start.Encoding),
+                ("keyType", start.KeyType), ("valueType", start.ValueType), ("value", start.Value)),
             cancellation);
         await foreach (var message in messages)
         {
@@ -99,9 +100,16 @@ public sealed partial class QuorateClient
     /// <param name="encoding">With <c>text</c> or <c>base64</c>, values of up to 16 KiB keep their exact bytes.</param>
     public Task<SystemEntries> SearchSystemMessagesAsync(
         string system, string topic, string? position = null, DateTimeOffset? from = null, string? key = null, string? header = null, string? field = null,
-        string? text = null, string? encoding = null, int? limit = null, CancellationToken cancellation = default) => GetAsync<SystemEntries>(
+        string? text = null, string? encoding = null, int? limit = null, CancellationToken cancellation = default) =>
+        ReadMessagesAsync(system, topic, new(position, from, key, header, field, text, Encoding: encoding), limit, cancellation);
+
+    /// <param name="options">A page has no partition, and no end other than its limit.</param>
+    internal Task<SystemEntries> ReadMessagesAsync(
+        string system, string topic, TailOptions options, int? limit, CancellationToken cancellation) => GetAsync<SystemEntries>(
             WithQuery(
-                Routes.OfSystem(system, "messages", topic), ("position", position), ("from", from?.ToString("O")), ("key", key), ("header", header),
-                ("field", field), ("text", text), ("encoding", encoding), ("limit", Text(limit))),
+                Routes.OfSystem(system, "messages", topic), ("position", options.Position), ("from", options.From?.ToString("O")),
+                ("key", options.Key), ("header", options.Header), ("field", options.Field), ("text", options.Text),
+                ("encoding", options.Encoding), ("limit", Text(limit)), ("keyType", options.KeyType),
+                ("valueType", options.ValueType), ("value", options.Value)),
             cancellation);
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Confluent.Kafka.Admin;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -24,6 +25,7 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
         await StopAsync(3);
         Assert.All(system.Watch.Picture.Rows[SystemFacets.Leaders], row => Assert.Null(row.RejectsWrites));
         await system.RowAsync<SystemQueue>("payments", row => row.State == SystemStates.Ok);
+        Assert.Equal("brokers 3, brokers_down 1, offline_partitions 0", await CountsAsync(system));
 
         await StopAsync(2);
         var payments = await system.RowAsync<SystemLeader>("payments:0", row => row.Leader is null);
@@ -42,6 +44,31 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
             gateways.Time.Systems.Advance(TimeSpan.FromSeconds(30));
             await system.RowAsync<SystemMember>($"broker-{broker}", row => row.Cause == SystemCauses.NoResponse);
         }
+    }
+
+    [Fact]
+    public async Task Metrics_CountBrokersAndPartitions_AndOmitWhatIsUnknown()
+    {
+        using var kafka = new StubKafka();
+        var orders = kafka.Create("orders", partitions: 4);
+        orders.Partitions[1].Replicas = [1, 2];
+        orders.Partitions[2].Replicas = [1, 2];
+        orders.Partitions[1].InSync = [1];
+        orders.Partitions[2].InSync = [1];
+        orders.Partitions[3].InSync = [];
+        kafka.Grant(DocumentedPermissions.Systems, Monitor);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}");
+        await system.RowAsync<SystemLeader>("orders:3", row => row.State == SystemStates.Leaderless);
+
+        Assert.Equal(
+            "brokers 2, brokers_down 1, offline_partitions 1, under_replicated_partitions 2", await CountsAsync(system));
+        var rule = Uri.EscapeDataString($"quorate_system_under_replicated_partitions{{system=\"{system.Name}\"}} > 1");
+        await system.UntilAsync(async () =>
+            (await gateways.Plain.Api.GetAsync($"{Routes.AlertPreview}?expression={rule}")).Ok().Text.Contains("\"value\":2"));
+
+        kafka.Revoke("topic", AclOperation.Describe);
+        await system.RowAsync<SystemLeader>("orders:3", row => row.State == SystemStates.Unknown);
+        Assert.Equal("brokers 2, brokers_down 1", await CountsAsync(system));
     }
 
     [Theory]
@@ -83,5 +110,12 @@ public sealed class KafkaOutageTests(GuardedFixture gateways)
         log.Replicas = [2, 1, 3];
 
         await system.RowAsync<SystemLeader>("orders:0", row => row.Copies == 2);
+    }
+
+    private async Task<string> CountsAsync(Fronted system)
+    {
+        var metrics = (await gateways.Plain.Api.GetAsync(Routes.Metrics)).Text;
+        var found = Regex.Matches(metrics, $@"quorate_system_(brokers\w*|\w+_partitions){{.*{system.Name}.*}} (\d+)");
+        return string.Join(", ", found.Select(each => $"{each.Groups[1]} {each.Groups[2]}").Order(StringComparer.Ordinal));
     }
 }

@@ -2,7 +2,7 @@ namespace Quorate.Dashboard.Model;
 
 /// <summary>The key, the value or a header of a record.</summary>
 /// <param name="Content">The text, or the bytes in base64; null if the record has no such part.</param>
-/// <param name="Decoded">The part according to its schema; null if it has none.</param>
+/// <param name="Decoded">The part according to its schema or its chosen type; null without either.</param>
 public sealed record RecordPart(string? Content, bool IsBinary, DecodedData? Decoded = null)
 {
     private const int BytesPerLine = 8;
@@ -13,14 +13,17 @@ public sealed record RecordPart(string? Content, bool IsBinary, DecodedData? Dec
         : IsBinary ? (Content.Length / 4 * 3) - (Content.Length - Content.AsSpan().TrimEnd('=').Length)
         : System.Text.Encoding.UTF8.GetByteCount(Content);
 
-    /// <summary>The schema's language, or else <c>json</c>, <c>text</c>, <c>binary</c> or <c>null</c>.</summary>
+    /// <summary>The chosen type or the schema's language, or else <c>json</c>, <c>text</c>, <c>binary</c> or <c>null</c>.</summary>
     internal string Kind => field ??= Content is null ? "null"
-        : Decoded is { Json: not null, SchemaType: var type } ? $"schema-{type}"
+        : Decoded is { Json: not null } ? Decoded.Type ?? $"schema-{Decoded.SchemaType}"
         : IsBinary ? "binary"
         : Indented() is null ? "text" : "json";
 
+    /// <summary>The number or UUID of a part with a chosen type, without JSON's quotes; otherwise null.</summary>
+    internal string? Typed => Decoded is { Type: not null, Json: { } json } ? json.ToString() : null;
+
     /// <summary>The whole part in one line: the decoded JSON, the text, or the bytes in hexadecimal.</summary>
-    internal string? Plain => Decoded?.Json?.Display() ?? (IsBinary && Content is not null ? "0x" + Convert.ToHexString(Bytes()) : Content);
+    internal string? Plain => Typed ?? Decoded?.Json?.Display() ?? (IsBinary && Content is not null ? "0x" + Convert.ToHexString(Bytes()) : Content);
 
     internal static RecordPart Of(JsonElement? value, string? encoding, DecodedData? decoded) => new(
         encoding is null || value is not { } given ? null : encoding == RecordEncodings.Json ? given.GetRawText() : given.GetString(),

@@ -14,7 +14,16 @@ internal sealed record RecordQuery(
     /// <summary>The address parameter with the position of the open record.</summary>
     public const string OpenField = "record";
 
-    public bool HasFilter => (Key ?? Header ?? Field ?? Contains) is not null;
+    /// <summary>One of <see cref="RecordTypes"/>; null for the stored bytes or their schema.</summary>
+    public string? KeyType { get; init; }
+
+    /// <inheritdoc cref="KeyType"/>
+    public string? ValueType { get; init; }
+
+    /// <summary>The exact value, of the type <see cref="ValueType"/>.</summary>
+    public string? Value { get; init; }
+
+    public bool HasFilter => (Key ?? Header ?? Field ?? Contains ?? Value) is not null;
 
     public bool WantsNewest => Start is null && !HasFilter;
 
@@ -34,7 +43,10 @@ internal sealed record RecordQuery(
 
     /// <summary>The query in an address. Each member that is null removes its parameter.</summary>
     public (string Name, string? Value)[] Parameters =>
-        [("start", Start), ("key", Key), ("header", Header), ("field", Field), ("text", Contains), ("partition", Partition)];
+    [
+        ("start", Start), ("key", Key), ("header", Header), ("field", Field), ("text", Contains), ("partition", Partition),
+        ("keyType", KeyType), ("valueType", ValueType), ("value", Value),
+    ];
 
     /// <summary>Why the query cannot run; null if it can. The gateway validates the rest.</summary>
     public string? Error(Text text) => HasInvalidPartition ? text["Records.InvalidPartition"]
@@ -43,7 +55,23 @@ internal sealed record RecordQuery(
 
     public static RecordQuery Of(string address) => new(
         Parameter(address, "start"), Parameter(address, "key"), Parameter(address, "header"), Parameter(address, "field"), Parameter(address, "text"),
-        Parameter(address, "partition"));
+        Parameter(address, "partition"))
+    {
+        KeyType = Parameter(address, "keyType"),
+        ValueType = Parameter(address, "valueType"),
+        Value = Parameter(address, "value"),
+    };
+
+    /// <summary>A query without a start and filters, which shows records as this one does.</summary>
+    public RecordQuery OnlyTypes() => new() { KeyType = KeyType, ValueType = ValueType };
+
+    public TailOptions ToOptions(string? position, DateTimeOffset? from) =>
+        new(position, from, Key, Header, Field, Contains, Encoding: RecordEncodings.Text)
+        {
+            KeyType = KeyType,
+            ValueType = ValueType,
+            Value = Value,
+        };
 
     public static string? Parameter(string address, string name) =>
         QueryHelpers.ParseQuery(address.Split('#')[0].Split('?', 2).ElementAtOrDefault(1)).GetValueOrDefault(name).ToString() is [_, ..] value ? value : null;

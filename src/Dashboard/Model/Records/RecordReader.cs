@@ -115,12 +115,12 @@ public sealed class RecordReader
     private async IAsyncEnumerable<List<RecordItem>> TailAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         var (scanned, undecoded, from) = (Scanned, Undecoded, _position is null ? _query.From : null);
-        var options = new TailOptions(
-            _position ?? (from is null ? _query.Start : null), from, _query.Key, _query.Header, _query.Field, _query.Contains,
-            Partition: _query.Partitions is [var only] ? only : null,
-            Newest: _position is null && _query.WantsNewest ? Newest : null,
-            Until: _query.Follows ? null : _until ?? TailOptions.End,
-            Encoding: RecordEncodings.Text);
+        var options = _query.ToOptions(_position ?? (from is null ? _query.Start : null), from) with
+        {
+            Partition = _query.Partitions is [var only] ? only : null,
+            Newest = _position is null && _query.WantsNewest ? Newest : null,
+            Until = _query.Follows ? null : _until ?? TailOptions.End,
+        };
         await foreach (var message in _source.Client.TailRecordsAsync(_source.System, _source.Topic, options, cancel))
         {
             // The next enumeration may have started, and must not find its position moved.
@@ -141,8 +141,8 @@ public sealed class RecordReader
         var from = _position is null ? _query.From : null;
         var offset = _query.Start == RecordQuery.Earliest || _query is { Start: null, HasFilter: true } ? "0" : from is null ? _query.Start : null;
         var start = _query.Partitions is [var only] && offset?.All(char.IsAsciiDigit) == true ? $"{only}:{offset}" : offset;
-        var page = await _source.Client.SearchSystemMessagesAsync(
-            _source.System, _source.Topic, _position ?? start, from, _query.Key, _query.Header, _query.Field, _query.Contains, RecordEncodings.Text,
+        var page = await _source.Client.ReadMessagesAsync(
+            _source.System, _source.Topic, _query.ToOptions(_position ?? start, from),
             _query.WantsNewest ? Newest : PageSize, cancel);
         cancel.ThrowIfCancellationRequested();
         if (page is { Scanned: 0, Next: not null } && (page.Cursor ?? page.Next) == _position)

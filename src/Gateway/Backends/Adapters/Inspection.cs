@@ -29,7 +29,7 @@ internal sealed record Inspection(string What, string Target, string? Position, 
     /// <inheritdoc cref="LogCursor.CanHaveEpochs"/>
     public bool IssuesEpochs { get; init; }
 
-    /// <summary>The filters <c>key</c>, <c>header</c> and <c>field</c>, and the encoding.</summary>
+    /// <summary>The filters other than <see cref="Text"/>, the types and the encoding.</summary>
     public TailOptions Options { get; init; } = new();
 
     public bool IsSearch => Text is not null || HasRecordFilter;
@@ -43,7 +43,7 @@ internal sealed record Inspection(string What, string Target, string? Position, 
     /// <summary>Tells that the filters could not look inside some records.</summary>
     public IEnumerable<SystemGap> Undecoded => Filter.Gaps;
 
-    private bool HasRecordFilter => Options is not { Key: null, Header: null, Field: null };
+    private bool HasRecordFilter => Options is not { Key: null, Header: null, Field: null, Value: null };
 
     private RecordFilter Filter => field ??= new(Options with { Text = Text });
 
@@ -54,6 +54,11 @@ internal sealed record Inspection(string What, string Target, string? Position, 
         string position, ReadOnlySpan<byte> value, DateTimeOffset? at = null, string? key = null, IReadOnlyDictionary<string, string>? headers = null,
         long? bytes = null, bool isTombstone = false, RawRecord? record = null, DecodedRecord decoded = default)
     {
+        if (record is not null)
+        {
+            decoded = Filter.Types.Decode(record, decoded);
+        }
+
         (_scanned, Bytes) = (_scanned + 1, Bytes + value.Length + decoded.Bytes);
         if (IsSearch && !Matches(value, key, record, decoded))
         {

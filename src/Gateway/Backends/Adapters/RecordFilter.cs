@@ -11,6 +11,11 @@ internal sealed class RecordFilter(TailOptions options)
     private readonly (string Name, string? Value)? _header = Split("header", options.Header);
     private readonly (string Path, string? Value)? _field = Split("field", options.Field);
     private readonly JsonElement? _key = AsJson(options.Key);
+    private readonly string? _typedKey = TypedKeyOf(options);
+    private readonly string? _typedValue = TypedValueOf(options);
+
+    /// <summary>The caller decodes records with these types before it compares them.</summary>
+    public ChosenTypes Types { get; } = ChosenTypes.Of(options.KeyType, options.ValueType);
 
     /// <summary>The records that did not match, but might if they could be decoded.</summary>
     public long Undecoded { get; private set; }
@@ -19,7 +24,7 @@ internal sealed class RecordFilter(TailOptions options)
     public string? UndecodedReason { get; private set; }
 
     public IEnumerable<SystemGap> Gaps => Undecoded == 0 ? []
-        : [new("Schema Registry", $"Records that could not be decoded and searched: {Undecoded}. "
+        : [new(Types.Field is null ? "Schema Registry" : "Decoding", $"Records that could not be decoded and searched: {Undecoded}. "
             + $"The last was {UndecodedReason}")];
 
     /// <exception cref="InvalidArgumentException">A filter is not valid.</exception>
@@ -54,13 +59,39 @@ internal sealed class RecordFilter(TailOptions options)
         }
 
         var (keyError, valueError) = (record.DecodedKey?.Error, record.DecodedValue?.Error);
-        return Passes(HasKey(record), keyError, out var keyDoubt) && Passes(HasField(record), valueError, out var fieldDoubt)
+        return Passes(HasKey(record), keyError, out var keyDoubt) && Passes(HasField(record) && HasValue(record), valueError, out var fieldDoubt)
             && Passes(HasText(stored, record), valueError ?? keyError, out var textDoubt)
             && IsCertain(record, keyDoubt ?? fieldDoubt ?? textDoubt);
     }
 
     /// <summary>A filter that fails on data with a decoding error does not rule the record out.</summary>
     private static bool Passes(bool matches, string? error, out string? doubt) => (doubt = matches ? null : error) is not null || matches;
+
+    private static string? TypedKeyOf(TailOptions given) =>
+        given.Key is null ? null : FixedType.Of(given.KeyType, ChosenTypes.KeyField)?.Require(given.Key, "key");
+
+    private static string? TypedValueOf(TailOptions given)
+    {
+        var type = FixedType.Of(given.ValueType, ChosenTypes.ValueField);
+        if (type is not null && given.Field is not null)
+        {
+            throw new InvalidArgumentException("field", "'field' cannot be combined with 'valueType'. Use 'value'.");
+        }
+
+        if (given.Value is null)
+        {
+            return null;
+        }
+
+        return type?.Require(given.Value, "value")
+            ?? throw new InvalidArgumentException("value", "'value' needs 'valueType'. For other data, use 'field' or 'text'.");
+    }
+
+    /// <summary>The bytes of a number are no text, although some of them look like digits.</summary>
+    private static byte[]? UnlessTyped(byte[]? stored, DecodedData? decoded) =>
+        decoded is { Type: not null, Error: null } ? null : stored;
+
+    private static bool IsTyped(DecodedData? decoded, string wanted) => decoded?.Json is { } json && TextOf(json) == wanted;
 
     private static JsonElement? AsJson(string? key) => key is null ? null : RecordFormat.AsJson(Encoding.UTF8.GetBytes(key));
 
@@ -87,7 +118,12 @@ internal sealed class RecordFilter(TailOptions options)
         return doubt is null;
     }
 
-    private bool HasKey(SystemRecord record) => options.Key is null || (record.Key is { } key && TextOf(key) == options.Key)
+    private bool HasValue(SystemRecord record) => _typedValue is null || IsTyped(record.DecodedValue, _typedValue);
+
+    private bool HasKey(SystemRecord record) =>
+        _typedKey is null ? HasUntypedKey(record) : IsTyped(record.DecodedKey, _typedKey);
+
+    private bool HasUntypedKey(SystemRecord record) => options.Key is null || (record.Key is { } key && TextOf(key) == options.Key)
         || (record.DecodedKey?.Json is { } decoded && (_key is { } wanted ? AreEqual(decoded, wanted) : IsEqual(decoded, options.Key, record.DecodedKey)));
 
     private bool HasHeader(RawRecord record)
@@ -130,7 +166,8 @@ internal sealed class RecordFilter(TailOptions options)
 
         // The headers of a stream entry are its fields, so their names are a part of its content.
         var isEntry = stored.Id is not null;
-        return TextFilter.IsIn(text, stored.Value) || TextFilter.IsIn(text, stored.Key)
+        return TextFilter.IsIn(text, UnlessTyped(stored.Value, record.DecodedValue))
+            || TextFilter.IsIn(text, UnlessTyped(stored.Key, record.DecodedKey))
             || TextFilter.IsIn(text, record.DecodedValue?.Json) || TextFilter.IsIn(text, record.DecodedKey?.Json)
             || stored.Headers.Any(header => TextFilter.IsIn(text, header.Value))
             || (isEntry && stored.Headers.Any(header => TextFilter.IsIn(text, header.Key)));

@@ -12,6 +12,8 @@ internal static class EntryTail
         SystemTopics topics, IEntryLog log, string topic, TailOptions options, Rights rights,
         [EnumeratorCancellation] CancellationToken cancel)
     {
+        ChosenTypes.Of(options.KeyType, options.ValueType).RequireNone();
+
         // A bare number is a time in milliseconds. Like a bare offset, it stops at the end of the stream.
         options = options with
         {

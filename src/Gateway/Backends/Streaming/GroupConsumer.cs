@@ -29,11 +29,13 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
         var waitMs = Durations.Require("waitMs", request.WaitMs, 0, 600_000) ?? 0;
         var visibility = TimeSpan.FromMilliseconds(Durations.Require("visibilityMs", request.VisibilityMs, 1, 3_600_000) ?? 30_000);
         var encoding = RecordFormat.RequireEncoding(request.Encoding, "encoding") ?? RecordEncodings.Json;
+        var types = ChosenTypes.Of(request.KeyType, request.ValueType);
 
         using var admitted = topics.Consumers.Take(context.Rights());
         var leases = LeasesOf(group);
         if (topics.Log is IEntryLog log)
         {
+            types.RequireNone();
             return await PollAsync(
                 leases, consumer => log.ConsumeAsync(topic, consumer, max, MaxBatchBytes, visibility, encoding), waitMs, cancel);
         }
@@ -56,7 +58,8 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
                 var batch = new Delivery(group, layout.LogId, committed.Only(read), fetched.Next.Only(read));
                 if (await TryLeaseAsync(leases, batch, round, visibility) is { } receipt)
                 {
-                    var records = fetched.Records.ConvertAll(record => decode(record).AddTo(RecordFormat.ViewOf(record, encoding)));
+                    var records = fetched.Records.ConvertAll(
+                        record => types.Decode(record, decode(record)).AddTo(RecordFormat.ViewOf(record, encoding)));
                     return new(records, receipt, [.. state.Lost.Concat(fetched.Jumps).Select(jump => jump.ToView())], warning);
                 }
 

@@ -35,6 +35,7 @@ internal static class RecordEndpoints
         Query("until", "Ends the tail at this position. `end` is the end of the topic when the tail starts."),
         Query("to", "Only records before this time, and not before `from`. The tail ends after the last of them."),
         Query("encoding", "`json` (default), or `text` or `base64` for the exact bytes of values."),
+        .. SystemUseEndpoints.TypeDocs,
         new ParameterDoc(LastEventId, ParameterLocation.Header, "The id of the last event received. It replaces `position`, `from` and `newest`."),
         new ActsOnRead(),
     ];
@@ -106,7 +107,8 @@ internal static class RecordEndpoints
             context.Request.Query["until"].ToString() is [_, ..] until ? until : null,
             QueryFilters.Time(context, "to"),
             QueryFilters.Text(context, "encoding"));
-        var messages = access.Tail(name.Value, topic.Value, options, context.Rights(), CancellationToken.None);
+        var messages = access.Tail(
+            name.Value, topic.Value, SystemUseEndpoints.WithTypes(options, context), context.Rights(), CancellationToken.None);
         return new(messages.Select(
             message => new StreamEvent<TailMessage>(message.Cursor ?? message.Position, message))) { AwaitsFirstEvent = true };
     }

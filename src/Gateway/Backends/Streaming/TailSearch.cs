@@ -110,6 +110,7 @@ internal sealed class TailSearch(TailOptions options)
         }
 
         _scanned++;
+        view = _filter.Types.AddTo(view, record);
         return !IsInTime(record) || !_filter.Matches(record, view) ? null
             : _encoding == RecordEncodings.Json ? view
             : RecordFormat.ViewOf(record, _encoding) with { DecodedKey = view.DecodedKey, DecodedValue = view.DecodedValue };

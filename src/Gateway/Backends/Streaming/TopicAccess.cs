@@ -30,6 +30,9 @@ internal sealed class TopicAccess(SystemSet systems, ClusterClient cluster, ISer
         Names.RequireText("header", options.Header ?? "", Names.MaxBytes);
         Names.RequireText("field", options.Field ?? "", Names.MaxBytes);
         Names.RequireText("text", options.Text ?? "", Names.MaxBytes);
+        Names.RequireText("value", options.Value ?? "", Names.MaxBytes);
+        Names.RequireText(ChosenTypes.KeyField, options.KeyType ?? "", Names.MaxBytes);
+        Names.RequireText(ChosenTypes.ValueField, options.ValueType ?? "", Names.MaxBytes);
         return topics.Log is IEntryLog log ? EntryTail.FollowAsync(topics, log, topic, options, rights, cancel)
             : new TailViewer(topics, topic, options, rights).FollowAsync(cancel);
     }

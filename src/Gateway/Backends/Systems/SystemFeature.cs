@@ -26,5 +26,6 @@ internal static class SystemFeature
         .AddRoutes(JobSystemEndpoints.Map)
         .AddTopic(_ => new ValueTopic<Page<SystemView>>(Topics.Systems, new([], null)))
         .AddInstruments<JobMeter>()
+        .AddInstruments<KafkaMeter>()
         .AddInstruments<SystemMeter>();
 }

@@ -41,6 +41,10 @@ internal static class SystemInput
             .Ignores("keepMs messageGroupId namespace new newest next resolve session setPolicy source timeout type")
             .Ignores("default failed folder order scheduledAt worker");
         routes.Operations("listSystemMessages").Ignores("failed fields headers keySchemaId leader");
+        routes.Operations("consumeRecords").Ignores("keyType type value");
+        routes.Operations("listSystemMessages", "tailRecords")
+            .Ignores("ex expiration expire expireAfter expiresAt expiresIn expiresInMs expiry ignoreValue lifetime")
+            .Ignores("oldValue prevValue px timeToLive ttl ttlMs type validFor valueSchemaId");
         routes.Operations("listSystemQueues").Ignores("jobs");
         routes.Operations("putSystem").Ignores("cas createOnly etag expectedRev nx only prevExist prevIndex rev revision version");
         routes.Operations("getJobFailures").Ignores("by failed group groupId");

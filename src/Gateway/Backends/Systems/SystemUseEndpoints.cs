@@ -32,12 +32,23 @@ internal static class SystemUseEndpoints
         new ActsOnRead(),
     ];
 
+    /// <summary>The parameters of <see cref="WithTypes"/>.</summary>
+    public static readonly object[] TypeDocs =
+    [
+        new ParameterDoc(ChosenTypes.KeyField, ParameterLocation.Query,
+            $"{ClosedSet.Describe(RecordTypes.All)}: decodes the keys of Kafka records into `decodedKey`, also for the filters."),
+        new ParameterDoc(ChosenTypes.ValueField, ParameterLocation.Query,
+            $"{ClosedSet.Describe(RecordTypes.All)}: decodes their values into `decodedValue`, also for the filters."),
+        new ParameterDoc("value", ParameterLocation.Query, "Only records with exactly this value. It needs `valueType`."),
+    ];
+
     private static readonly object[] MessageDocs =
     [
         new ParameterDoc("key", ParameterLocation.Query, "Only messages with exactly this key."),
         new ParameterDoc("header", ParameterLocation.Query, "Only messages with this header: `name` or `name=value`."),
         new ParameterDoc("field", ParameterLocation.Query, "Only messages whose JSON value has this field: `customer.id` or `customer.id=7`."),
         new ParameterDoc("encoding", ParameterLocation.Query, "`json` (default), or `text` or `base64` for the exact bytes of values."),
+        .. TypeDocs,
     ];
 
     public static void Map(IEndpointRouteBuilder routes)
@@ -144,7 +155,7 @@ internal static class SystemUseEndpoints
             var inspection = new Inspection(
                 what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit)
             {
-                Options = what == Inspection.Messages ? MessageOptions(context) : new(),
+                Options = what == Inspection.Messages ? MessageOptions(watch, context) : new(),
                 IssuesEpochs = LogCursor.CanHaveEpochs(context.RequestServices.GetRequiredService<ClusterClient>()),
             };
             var found = await (system.Find<ISystemInspector>() ?? throw inspection.NotHere()).InspectAsync(inspection);
@@ -153,9 +164,26 @@ internal static class SystemUseEndpoints
         },
         context);
 
-    private static TailOptions MessageOptions(HttpContext context) => RecordFilter.Require(new(
-        Key: QueryFilters.Text(context, "key"), Header: QueryFilters.Text(context, "header"), Field: QueryFilters.Text(context, "field"),
-        Encoding: RecordFormat.RequireEncoding(QueryFilters.Text(context, "encoding"), "encoding")));
+    public static TailOptions WithTypes(TailOptions options, HttpContext context) => options with
+    {
+        KeyType = QueryFilters.Text(context, ChosenTypes.KeyField),
+        ValueType = QueryFilters.Text(context, ChosenTypes.ValueField),
+        Value = QueryFilters.Text(context, "value"),
+    };
+
+    private static TailOptions MessageOptions(SystemWatch watch, HttpContext context)
+    {
+        var options = new TailOptions(
+            Key: QueryFilters.Text(context, "key"), Header: QueryFilters.Text(context, "header"), Field: QueryFilters.Text(context, "field"),
+            Encoding: RecordFormat.RequireEncoding(QueryFilters.Text(context, "encoding"), "encoding"));
+        options = WithTypes(options, context);
+        if (watch.View.Kind != "kafka")
+        {
+            ChosenTypes.Of(options.KeyType, options.ValueType).RequireNone();
+        }
+
+        return RecordFilter.Require(options);
+    }
 
     /// <summary>With a preview in the request the plan is carried out.</summary>
     private static async Task<Ok<SystemPreview>> PlanAsync(

@@ -11,8 +11,8 @@ public static class SchemaTypes
     public const string Json = "json";
 }
 
-/// <summary>A key or value that refers to a schema in the system's Schema Registry.</summary>
-/// <param name="Json">The data as JSON; null if there is an error. An Avro or Protobuf integer beyond 53 bits is a string.</param>
+/// <summary>A key or value that refers to a schema in the system's Schema Registry, or whose type the caller has chosen.</summary>
+/// <param name="Json">The data as JSON; null if there is an error. An integer beyond 53 bits is a string, except with a JSON Schema.</param>
 /// <param name="Error">Why the bytes could not be decoded; null if they were.</param>
 /// <param name="SchemaType">One of <see cref="SchemaTypes"/>; null if the schema is not available.</param>
 /// <param name="SchemaId">The schema's number or GUID in the registry; null if the record has no valid id.</param>
@@ -25,6 +25,10 @@ public sealed record DecodedData(JsonElement? Json, string? Error, string? Schem
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonElement? ExactJson { get; init; }
+
+    /// <summary>The <c>keyType</c> or <c>valueType</c> of the request; absent if a schema applies.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Type { get; init; }
 
     /// <summary>The strings in <see cref="Json"/> that stand for decimals. The gateway's filters compare them as numbers.</summary>
     internal IReadOnlySet<string>? Decimals { get; init; }

@@ -153,11 +153,11 @@ public sealed record SystemRecord(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RawRecordHeader>? RawHeaders { get; init; }
 
-    /// <summary>The key according to its schema. Absent if the key refers to no schema, or the system has no Schema Registry.</summary>
+    /// <summary>The key according to <c>keyType</c>, or to its schema in the Schema Registry. Absent without either.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DecodedData? DecodedKey { get; init; }
 
-    /// <summary>The value according to its schema. Absent if the value refers to no schema, or the system has no Schema Registry.</summary>
+    /// <summary>The value according to <c>valueType</c>, or to its schema in the Schema Registry. Absent without either.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DecodedData? DecodedValue { get; init; }
 }
@@ -178,7 +178,16 @@ public sealed record MissedRecords(string From, string To, string Cause);
 /// <param name="Encoding">One of <see cref="RecordEncodings"/>. Default <c>json</c>. Other bytes fall back to <c>text</c>, and then to <c>base64</c>.</param>
 /// <example>{ "group": "billing", "max": 100, "waitMs": 0 }</example>
 public sealed record ConsumeRecordsRequest(string Group, int? Max = null, long? WaitMs = null, long? VisibilityMs = null, string? Encoding = null)
-    : IWaitingRequest;
+    : IWaitingRequest
+{
+    /// <summary>One of <see cref="RecordTypes"/>: decodes the keys of Kafka records into <c>decodedKey</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyType { get; init; }
+
+    /// <summary>One of <see cref="RecordTypes"/>: decodes their values into <c>decodedValue</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ValueType { get; init; }
+}
 
 /// <param name="Records">In order within each partition. Empty if none were available.</param>
 /// <param name="Receipt">Acknowledges the whole batch on any gateway; null if there is nothing to acknowledge.</param>
@@ -229,6 +238,18 @@ public sealed record TailOptions(
 {
     /// <summary>The value of <see cref="Until"/> for the end of the topic when the tail starts.</summary>
     public const string End = "end";
+
+    /// <summary>One of <see cref="RecordTypes"/>: decodes the keys of Kafka records into <c>decodedKey</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyType { get; init; }
+
+    /// <summary>One of <see cref="RecordTypes"/>: decodes their values into <c>decodedValue</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ValueType { get; init; }
+
+    /// <summary>Only records with exactly this value. It needs <see cref="ValueType"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Value { get; init; }
 }
 
 /// <summary>One message of a tail. The first has no records, and confirms the start position.</summary>

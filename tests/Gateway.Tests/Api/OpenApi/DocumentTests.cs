@@ -186,6 +186,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
             from member in schema.Value.GetProperty("properties").EnumerateObject()
             where $"{schema.Name}.{member.Name}" is not ("CodedMessage.code" or "EventView.code") // Message codes are open, unlike error codes.
             where !(schema.Name.Contains("Procedure", StringComparison.Ordinal) && member.Name == "source") // Source code, not the origin of a value.
+            where $"{schema.Name}.{member.Name}" != "SystemActionRequest.keyType" // The type of a Redis key, not of a record's.
             where !member.Value.TryGetProperty("x-error-codes", out _)
             where member.Name != "name" && member.Value.TryGetProperty("type", out var type) && type.GetString() == "string"
             group (Name: $"{schema.Name}.{member.Name}", IsClosed: ApiDescription.ValuesOf(member.Value) is not null) by member.Name;

@@ -39,7 +39,10 @@ internal static class PayloadViews
 
     /// <summary>The query parameters of redacted responses that do not select by content.</summary>
     public static readonly FrozenSet<string> SafeParameters =
-        ["region", "limit", "cursor", "position", "from", "state", "encoding", "queue", "groupBy", "failedSince"];
+    [
+        "region", "limit", "cursor", "position", "from", "state", "encoding", "queue", "groupBy", "failedSince",
+        "keyType", "valueType",
+    ];
 
     /// <summary>The members of a request that an approver sees without the grant.</summary>
     private static readonly FrozenSet<string> SafeMembers = ActionMember.All.Where(
