@@ -74,6 +74,40 @@ public sealed class KafkaProbeTests : IDisposable
         });
     }
 
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, 5L)]
+    public async Task Deletion_DuringAPoll_IsALoss_OnlyIfTheGroupHasNotCommittedPastIt(bool commits, long? lost)
+    {
+        var log = _kafka.Create("repartition").Partitions[0];
+        await _kafka.ProduceAsync("repartition", Enumerable.Repeat<(string?, string)>(("k", "1"), 9));
+        _kafka.Groups["g"] = new(1);
+        _kafka.Commits[("g", "repartition", 0)] = 2;
+        await UntilAsync(second: 0, reading => reading.Readers is [{ Behind: 7 }]);
+
+        _kafka.BeforeOffsets = () =>
+        {
+            _kafka.Commits[("g", "repartition", 0)] = commits ? 7 : 2;
+            log.Start = 7;
+        };
+
+        await UntilAsync(second: 5, reading =>
+        {
+            var part = reading.Readers.Single().Parts.Single();
+            Assert.Equal((7, lost), (part.Position, part.Lost));
+            return true;
+        });
+    }
+
+    [Fact]
+    public async Task OnlyKafkasOwnTopics_AreNotListed()
+    {
+        _kafka.Create("__consumer_offsets");
+        _kafka.Create("__debezium-heartbeat.db");
+
+        await UntilAsync(second: 0, reading => reading.Queues is [{ Name: "__debezium-heartbeat.db" }]);
+    }
+
     /// <summary>Polls at a fixed time. A poll in which a request timed out is repeated.</summary>
     private Task UntilAsync(int second, Predicate<Reading> holds) => Eventually.HoldsAsync(async () =>
     {

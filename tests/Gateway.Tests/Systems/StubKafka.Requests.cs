@@ -109,6 +109,7 @@ internal sealed partial class StubKafka
 
     private void ListOffsets(KafkaWire wire, Principal principal)
     {
+        BeforeOffsets?.Invoke();
         var isCommitted = wire.Take(5)[4] == 1;
         wire.Put(NoThrottle);
         wire.EachPartition((topic, partition) =>

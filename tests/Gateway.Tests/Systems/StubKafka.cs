@@ -57,6 +57,9 @@ internal sealed partial class StubKafka : IDisposable
     /// <summary>Whether the broker is from before Kafka 4.0, and lacks ConsumerGroupDescribe.</summary>
     public bool IsClassic { get; init; }
 
+    /// <summary>Runs before each request for the offsets of partitions, which follows that for the commits.</summary>
+    public Action? BeforeOffsets { get; set; }
+
     public int CommitRequests { get; private set; }
 
     /// <summary>The error with which offset commits fail.</summary>
