@@ -301,4 +301,4 @@ def sentinel_two_primaries(run):
     run.wait_until(lambda: len(servers.primaries()) == 1, "the demotion")
     until = time.time()
     run.wait(120)
-    return outage("", since, until, ["system_conflict"], within=60)
+    return outage("", since, until, ["system_conflict", "system_degraded"], within=60)

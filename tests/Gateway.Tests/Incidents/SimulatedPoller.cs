@@ -46,6 +46,9 @@ internal sealed class SimulatedPoller
 
     public bool IsViewed { get; init; }
 
+    /// <summary>Whether a poll that is due at the first time can take place at the second.</summary>
+    public Func<DateTimeOffset, DateTimeOffset, bool> CanPoll { get; init; } = (dueAt, now) => now >= dueAt;
+
     /// <summary>Returns the system's option <c>dormant</c>.</summary>
     public Func<TimeSpan?> Dormant { get; init; } = () => null;
 
@@ -59,17 +62,18 @@ internal sealed class SimulatedPoller
         }
 
         _revision = revision;
-        if (now >= _dueAt)
+        if (CanPoll(_dueAt, now))
         {
-            Poll(now);
+            var polledAt = Poll(now);
             var hasJobs = Picture.JobQueues.Count > 0;
-            _dueAt = now + SystemWatch.Pause(IsViewed, busy: default, _failures, hasJobs, Picture.HasFreshFailures());
+            _dueAt = polledAt + SystemWatch.Pause(IsViewed, busy: default, _failures, hasJobs, Picture.HasFreshFailures());
         }
 
         return Picture;
     }
 
-    private void Poll(DateTimeOffset now)
+    /// <returns>When the poll began.</returns>
+    private DateTimeOffset Poll(DateTimeOffset now)
     {
         var view = Picture.View with { DormantAfterMs = (long?)Dormant()?.TotalMilliseconds };
         if (_read(now) is not { } reading)
@@ -77,12 +81,13 @@ internal sealed class SimulatedPoller
             _failures++;
             Tracker.Interrupt();
             Picture = Picture with { View = view with { Freshness = SystemFreshness.Down, Gaps = [new("PING", "Refused.")] } };
-            return;
+            return now;
         }
 
         _failures = 0;
         Picture = (Picture with { View = view }).After(reading, Tracker.Assess(reading));
         _store.Schedules = ScheduleStore.Merge(_store.Schedules, new() { [_name] = Tracker }, now);
         _store.Stalls[_name] = Tracker.Stalls.Take()!.After;
+        return reading.At;
     }
 }

@@ -46,8 +46,16 @@ internal sealed record RetryEvidence(
         var canTell = queue.Counts.Jobs!.Overdue is not > 0 && now - memory.FirstAt >= Transient;
         var unretried = unresolved.Count(
             job => job is { FailedRetries: 0, Job.State: JobStates.Delayed or JobStates.Retrying } && job.SeenAt == now);
+
+        // A gateway that has started after a batch sees only its retries, and not the jobs that succeeded at once.
+        var share = ShareOf(memory.Totals[0], memory.Totals[^1], isExact: queue.Appended is not null);
+        if (share == FailedShare.Majority && recent.Exists(job => job.FirstAt < memory.FirstAt))
+        {
+            share = FailedShare.Unknown;
+        }
+
         return new(
-            ShareOf(memory.Totals[0], memory.Totals[^1], isExact: queue.Appended is not null),
+            share,
             open.Count,
             open.Count(job => now - job.FirstAt >= Transient),
             unresolved.Count,

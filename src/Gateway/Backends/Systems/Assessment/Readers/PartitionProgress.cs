@@ -36,6 +36,9 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     /// <summary>Whether entries of a stuck stream group were acknowledged, but none was read since.</summary>
     public bool WasOnlyAcknowledged { get; private init; }
 
+    /// <summary>Whether it moved before the last poll while nothing was appended. That needs no count of its backlog.</summary>
+    public bool HasCaughtUpSome { get; private init; }
+
     /// <summary>Whether it has been behind without progress for as long as this gateway has seen it.</summary>
     public bool IsUnchanged => StillSince <= FirstAt;
 
@@ -98,6 +101,7 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
             LastAt = now,
             Arrivals = Arrivals.After(part, Last.Position, now),
             MovesInARow = movesInARow,
+            HasCaughtUpSome = isOwnMove && part.End == Last.End,
             StillSince = isOwnMove || Last.Behind == 0 ? now : StillSince,
             ResumedAt = IsStuck && isOwnMove ? now : ResumedAt,
             IsStuck = staysStuck,

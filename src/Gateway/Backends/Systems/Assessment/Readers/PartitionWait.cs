@@ -21,6 +21,12 @@ internal sealed record ConsumerWork(PartitionProgress Part, bool MayDrain);
 /// <param name="Patience">The time without progress after which it is overdue.</param>
 internal sealed record PartitionWait(PartitionProgress Part, TimeSpan Patience, WaitKind Kind)
 {
+    /// <summary>
+    /// An interval is measured between polls. Two pauses between polls must reach twice that interval, although no two
+    /// polls take equally long.
+    /// </summary>
+    private static readonly TimeSpan Jitter = TimeSpan.FromSeconds(2);
+
     /// <summary>Whether it waits for its turn behind a backlog that is draining.</summary>
     public bool GetsItsTurnSoon { get; private init; }
 
@@ -33,7 +39,7 @@ internal sealed record PartitionWait(PartitionProgress Part, TimeSpan Patience, 
 
         // Acknowledging leaves a consumer idle. One that was never seen to read may be working on a batch.
         var mayBeWorking = part.IsUnchanged && members == 0;
-        var isLate = now - part.StillSince >= patience || (part.WasOnlyAcknowledged && !mayBeWorking);
+        var isLate = now - part.StillSince >= patience - Jitter || (part.WasOnlyAcknowledged && !mayBeWorking);
         if (context.Stall is { } stall && stall.Holds(part.Last))
         {
             var since = new[] { part.StillSince, DateTimeOffset.FromUnixTimeMilliseconds(stall.Since) }.Min();

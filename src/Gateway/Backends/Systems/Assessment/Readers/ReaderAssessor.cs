@@ -70,13 +70,14 @@ internal static class ReaderAssessor
         // The trend only separates the last rows of the table. It needs to know whether an earlier row applies.
         var track = ReaderTrend.After(memory, reader, StateOf(evidence), oldest?.Patience ?? default, context);
         evidence = evidence with { Growth = track.Trend?.GrowthPerSecond };
+        var isShrinking = reader.IsCountCapped ? memory.Parts.All(part => part.HasCaughtUpSome) : track.MayDrain;
         var assessment = new ReaderAssessment(reader, evidence, StateOf(evidence))
         {
             Parts = [.. memory.Parts.Select(part => part.Last)],
             Age = new(0, IsAtLeast: reader.Parts.Any(ReaderEvidence.HasUnknownAge)),
             Activity = memory.Activity!.Describe(reader, memory.Longest.Length),
             Trend = track.Trend,
-            MayDrain = evidence.GetsItsTurnSoon || (track.MayDrain && !reader.IsCountCapped),
+            MayDrain = evidence.GetsItsTurnSoon || isShrinking,
             ReadsTopic = context.Source?.Counts.Type == "topic",
         };
         if (oldest is null)
