@@ -31,8 +31,9 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.UnderReplicated, InSync: ["e2", "e3"] }]);
         await system.RowsAsync<SystemMember>(rows =>
             rows is [{ IfStopped: null }, { IfStopped.Effect: StopEffects.WritesStop, FaultTolerance: 0 }, _]);
-        await system.RowAsync<SystemLag>(
+        var lag = await system.RowAsync<SystemLag>(
             "e1", row => row is { State: SystemStates.Unknown, IsAtLeast: true, Parts: [] });
+        Assert.Equal(StateWords.Of((await system.RowsAsync<SystemMember>())[0]), StateWords.Of(lag));
 
         using var connection = new EtcdConnection(ConnectionString.Parse($"etcd://{etcd.Hosts}"));
         var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = (await connection.MembersAsync(default))[2].Member.ID };

@@ -63,7 +63,11 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             else if (each != leader && !each.IsStatusDenied)
             {
                 // Without a row, an alert on the member's lag would end.
-                reading.Readers.Add(new(name, role, "log", "records", null, []) { IsUnread = true });
+                reading.Readers.Add(new(name, role, "log", "records", null, [])
+                {
+                    IsUnread = true,
+                    Condition = each.IsReachable ? null : NodeConditions.NotReachable,
+                });
             }
         }
 
