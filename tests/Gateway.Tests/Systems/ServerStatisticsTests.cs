@@ -1,4 +1,5 @@
 using Quorate.Gateway.Redis;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 
@@ -18,6 +19,39 @@ public sealed class ServerStatisticsTests(GuardedFixture gateways)
         await system.RowAsync<SystemMember>(replica.Address, row => row.Statistics is { MaxMemoryBytes: null, ReplicationLagBytes: >= 0 });
         await system.UntilAsync(async () => (await gateways.Plain.Api.GetAsync("/metrics")).Text.Split('\n')
             .Any(line => line.StartsWith("quorate_system_server_replicas{", StringComparison.Ordinal) && line.Contains(system.Name)));
+    }
+
+    /// <summary>The fixture has a second gateway, whose probes would count.</summary>
+    [RedisFact]
+    public async Task Probes_AreNoCacheMisses_ButTheLookupsOfApplicationsAre()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var gateway = await ClusterFixture.StartAsync(
+            "--Cluster:Embedded:Nodes=1", $"--Systems:idle=redis://{redis.Address}");
+        var watch = gateway.Service<SystemSet>().Require("idle");
+
+        // The first poll probes for a pause and for job libraries. The first rates cover that poll.
+        ServerStatistics? first = null;
+        await Eventually.HoldsAsync(() =>
+        {
+            first = Poll();
+            return first?.OperationsPerSecond is not null;
+        });
+        Assert.Contains("cmdstat_pfcount", await redis.SayAsync("INFO commandstats"));
+        Assert.Null(first!.HitRatio);
+
+        await Eventually.HoldsAsync(async () =>
+        {
+            await redis.SayAsync("GET missing");
+            return Poll()?.HitRatio == 0;
+        });
+
+        ServerStatistics? Poll()
+        {
+            var load = watch.Picture.Rows[SystemFacets.Members].OfType<SystemMember>().SingleOrDefault()?.Statistics;
+            watch.Refresh();
+            return load;
+        }
     }
 
     [Theory]

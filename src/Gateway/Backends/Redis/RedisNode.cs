@@ -11,6 +11,9 @@ internal sealed class RedisNode(string address)
     /// <summary>False if the user may not run INFO. Only the mode and the version are known then.</summary>
     public bool HasInfo => Info.Keys.Any(name => name is not ("redis_mode" or "redis_version"));
 
+    /// <summary><see cref="RedisServers.MissesAt"/> when <see cref="Info"/> was read.</summary>
+    public long OwnMisses { get; set; }
+
     public bool IsUp { get; set; }
 
     /// <summary>Whether the server responded to the last poll, but the user may not read its state.</summary>

@@ -19,6 +19,12 @@ internal sealed class RedisServerStatistics(RedisTopology topology)
     public static ServerStatistics Of(RedisNode server, RedisNode? before, double seconds)
     {
         var (hits, misses) = (Rate("keyspace_hits"), Rate("keyspace_misses"));
+        if (misses is { } all)
+        {
+            var own = Math.Max(server.OwnMisses - before!.OwnMisses, 0);
+            misses = Math.Max(all - (own / seconds), 0);
+        }
+
         return new()
         {
             MaxMemoryBytes = server.Number("maxmemory") is > 0 and var limit ? limit : null,
@@ -68,7 +74,7 @@ internal sealed class RedisServerStatistics(RedisTopology topology)
         _previous = _previous.Where(each => listed.Contains(each.Key)).ToDictionary();
         foreach (var server in servers.Values)
         {
-            _previous[server.Address] = (reading.At, new RedisNode(server.Address) { Info = server.Info });
+            _previous[server.Address] = (reading.At, new RedisNode(server.Address) { Info = server.Info, OwnMisses = server.OwnMisses });
         }
     }
 

@@ -17,6 +17,7 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     private static readonly string[] ServerCommands = ["INFO", "HELLO", "CLUSTER", "SENTINEL", "PUBSUB", "SLOWLOG", "CLIENT"];
 
     private readonly ConcurrentDictionary<string, ConnectionMultiplexer> _connections = new();
+    private readonly ConcurrentDictionary<string, long> _misses = new();
     private readonly int _database = database ?? int.Parse(address.Path ?? "0", CultureInfo.InvariantCulture);
 
     /// <inheritdoc cref="Budget.Time"/>
@@ -130,13 +131,28 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     });
 
     /// <inheritdoc cref="RedisProbe.PingAsync"/>
-    public Task<(string? Error, string? Second)> ProbeAsync(string server, string[] second) =>
-        budget.AskAsync(new("PING", server), _ => RedisProbe.PingAsync(address, server, second));
+    public async Task<(string? Error, string? Second)> ProbeAsync(string server, string[] second)
+    {
+        var replies = await budget.AskAsync(new("PING", server), _ => RedisProbe.PingAsync(address, server, second));
+        if (second is ["PFCOUNT", _] && replies.Second == ":0")
+        {
+            NoteMiss(server);
+        }
+
+        return replies;
+    }
+
+    /// <summary>
+    /// The lookups of missing keys with which this gateway has probed a server for a pause, or for job libraries.
+    /// Redis counts them in <c>keyspace_misses</c>.
+    /// </summary>
+    public long MissesAt(string server) => _misses.GetValueOrDefault(server);
 
     public void Forget(string server)
     {
         _connections.TryRemove(server, out var connection);
         connection?.Dispose();
+        _misses.TryRemove(server, out _);
     }
 
     public void Dispose() => _connections.Keys.ToList().ForEach(Forget);
@@ -196,6 +212,8 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
         return server.ExecuteAsync(selected, command, arguments, CommandFlags.NoRedirect);
     }
 
+    private void NoteMiss(string server) => _misses.AddOrUpdate(server, 1, (_, count) => count + 1);
+
     private Task<RedisResult> SendAsync(
         string name, IServer server, string command, object[] arguments, bool omitsDenied) =>
         ReplyAsync(name, command, ExecuteAsync(server, command, arguments), omitsDenied);
@@ -204,7 +222,13 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
     {
         try
         {
-            return await sent;
+            var reply = await sent;
+            if (command == "TYPE" && (string?)reply == "none")
+            {
+                NoteMiss(name);
+            }
+
+            return reply;
         }
         catch (RedisServerException gone) when (command != "EVAL" && IsGone(gone.Message))
         {

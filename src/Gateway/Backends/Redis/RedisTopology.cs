@@ -251,6 +251,7 @@ internal sealed partial class RedisTopology(ConnectionString address, RedisServe
     private async Task AskAboutAsync(RedisNode server, Reading reading)
     {
         server.Info = await InfoOfAsync(server, reading);
+        server.OwnMisses = redis.MissesAt(server.Address);
         (server.IsUp, server.NamedAt) = (true, reading.At);
         if (server.Role == "sentinel")
         {
