@@ -29,18 +29,33 @@ internal static class ConfigCommands
     private static async Task ExportAsync(Call call)
     {
         var named = call.Get(Sections) ?? [];
-        var sections = Array.FindAll(ConfigSection.All, section => named is [] || named.Contains(section.Name));
+        var sections = ConfigSection.Where(section => named is [] || named.Contains(section.Name));
         var gateway = await GatewayConfig.ReadAsync(call.Client, sections, call.Stop);
         var document = ConfigExport.Document(gateway, sections);
+        if (sections.Contains(ConfigSection.Rules) && !gateway.Stored(ConfigSection.Overrides).Any())
+        {
+            // The rules imply an empty section, and earlier releases can then read the file.
+            document.Remove(ConfigSection.Overrides.Name);
+        }
+
         Console.Write(call.Get(Call.Format) == "json" ? ConfigExport.Json(document) : ConfigExport.Yaml(document));
         foreach (var (id, reason) in gateway.ReadOnly.Where(each => each.Value != GatewayConfig.BuiltIn))
         {
             Call.Complain($"Not exported: the {id} {reason}.");
         }
 
+        ReportUnmatched(gateway.Unmatched);
         if (sections.Contains(ConfigSection.Systems) && sections.Contains(ConfigSection.Views))
         {
             ReportRemovedSystems(gateway);
+        }
+    }
+
+    private static void ReportUnmatched(IEnumerable<ObjectId> overrides)
+    {
+        foreach (var id in overrides)
+        {
+            Call.Complain($"The {id} matches no object now.");
         }
     }
 
@@ -64,6 +79,7 @@ internal static class ConfigCommands
             var plan = await PlanAsync(call);
             await new PlanValidator(plan, prunes: false).CheckForDiffAsync();
             PrintDifferences(call, plan);
+            ReportUnmatched(plan.Unmatched);
         }
         catch (Exception error)
             when (error is not OperationCanceledException && ExitException.CodeOf(error) is null or Exit.Failed)
@@ -91,6 +107,7 @@ internal static class ConfigCommands
         }
 
         await new ConfigApplier(call, [.. plan.Writes, .. plan.Deletions.Where(_ => prunes)], plan.Unchanged).RunAsync();
+        ReportUnmatched(plan.Unmatched);
         if (prunes)
         {
             ReportProtected(plan);

@@ -32,8 +32,8 @@ internal sealed partial class ConfigFile
             Errors.Add(LineAt(text, marker.Index), "", "This line begins a merge conflict. Resolve it.");
         }
 
-        Sections = [.. ConfigSection.All.Where(section => document?[section.Name] is not null)];
-        foreach (var section in Sections)
+        Sections = ConfigSection.Where(section => document?[section.Name] is not null);
+        foreach (var section in Sections.Where(each => document![each.Name] is not null))
         {
             foreach (var (name, body) in document![section.Name]!.AsObject().Where(each => each.Value is not null))
             {
@@ -61,6 +61,11 @@ internal sealed partial class ConfigFile
         if (id.Name is "" or "." or "..")
         {
             Errors.Add(id, null, "A name cannot be empty, '.' or '..'.");
+        }
+
+        if (id.Section == ConfigSection.Overrides && id.Name.Split(' ', 3) is not [not "", "object" or "prefix", not ""])
+        {
+            Errors.Add(id, null, "Expected a rule, 'object' or 'prefix', and a subject: jobs_failed object cache/bull:mail.");
         }
 
         if (id.Section.SecretField is not { } field || body[field] is not { } template)

@@ -23,6 +23,9 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
     /// <summary>The objects that only the gateway has, but that are never deleted, each with the reason.</summary>
     public List<(ObjectId Id, string Reason)> Protected { get; } = [];
 
+    /// <summary>The file's overrides that match no object. A dry run adds the new ones.</summary>
+    public IEnumerable<ObjectId> Unmatched => file.Objects.Keys.Where(gateway.Unmatched.Contains);
+
     public int Unchanged => file.Objects.Count - Writes.Count;
 
     public static async Task<ConfigPlan> CreateAsync(Call call, ConfigFile file)
@@ -90,6 +93,13 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
 
         var fields = after.Where(field => !JsonNode.DeepEquals(field.Value, before?[field.Key]))
             .Select(field => new FieldChange(field.Key, ConfigChange.ElementOf(before?[field.Key]), Shown(field.Key))).ToList();
+        if (id.Section == Overrides && before is not null)
+        {
+            // An omitted threshold or delay has no default that could differ from the stored one.
+            var removed = before.Where(field => !after.ContainsKey(field.Key));
+            fields.AddRange(removed.Select(field => new FieldChange(field.Key, ConfigChange.ElementOf(field.Value), null)));
+        }
+
         if (secretField is not null && !fields.Exists(field => field.Field == secretField)
             && await SecretDiffersAsync(id, before!, connects: false))
         {
@@ -101,6 +111,12 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
         {
             // The rule then follows the expression of later versions.
             body.Remove("expression");
+        }
+
+        if ((bool?)body["keepsGrace"] == false)
+        {
+            // An earlier gateway would warn of the unknown member.
+            body.Remove("keepsGrace");
         }
 
         if (before is null || fields.Count > 0)

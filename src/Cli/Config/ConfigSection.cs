@@ -24,6 +24,9 @@ internal sealed class ConfigSection(string name, string noun, Func<string, strin
 
     public static readonly ConfigSection Rules = new("rules", "rule", Routes.AlertRule);
 
+    /// <summary>An override's name is its rule, its match and its subject, with a space after the first two.</summary>
+    public static readonly ConfigSection Overrides = new("overrides", "override", RouteOfOverride);
+
     public static readonly ConfigSection Channels = new("channels", "channel", Routes.AlertChannel)
     {
         SecretField = "address",
@@ -32,7 +35,7 @@ internal sealed class ConfigSection(string name, string noun, Func<string, strin
     };
 
     /// <summary>A section comes after the section that it refers to.</summary>
-    public static readonly ConfigSection[] All = [Systems, Roles, Accounts, Views, Rules, Channels];
+    public static readonly ConfigSection[] All = [Systems, Roles, Accounts, Views, Rules, Overrides, Channels];
 
     public string Name => name;
 
@@ -51,6 +54,10 @@ internal sealed class ConfigSection(string name, string noun, Func<string, strin
 
     public JsonElement Schema => ConfigSchema.FieldsOf(ConfigSchema.Root)[name].GetProperty("additionalProperties");
 
+    /// <summary>The given sections in their order. Overrides belong to their rules, so the rules include them.</summary>
+    public static List<ConfigSection> Where(Func<ConfigSection, bool> isGiven) =>
+        [.. All.Where(section => isGiven(section) || (section == Overrides && isGiven(Rules)))];
+
     /// <summary>The objects that one of this section's objects names, each with its place in the body.</summary>
     public List<(string Field, ObjectId Target)> ReferencesOf(JsonObject? body)
     {
@@ -65,6 +72,12 @@ internal sealed class ConfigSection(string name, string noun, Func<string, strin
             JsonValue only when (string)only! != "" => [(field, new ObjectId(section, (string)only!))],
             _ => [],
         };
+    }
+
+    private static string RouteOfOverride(string name)
+    {
+        var parts = name.Split(' ', 3);
+        return Routes.AlertOverride(parts[0], parts[1], parts[2]);
     }
 }
 

@@ -33,6 +33,9 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
     /// <summary>The channels that are limited to each view.</summary>
     public Dictionary<ObjectId, IReadOnlyList<string>> ViewChannels { get; } = [];
 
+    /// <summary>The overrides that match no object.</summary>
+    public HashSet<ObjectId> Unmatched { get; } = [];
+
     public static ExitException TooOld =>
         new(Exit.Failed, "The gateway is too old for this command. It needs version 0.4.0 or later.");
 
@@ -51,7 +54,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
 
         // A view can name a system that the file deletes.
         await config.ReadAsync(sections.Contains(Systems) ? [Views] : sections, config.ReadViewsAsync, Views);
-        await config.ReadAsync(sections, config.ReadRulesAsync, Rules);
+        await config.ReadAsync(sections, config.ReadRulesAsync, Rules, Overrides);
         await config.ReadAsync(sections, config.ReadChannelsAsync, Channels);
         return config;
     }
@@ -195,6 +198,26 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
             if (rule.BuiltIn)
             {
                 Defaults[id] = FieldsOf(Rules, rule.Defaults ?? throw TooOld);
+            }
+
+            AddOverrides(rule);
+        }
+    }
+
+    private void AddOverrides(AlertRuleView rule)
+    {
+        if (rule.HiddenOverrides > 0)
+        {
+            throw Denied(Rules, $"The rule {rule.Name} has overrides for objects that your account may not read.");
+        }
+
+        foreach (var each in rule.Overrides ?? [])
+        {
+            var id = new ObjectId(Overrides, $"{each.Rule} {each.Match} {each.Subject}");
+            Add(id, each, each.Revision);
+            if (each.Status == AlertOverrideStatuses.NoMatch)
+            {
+                Unmatched.Add(id);
             }
         }
     }

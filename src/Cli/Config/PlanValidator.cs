@@ -92,12 +92,25 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
 
     private void CheckLimits()
     {
+        CheckOverrideLimit();
         foreach (var section in plan.File.Sections)
         {
             var room = section.Limit - plan.Gateway.Stored(section).Count();
             if (plan.File.Objects.Keys.Where(id => id.Section == section && IsNew(id)).Skip(room).FirstOrDefault() is { } id)
             {
                 _errors.Add(id, null, $"A gateway stores at most {section.Limit} {section.Name}, and deletions come last.");
+            }
+        }
+    }
+
+    private void CheckOverrideLimit()
+    {
+        var overrides = plan.Gateway.Stored(Overrides).Union(plan.File.Objects.Keys.Where(id => id.Section == Overrides));
+        foreach (var ofRule in overrides.GroupBy(id => id.Name.Split(' ')[0]))
+        {
+            if (ofRule.Skip(OverrideScope.MaxPerRule).FirstOrDefault(IsNew) is { } id)
+            {
+                _errors.Add(id, null, $"A rule has at most {OverrideScope.MaxPerRule} overrides, and deletions come last.");
             }
         }
     }
@@ -130,7 +143,12 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
 
         try
         {
-            await plan.DryRunAsync(change.Id, body, connects: !isDiff);
+            var response = await plan.DryRunAsync(change.Id, body, connects: !isDiff);
+            if (change.Id.Section == Overrides
+                && response.GetProperty("override").GetProperty("status").ValueEquals(AlertOverrideStatuses.NoMatch))
+            {
+                plan.Gateway.Unmatched.Add(change.Id);
+            }
         }
         catch (QuorateException error) when (isDiff && error.Problem is { Status: 403 } or { Field: ConfigPlan.ValidateOnly })
         {
@@ -146,7 +164,7 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
         }
         catch (QuorateException error) when (error.Problem.Status is 400 or 403 or 404 or 409 or 413 or 414)
         {
-            var invalid = error.Problem.Field is "name" ? null : error.Problem.Field;
+            var invalid = error.Problem.Field is "name" or "subject" ? null : error.Problem.Field;
             _errors.Add(change.Id, invalid, error.Problem.Detail, error.Problem.Status == 403 ? Exit.Denied : Exit.Usage);
         }
         catch (ArgumentException error)

@@ -24,6 +24,7 @@ internal sealed class SchemaReader(ConfigErrors errors)
                     "The value is missing. Put a string in quotes if it is null or ~, or begins with #."),
                 ("string", SourceNode.Scalar scalar) => isSecret ? scalar.Text : ReadString(scalar.Text, schema),
                 ("integer", SourceNode.Scalar scalar) => ReadInteger(scalar, schema),
+                ("number", SourceNode.Scalar scalar) => ReadNumber(scalar),
                 ("boolean", SourceNode.Scalar scalar) => ReadBoolean(scalar),
                 _ => throw new FormatException(
                     "Expected a single value. Put a string in quotes if it contains ': ' or brackets."),
@@ -62,6 +63,15 @@ internal sealed class SchemaReader(ConfigErrors errors)
             : throw new FormatException(
                 $"Expected an integer from {minimum} to {maximum} without quotes, units or leading zeros, "
                 + $"but found '{scalar.Text}'.");
+    }
+
+    private static JsonNode ReadNumber(SourceNode.Scalar scalar)
+    {
+        var isNumber = double.TryParse(scalar.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number);
+        var isPlain = scalar is { IsQuoted: false, Text: not ['0', >= '0' and <= '9', ..] };
+        return isNumber && isPlain && double.IsFinite(number)
+            ? number
+            : throw new FormatException($"Expected a number without quotes, units or leading zeros, but found '{scalar.Text}'.");
     }
 
     private static JsonNode ReadBoolean(SourceNode.Scalar scalar) => (scalar.Text.ToLowerInvariant(), scalar.IsQuoted) switch

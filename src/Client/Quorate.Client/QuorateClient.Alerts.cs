@@ -36,6 +36,24 @@ public sealed partial class QuorateClient
     public Task<DeletedResponse> DeleteAlertRuleAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.AlertRule(name), reason: reason), cancellation);
 
+    /// <summary>
+    /// Gives a built-in rule another threshold or delay for some objects, or turns it off for them.
+    /// <see cref="ListAlertRulesAsync"/> lists the overrides.
+    /// </summary>
+    /// <param name="match">One of <see cref="AlertOverrideMatches"/>.</param>
+    /// <param name="subject">As in <see cref="AlertOverrideView.Subject"/>.</param>
+    /// <param name="dryRun">Reports the alerts that would end, and saves nothing.</param>
+    public Task<AlertOverrideChange> PutAlertOverrideAsync(
+        string rule, string match, string subject, PutAlertOverrideRequest request, bool dryRun = false,
+        string? reason = null, CancellationToken cancellation = default) => SendAsync<AlertOverrideChange>(
+        Request(HttpMethod.Put, DryRun(Routes.AlertOverride(rule, match, subject), dryRun), request, reason), cancellation);
+
+    /// <summary>Deletes an override. The next most specific override, or else the rule, then applies.</summary>
+    public Task<DeletedResponse> DeleteAlertOverrideAsync(
+        string rule, string match, string subject, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(
+            Request(HttpMethod.Delete, Routes.AlertOverride(rule, match, subject), reason: reason), cancellation);
+
     public Task<Page<SilenceView>> ListSilencesAsync(CancellationToken cancellation = default) => GetAsync<Page<SilenceView>>(Routes.Silences, cancellation);
 
     /// <summary>Has nobody told of what a rule finds, for a while.</summary>

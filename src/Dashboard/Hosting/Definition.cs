@@ -61,6 +61,13 @@ internal static class Definitions
         client, name, shown, () => FindAsync(client.ListAlertRulesAsync(), rule => rule.Name == name),
         rule => State(rule.Revision, new { rule.Expression, rule.ForMs, rule.Severity, rule.Advice, rule.Enabled }));
 
+    public static Definition Override(
+        QuorateClient client, string rule, string match, string subject, AlertOverrideView? shown) => Of(
+        client, $"{rule} {match} {subject}", shown,
+        async () => (await FindAsync(client.ListAlertRulesAsync(), each => each.Name == rule))?.Overrides?
+            .FirstOrDefault(each => each.Match == match && each.Subject == subject)!,
+        each => State(each.Revision, new { each.Threshold, each.ForMs, each.Enabled }));
+
     public static Definition Channel(QuorateClient client, string name, AlertChannelView? shown) => Of(
         client, name, shown, () => FindAsync(client.ListAlertChannelsAsync(), channel => channel.Name == name),
         each => State(each.Revision, new { each.Kind, each.Host, each.Severity, each.View, each.ErrorTexts }));

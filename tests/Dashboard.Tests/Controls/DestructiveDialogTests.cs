@@ -7,7 +7,7 @@ namespace Quorate.Dashboard.Tests.Controls;
 public partial class DestructiveDialogTests
 {
     /// <summary>These calls end a state or reject a request, and lose no data.</summary>
-    private static readonly string[] Harmless = ["gateway-remove", "glass-end", "silence-end"];
+    private static readonly string[] Harmless = ["gateway-remove", "glass-end", "override-remove", "silence-end"];
 
     private static readonly Dialog[] Dialogs =
     [

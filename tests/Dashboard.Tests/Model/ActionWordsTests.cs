@@ -15,6 +15,7 @@ public class ActionWordsTests
     [InlineData("putSystem", "systems/cache", "Saved system: cache", "已写入系统：cache")]
     [InlineData("putAccount", "access/accounts/bob", "Saved account: bob", "已写入账户：bob")]
     [InlineData("putAlertRule", "alerts/rules/deep", "Saved alert rule: deep", "已写入告警规则：deep")]
+    [InlineData("putAlertOverride", "alerts/rules/r/overrides/object/a%2Fb", "Saved alert override: r / a/b", "已写入告警覆盖：r / a/b")]
     [InlineData("deleteSilence", "alerts/silences/7f3a", "Deleted silence", "已取消静默")]
     [InlineData("transferLeadership", "cluster/leadership", "Transferred leadership", "已转移领导权")]
     [InlineData("redriveQueue", "queues/a%2Fb/redrive", "Redrove queue: a/b", "已重新投递死信：a/b")]

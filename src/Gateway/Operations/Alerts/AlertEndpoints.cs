@@ -25,6 +25,7 @@ internal static class AlertEndpoints
         .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>().AddSingleton<ProblemNotebook>()
         .AddSingleton<AlertSilences>().AddSingleton<AlertKeeper>().AddSingleton<MonitoredRegion>()
         .AddSingleton<ISeriesDemand, AlertSeries>().AddSingleton<AlertTimeline>()
+        .AddSingleton<OverrideStatus>().AddSingleton<OverridePreview>()
         .AddRoutes(Map).AddRoutes(RuleEndpoints.Map).AddRoutes(ChannelEndpoints.Map)
         .AddResults(ProblemOf);
 

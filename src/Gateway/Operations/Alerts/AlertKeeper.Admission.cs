@@ -116,7 +116,11 @@ internal sealed partial class AlertKeeper
         }
 
         var note = verdict.Note with { At = time.GetUtcNow(), IsCovered = false, IsSettled = false, Since = null };
-        var alert = new AlertRecord(view, gateway.Value, told) { Condition = ConditionOf(view.Rule), Note = note };
+        var alert = new AlertRecord(view, gateway.Value, told)
+        {
+            Condition = AlertRecord.ConditionOf(RuleOf(view)),
+            Note = note,
+        };
         if (last is { Value: var earlier } && !told.IsEmpty)
         {
             alert = alert with

@@ -12,7 +12,7 @@ internal sealed partial class AlertKeeper
         var now = time.GetUtcNow();
         var alerts = records.ConvertAll(alert => alert.View);
         _rounds++;
-        _conditions = evaluation.Conditions;
+        _evaluation = evaluation;
         var observed = records.Where(alert => CanSeeEnd(alert, evaluation)).Select(alert => alert.View);
         _absent = observed.Where(IsAbsent).DistinctBy(alert => alert.Id).ToDictionary(
             alert => alert.Id,
@@ -44,7 +44,7 @@ internal sealed partial class AlertKeeper
                 && (alert.State == AlertStates.Pending || !MayHold(alert)));
 
         bool MayHold(AlertView alert) => evaluation.IsUnknown(alert.Rule, alert.Problem)
-            || (evaluation.Answers.ContainsKey(alert.Rule) && evaluation.HasWorsened(alert.Problem));
+            || (RuleOf(alert) is { Enabled: true } && evaluation.HasWorsened(alert.Problem));
     }
 
     /// <summary>

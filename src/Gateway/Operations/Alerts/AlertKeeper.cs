@@ -45,7 +45,7 @@ internal sealed partial class AlertKeeper(
 
     private Dictionary<(string Gateway, long Heartbeat), int> _silent = [];
     private Dictionary<string, ProblemAbsence> _absent = [];
-    private IReadOnlyDictionary<string, (string Expression, TimeSpan After)>? _conditions;
+    private HealthEvaluation? _evaluation;
     private Dictionary<(string Rule, string? Subject), AlertPeak?> _peaks = [];
     private Task _writing = Task.CompletedTask;
     private long _rounds;
@@ -217,7 +217,7 @@ internal sealed partial class AlertKeeper(
 
         if (verdict is { Fires: true, IsUnknown: false, Problem: var current } && view.State != AlertStates.Resolved)
         {
-            alert = alert with { Condition = ConditionOf(view.Rule) };
+            alert = alert with { Condition = AlertRecord.ConditionOf(RuleOf(view)) };
             var isRegraded = current.Severity != view.Problem.Severity || alert.IsWorsenedBy(current);
             if (view.State == AlertStates.Firing && isRegraded)
             {
@@ -237,7 +237,7 @@ internal sealed partial class AlertKeeper(
                 State = AlertStates.Resolved,
                 // A gateway that takes over an alert may never have seen its problem, so it does not know the end.
                 ResolvedAt = absence.Ending.Code == AlertEndings.Unobserved ? now : absence.Since,
-                Ending = absence.EndingOf(alert, ConditionOf(view.Rule), incidents.RepairsOf(view)),
+                Ending = absence.EndingOf(alert, RuleOf(view), incidents.RepairsOf(view)),
             },
             (AlertStates.Firing, _) when _rounds % PeakRounds == 0 => WithPeak(view),
             (AlertStates.Resolved, >= KeepRounds) when isDelivered || now - view.ResolvedAt > TimeSpan.FromDays(1) => null,
@@ -274,8 +274,7 @@ internal sealed partial class AlertKeeper(
         !Cluster.HasLeader && alert.View.State == AlertStates.Firing
         && verdict is { Fires: true, IsUnknown: false } && alert.IsWorsenedBy(verdict.Problem);
 
-    private string? ConditionOf(string rule) =>
-        _conditions?.GetValueOrDefault(rule) is { Expression: not null } found ? RecordRow.KeyOf($"{found}") : null;
+    private HealthRule? RuleOf(AlertView alert) => _evaluation?.RuleOf(alert.Rule, alert.Problem);
 
     /// <summary>Alertmanager is left out, because it receives each firing alert again every minute.</summary>
     private ImmutableDictionary<string, string> Raised(ImmutableDictionary<string, string> told) => told.SetItems(

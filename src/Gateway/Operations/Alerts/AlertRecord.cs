@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Alerts;
 
@@ -54,6 +55,9 @@ internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDict
     /// <summary>The pagers' keys that have been acknowledged, each after the name of its channel.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? AcknowledgedKeys { get; init; }
+
+    /// <summary>The value of <see cref="Condition"/>; null without a rule.</summary>
+    public static string? ConditionOf(HealthRule? rule) => rule is null ? null : RecordRow.KeyOf(rule.Condition);
 
     public bool HasAcknowledged(string channel, string key) =>
         Told.GetValueOrDefault(channel) == Acknowledged && AcknowledgedKeys?.Contains($"{channel} {key}") == true;

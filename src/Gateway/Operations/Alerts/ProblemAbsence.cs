@@ -42,19 +42,18 @@ internal readonly record struct ProblemAbsence(int Rounds, DateTimeOffset Since,
     /// Corrects the ending by what the gateways share, because one gateway does not observe every change of a rule or
     /// every action. It is called when the alert is resolved, so that replication has had some seconds.
     /// </summary>
-    /// <param name="condition">The rule's present <see cref="AlertRecord.Condition"/>.</param>
+    /// <param name="rule">The rule as it now applies to the alert's object; null if it is disabled or deleted.</param>
     /// <param name="repairs">The repairs of the alert, at all gateways.</param>
-    public AlertEnding EndingOf(AlertRecord alert, string? condition, IEnumerable<IncidentEntry> repairs)
+    public AlertEnding EndingOf(AlertRecord alert, HealthRule? rule, IEnumerable<IncidentEntry> repairs)
     {
         if (Ending.Code != AlertEndings.Cleared)
         {
             return Ending;
         }
 
-        if (alert.Condition is not null && condition is not null && alert.Condition != condition)
+        if (alert.Condition is not null && rule is not null && alert.Condition != AlertRecord.ConditionOf(rule))
         {
-            var rule = alert.View.Rule;
-            return new(AlertEndings.RuleChanged, $"The rule {rule} was changed. Its condition may still hold.");
+            return HealthEvaluation.EndingByChange(rule);
         }
 
         // A connected consumer does not show that it has processed the backlog. Claiming entries even creates one.

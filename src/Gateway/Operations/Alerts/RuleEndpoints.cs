@@ -34,22 +34,32 @@ internal static class RuleEndpoints
         var managed = rules.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false).CatchesUp();
         managed.MapCommand(HttpMethods.Put, Routes.AlertRules + "/{name}", PutAlertRule,
                 ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
-            .Ignores(DryRunQuery.FormerlyIgnored)
+            .Ignores(DryRunQuery.FormerlyIgnored, "keepMs")
+            .Rejects("overrides")
             .AcceptsBack(typeof(HealthProblem));
         managed.MapCommand(
             HttpMethods.Delete, Routes.AlertRules + "/{name}", DeleteAlertRule, ApiProblems.RevisionMismatch);
+        OverrideEndpoints.Map(managed);
     }
 
     /// <summary>Lists the alert rules, most severe first. Each has a status that shows whether it can fire.</summary>
-    private static Ok<Page<AlertRuleView>> ListAlertRules(ClusterClient cluster, SeriesSampler sampler, AlertOrigin origin, HttpContext context)
+    private static Ok<Page<AlertRuleView>> ListAlertRules(
+        ClusterClient cluster, SeriesSampler sampler, OverrideStatus status, AlertOrigin origin, HttpContext context)
     {
         // The revisions are read first, so that none is newer than the rule that it is shown with.
         var revisions = RuleBook.Written.Revisions(cluster);
+        var overrides = RuleOverrides.Stored.Read(cluster).Values
+            .Select(each => each.Value with { Revision = each.Revision })
+            .OrderBy(each => each.Subject, StringComparer.Ordinal)
+            .ToLookup(each => each.Rule);
         var rules = from rule in RuleBook.Read(cluster)
                     where rule.Kind != ProblemKinds.Custom || context.Rights().SeesProblem(rule.Kind, $"{rule.Name} {Threshold.Parse(rule.Expression)?.Measure}")
+                    let visible = overrides[rule.Name].Where(each => context.Rights().SeesProblem(each.Rule, each.Subject)).ToList()
                     select ViewOf(rule, sampler, origin, context) with
                     {
                         Revision = revisions.GetValueOrDefault(rule.Name),
+                        Overrides = visible.Count > 0 ? status.Of(rule, visible, context.Rights()) : null,
+                        HiddenOverrides = overrides[rule.Name].Count() - visible.Count,
                     };
         return TypedResults.Ok(new Page<AlertRuleView>([.. rules], null));
     }
@@ -114,7 +124,11 @@ internal static class RuleEndpoints
             request.Advice ?? basis?.Advice ?? "",
             request.ForMs ?? (long?)basis?.After.TotalMilliseconds ?? 0,
             request.Expression ?? (basis?.Expression == builtIn?.Expression ? null : basis?.Expression),
-            request.Enabled ?? basis?.Enabled ?? true);
+            request.Enabled ?? basis?.Enabled ?? true)
+        {
+            KeepsGrace = request.KeepsGrace ?? basis?.KeepsGrace ?? false,
+        };
+        Require("keepsGrace", builtIn is not null || !written.KeepsGrace, "applies only to a built-in rule");
         Names.RequireText("advice", written.Advice, Names.MaxBytes);
         Names.RequireText("expression", written.Expression ?? "", MaxExpressionBytes);
         Durations.Require("forMs", written.ForMs, 0, DayMs);
@@ -139,7 +153,7 @@ internal static class RuleEndpoints
         return precondition.Write(put, (CommandResult.Done _) => view with { Revision = put.RevisionAfter(cluster) });
     }
 
-    /// <summary>Deletes a custom alert rule, or resets a built-in rule to its defaults.</summary>
+    /// <summary>Deletes a custom alert rule, or resets a built-in rule to its defaults. Its overrides remain.</summary>
     private static Execute<DeletedResponse> DeleteAlertRule(
         SegmentName name, Precondition precondition, ClusterClient cluster)
     {
@@ -177,6 +191,7 @@ internal static class RuleEndpoints
                 : AlertRuleStatuses.Active,
             StatusDetail = obstacle ?? (replacesBuiltIn ? ReplacesBuiltIn : null),
             Runbook = origin.RunbookOf(rule.Kind, context.Request),
+            KeepsGrace = rule.KeepsGrace,
             Defaults = selector is null ? DefaultsOf(HealthRules.All.First(builtIn => builtIn.Name == rule.Name)) : null,
         };
     }

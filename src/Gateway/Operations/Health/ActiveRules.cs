@@ -1,5 +1,4 @@
 using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.Health;
 
@@ -8,14 +7,18 @@ internal sealed class ActiveRules(ClusterClient cluster, AlertFiles files)
 {
     private readonly LocalCopy<Dictionary<string, PutAlertRuleRequest>> _known = files.Open("rules", new Dictionary<string, PutAlertRuleRequest>());
     private readonly Func<ClusterClient, Dictionary<string, Shared<PutAlertRuleRequest>>?> _changed = RuleBook.Written.Watch();
+    private readonly LocalCopy<AlertOverrideView[]> _knownOverrides = files.Open<AlertOverrideView[]>("overrides", []);
+    private readonly Func<ClusterClient, Dictionary<string, Shared<AlertOverrideView>>?> _changedOverrides =
+        RuleOverrides.Stored.Watch();
 
     /// <summary>Most severe first.</summary>
-    public List<HealthRule> Read() => !cluster.IsReplaying ? RuleBook.Read(cluster) :
-    [
-        .. _known.Value.Select(rule => RuleBook.Of(rule.Key, rule.Value)).OfType<HealthRule>().UnionBy(HealthRules.All, rule => rule.Name)
-            .OrderByDescending(rule => TimelineQuery.Rank(rule.Severity)),
-    ];
+    public List<HealthRule> Read() => !cluster.IsReplaying ? RuleBook.Read(cluster)
+        : RuleBook.Merge(_known.Value.Select(rule => RuleBook.Of(rule.Key, rule.Value)), _knownOverrides.Value);
 
     /// <summary>Stores the current rules for the next replay.</summary>
-    public void Cache() => _known.Update(known => _changed(cluster)?.ToDictionary(rule => rule.Key, rule => rule.Value.Value) ?? known);
+    public void Cache()
+    {
+        _known.Update(known => _changed(cluster)?.ToDictionary(rule => rule.Key, rule => rule.Value.Value) ?? known);
+        _knownOverrides.Update(known => _changedOverrides(cluster)?.Values.Select(each => each.Value).ToArray() ?? known);
+    }
 }

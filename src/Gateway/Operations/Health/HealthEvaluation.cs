@@ -55,8 +55,14 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
             return View.IsLoading;
         }
 
-        return !Quiet.ContainsKey(new(rule, problem.Subject)) && answer.IsUnknown(problem);
+        return !Quiet.ContainsKey(new(rule, problem.Subject)) && !IsOff(rule, problem) && answer.IsUnknown(problem);
     }
+
+    /// <summary>Whether an override turns a rule off for the object of a problem.</summary>
+    public bool IsOff(string rule, HealthProblem problem) => RuleOf(rule, problem) is { Enabled: false };
+
+    /// <summary>A rule as it applies to the object of a problem; null if the rule is disabled or deleted.</summary>
+    public HealthRule? RuleOf(string rule, HealthProblem problem) => Rules.GetValueOrDefault(rule)?.For(problem);
 
     /// <summary>Whether a reading after some time shows the end of a problem that has no verdict.</summary>
     public bool HasEnded(ProblemKey key, DateTimeOffset after)
@@ -75,27 +81,51 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
         return !answer.IsUnknown(problem) && answer.Facts!.ReadAt(problem) > after;
     }
 
-    /// <summary>The rules whose threshold or delay differs from that of the previous evaluation.</summary>
-    public IReadOnlyList<string> Changed { get; init; } = [];
+    /// <summary>The enabled rules by name.</summary>
+    public IReadOnlyDictionary<string, HealthRule> Rules { get; init; } = new Dictionary<string, HealthRule>();
 
-    /// <summary>The expression and the delay of each enabled rule.</summary>
-    public IReadOnlyDictionary<string, (string Expression, TimeSpan After)>? Conditions { get; init; }
+    /// <summary>The <see cref="Rules"/> of the previous evaluation.</summary>
+    public IReadOnlyDictionary<string, HealthRule> EarlierRules { get; init; } = new Dictionary<string, HealthRule>();
+
+    public HighestMeasures Highest { get; init; } = new();
+
+    /// <summary>The ending of an alert that a change of its rule or of an override has ended.</summary>
+    /// <param name="rule">As it now applies to the alert's object.</param>
+    public static AlertEnding EndingByChange(HealthRule rule)
+    {
+        var change = rule.Applied switch
+        {
+            null => "changed",
+            { Enabled: false } => "turned off for this object by an override",
+            _ => "adjusted for this object by an override",
+        };
+        return new(AlertEndings.RuleChanged, $"The rule {rule.Name} was {change}. Its condition may still hold.");
+    }
 
     /// <summary>Whether a problem is only absent because a worse one of the same object has replaced it.</summary>
     public bool HasWorsened(HealthProblem problem) => problem.Info.WorsensTo.Any(kind =>
         !Quiet.ContainsKey(new(kind, problem.Subject))
-        && Answers.GetValueOrDefault(kind)?.Findings.Any(found => found.Target.Subject == problem.Subject) == true);
+        && Answers.TryGetValue(kind, out var worse)
+        && (worse.Findings.Any(found => found.Target.Subject == problem.Subject)
+
+            // An override of the worse rule is no recovery.
+            || (worse.Tolerated.Contains(problem.Subject) && RuleOf(kind, problem)?.Applied is not null)));
 
     public AlertEvidence? EvidenceOf(AlertView alert) => Answers.GetValueOrDefault(alert.Rule)?.Facts?.EvidenceOf(alert.Problem);
 
     /// <summary>Describes the end of an alert whose problem is absent for the first time.</summary>
     public AlertEnding EndingOf(AlertView alert)
     {
-        var isEnabled = Answers.TryGetValue(alert.Rule, out var answer);
-        if (!isEnabled || Changed.Contains(alert.Rule))
+        if (!Answers.TryGetValue(alert.Rule, out var answer) || RuleOf(alert.Rule, alert.Problem) is not { } rule)
         {
-            var change = isEnabled ? "changed" : "disabled or deleted";
-            return new(AlertEndings.RuleChanged, $"The rule {alert.Rule} was {change}. Its condition may still hold.");
+            var message = $"The rule {alert.Rule} was disabled or deleted. Its condition may still hold.";
+            return new(AlertEndings.RuleChanged, message);
+        }
+
+        var earlier = EarlierRules.GetValueOrDefault(alert.Rule)?.For(alert.Problem) ?? rule;
+        if (!rule.Enabled || rule.Condition != earlier.Condition)
+        {
+            return EndingByChange(rule);
         }
 
         // If an operator has removed a wave, the older failures that remain are not why its alert ends.
@@ -106,7 +136,7 @@ internal sealed record HealthEvaluation(ProblemsView View, IReadOnlyList<Verdict
             return quiet.Quiet!;
         }
 
-        return answer!.Facts?.EndingOf(alert.Problem) ?? AlertEndings.Plain;
+        return answer.Facts?.EndingOf(alert.Problem) ?? AlertEndings.Plain;
     }
 }
 
@@ -120,21 +150,34 @@ internal sealed record RuleAnswer(AreaFacts? Facts, IReadOnlyList<Finding> Findi
     /// <summary>The kind of the rule's problems.</summary>
     public string Kind { get; private init; } = "";
 
-    /// <summary>The subjects of the findings that only a raised threshold leaves out.</summary>
+    /// <summary>The subjects of the findings that only a raised threshold or an override leaves out.</summary>
     public HashSet<string?> Tolerated { get; private init; } = [];
 
     public static RuleAnswer Of(HealthRule rule, AreaFacts facts)
     {
+        facts = facts with { Overrides = rule.Overrides };
         var threshold = Threshold.Parse(rule.Expression);
-        var meets = rule.Find(facts).ToLookup(found => threshold is null ? true : threshold.Decide(found.Compared));
+        var meets = rule.Find(facts).ToLookup(Meets);
         var undecided = meets[true].Where(found => found.IsUnknown).Concat(meets[null]);
-        var preset = Threshold.Parse(ProblemKindInfo.Of(rule.Kind).Expression);
+        var preset = Threshold.DefaultOf(rule.Kind);
         var tolerated = meets[false].Where(found => preset?.Decide(found.Compared) == true);
         return new(facts, [.. meets[true]], [.. undecided.Select(found => found.Target.Subject)])
         {
             Kind = rule.Kind,
             Tolerated = [.. tolerated.Select(found => found.Target.Subject)],
         };
+
+        bool? Meets(Finding found)
+        {
+            var applied = rule.For(found.Target);
+            if (!applied.Enabled || found.Compared.Value <= applied.Floor)
+            {
+                return false;
+            }
+
+            var own = applied.Expression == rule.Expression ? threshold : Threshold.Parse(applied.Expression);
+            return own is null ? true : own.Decide(found.Compared);
+        }
     }
 
     public bool IsUnknown(HealthProblem problem) =>

@@ -31,8 +31,9 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     private static readonly TimeSpan ReadingDelay = TimeSpan.FromSeconds(2);
 
     private readonly WaveReview _waves = new();
+    private readonly HighestMeasures _highest = new();
     private Dictionary<(string Rule, string? Subject), HealthProblem> _undated = [];
-    private Dictionary<string, (string Expression, TimeSpan After)> _conditions = [];
+    private Dictionary<string, HealthRule> _rules = [];
 
     public HealthEvaluation Judge(HealthFacts facts)
     {
@@ -50,14 +51,14 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             .GroupBy(problem => (problem.Kind, problem.Severity)).ToList();
         var counts = kinds.ConvertAll(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Count()));
         var view = new ProblemsView(facts.Now, [.. kinds.SelectMany(kind => kind)], counts) { IsLoading = facts.IsLoading };
-        var conditions = rules.ToDictionary(rule => rule.Name, rule => (rule.Expression, rule.After));
-        var changed = _conditions.Except(conditions).Select(rule => rule.Key).ToList();
-        _conditions = conditions;
+        var earlier = _rules;
+        _rules = rules.ToDictionary(rule => rule.Name);
         return new(view, verdicts)
         {
             Answers = answers,
-            Changed = changed,
-            Conditions = conditions,
+            Rules = _rules,
+            EarlierRules = earlier,
+            Highest = _highest,
             Quiet = all.Where(verdict => verdict.Quiet is not null).DistinctBy(verdict => verdict.Key)
                 .ToDictionary(verdict => verdict.Key),
             Dormant = [.. all.Where(verdict => verdict.IdleSince is not null).Select(DormantOf)],
@@ -79,11 +80,9 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
 
         var isUnconfirmed = rule.After > TimeSpan.Zero && seenUntil - problem.Since < rule.After;
 
-        var info = problem.Info;
-        var isTuned = rule.After < info.After || rule.Expression != info.Expression;
         var graceFrom = found.GraceFrom > problem.Since ? found.GraceFrom.Value : problem.Since;
-        var isRoutine = !isTuned && found.Grace > TimeSpan.Zero && seenUntil < graceFrom + found.Grace
-            && facts.Now < problem.Since + Finding.MaxGrace;
+        var isRoutine = found.Grace > TimeSpan.Zero && seenUntil < graceFrom + found.Grace
+            && facts.Now < problem.Since + Finding.MaxGrace && rule.HasGrace;
 
         var stall = facts.Areas.OfType<GatewayFacts>().FirstOrDefault()?.Stall;
         var mayBeOwnStall = facts.Now - stall?.EndedAt < StallWatch.Recovery && rule.Kind != ProblemKinds.GatewayStalled;
@@ -220,15 +219,21 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
     }
 
     /// <summary>Unknown neither raises an alert, nor lets a pending one fire, nor ends one that is open.</summary>
-    private IEnumerable<Verdict> VerdictsOf(HealthRule rule, RuleAnswer answer, IEnumerable<AlertView> open, HealthFacts facts)
+    private IEnumerable<Verdict> VerdictsOf(HealthRule general, RuleAnswer answer, IEnumerable<AlertView> open, HealthFacts facts)
     {
         var now = facts.Now;
         var alerts = open.ToLookup(alert => alert.Problem.Subject);
         var unconfirmed = alerts.Select(same => same.Key).ToHashSet();
         foreach (var found in answer.Findings.Where(found => !found.IsUnknown || alerts.Contains(found.Target.Subject)))
         {
+            var rule = general.For(found.Target);
             var subject = found.Target.Subject;
             var alert = alerts[subject].FirstOrDefault();
+            if (alert is not null && found.Compared.Value < double.MaxValue && Threshold.DefaultOf(rule.Kind) is not null)
+            {
+                _highest.Observe(rule.Name, found.Target, found.Compared.Value, now);
+            }
+
             var earlier = alert?.Problem ?? _undated.GetValueOrDefault((rule.Name, subject));
             var note = facts.NoteOf(new(rule.Name, subject));
 
@@ -264,10 +269,10 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
             yield return WithStart(verdict, found, isFiring ? alert : null);
         }
 
-        var kept = unconfirmed.Select(subject => alerts[subject].First());
+        var kept = unconfirmed.Select(subject => alerts[subject].First()).Where(alert => general.For(alert.Problem).Enabled);
         foreach (var alert in kept.Where(alert => answer.IsUnknown(alert.Problem) || IsHidden(alert.Problem, answer, facts)))
         {
-            yield return Continued(rule, alert);
+            yield return Continued(general, alert);
         }
     }
 }

@@ -18,6 +18,9 @@ internal abstract record AreaFacts
     /// <summary>The open alerts of the evaluated rule. <see cref="HealthJudge"/> sets them.</summary>
     public IEnumerable<AlertView> Open { get; init; } = [];
 
+    /// <summary>The overrides of the evaluated rule. <see cref="RuleAnswer.Of"/> sets them.</summary>
+    public IReadOnlyList<AlertOverrideView> Overrides { get; init; } = [];
+
     /// <summary>When the mirror was read, if the facts can come from an earlier round.</summary>
     public DateTimeOffset? ScannedAt { get; init; }
 
@@ -53,6 +56,42 @@ internal sealed record HealthRule(
     public string Name { get; init; } = Kind;
 
     public bool Enabled { get; init; } = true;
+
+    /// <inheritdoc cref="AlertRuleView.KeepsGrace"/>
+    public bool KeepsGrace { get; init; }
+
+    /// <summary><see cref="RuleOverrides.For(HealthRule, ProblemTarget)"/> applies them to an object.</summary>
+    public IReadOnlyList<AlertOverrideView> Overrides { get; init; } = [];
+
+    /// <summary>The override that has been applied; null if the rule has its own values.</summary>
+    public AlertOverrideView? Applied { get; init; }
+
+    /// <summary>A finding must exceed this value, besides meeting the expression.</summary>
+    public double? Floor { get; init; }
+
+    /// <summary>Changes with everything that can end an alert. Alerts store a digest of it, so its form is fixed.</summary>
+    public string Condition => (Enabled, Floor) switch
+    {
+        (false, _) => "off",
+        (_, null) => $"{(Expression, After)}",
+        _ => FormattableString.Invariant($"{(Expression, After)} {Floor}"),
+    };
+
+    /// <summary>Whether an alert waits during routine work. It does not if a user has requested earlier alerts.</summary>
+    public bool HasGrace
+    {
+        get
+        {
+            var info = ProblemKindInfo.Of(Kind);
+            if (After < info.After)
+            {
+                return false;
+            }
+
+            return Expression == info.Expression
+                || (KeepsGrace && Threshold.Parse(Expression)?.IsWithin(Threshold.DefaultOf(Kind)) == true);
+        }
+    }
 }
 
 /// <summary>Joins each declaration in <see cref="ProblemKinds"/> with its method.</summary>

@@ -21,8 +21,14 @@ internal static class RuleBook
         """.Split();
 
     /// <summary>The worst first. A custom rule replaces the built-in rule of its name.</summary>
-    public static List<HealthRule> Read(ClusterClient cluster) =>
-        [.. Written.Read(cluster).Select(rule => Of(rule.Key, rule.Value.Value)).OfType<HealthRule>().UnionBy(HealthRules.All, rule => rule.Name).OrderByDescending(rule => TimelineQuery.Rank(rule.Severity))];
+    public static List<HealthRule> Read(ClusterClient cluster) => Merge(
+        Written.Read(cluster).Select(rule => Of(rule.Key, rule.Value.Value)),
+        RuleOverrides.Stored.Read(cluster).Values.Select(each => each.Value));
+
+    /// <summary>As <see cref="Read"/>, from the given records.</summary>
+    public static List<HealthRule> Merge(IEnumerable<HealthRule?> written, IEnumerable<AlertOverrideView> overrides) =>
+        written.OfType<HealthRule>().UnionBy(HealthRules.All, rule => rule.Name)
+            .OrderByDescending(rule => TimelineQuery.Rank(rule.Severity)).With(overrides);
 
     /// <summary>
     /// The built-in rule that an expression under this name changes; null if the expression makes a custom rule.
@@ -45,14 +51,29 @@ internal static class RuleBook
             ({ } builtIn, _) when builtIn.Expression == (written.Expression ?? builtIn.Expression) => builtIn,
             _ => null,
         };
-        return rule is null ? null : rule with { Severity = written.Severity, After = TimeSpan.FromMilliseconds(written.ForMs), Advice = written.Advice, Enabled = written.Enabled };
+        return rule is null ? null : rule with
+        {
+            Severity = written.Severity,
+            After = TimeSpan.FromMilliseconds(written.ForMs),
+            Advice = written.Advice,
+            Enabled = written.Enabled,
+            KeepsGrace = written.KeepsGrace,
+        };
     }
 }
 
 /// <summary>An expression that compares a series, or something of the state, with a number.</summary>
 internal sealed partial record Threshold(string Measure, string Comparison, double Limit)
 {
+    private static readonly Dictionary<string, Threshold?> Defaults =
+        ProblemKindInfo.All.ToDictionary(kind => kind.Name, kind => Parse(kind.Expression));
+
     public SeriesSelector? Series => SeriesSelector.Parse(Measure);
+
+    public string Text => FormattableString.Invariant($"{Measure} {Comparison} {Limit:0.###############}");
+
+    /// <summary>The threshold of an unchanged built-in rule; null if it has none.</summary>
+    public static Threshold? DefaultOf(string kind) => Defaults.GetValueOrDefault(kind);
 
     public static Threshold? Parse(string? expression) => Form().Match(expression ?? "") is { Success: true, Groups: var parts }
         ? new(parts[1].Value.Trim(), parts[2].Value, double.Parse(parts[3].Value, CultureInfo.InvariantCulture))
@@ -67,6 +88,10 @@ internal sealed partial record Threshold(string Measure, string Comparison, doub
         "==" => value == Limit,
         _ => value != Limit,
     };
+
+    /// <summary>Whether every value that meets this threshold also meets another.</summary>
+    public bool IsWithin(Threshold? other) =>
+        other?.Comparison[0] == Comparison[0] && (other.Holds(Limit) || (other.Limit == Limit && !Holds(Limit)));
 
     /// <returns>Null if the estimate cannot decide. A lower bound decides only if every greater value agrees.</returns>
     public bool? Decide(Estimate estimate)

@@ -80,7 +80,7 @@ internal sealed class OpenIncidentReader(
 
     private PendingAlert PendingOf(Verdict verdict, RegionState state)
     {
-        var delay = state.Evaluation.Conditions?.GetValueOrDefault(verdict.Rule).After ?? TimeSpan.Zero;
+        var delay = state.Evaluation.RuleOf(verdict.Rule, verdict.Problem)?.After ?? TimeSpan.Zero;
         return new(Listed(state.Region.Keeper.ViewOf(verdict), state), verdict.Problem.Since + delay);
     }
 

@@ -10,7 +10,7 @@ internal static class RepairRules
     private static readonly string[] NoRepairs =
     [
         "stopNode", "isolateNode", "cutLink", "misbehave", "undoConflict", "putAlertRule", "deleteAlertRule",
-        "putAlertChannel", "putWorkflow", "putProcedure", "putLimit",
+        "putAlertChannel", "putWorkflow", "putProcedure", "putLimit", "putAlertOverride", "deleteAlertOverride",
     ];
 
     /// <summary>The beginnings of the operations that are audited although they only read.</summary>

@@ -189,6 +189,18 @@ public sealed record AlertRuleView(string Name, string Expression, long ForMs, s
     /// <summary>The value for <c>If-Match</c> in a change or a deletion. 0 for an unchanged built-in rule.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
+
+    /// <summary>True if the rule still waits during routine work although its threshold has been relaxed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsGrace { get; init; }
+
+    /// <summary>The overrides that the caller may read, by subject. Present only in the list of rules, if there are any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AlertOverrideView>? Overrides { get; init; }
+
+    /// <summary>The number of further overrides, whose objects the caller may not read. Absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int HiddenOverrides { get; init; }
 }
 
 /// <summary>A built-in rule without any changes.</summary>
@@ -216,7 +228,12 @@ public static class AlertRuleStatuses
 /// </param>
 /// <param name="Enabled">Whether the rule is evaluated.</param>
 /// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
-public sealed record PutAlertRuleRequest(string Severity, string Advice, long ForMs = 0, string? Expression = null, bool Enabled = true);
+public sealed record PutAlertRuleRequest(string Severity, string Advice, long ForMs = 0, string? Expression = null, bool Enabled = true)
+{
+    /// <inheritdoc cref="UpdateAlertRuleRequest.KeepsGrace"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsGrace { get; init; }
+}
 
 /// <summary>Changes the given members of a rule. With both <c>severity</c> and <c>advice</c>, it creates or replaces the rule.</summary>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
@@ -229,7 +246,15 @@ public sealed record PutAlertRuleRequest(string Severity, string Advice, long Fo
 /// <param name="Enabled">Whether the rule is evaluated. Default for a new rule: true.</param>
 /// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
 public sealed record UpdateAlertRuleRequest(
-    string? Severity = null, string? Advice = null, long? ForMs = null, string? Expression = null, bool? Enabled = null);
+    string? Severity = null, string? Advice = null, long? ForMs = null, string? Expression = null, bool? Enabled = null)
+{
+    /// <summary>
+    /// Whether a built-in rule with a relaxed threshold still waits during routine work, so that the change cannot cause
+    /// more alerts. Default for a new or replaced rule: false.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? KeepsGrace { get; init; }
+}
 
 /// <summary>A metric that a custom rule can use.</summary>
 /// <param name="Name">The name, as in <c>/metrics</c>. A name that ends in <c>_total</c> is evaluated as a rate per second.</param>

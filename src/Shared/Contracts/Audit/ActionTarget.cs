@@ -35,6 +35,7 @@ internal sealed record ActionTarget(string Area, string? Name)
         ["lab", "links", var from, var to, ..] => new("regions", from) { Part = to },
         [var area, var name, "runs" or "docs" or "brakes", var part, ..] => new(area, name) { Part = part },
         ["", .., "followers", var name] => new("followers", name),
+        ["alerts", "rules", var rule, "overrides", _, var subject] => new("rules", rule) { Part = subject },
         ["alerts", "rules" or "channels", var name, ..] and [_, var area, ..] => new(area, name),
         ["access" or "cluster" or "consortium" or "lab" or "ledger", [.., 's'] area, var name, ..] => new(area, name),
         ["" or "access" or "alerts" or "cluster" or "consortium" or "incidents" or "ledger", ..] and [var area, ..] =>

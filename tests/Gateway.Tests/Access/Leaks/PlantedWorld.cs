@@ -227,6 +227,12 @@ public sealed partial class PlantedWorld : IAsyncLifetime
             (await Gateway.Api.PutAsync(Routes.AlertRule(rule), """{"severity":"critical","advice":"Look.","forMs":0}""")).Ok();
         }
 
+        foreach (var team in Teams)
+        {
+            var path = Routes.AlertOverride(ProblemKinds.QueueFull, AlertOverrideMatches.OneObject, NameOf(team, "own"));
+            (await Gateway.Api.PutAsync(path, """{"threshold":95}""")).Ok();
+        }
+
         var deep = """{"severity":"warning","advice":"Look.","expression":"quorate_system_depth > 0"}""";
         (await Gateway.Api.PutAsync(Routes.AlertRule("deep"), deep)).Ok();
         var pair = Gateway.Service<SystemSet>().Require(Pair);

@@ -79,12 +79,27 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     }
 
     [Fact]
+    public async Task Override_AndItsRule_AreAcceptedAsTheyAreListed()
+    {
+        const string Path = "alerts/rules/queue_full/overrides/object/*";
+        await OkAsync($"PUT {Path}", """{"threshold":95,"forMs":7000}""");
+        var rule = (await OkAsync("GET alerts/rules")).GetProperty("items").EnumerateArray()
+            .Single(each => each.GetProperty("name").ValueEquals(ProblemKinds.QueueFull));
+        var edited = With(rule.GetProperty("overrides")[0], """{"threshold":99}""");
+
+        await OkAsync("PUT alerts/rules/queue_full?dryRun=true", rule.GetRawText());
+        AssertSame(edited, (await OkAsync($"PUT {Path}", edited)).GetProperty("override"));
+        await OkAsync($"DELETE {Path}");
+    }
+
+    [Fact]
     public void EveryResource_HasATest()
     {
         // UnknownInputTests covers queues. A blob is not JSON, and no response contains the address of a channel or a system.
         // RedisValueTests covers the values of an attached Redis.
         string[] others = ["queues/*", "events:routing", "blobs/*", "alerts/channels/*", "systems/*", "systems/*/values/*"];
-        var tested = Resources.Select(row => (string)row[0]).Concat(others).Select(path => ApiDescription.Committed.Find("PUT", $"/api/v1/{path}")!.Name);
+        var tested = Resources.Select(row => (string)row[0]).Concat(others).Append("alerts/rules/*/overrides/*/*")
+            .Select(path => ApiDescription.Committed.Find("PUT", $"/api/v1/{path}")!.Name);
 
         var puts = ApiDescription.Committed.Operations.Select(each => each.Name).Where(name => name.StartsWith("PUT /api/", StringComparison.Ordinal));
 

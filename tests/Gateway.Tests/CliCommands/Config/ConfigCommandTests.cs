@@ -235,6 +235,39 @@ public sealed class ConfigCommandTests
     }
 
     [Fact]
+    public async Task Overrides_AreAppliedExportedComparedAndPruned_WithTheRules()
+    {
+        await using var site = await Site.StartAsync();
+        await site.Admin.PutQueueAsync("night batch", new());
+        await Eventually.HoldsAsync(() => site.Cluster.Service<Gateway.Systems.SystemSet>().HasStored);
+        const string Config = """
+            rules:
+              reader_behind:
+                expression: reader.lag_seconds > 600
+                keepsGrace: true
+            overrides:
+              dead_letters object night batch:
+                threshold: 2.5
+                forMs: 0
+              'jobs_failed prefix cache/bull:':
+                enabled: false
+
+            """;
+
+        (await site.ConfigAsync("apply", Config + "  node_away object n1: { threshold: 1 }"))
+            .Failed(64, "line 11, overrides.node_away object n1.threshold");
+        (await site.ConfigAsync("apply", Config)).Failed(0, "The override jobs_failed prefix cache/bull: matches no object");
+        Assert.Equal(Config, (await site.Cluster.QuorateAsync("config export rules")).Output);
+        (await site.ConfigAsync("diff", Config)).Failed(0, "matches no object");
+
+        var changed = await site.ConfigAsync("diff", Config.Replace("    threshold: 2.5\n", ""));
+        Assert.Equal((1, true), (changed.Code, changed.Output.Contains("threshold: 2.5 -> null")));
+        (await site.ConfigAsync("apply", "rules:")).Failed(0, "kept without --prune: override dead_letters object night batch");
+        (await site.ConfigAsync("apply --prune", "rules:")).Succeeded();
+        Assert.Equal("rules: {}\n", (await site.Cluster.QuorateAsync("config export rules")).Output);
+    }
+
+    [Fact]
     public async Task Caller_CannotMoveItsOnlyGrant_OrExportRulesThatItSeesInPart()
     {
         await using var site = await Site.StartAsync();

@@ -71,6 +71,8 @@ public sealed class ConfigFileTests
     [InlineData("roles:\n  a:\n    grants:\n    - area: *\n", "Write * as \"*\"")]
     [InlineData("roles:\n  a:\n    grants:\n    - prefix: #1/", "line 4, roles.a.grants[0].prefix: The value is missing")]
     [InlineData("rules:\n  a:\n    forMs: 5m", "line 3, rules.a.forMs: Expected an integer")]
+    [InlineData("overrides:\n  a object b:\n    threshold: 5k", "line 3, overrides.a object b.threshold: Expected a number")]
+    [InlineData("overrides:\n  a b: {}", "line 2, overrides.a b: Expected a rule, 'object' or 'prefix', and a subject")]
     [InlineData("rules:\n  a:\n    forMs: 010", "line 3, rules.a.forMs: Expected an integer")]
     [InlineData("rules:\n  a:\n    enabled: 0", "line 3, rules.a.enabled: Expected true or false")]
     [InlineData("rules:\n  a:\n    advice: ${P}", "line 3, rules.a.advice: Only connectionString and address can use variables")]
@@ -166,6 +168,7 @@ public sealed class ConfigFileTests
     [InlineData("accounts", "PutAccountRequest")]
     [InlineData("views", "PutSavedViewRequest")]
     [InlineData("rules", "PutAlertRuleRequest")]
+    [InlineData("overrides", "PutAlertOverrideRequest")]
     [InlineData("channels", "PutAlertChannelRequest")]
     public void Schema_HasTheMembersTypesAndValuesOfTheApi(string section, string request)
     {

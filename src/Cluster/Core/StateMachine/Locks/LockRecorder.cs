@@ -18,6 +18,8 @@ internal sealed class LockRecorder
 
     public bool Has(string name) => _histories.TryGet(name, out _);
 
+    public string? First(string prefix) => _histories.Range(prefix, null).FirstOrDefault()?.Name;
+
     /// <summary>A copy that does not change.</summary>
     public LockHistory? Get(string name) => _histories.TryGet(name, out var history) ? history.Copy(_epoch) : null;
 

@@ -47,6 +47,9 @@ public sealed partial class LockTable : StateTable
     /// <summary>What happened to a lock lately; null when nothing did, or too many others have changed since.</summary>
     public LockHistory? History(string name) => _recorder.Get(name);
 
+    /// <summary>The first name with a prefix among the locks that have a history; null if there is none.</summary>
+    public string? FirstRecent(string prefix) => _recorder.First(prefix);
+
     /// <summary>Locks by name with a prefix, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
     public IEnumerable<LockState> Range(string prefix, string? from = null) => _locks.Range(prefix, from).Where(state => !state.IsIdle);
 

@@ -73,13 +73,19 @@ internal sealed class LockRules(ClusterClient cluster, TimeProvider time) : IRul
             where item is { Holder: not null }
             where item.GaveUp > 0 || item.IsRetried
                 || (JoinedNames.Includes(alert.Peak?.Detail, item.Holder!) && item.HeldSince <= alert.Peak?.At)
-            select FindingOf(item, alert.Problem.Since, double.MaxValue);
-        var awaited =
-            from item in facts.Locks
-            let waited = facts.Now - item.Since
-            let times = new[] { waited / item.UsualWait, (facts.Now - item.HeldSince) / item.UsualHold }.Max() ?? waited / DefaultWait
-            select FindingOf(item, item.Since, times);
+
+            // A threshold for this very lock also decides about an alert that fires already.
+            let hasThreshold = OverrideScope.MostSpecific(facts.Overrides, Named(item.Name))?.Threshold is not null
+            let times = hasThreshold ? TimesUsual(item, alert.Problem.Since, facts.Now) : double.MaxValue
+            select FindingOf(item, alert.Problem.Since, times);
+        var awaited = facts.Locks.Select(item => FindingOf(item, item.Since, TimesUsual(item, item.Since, facts.Now)));
         return stillHeld.UnionBy(awaited, found => found.Target.Subject);
+    }
+
+    private static double TimesUsual(LockFacts item, DateTimeOffset since, DateTimeOffset now)
+    {
+        var waited = now - since;
+        return new[] { waited / item.UsualWait, (now - item.HeldSince) / item.UsualHold }.Max() ?? waited / DefaultWait;
     }
 
     private static Finding FindingOf(LockFacts item, DateTimeOffset since, double times)

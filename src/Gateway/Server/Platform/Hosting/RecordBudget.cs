@@ -40,6 +40,7 @@ internal static class RecordBudget
     public static readonly RecordLimit Alerts = new("alert/", Unlimited, Leaves: 256 * KiB);
 
     public static readonly RecordLimit Rules = new("rule/", Unlimited, Reserve);
+    public static readonly RecordLimit RuleOverrides = new("rule-override/", 384 * KiB, Reserve);
     public static readonly RecordLimit Views = new("view/", Unlimited, Reserve);
     public static readonly RecordLimit Leases = new("consume/", 1536 * KiB, Reserve);
     public static readonly RecordLimit Incidents = new("incident/", 1024 * KiB, Reserve);
@@ -63,7 +64,7 @@ internal static class RecordBudget
     public static readonly RecordLimit[] All =
     [
         Systems, Channels, PayloadPolicies, Heartbeats, LastResolved, LastBackup, Silences, Alerts, Rules, Views,
-        Leases, ProblemNotes, Gateways, Observations, EndedSessions,
+        Leases, ProblemNotes, Gateways, Observations, EndedSessions, RuleOverrides,
         Incidents, Schedules, Reach, ReplayCheckpoints, OffsetChanges, KnownKeys, JobPreviews, JobOperations,
     ];
 
