@@ -110,8 +110,9 @@ public sealed class UpgradeTests : IAsyncLifetime
             EventuallyAsync(async () => (await gateway.Http.GetStringAsync($"/api/v1/{path}")).Contains(text), $"{path} shows {text}");
     }
 
+    /// <summary>It waits for two rollups, which takes 2 minutes. Therefore only the release check runs it.</summary>
     [EarlierVersionFact(needsPostgres: true)]
-    public async Task ReleasedGateway_sharesPostgres_withChecksummedBlocks()
+    public async Task ArchiveInPostgres_withChecksummedBlocks_isSharedWithTheRelease()
     {
         // The first byte of a block is 2 if it has a checksum. Pending batches have the step 0.
         const string Sealed = "get_byte(data, 0) = 2";
