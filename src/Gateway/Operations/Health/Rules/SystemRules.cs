@@ -234,6 +234,12 @@ internal sealed class SystemRules(SystemSet systems, SystemReach reach, GatewayI
     private static string UnreachableOf(SystemPicture system)
     {
         var members = system.Rows[SystemFacets.Members].Where(row => row.State == SystemStates.Unreachable).ToList();
+        if (members is [{ Condition: NodeConditions.NotReachable } first, ..])
+        {
+            var names = string.Join(", ", members.Select(row => row.Name));
+            return $" {names} {(members.Count == 1 ? "is" : "are")} {StateWords.Of(first)}.";
+        }
+
         return members switch
         {
             [] => "",
