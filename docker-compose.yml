@@ -49,6 +49,7 @@ x-gateway: &gateway
     Systems__redis: "redis://redis:6379?dormant=1d&allow=keys,tail,release-lock,replay,reset-offsets,\
       claim-entries,ack-entries,\
       retry-jobs,run-jobs,rerun-jobs,add-job,edit-job,delete-jobs,pause-queue,resume-queue,quiet-worker,remove-schedule,\
+      kill-jobs,remove-queue,\
       create-key,edit-key,rename-key,expire-key,delete-key,publish"
     Systems__kafka: "kafka://kafka:9092?dormant=1d&allow=tail,publish,replay,reset-offsets,delete-offsets,delete-group,\
       create-topic,add-partitions,set-retention,configure-topic,delete-records,delete-topic"

@@ -53,7 +53,7 @@ public sealed class IncidentTests : IDisposable
         await tab.ShootAsync("incident-quorum-restored", fullPage: true);
         await Expect(tab.TestId("incident-timeline")).Not.ToContainTextAsync("config/limit");
         await tab.TestId("incident-nearby-toggle").ClickAsync();
-        await Expect(tab.TestId("incident-entry").Filter(new() { HasText = "config/limit" }).First).ToContainTextAsync("Near in time");
+        await Expect(tab.TestId("incident-entry").Filter(new() { HasText = "config/limit" }).First).ToContainTextAsync("Same period");
         var download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.TestId("incident-export").ClickAsync());
         Assert.Contains("The rack lost power", await File.ReadAllTextAsync((await download.PathAsync())!), StringComparison.Ordinal);
     }

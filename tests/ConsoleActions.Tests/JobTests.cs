@@ -74,6 +74,35 @@ public sealed class JobTests(OneNode gateway) : SystemTest(gateway), IClassFixtu
     }
 
     [RedisFact]
+    public async Task RetryingJob_IsMovedToTheDeadSet()
+    {
+        var redis = await StartRedisAsync();
+        await redis.SayAsync("SADD queues mail", """ZADD retry 4000000000 {"jid":"1","class":"A","args":[],"queue":"mail"}""");
+        await AttachAsync($"redis://{redis.Address}", KillJobs);
+        await OpenAsync(Dashboard.Model.Addresses.JobQueue($"{Name}/sidekiq:mail", JobStates.Retrying));
+        See("job-row");
+
+        Act("jobs-kill-jobs");
+
+        SeeExactly("jobs-failed", "1");
+        Assert.Equal("0", (await redis.SayAsync("ZCARD retry")).Trim());
+    }
+
+    [RedisFact]
+    public async Task UnusedQueue_IsRemoved()
+    {
+        var redis = await StartRedisAsync();
+        await redis.SayAsync("HSET bull:mail:meta version bullmq:6.0.0", "SET bull:mail:id 7");
+        await AttachAsync($"redis://{redis.Address}", RemoveQueue);
+        await OpenAsync(Dashboard.Model.Addresses.JobQueue($"{Name}/bull:mail"));
+
+        Act("act-remove-queue");
+
+        SeeNo("jobs-figures");
+        Assert.Equal("0", (await redis.SayAsync("DBSIZE")).Trim());
+    }
+
+    [RedisFact]
     public async Task CeleryTask_IsRevoked_OnceTheWatchThatItsPageOffersIsEnabled()
     {
         var redis = await StartRedisAsync();

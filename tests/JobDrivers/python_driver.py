@@ -48,6 +48,9 @@ class Rq:
         retry = self.rq.Retry(max=1_000_000, interval=seconds)
         self.queue.enqueue("python_driver.send", "persistent", f"down for {seconds} s", retry=retry)
 
+    def queues(self):
+        return [queue.name for queue in self.rq.Queue.all(self.redis)]
+
     def traced(self, label, error):
         return self.queue.enqueue("python_driver.send", label, error, retry=self.rq.Retry(max=1)).id
 
@@ -122,6 +125,8 @@ def serve(library):
             reply = library.add(request["label"], request["error"], request["isDelayed"])
         elif request["command"] in ("soon", "backoff"):
             getattr(library, request["command"])(request["label"], request["error"])
+        elif request["command"] == "queues":
+            reply = library.queues()
         elif request["command"] == "late":
             library.late(request["due"])
         elif request["command"] == "persistent":

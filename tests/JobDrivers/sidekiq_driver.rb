@@ -48,6 +48,14 @@ if $PROGRAM_NAME == __FILE__
           ready: Sidekiq::Queue.new("mail").size, delayed: Sidekiq::ScheduledSet.new.size, active: Sidekiq::WorkSet.new.size,
           failed: Sidekiq::DeadSet.new.size, workers: Sidekiq::ProcessSet.new.size
         }
+      when "queues"
+        Sidekiq::Queue.all.map(&:name)
+      when "retries"
+        Sidekiq::RetrySet.new.map(&:jid)
+      when "dead"
+        Sidekiq::DeadSet.new.map { |job| {id: job.jid, error: job["error_message"], age: Time.now - job.at} }
+      when "revive"
+        Sidekiq::DeadSet.new.retry_all
       when "quieted"
         Sidekiq::ProcessSet.new.count(&:stopping?)
       when "start"

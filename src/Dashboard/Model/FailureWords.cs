@@ -55,12 +55,7 @@ internal static class FailureWords
     /// <summary>Follows the translated sentence of a problem. The gateway's English sentence has the times.</summary>
     public static string? Sentence(HealthProblem problem, Text text)
     {
-        if (RetryWave.IsIn(problem))
-        {
-            return text["Failures.Retried"];
-        }
-
-        if (Of(problem) is not { } failures)
+        if (RetryWave.IsIn(problem) || Of(problem) is not { } failures)
         {
             return null;
         }

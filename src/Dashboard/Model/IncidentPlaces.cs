@@ -13,6 +13,9 @@ internal static class IncidentPlaces
         { Subject: not null } problem when alert.Series is null && ProblemPlaces.IsOfServer(problem) => ServerCharts.Selector(
             problem.Cause == SystemCauses.TooManyClients ? "quorate_system_server_clients" : "quorate_system_server_memory_bytes",
             problem.Target.System, null),
+        var problem when RetryWave.IsIn(problem) => problem.Chart,
+        var problem when IsMostlyOverdue(alert) =>
+            PastQuery.Selector(JobCharts.Overdue, ("source", problem.Target.Name!), ("system", problem.Target.System)),
         _ => alert.Series,
     };
 
@@ -26,5 +29,15 @@ internal static class IncidentPlaces
 
         var state = alert.Problem.Kind == ProblemKinds.DeadLetters ? "dead" : "ready";
         return PastQuery.Selector("quorate_queue_messages", ("queue", queue), ("state", state));
+    }
+
+    /// <summary>The rules about waiting jobs count ready and overdue jobs together.</summary>
+    private static bool IsMostlyOverdue(AlertView alert)
+    {
+        var figures = alert.Evidence?.Figures ?? [];
+        return alert.Problem.Kind is ProblemKinds.JobsUnattended or ProblemKinds.JobsBehind or ProblemKinds.JobsPaused
+            && ValueOf("overdue") > ValueOf("ready");
+
+        double ValueOf(string name) => figures.FirstOrDefault(figure => figure.Name == name)?.Value ?? 0;
     }
 }

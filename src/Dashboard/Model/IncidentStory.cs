@@ -74,12 +74,13 @@ internal static class IncidentStory
             return [Worded("ended", item.At, text["Story.Ended", name])];
         }
 
-        if ((peak.At - item.At).Duration() < TimeSpan.FromSeconds(1) && item.Message == peak.Message)
+        var beganAt = item.At == alert.Problem.Since ? alert.Problem.BeganAt : item.At;
+        if ((peak.At - beganAt).Duration() < TimeSpan.FromSeconds(1) && item.Message == peak.Message)
         {
             return [entry];
         }
 
-        return [Worded("began", item.At, text["Story.Began", name]), Worded("peak", peak.At, text["Story.Peak", measured])];
+        return [Worded("began", beganAt, text["Story.Began", name]), Worded("peak", peak.At, text["Story.Peak", measured])];
 
         IncidentEntry Worded(string topic, DateTimeOffset at, string words) =>
             entry with { Event = item with { At = at, Topic = topic, Message = words, Code = null, Arguments = null } };

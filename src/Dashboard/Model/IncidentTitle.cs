@@ -82,7 +82,7 @@ internal static class IncidentTitle
         else if (cause.Value is not null && text.Has($"Measured.{NameOf(cause)}"))
         {
             var measured = text[$"Measured.{NameOf(cause)}", ProblemValue.Of(cause, text)];
-            facts.Add(FailureWords.Brief(measured, FailureWords.Of(cause), text));
+            facts.Add(RetryWave.IsIn(cause) ? measured : FailureWords.Brief(measured, FailureWords.Of(cause), text));
         }
 
         return string.Join(" · ", facts.OfType<string>());

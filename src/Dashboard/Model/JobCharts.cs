@@ -5,9 +5,10 @@ internal sealed class JobCharts() : LiveSeries("state")
 {
     public const string Jobs = "quorate_system_jobs";
     public const string OldestAge = "quorate_system_job_oldest_age_seconds";
+    public const string Overdue = "quorate_system_job_overdue";
     public const string Workers = "quorate_system_job_workers";
 
-    public static readonly string[] Metrics = [Jobs, OldestAge];
+    public static readonly string[] Metrics = [Jobs, OldestAge, Overdue];
 
     private static readonly (string State, string Tone)[] States =
     [
@@ -24,6 +25,7 @@ internal sealed class JobCharts() : LiveSeries("state")
             Set(Jobs, state, jobs?.CountOf(state));
         }
 
+        Set(Overdue, "", jobs?.Overdue);
         double? whenEmpty = jobs is { Ready: 0, Library: not JobLibraries.Celery } ? 0 : null;
         Set(OldestAge, "", jobs is not null && readAt - row.OldestAt is { } age ? Math.Max(0, age.TotalSeconds) : whenEmpty);
     }
@@ -33,8 +35,15 @@ internal sealed class JobCharts() : LiveSeries("state")
     {
         var counts = States.SelectMany(each =>
             Line(Jobs, each.State, text.Word("JobState", each.State), each.Tone, value => Format.Number(value)));
+
+        // Most queues never have an overdue job.
+        var overdue = Line(Overdue, "", text["Jobs.Overdue"], "", value => Format.Number(value))
+            .Where(line => line.Samples.Any(sample => sample.Value > 0));
         (string Metric, IReadOnlyList<Series> Lines)[] charts =
-            [(Jobs, [.. counts]), (OldestAge, Line(OldestAge, "", text["Queue.Oldest"], "", text.Seconds))];
+        [
+            (Jobs, [.. counts]), (OldestAge, Line(OldestAge, "", text["Queue.Oldest"], "", text.Seconds)),
+            (Overdue, [.. overdue]),
+        ];
         return [.. charts.Where(chart => chart.Lines.Count > 0)];
     }
 }

@@ -16,6 +16,27 @@ internal static class JobWords
 
     public static bool HasErrors(string state) => state is JobStates.Failed or JobStates.Retrying;
 
+    /// <summary>The state that lists a queue's overdue jobs; null if they are recurring jobs of Hangfire.</summary>
+    public static string? StateOfOverdue(JobQueueView jobs)
+    {
+        string[] states = jobs.Library == JobLibraries.Celery ? [JobStates.Reserved] : [JobStates.Retrying, JobStates.Delayed];
+        return Array.Find(states, state => jobs.CountOf(state) > 0);
+    }
+
+    /// <returns>Null without a stored rate limit.</returns>
+    public static string? RateLimit(JobQueueView jobs, Text text)
+    {
+        if (jobs is not { RateLimitMax: { } max, RateLimitDurationMs: { } period })
+        {
+            return null;
+        }
+
+        var length = period % 1000 == 0
+            ? text.Duration(TimeSpan.FromSeconds(1) * Math.Min(period / 1000, int.MaxValue))
+            : text.Milliseconds(period);
+        return text["Jobs.RatePer", Format.Number(max), length];
+    }
+
     /// <returns>Null if it is not available.</returns>
     public static string? Paused(bool? isPaused, Text text) => isPaused is { } known ? text[known ? "Jobs.Yes" : "Jobs.No"] : null;
 
@@ -41,7 +62,9 @@ internal static class JobWords
     {
         var hasBacklog = row.Problems?.Any(
             kind => kind is ProblemKinds.JobsUnattended or ProblemKinds.JobsBehind or ProblemKinds.JobsGrowing);
-        string[] urgent = hasBacklog == true ? [JobStates.Ready] : [JobStates.Failed, JobStates.Retrying];
+        string[] urgent = hasBacklog == true
+            ? [JobStates.Ready, StateOfOverdue(jobs) ?? JobStates.Ready]
+            : [JobStates.Failed, JobStates.Retrying];
         return urgent.Concat(jobs.States).FirstOrDefault(state => jobs.States.Contains(state) && jobs.CountOf(state) > 0)
             ?? jobs.States.FirstOrDefault();
     }

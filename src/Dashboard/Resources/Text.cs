@@ -106,7 +106,7 @@ public sealed class Text(TimeProvider? time = null)
 
     /// <summary>The cause of a problem. In English the gateway says it, also of kinds that this console does not know.</summary>
     public string Of(HealthProblem problem) => CustomAlertWords.Of(problem, this) is { } custom ? custom
-        : (_words.GetValueOrDefault($"SystemCause.{problem.Cause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
+        : (_words.GetValueOrDefault($"SystemCause.{CauseOf(problem)}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
         ? string.Format(
             CultureInfo.InvariantCulture, words, NameOf(problem.Target), ProblemValue.Of(problem, this), problem.Detail)
             + FailureWords.Sentence(problem, this)
@@ -115,12 +115,15 @@ public sealed class Text(TimeProvider? time = null)
     /// <summary>What to do about a problem. Only built-in advice is translated.</summary>
     public string AdviceOn(HealthProblem problem)
     {
-        var words = _words.GetValueOrDefault($"SystemAdvice.{problem.Cause}")
+        var words = _words.GetValueOrDefault($"SystemAdvice.{CauseOf(problem)}")
             ?? _words.GetValueOrDefault($"Advice.{problem.Kind}");
         return words is null || CauseAdvice.IsWritten(problem)
             ? problem.Advice
             : string.Format(CultureInfo.InvariantCulture, words, problem.Advice);
     }
+
+    /// <summary>Jobs with retries left have sentences of their own.</summary>
+    private static string? CauseOf(HealthProblem problem) => RetryWave.IsIn(problem) ? "failing_jobs" : problem.Cause;
 
     /// <summary>A translated summary of an event whose message has no translation; null in English.</summary>
     public string? What(EventView item) => Translate(item) is null && _words.GetValueOrDefault($"Event.{item.Topic}") is { } words

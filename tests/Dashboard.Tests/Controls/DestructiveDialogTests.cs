@@ -45,7 +45,8 @@ public partial class DestructiveDialogTests
         [
             "ack-entries", "add-partitions", "configure-topic", "delete-group", "delete-jobs", "delete-key",
             "delete-offsets", "delete-records", "delete-topic", "edit-key", "expire-key",
-            "failover", "release-lock", "remove-schedule", "replay", "reset-offsets", "revoke-jobs", "set-retention",
+            "failover", "release-lock", "remove-queue", "remove-schedule", "replay",
+            "reset-offsets", "revoke-jobs", "set-retention",
         ],
         SystemActions.All.Where(action => ActionInfo.Of(action).IsDestructive).Order(StringComparer.Ordinal));
 

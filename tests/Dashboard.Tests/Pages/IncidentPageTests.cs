@@ -41,7 +41,7 @@ public class IncidentPageTests : ConsoleContext
         page.InvokeAsync(() => page.FindComponent<SearchField>().Instance.ValueChanged.InvokeAsync("BOB"));
 
         Eventually(page, () => Assert.Matches(
-            "(?s)bob.*Key <b>limit</b> was written.*Near in time", Assert.Single(All(page, "incident-nearby"))
+            "(?s)bob.*Key <b>limit</b> was written.*Same period", Assert.Single(All(page, "incident-nearby"))
                 .Closest("li")!.TextContent));
     }
 

@@ -134,6 +134,24 @@ public class IncidentRepairTests : ConsoleContext
     public void Link_OfAnIncident_NamesItsObjectExactly(string kind, string expected) =>
         Assert.Equal(expected, AffectedObject.Of([IncidentExamples.Alert(kind, "carts")])[0].Address);
 
+    [Theory]
+    [InlineData(0L, null, "failing jobs")]
+    [InlineData(null, null, "failing jobs")]
+    [InlineData(5L, -60, "failing jobs")]
+    [InlineData(5L, 0, "failed jobs")]
+    public void Row_CallsJobsFailed_OnlyIfItsWaveHasFailedJobs(long? failed, int? lastFailedMinutes, string word)
+    {
+        var lastFailedAt = Examples.Now + (TimeSpan.FromMinutes(1) * lastFailedMinutes);
+        var row = new SystemQueue("bull:mail", JobLibraries.BullMq, SystemStates.Alerting, 0, null)
+        {
+            Jobs = new(JobLibraries.BullMq, "mail", 0, 9, 0, failed, false, 1) { LastFailedAt = lastFailedAt },
+            Problems = [ProblemKinds.JobsFailed],
+            Failures = new(Examples.Now, HasStopped: false) { NewSince = Examples.Now.AddMinutes(-2), NewCount = 5 },
+        };
+
+        Assert.Contains(word, RowWords.Of(row, new Dashboard.Resources.Text(), Examples.Now), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Title_OfJobsThatWaitLongForARetry_DoesNotCallThemFailed()
     {
@@ -183,6 +201,50 @@ public class IncidentRepairTests : ConsoleContext
 
         Find(page, "act-resume-queue");
         Assert.Equal(isOffered, Repairs(page).Contains("jobs-retry-jobs"));
+        Assert.Equal(isOffered, Repairs(page).Contains("jobs-delete-jobs"));
+    }
+
+    [Theory]
+    [InlineData(JobStates.Delayed, "failing-run-jobs")]
+    [InlineData(JobStates.Retrying, "failing-retry-jobs failing-kill-jobs")]
+    [InlineData(JobStates.Ready, "")]
+    public void JobsWithRetriesLeft_HaveTheirCountErrorsChartAndRepairs(string state, string repairs)
+    {
+        string[] actions = [SystemActions.RetryJobs, SystemActions.RunJobs, SystemActions.KillJobs];
+        ListQueue(new(JobLibraries.BullMq, "mail", 0, 160, 0, 0, false, 1) { Actions = actions }, actions);
+        var alert = IncidentExamples.Alert(ProblemKinds.JobsFailed, "shop/bull:mail");
+        var began = alert.Problem.Since.AddMinutes(-2);
+        var wave = new RecentFailures(Examples.Now, HasStopped: false) { NewSince = began };
+        alert = alert with
+        {
+            Problem = alert.Problem with { Detail = state, Value = 120, Failures = wave },
+            Errors = [new("HTTP <*>", 120) { Example = "HTTP 503", ExampleJob = "7" }],
+        };
+
+        var page = Show(alert);
+
+        Assert.Contains("HTTP 503", Find(page, "incident-job-error").TextContent, StringComparison.Ordinal);
+        Assert.Equal(["failing", "first-failure", "workers"], FiguresOf(page));
+        Assert.Equal("120", Find(page, "incident-figure").TextContent);
+        Assert.Equal(repairs, string.Join(' ', Repairs(page)));
+        Assert.Contains($"state=\"{state}\"", IncidentPlaces.SeriesOf(alert), StringComparison.Ordinal);
+        Assert.Equal(began, alert.Problem.BeganAt);
+    }
+
+    [Fact]
+    public void OverdueJobs_AreTheEvidenceOfAQueueWithoutReadyJobs()
+    {
+        ListQueue(new(JobLibraries.Rq, "mail", 0, 9, 0, 0, false, 1) { Overdue = 7, OldestOverdueAt = Examples.Now });
+        var alert = IncidentExamples.Alert(ProblemKinds.JobsBehind, "shop/bull:mail") with
+        {
+            Evidence = new(Examples.Now, [new("ready", 0, "jobs", null, null), new("overdue", 7, "jobs", null, null)]),
+        };
+
+        var page = Show(alert);
+
+        Assert.Matches("(?s)7 jobs are overdue.*--with-scheduler", Find(page, "jobs-overdue-notice").TextContent);
+        Assert.Equal(["overdue", "overdue-since", "workers"], FiguresOf(page));
+        Assert.StartsWith(JobCharts.Overdue + "{", IncidentPlaces.SeriesOf(alert), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -324,9 +386,20 @@ public class IncidentRepairTests : ConsoleContext
     private static List<string> Repairs(IRenderedComponent<AffectedObjects> page) =>
         [.. Query(page, "[data-testid=incident-repairs] > button").Select(button => button.GetAttribute("data-testid")!)];
 
+    private static IEnumerable<string?> FiguresOf(IRenderedComponent<AffectedObjects> page) =>
+        All(page, "incident-figure").Select(figure => figure.GetAttribute("data-key"));
+
     private static SystemLock RowOf(LockView held) =>
         SystemLock.Of(
             held.Name, "lock", [held.Holders[0].Owner], held.Waiters.Count, null) with { System = SystemView.Own, Lock = held };
+
+    private void ListQueue(JobQueueView jobs, params string[] allow)
+    {
+        Attach("redis", allow);
+        Gateway.Answer("GET", Routes.OfSystem("shop", "job-operations"), new Page<JobOperation>([], null));
+        var row = new SystemQueue("bull:mail", jobs.Library, SystemStates.Alerting, 0, null) { System = "shop", Jobs = jobs };
+        Gateway.List(Routes.SystemRows(SystemFacets.Queues), () => new[] { row });
+    }
 
     private void Attach(string kind, params string[] allow) =>
         Gateway.List(Routes.Systems, () => new[] { KafkaExamples.Kafka(allow) with { Name = "shop", Kind = kind } });

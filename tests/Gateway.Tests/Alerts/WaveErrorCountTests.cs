@@ -12,7 +12,8 @@ public sealed class WaveErrorCountTests
     [Theory]
     [InlineData(3, "Error: Timeout")]
     [InlineData(10, "Error of 10 jobs: Timeout")]
-    public void Errors_NeverCountMoreJobsThanTheWave(long newCount, string line)
+    [InlineData(10, "Error of 10 jobs, for example: HTTP 503 from 10.0.0.1", "HTTP <*> from <*>", "HTTP 503 from 10.0.0.1")]
+    public void Errors_NeverCountMoreJobsThanTheWave(long newCount, string line, string error = "Timeout", string? example = null)
     {
         using var services = new ServiceCollection().BuildServiceProvider();
         var configuration = new ConfigurationBuilder().Build();
@@ -26,7 +27,7 @@ public sealed class WaveErrorCountTests
         var alert = new AlertView("a", ProblemKinds.JobsFailed, AlertStates.Firing, problem, null)
         {
             IncidentId = "1",
-            Errors = [new AlertError("Timeout", 10)],
+            Errors = [new AlertError(error, 10) { Example = example }],
         };
         var due = new DueAlert(null!, alert, null, alert.State);
 

@@ -94,7 +94,7 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
 
     [Theory]
     [InlineData("redis", "repair-jobs:4 change-jobs:4 watch-celery:1 revoke-tasks:1 quiet-workers:1 remove-schedules:1 "
-        + "repair-streams:5 read-data:3 change-keys:5 release-locks:1 fail-over:1 serve-data:7")]
+        + "stop-retries:1 remove-queues:1 repair-streams:5 read-data:3 change-keys:5 release-locks:1 fail-over:1 serve-data:7")]
     [InlineData("kafka", "repair-groups:2 delete-groups:2 change-topics:3 configure-topics:1 delete-topics:2 tail-records:1 serve-records:3")]
     [InlineData("etcd", "browse-keys:1")]
     public void OperationGroups_OfferEachValueOfAllow_Once(string kind, string groups)

@@ -4,7 +4,7 @@ namespace Quorate.Dashboard.Components.Controls;
 public partial class DataTable<TRow>
 {
     /// <summary>The columns with the state of a row, its region and its buttons.</summary>
-    private static readonly string[] AlwaysMain = ["state", "status", "region", "act", "acts", "actions", "remove"];
+    private static readonly string[] AlwaysMain = ["state", "status", "region", "act", "acts", "actions", "remove", "overdue"];
 
     /// <summary>The columns that the user has asked for after they were hidden for lack of room.</summary>
     private readonly HashSet<string> _pinned = [];

@@ -15,6 +15,12 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
         Metric(
             "quorate_system_job_oldest_age_seconds", "Age of the oldest ready job at the last poll.", Labels,
             queue => queue.MeasureAge()),
+        Metric(
+            "quorate_system_job_overdue", "Delayed, repeating and retrying jobs that were due more than 30 seconds ago.",
+            Labels, queue => queue.Measure(queue.Jobs.Overdue)),
+        Metric(
+            "quorate_system_job_overdue_seconds", "Time since the oldest overdue job was due, at the last poll.", Labels,
+            queue => queue.Measure(queue.OverdueAge)),
         Metric("quorate_system_job_workers", "Workers that serve a job queue.", Labels, queue => queue.Measure(queue.Jobs.Workers)),
         Metric("quorate_system_job_paused", "1 while a job queue is paused.", Labels, queue =>
             queue.Measure(queue.Jobs.IsPaused is { } isPaused ? Convert.ToInt32(isPaused) : null)),
@@ -56,7 +62,8 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
     private static IEnumerable<PolledQueue> Tracked(SystemPicture system, PinnedObjects pinned)
     {
         var queues = QueuesOf(system).Where(queue => queue.Row.State != SystemStates.Unknown).ToList();
-        return queues.OrderByDescending(queue => (queue.Jobs.Ready ?? 0) + (queue.Jobs.Failed ?? 0)).Take(SystemPicture.Followed)
+        return queues.OrderByDescending(queue => (queue.Jobs.Ready ?? 0) + (queue.Jobs.Overdue ?? 0) + (queue.Jobs.Failed ?? 0))
+            .ThenByDescending(queue => (queue.Jobs.Delayed ?? 0) + (queue.Jobs.Retrying ?? 0)).Take(SystemPicture.Followed)
             .UnionBy(queues.Where(queue => pinned["source"].Contains(queue.Row.Name)), queue => queue.Row.Name);
     }
 
@@ -66,6 +73,8 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
         public double? OldestAge => ReadAt - Row.OldestAt is { } age ? Math.Max(0, age.TotalSeconds)
             : Jobs is { Ready: 0, Library: not JobLibraries.Celery } ? 0
             : null;
+
+        public double? OverdueAge => Jobs.Overdue == 0 ? 0 : (ReadAt - Jobs.OldestOverdueAt)?.TotalSeconds;
 
         /// <summary>An age is unknown only while jobs may be ready.</summary>
         public IEnumerable<Measurement<double>> MeasureAge()

@@ -93,6 +93,7 @@ internal static class SystemUseEndpoints
     /// The queue of a job library has <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>, <c>pause-queue</c> and <c>resume-queue</c>.
     /// It also has <c>add-job</c>, <c>edit-job</c> (retry a failed job with new data) and <c>rerun-jobs</c> (run completed jobs
     /// again). Sidekiq has <c>quiet-worker</c>, BullMQ has <c>remove-schedule</c>, and Celery has <c>revoke-jobs</c>.
+    /// <c>kill-jobs</c> moves Sidekiq's retrying jobs to its dead set. <c>remove-queue</c> removes an unused job queue.
     /// </summary>
     private static async Task<Ok<SystemPreview>> PreviewSystemAction(
         SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, HttpContext context)

@@ -65,7 +65,7 @@ internal sealed partial class AlertKeeper(
             verdict.Rule,
             verdict.Fires ? AlertStates.Firing : AlertStates.Pending,
             ProblemOf(verdict),
-            verdict.Problem.Target.Chart);
+            verdict.Problem.Chart);
     }
 
     /// <summary>The start of the last term that all gateways know. A leader that was elected as the nodes failed may have reached only some of them.</summary>

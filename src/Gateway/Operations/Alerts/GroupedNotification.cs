@@ -77,10 +77,14 @@ internal static class GroupedNotification
         // The errors are read after the count in the headline, so their counts can be ahead of it during a wave.
         if (alert.State == AlertStates.Firing && errors.Sum(each => each.Count) > alert.Problem.Failures?.NewCount)
         {
-            return errors.Select(each => $"{owner}Error: {each.Error}");
+            return errors.Select(each => $"{owner}Error{WordsOf(each)}");
         }
 
-        return errors.Select(each => $"{owner}Error of {Finding.Many(each.Count, noun)}: {each.Error}");
+        return errors.Select(each => $"{owner}Error of {Finding.Many(each.Count, noun)}{WordsOf(each)}");
+
+        // A pattern such as "HTTP <*> from <*>" does not say what has failed.
+        static string WordsOf(AlertError error) =>
+            error.Example is { } example && example != error.Error ? $", for example: {example}" : $": {error.Error}";
     }
 
     /// <summary>A message about several objects has the most frequent error of each.</summary>
@@ -108,7 +112,7 @@ internal static class GroupedNotification
             .Select(alert => OwnerOf(alert) + alert.Ending!.Message);
         return
         [
-            $"{owner}It began at {Time(lead.Problem.Since)} and ended at {Time(lead.ResolvedAt)}.",
+            $"{owner}It began at {Time(lead.Problem.BeganAt)} and ended at {Time(lead.ResolvedAt)}.",
             .. due[0].EpisodeCount > 1 ? new[] { Invariant($"{owner}The incident has had {due[0].EpisodeCount:N0} episodes.") } : [],
             .. endings.Distinct().Take(MaxDetails),
             .. lead.Problem is { Info.DetailIsError: true, Detail: { } detail } ? new[] { $"{owner}Error: {detail}" } : [],

@@ -21,6 +21,8 @@ internal static class AlertFigures
             at,
             Value("failed", jobs.Failed, "jobs"),
             Value("ready", jobs.Ready, "jobs"),
+            Value("overdue", jobs.Overdue is 0 ? null : jobs.Overdue, "jobs"),
+            Time("overdue_since", jobs.OldestOverdueAt),
             Value("active", jobs.Active, "jobs"),
             Value("workers", jobs.Workers, "workers"),
             Time("oldest", queue.OldestAt)),

@@ -142,7 +142,7 @@ internal sealed class HealthJudge(Action<string, Exception>? report = null)
         var target = found.Target.For(rule.Kind);
         var isRaised = found.IsCritical && rule.Severity == ProblemSeverities.Warning;
         var severity = isRaised ? ProblemSeverities.Critical : rule.Severity;
-        var advice = CauseAdvice.For(rule.Kind, rule.Advice, found.Cause);
+        var advice = CauseAdvice.For(rule.Kind, rule.Advice, found.Cause, found.Detail);
         return new(rule.Kind, severity, target.Subject, since, found.Value, found.Detail, found.Message, advice)
         {
             Cause = found.Cause,

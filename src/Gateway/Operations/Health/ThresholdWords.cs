@@ -18,6 +18,7 @@ internal static class ThresholdWords
             "quorate_lock_held_seconds" => $"Lock '{Label("lock")}' has been held for {number} s",
             "quorate_system_lag" => $"'{Label("reader")}' in {Label("system")} is {number} behind '{Label("source")}'",
             MetricCatalog.Jobs => $"{Source()} has {Count($"{Label("state")} job")}",
+            "quorate_system_job_overdue" => $"{Source()} has {Count("overdue job")}",
             "quorate_system_depth" => $"{Source()} has a depth of {number}",
             "quorate_system_backlog" => $"{Source()} has a backlog of {number}",
             "quorate_system_unreplayed" => $"{Source()} has {Count("unreplayed dead letter")}",

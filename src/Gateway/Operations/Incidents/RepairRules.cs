@@ -116,7 +116,7 @@ internal static class RepairRules
     {
         var action = applied.Action;
         var kind = problem.Kind;
-        if (RetryWave.IsIn(problem) && applied.JobState == problem.Detail)
+        if (RetryWave.IsIn(problem) && (applied.JobState ?? action.UsualState) == problem.Detail)
         {
             return action.SelectsJobs;
         }

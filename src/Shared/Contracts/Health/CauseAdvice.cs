@@ -3,6 +3,9 @@ namespace Quorate.Contracts;
 /// <summary>The advice for each of <see cref="SystemCauses"/> and <see cref="NodeCauses"/>.</summary>
 internal static class CauseAdvice
 {
+    /// <summary>The advice of the rule is about failed jobs, which an operator has to retry.</summary>
+    private const string OnRetries = "Inspect the errors, and fix their cause. The library retries the jobs by itself.";
+
     private static readonly Dictionary<string, string> Advice = new()
     {
         [NodeCauses.Partitioned] =
@@ -29,13 +32,27 @@ internal static class CauseAdvice
         [SystemCauses.NoResponse] = "Start the brokers and controllers that are down. If all are running, check the "
             + "network from the gateway to their advertised listeners.",
         [SystemCauses.RecordsLost] = "Start or add consumers, raise the retention or MAXLEN, and restore the lost records from their source.",
+        [SystemCauses.RateLimited] = "Raise the rate limit, or add fewer jobs. If the workers set the limit after errors "
+            + "of another service, check that service.",
     };
 
     /// <summary>Advice that an operator wrote for the rule takes precedence.</summary>
-    public static string For(string kind, string advice, string? cause) =>
-        cause is not null && ProblemKindInfo.Of(kind).Advice == advice ? Advice.GetValueOrDefault(cause, advice) : advice;
+    public static string For(string kind, string advice, string? cause, string? detail = null)
+    {
+        if (ProblemKindInfo.Of(kind).Advice != advice)
+        {
+            return advice;
+        }
+
+        if (kind == ProblemKinds.JobsFailed && detail is not null)
+        {
+            return OnRetries;
+        }
+
+        return Advice.GetValueOrDefault(cause ?? "", advice);
+    }
 
     /// <summary>Whether an operator wrote the problem's advice, for a custom rule or in place of the built-in advice.</summary>
     public static bool IsWritten(HealthProblem problem) =>
-        problem.Advice != problem.Info.Advice && !Advice.ContainsValue(problem.Advice);
+        problem.Advice != problem.Info.Advice && problem.Advice != OnRetries && !Advice.ContainsValue(problem.Advice);
 }

@@ -59,6 +59,10 @@ internal sealed record ProblemTarget(string? Subject, string System = SystemView
         _ => null,
     };
 
+    /// <summary>The series of the job queue's jobs in one state.</summary>
+    public string ChartOfJobs(string state) =>
+        new SeriesSelector("quorate_system_jobs", [new("system", System), new("source", Name ?? ""), new("state", state)]).Text;
+
     /// <summary>An object of the Quorate cluster or of the gateway.</summary>
     public static ProblemTarget Named(string? name) => new(name, Name: name);
 

@@ -105,6 +105,12 @@ public sealed record HealthProblem(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UnreadableParts? Unreadable { get; init; }
 
+    /// <summary>The series that shows the problem's history; null if there is none.</summary>
+    internal string? Chart => RetryWave.IsIn(this) ? Target.ChartOfJobs(Detail!) : Target.Chart;
+
+    /// <summary>Jobs with retries left begin to fail some time before they are known to be a problem.</summary>
+    internal DateTimeOffset BeganAt => RetryWave.IsIn(this) && Failures?.NewSince < Since ? Failures.NewSince.Value : Since;
+
     internal ProblemKindInfo Info => ProblemKindInfo.Of(Kind);
 
     /// <summary>

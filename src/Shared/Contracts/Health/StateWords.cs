@@ -74,6 +74,7 @@ internal static class StateWords
         // Queues
         Is("busy", "Row.busy"),
         Is("draining", "Row.draining"),
+        Is("rate limited", "Row.rate_limited"),
         Is("growing", "RowProblem.queue_growing", "RowProblem.jobs_growing"),
         Is("backlogged", "RowProblem.queue_behind", "RowProblem.jobs_behind"),
         Has("no consumer", "RowProblem.queue_unattended", "RowProblem.queue_abandoned"),
@@ -136,6 +137,10 @@ internal static class StateWords
         _ => OfState(row),
     };
 
+    /// <summary>Whether the row's first problem is about jobs with retries left. Older failed jobs can remain beside them.</summary>
+    public static bool HasFailingJobs(SystemQueue row) => row is { Problems: [ProblemKinds.JobsFailed, ..], Jobs: { } jobs }
+        && (jobs.Failed is null or 0 || jobs.LastFailedAt < row.Failures?.NewSince);
+
     private static string OfState(SystemRow row) => row switch
     {
         { State: SystemStates.Alerting or SystemStates.Pending, Problems: [var kind, ..] } => Of("RowProblem", kind),
@@ -162,9 +167,10 @@ internal static class StateWords
         { State: SystemStates.Pending, Problems: [ProblemKinds.QueueBehind] } => Of("Row", "busy"),
         { Problems: [ProblemKinds.ReaderBehind, ..], State: SystemStates.Pending or SystemStates.Alerting } =>
             Of("RowProblem", ProblemKinds.QueueBehind),
-        { Problems: [ProblemKinds.JobsFailed, ..], Jobs.Failed: 0 } => Of("Row", "failing_jobs"),
+        _ when HasFailingJobs(row) => Of("Row", "failing_jobs"),
         { State: not SystemStates.Ok } or { RejectsWrites: not null } => OfState(row),
         { Jobs.IsPaused: true } => Of("RowProblem", ProblemKinds.JobsPaused),
+        { Jobs.ThrottledUntil: not null } => Of("Row", "rate_limited"),
         { Trend.GrowthPerSecond: > 0 } => Of("RowProblem", ProblemKinds.QueueGrowing),
         { Trend.GrowthPerSecond: < 0 } => Of("Row", "draining"),
         _ => OfState(row),

@@ -11,6 +11,8 @@ internal enum AllowGroup
     RevokeTasks,
     QuietWorkers,
     RemoveSchedules,
+    StopRetries,
+    RemoveQueues,
     RepairStreams,
     ReadData,
     ChangeKeys,
@@ -77,6 +79,9 @@ internal enum ContentDestination
 
     /// <summary>The key that holds the target's ready jobs.</summary>
     ReadyJobs,
+
+    /// <summary>Sidekiq's set of dead jobs.</summary>
+    DeadJobs,
 }
 
 internal enum ActionEffect

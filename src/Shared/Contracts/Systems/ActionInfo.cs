@@ -43,6 +43,9 @@ internal sealed class ActionInfo(string name, ActionAttribute declared)
     /// <summary>Whether the action can change all jobs of a state.</summary>
     public bool SelectsJobs => About == ActionObject.JobQueue && Reads("all");
 
+    /// <summary>The state of the jobs that an error group selects if the request names no state.</summary>
+    public string UsualState => States is [var only] ? only : JobStates.Failed;
+
     /// <summary>An unknown name gets the most restrictive declaration.</summary>
     public static ActionInfo Of(string? name) => All.FirstOrDefault(action => action.Name == name) ?? new(name ?? "", Undeclared);
 

@@ -173,7 +173,7 @@ public sealed record SystemActionRequest(
     public string? Schedule { get; init; }
 
     /// <summary>
-    /// For <c>retry-jobs</c>, <c>run-jobs</c> and <c>delete-jobs</c>: restricts <c>all</c> or <c>errorGroup</c> to the
+    /// For <c>retry-jobs</c>, <c>run-jobs</c>, <c>kill-jobs</c> and <c>delete-jobs</c>: restricts <c>all</c> or <c>errorGroup</c> to the
     /// jobs that failed in this second or later. In a state other than <c>failed</c>, those are jobs with retries left.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]

@@ -183,5 +183,15 @@ public static class SystemActions
         States = "ready delayed reserved active", Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
     public const string RevokeJobs = "revoke-jobs";
 
+    /// <summary>Moves Sidekiq's retrying jobs to its dead set.</summary>
+    [Action(ActionObject.JobQueue, Redis = StopRetries,
+        RequiresAny = JobSelectors, Accepts = FailureFilters, States = JobStates.Retrying, Audits = AuditedFailures,
+        Shows = Names, MovesTo = ContentDestination.DeadJobs, Effect = Changes)]
+    public const string KillJobs = "kill-jobs";
+
+    /// <summary>Removes a library's queue that has no jobs, workers or schedules.</summary>
+    [Action(ActionObject.JobQueue, Redis = RemoveQueues, Shows = Names, MovesTo = Nowhere, Effect = Destroys)]
+    public const string RemoveQueue = "remove-queue";
+
     public static readonly IReadOnlyList<string> All = [.. ActionInfo.All.Select(action => action.Name)];
 }

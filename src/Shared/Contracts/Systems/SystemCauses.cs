@@ -45,6 +45,9 @@ public static class SystemCauses
     /// <summary>Kafka lists a broker as running, but the gateway cannot reach it.</summary>
     public const string NoResponse = "no_response";
 
+    /// <summary>A rate limit keeps the jobs of a queue from starting.</summary>
+    public const string RateLimited = "rate_limited";
+
     /// <summary>Whether the memory, clients or persistence of one Redis server explain the fault.</summary>
     internal static bool IsOfServer(string? cause) => cause is OutOfMemory or Evictions or SaveFailed or TooManyClients;
 }

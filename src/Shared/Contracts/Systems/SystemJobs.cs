@@ -170,7 +170,7 @@ public sealed record JobView(string Id, string State, string? Name, JsonElement 
     /// <summary>When the job was created; null if it is not recorded.</summary>
     public DateTimeOffset? CreatedAt { get; init; }
 
-    /// <summary>When a delayed or retrying job is due; otherwise null.</summary>
+    /// <summary>When a delayed or retrying job is due, or the ETA of a reserved job; otherwise null.</summary>
     public DateTimeOffset? RunAt { get; init; }
 
     /// <summary>When the last attempt started; null if it is not recorded.</summary>

@@ -47,6 +47,7 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
         {
             IsAllowed = true,
         },
+        new(KillJobs, "own:sidekiq:k", FirstJob, "own:dead", "keys/own:dead", $"ZADD own:retry 4000000000 {JobOf("k")}"),
         new(RerunJobs, "bull:i", FirstJob, "bull:i:wait", "keys/bull:i:wait", $"HSET bull:i:1 name a opts {{}} data \"{Secret}\"")
         {
             IsAllowed = true,
@@ -76,7 +77,8 @@ public sealed class ContentMoveTests(GuardedFixture gateways)
             "SADD queues red a b c d e f g h", "SADD _kombu.binding.red red\u0006\u0016\u0006\u0016red",
             "HSET bull:i:meta version bullmq:5.0.0", "ZADD bull:i:completed 1700000000000 1");
         var allow = string.Join(',', OperationGroups.Allowable("redis"));
-        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow={allow}&payloads=granted");
+        await using var system = await Fronted.AddAsync(
+            gateways, $"redis://{redis.Address}?allow={allow}&payloads=granted&jobs=sidekiq:own");
         await using var other = await Fronted.AddAsync(gateways, $"redis://{redis.Address}/0");
         await using var otherDatabase = await Fronted.AddAsync(gateways, $"redis://{redis.Address}/1");
         await system.RowAsync<SystemQueue>("celery:red", _ => true);

@@ -93,6 +93,42 @@ public sealed class JobRepairTests(GuardedFixture gateways)
         Assert.Matches("legacy.* 5.36", await queue.RefusalAsync(RemoveSchedule, request));
     }
 
+    [JobLibraryFact(Sidekiq)]
+    [Trait("Category", "Slow")]
+    public async Task RetryingJobs_MoveToTheDeadSet_FromWhichSidekiqRetriesThem()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var library = new ScriptedJobDriver(Sidekiq, redis.Port) { IsBroken = true };
+        await library.StartWorkerAsync();
+        foreach (var seconds in (int[])[3600, 3600, 7200, 7200, 9000, 9000])
+        {
+            await library.CallAsync(new { command = "persistent", seconds });
+        }
+
+        await using var queue = await AttachAsync(redis, "sidekiq:mail", KillJobs);
+        await queue.RowAsync(jobs => jobs.Retrying == 6);
+        var jobs = (await queue.ListAsync(JobStates.Retrying)).Items;
+        await queue.ChangeOneAsync(KillJobs, jobs[0].Id);
+        Assert.Equal(2, (await queue.ActAsync(KillJobs, new() { ErrorGroup = jobs[2].ErrorGroup }))!.Changed);
+        Assert.Contains("does not apply to failed", await queue.RefusalAsync(KillJobs, new() { Jobs = [jobs[0].Id] }));
+
+        var all = new SystemActionRequest { All = true, State = JobStates.Retrying };
+        var preview = await queue.PreviewAsync(KillJobs, all);
+        Assert.Equal(new("3 jobs", JobStates.Retrying, JobStates.Failed), Assert.Single(preview.Changes));
+        var later = (await library.CallAsync(new { command = "persistent", seconds = 3600 })).GetString();
+        await queue.RowAsync(counts => counts.Retrying == 4);
+        await queue.ActAsync(KillJobs, all, preview);
+
+        Assert.Equal(later, Assert.Single((await library.CallAsync(new { command = "retries" })).EnumerateArray()).GetString());
+        var dead = (await library.CallAsync(new { command = "dead" })).EnumerateArray().ToList();
+        Assert.Equal(jobs.Select(job => job.Id).Order(), dead.Select(job => job.GetProperty("id").GetString()).Order());
+        Assert.All(dead, job => Assert.InRange(job.GetProperty("age").GetDouble(), -60, 600));
+
+        library.IsBroken = false;
+        await library.CallAsync(new { command = "revive" });
+        await Eventually.HoldsAsync(() => library.Runs.Length == 6);
+    }
+
     private static Task<string> AddProcessAsync(RedisServer redis, string prefix, string id, string queues) =>
         redis.SayAsync(
         $"SADD {prefix}processes {id}", $$"""HSET {{prefix}}{{id}} info {"identity":"{{id}}","queues":[{{queues}}]}""");

@@ -45,6 +45,8 @@ public partial class IncidentHistory
             select (alert.Problem, query)).DistinctBy(chart => (chart.Problem.Region, chart.query)),
     ];
 
+    private DateTimeOffset Start => Details.Alerts.Select(alert => alert.Problem.BeganAt).Append(Details.Incident.Start).Min();
+
     private ReadAges.Part ReadAge => field ??= Ticker.Reads.Add();
 
     public void Dispose()
@@ -112,7 +114,7 @@ public partial class IncidentHistory
     /// <summary>The incident fills most of the chart, after a lead-in that shows the usual values.</summary>
     private DateTimeOffset ChartStart(IncidentTimeline axis)
     {
-        var start = Details.Incident.Start;
+        var start = Start;
         if (WrongClock.IsAhead(start, axis.To))
         {
             return axis.From;
@@ -132,6 +134,6 @@ public partial class IncidentHistory
             later.Add(new(end, Text[Details.Unrepaired() is null ? "Incident.Resolved" : "Failures.Ended"]));
         }
 
-        _marks = [new(Details.Incident.Start, Text["Incident.Started"]), .. later.OrderBy(mark => mark.At).TakeLast(MaxMarks - 1)];
+        _marks = [new(Start, Text["Incident.Started"]), .. later.OrderBy(mark => mark.At).TakeLast(MaxMarks - 1)];
     }
 }

@@ -7,6 +7,12 @@ public partial class ObjectRepair
 
     private static readonly string[] NodeRepairs = [FaultActions.Start, FaultActions.Heal];
 
+    private static readonly (string State, string Action)[] RepairsOfFailing =
+    [
+        (JobStates.Retrying, SystemActions.RetryJobs), (JobStates.Retrying, SystemActions.KillJobs),
+        (JobStates.Delayed, SystemActions.RunJobs),
+    ];
+
     /// <summary>Counting errors reads the failed jobs, so it is repeated less often than the row is read.</summary>
     private static readonly TimeSpan CountInterval = TimeSpan.FromSeconds(30);
 
@@ -43,6 +49,9 @@ public partial class ObjectRepair
     protected override bool Polls => _jobs?.IsActing == true;
 
     private bool IsFiring => Affected.IsFiring;
+
+    /// <summary>The state of the jobs with retries left that the open alert counts; null for any other alert.</summary>
+    private string? FailingState => IsFiring && RetryWave.IsIn(Affected.Alert.Problem) ? Affected.Alert.Problem.Detail : null;
 
     private SystemActionRequest FailedSelection =>
         new() { State = JobStates.Failed, All = true, FailedSince = Affected.WaveSince };
@@ -122,6 +131,12 @@ public partial class ObjectRepair
     private static (string, string, string)[] Optional(string id, string term, long? value, Func<long, string> format) =>
         value is { } known ? [(id, term, format(known))] : [];
 
+    private static (string, string, string)[] IfAny(string id, string term, long? count) =>
+        Optional(id, term, count > 0 ? count : null, known => Format.Number(known));
+
+    private static IEnumerable<string> ActionsOnFailing(JobQueueView jobs, string state) =>
+        RepairsOfFailing.Where(each => each.State == state).Select(each => each.Action).Intersect(jobs.Actions);
+
     /// <summary>
     /// The entries of the consumer that blocks the group. The other consumers can be working on theirs.
     /// </summary>
@@ -168,6 +183,12 @@ public partial class ObjectRepair
         || (Affected.IsAboutFailures && WaveJobs != 0
             && View?.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) != true);
 
+    private bool AdvisesDeletion(JobQueueView jobs) => FailingState is null && jobs.Failed > 0
+        && Affected.Alert.Problem.Kind == ProblemKinds.JobsFailed && Applies(ActionInfo.Of(SystemActions.DeleteJobs));
+
+    private (string, string, string)[] TimeOf(string id, string term, DateTimeOffset? time) =>
+        time is { } known ? [(id, term, Clock.Second(known))] : [];
+
     private string? RetryLabel(JobQueueView jobs) =>
         FailedOf(jobs) is { } count ? Text.Count("Incident.RetryJobs", count) : null;
 
@@ -209,19 +230,30 @@ public partial class ObjectRepair
             .. Optional("limit", Text["Incident.Limit"], queue.Configuration.MaxLength, count => Format.Number(count)),
             .. Optional("byte-limit", Text["Incident.Limit"], queue.Configuration.MaxBytes, bytes => Format.Bytes(bytes)),
         ],
-        SystemQueue { Jobs: { } jobs } when IsFiring && RetryWave.IsIn(Affected.Alert.Problem) =>
+        SystemQueue { Jobs: { } jobs } when FailingState is not null =>
         [
             ("failing", Text["Incident.Failing"], Format.Number(Affected.Alert.Problem.Value)),
-            .. Optional("failed", Text.Word("JobState", JobStates.Failed), FailedOf(jobs), count => Format.Number(count)),
-            ("ready", Text["Incident.Ready"], Format.Number(jobs.CountOf(JobStates.Ready))),
+            .. TimeOf("first-failure", Text["Incident.FirstFailure"], Affected.Alert.Problem.Failures?.NewSince),
+            .. IfAny("failed", Text.Word("JobState", JobStates.Failed), FailedOf(jobs)),
+            .. IfAny("ready", Text["Incident.Ready"], jobs.Ready),
+            .. Optional("workers", Text["Incident.Workers"], jobs.Workers, count => Format.Number(count)),
+        ],
+        SystemQueue { Jobs: { } jobs } queue
+            when !Affected.IsAboutFailures && (jobs.Overdue > 0 || jobs.ThrottledUntil is not null) =>
+        [
+            .. IfAny("overdue", Text["Jobs.Overdue"], jobs.Overdue),
+            .. TimeOf("overdue-since", Text["Evidence.overdue_since"], jobs.OldestOverdueAt),
+            .. IfAny("ready", Text["Incident.Ready"], jobs.Ready),
+            .. TimeOf("oldest", Text["Evidence.oldest"], queue.OldestAt),
+            .. Optional("rate-limit", Text["Jobs.RateLimit"], jobs.RateLimitMax, _ => JobWords.RateLimit(jobs, Text) ?? ""),
+            .. TimeOf("throttled", Text["Incident.ThrottledUntil"], jobs.ThrottledUntil),
             .. Optional("workers", Text["Incident.Workers"], jobs.Workers, count => Format.Number(count)),
         ],
         SystemQueue { Jobs: { } jobs } =>
         [
             ("failed", Text.Word("JobState", JobStates.Failed), Format.Number(IsFiring ? FailedOf(jobs) : jobs.Failed)),
-            .. (_failures?.Groups.Max(errors => errors.LastAt) ?? jobs.LastFailedAt) is { } last
-                ? [("last-failure", Text["Incident.LastFailure"], Clock.Second(last))]
-                : Array.Empty<(string, string, string)>(),
+            .. TimeOf(
+                "last-failure", Text["Incident.LastFailure"], _failures?.Groups.Max(errors => errors.LastAt) ?? jobs.LastFailedAt),
             ("ready", Text["Incident.Ready"], Format.Number(jobs.CountOf(JobStates.Ready))),
             .. Optional("workers", Text["Incident.Workers"], jobs.Workers, count => Format.Number(count)),
         ],

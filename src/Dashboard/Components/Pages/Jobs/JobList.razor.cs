@@ -47,7 +47,7 @@ public partial class JobList
 
     private bool IsFiltered => IsSearched || FailedSince is not null;
 
-    private bool IsScheduled => State is JobStates.Delayed or JobStates.Retrying;
+    private bool IsScheduled => State is JobStates.Delayed or JobStates.Retrying or JobStates.Reserved;
 
     /// <summary>A search can read many jobs, so only an action or the user repeats it.</summary>
     private object Version => IsSearched ? (State, Queue.ActedAt) : Queue.VersionOf(State);

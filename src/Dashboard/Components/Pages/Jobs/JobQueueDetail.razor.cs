@@ -104,6 +104,10 @@ public partial class JobQueueDetail
     private static bool HasCountedTab(JobQueueView jobs, string state) =>
         jobs.States.Contains(state) && jobs.CountOf(state) is not null;
 
+    /// <summary>The preview names whatever else prevents the removal.</summary>
+    private static bool LooksUnused(JobQueueView jobs) =>
+        jobs.Workers is null or 0 && jobs.Ready == 0 && jobs.Actions.Contains(SystemActions.RemoveQueue);
+
     private static string PauseAction(JobQueueView jobs) => jobs.IsPaused == true ? SystemActions.ResumeQueue : SystemActions.PauseQueue;
 
     private async Task SeedAsync(QuorateClient client)
@@ -117,7 +121,4 @@ public partial class JobQueueDetail
     private IEnumerable<Choice> Tabs(JobQueueView jobs) =>
         from state in jobs.States
         select new Choice(state, Text.Word("JobState", state), Here(Addresses.JobQueue(Name, state)));
-
-    /// <summary>The tab has the number of failed jobs, so the state does not repeat it.</summary>
-    private static SystemQueue WithoutCount(SystemQueue row) => row with { Jobs = row.Jobs! with { Failed = null } };
 }

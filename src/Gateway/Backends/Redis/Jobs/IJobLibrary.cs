@@ -124,6 +124,9 @@ internal interface IJobLibrary
     /// <summary>The library's actions on a queue that select no jobs, other than pausing and adding.</summary>
     string[] QueueActions => [];
 
+    /// <summary>What the removal of a queue changes beside its own sets.</summary>
+    Task<QueueRemains> RemainsOfAsync(JobLayout layout);
+
     /// <summary>The value of <c>job.data</c> in the <see cref="Script"/>.</summary>
     RedisValue DataOf(Job job) => job.Hint;
 }

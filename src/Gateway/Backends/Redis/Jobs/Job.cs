@@ -201,7 +201,7 @@ internal sealed record Job(JobEntry Entry, string Id)
             Attempts = (int?)Attempts,
             MaxAttempts = (int?)MaxAttempts,
             CreatedAt = CreatedAt,
-            RunAt = State is JobStates.Delayed or JobStates.Retrying ? RunAt : null,
+            RunAt = State is JobStates.Delayed or JobStates.Retrying or JobStates.Reserved ? RunAt : null,
             StartedAt = StartedAt,
             FinishedAt = FinishedAt,
             Error = JobData.Cut(Error, maxBytes),

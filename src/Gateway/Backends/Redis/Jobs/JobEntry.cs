@@ -69,7 +69,7 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
     public object[] CountCommand => [Kind switch { JobSetKind.List => "LLEN", JobSetKind.SortedSet => "ZCARD", _ => "HLEN" }, Key];
 
     /// <summary>In Bull and BullMQ: the name of the queue's row.</summary>
-    public string Queue => Key[..Key.LastIndexOf(':')];
+    public string Queue => Key[..Math.Max(Key.LastIndexOf(':'), 0)];
 
     /// <summary>Each poll looks up every set several times, and its key nearly always identifies it.</summary>
     public override int GetHashCode() => Key.GetHashCode(StringComparison.Ordinal);

@@ -87,9 +87,15 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
     }
 
     /// <summary>Reads a queue again, and what its library records for all queues, such as the workers.</summary>
-    public async Task RereadAsync(JobQueue queue)
+    /// <param name="countsShared">Whether the sets that all queues share are counted again too.</param>
+    public async Task RereadAsync(JobQueue queue, bool countsShared)
     {
         await RecognizeAsync(new HashSet<string>(), null);
+        if (countsShared)
+        {
+            await Counter.CountSharedAsync(new(store.Time.GetUtcNow()));
+        }
+
         List<string> names = [.. _queues.Where(each => each.Value.Name == queue.Name).Select(each => each.Key)];
         await library.RefreshAsync(names);
         await library.RecountWorkersAsync();

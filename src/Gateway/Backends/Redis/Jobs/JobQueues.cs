@@ -124,11 +124,11 @@ internal sealed class JobQueues : IJobKeys
     }
 
     /// <inheritdoc cref="JobInstallation.RereadAsync"/>
-    public async Task RereadAsync(JobQueue queue)
+    public async Task RereadAsync(JobQueue queue, bool countsShared)
     {
         foreach (var site in _sites.Where(site => site.Store == queue.Store))
         {
-            await site.RereadAsync(queue);
+            await site.RereadAsync(queue, countsShared);
         }
     }
 

@@ -124,8 +124,8 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
     });
 
     /// <inheritdoc cref="JobInstallation.RereadAsync"/>
-    public Task RereadAsync(JobQueue queue) =>
-        InTurnAsync(() => _installations.First(each => each.Library == queue.Library).RereadAsync(queue));
+    public Task RereadAsync(JobQueue queue, bool countsShared) =>
+        InTurnAsync(() => _installations.First(each => each.Library == queue.Library).RereadAsync(queue, countsShared));
 
     /// <summary>Whether a route can carry the name of a queue.</summary>
     public static bool IsUsable(string name) => name != "" && Encoding.UTF8.GetByteCount(name) <= Names.MaxBytes && !name.Any(char.IsControl);

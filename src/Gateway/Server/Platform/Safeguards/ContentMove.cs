@@ -16,7 +16,7 @@ internal sealed class ContentMove(ActionInfo action, string target, SystemAction
     /// </summary>
     public string? Destination => Kind switch
     {
-        ContentDestination.None or ContentDestination.ReadyJobs => null,
+        ContentDestination.None or ContentDestination.ReadyJobs or ContentDestination.DeadJobs => null,
         ContentDestination.Queue => request.To,
         ContentDestination.Key => request.To is null ? null : Unescape(request.To),
         _ => SystemRights.Whole,
@@ -48,6 +48,10 @@ internal sealed class ContentMove(ActionInfo action, string target, SystemAction
     }
 
     private static string Unescape(string name) => Encoding.UTF8.GetString(EscapedNames.Unescape(name));
+
+    /// <summary>A namespace precedes the word in the name of a row, and can contain it too.</summary>
+    private static IEnumerable<string> DeadSetsOf(string queue) => Enumerable.Range(0, queue.Length)
+        .Where(at => queue.AsSpan(at).StartsWith("sidekiq:", StringComparison.Ordinal)).Select(at => queue[..at] + "dead");
 
     private static bool Reads(Rights rights, SystemNames system, IEnumerable<ObjectName> names)
     {
@@ -81,6 +85,7 @@ internal sealed class ContentMove(ActionInfo action, string target, SystemAction
     {
         ContentDestination.ReadyJobs when request is { Jobs: null, ErrorGroup: null, All: not true } => [],
         ContentDestination.ReadyJobs => own.ReadyListsOf(target).SelectMany(system.CurrentNamesOf),
+        ContentDestination.DeadJobs => DeadSetsOf(target).Select(key => new ObjectName(key)),
         ContentDestination.Anywhere => [new(SystemRights.Whole, IsPrefix: true)],
 
         // Routes take the name of a key both as it is and escaped.

@@ -16,7 +16,7 @@ internal sealed class JobActions(
 
     public async Task<Plan> PlanAsync(string action, string target, SystemActionRequest request)
     {
-        var queue = await ReadNowAsync(target);
+        var queue = await ReadNowAsync(target, countsShared: action == SystemActions.RemoveQueue);
         if (queue.ReadOnlyReason is { } reason)
         {
             throw Plan.Refuse($"'{target}' is read-only. {reason}");
@@ -58,6 +58,11 @@ internal sealed class JobActions(
             return await new SchedulerRemoval(queue, request.Schedule!, writer).PlanAsync();
         }
 
+        if (action == SystemActions.RemoveQueue)
+        {
+            return await new QueueRemoval(queue, writer).PlanAsync();
+        }
+
         if (action is SystemActions.AddJob or SystemActions.EditJob)
         {
             var edits = new JobEdits(catalog, writer, queue);
@@ -70,7 +75,7 @@ internal sealed class JobActions(
             return await PlanListedAsync(queue, action, [.. ids.Distinct()], request.State);
         }
 
-        var filter = new JobFilter(request.State ?? JobStates.Failed, request.Text, request.ErrorGroup)
+        var filter = new JobFilter(request.State ?? ActionInfo.Of(action).UsualState, request.Text, request.ErrorGroup)
         {
             FailedSince = request.FailedSince,
         };
@@ -85,7 +90,12 @@ internal sealed class JobActions(
             : await PreviewBulkAsync(queue, action, filter);
     }
 
-    private static string? After(string action) => action == SystemActions.DeleteJobs ? null : JobStates.Ready;
+    private static string? After(string action) => action switch
+    {
+        SystemActions.DeleteJobs => null,
+        SystemActions.KillJobs => JobStates.Failed,
+        _ => JobStates.Ready,
+    };
 
     /// <summary>Covers the beginning and the size of large data.</summary>
     private static string DigestOf(Job job) => $"{Convert.ToHexString(SHA256.HashData(job.Arguments))} {job.CutBytes}";
@@ -116,7 +126,7 @@ internal sealed class JobActions(
         .. new[]
         {
             queue.Layout.ConsequenceOf(action),
-            action == SystemActions.DeleteJobs ? null
+            After(action) != JobStates.Ready ? null
                 : queue.Layout.IsPaused == true ? "The queue is paused, so the jobs wait until it is resumed."
                 : queue.Layout.Workers == 0 ? "The queue has no workers, so the jobs wait until one connects."
                 : null,
@@ -190,12 +200,12 @@ internal sealed class JobActions(
     }
 
     /// <summary>A preview must not state the pause, workers or version of the last poll.</summary>
-    private async Task<JobQueue> ReadNowAsync(string name)
+    private async Task<JobQueue> ReadNowAsync(string name, bool countsShared)
     {
         if (catalog.Find(name) is { } polled)
         {
             await writer.PrimaryAsync(polled);
-            await queues.RereadAsync(polled);
+            await queues.RereadAsync(polled, countsShared);
         }
 
         return catalog.Find(name) ?? throw Plan.Refuse(

@@ -200,7 +200,8 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
     private object[] ArgumentsOf(Job job, int removed)
     {
         var entry = job.Entry;
-        var data = action == SystemActions.DeleteJobs ? (RedisValue)job.Hint : queue.Library.DataOf(job);
+        var keepsData = action is SystemActions.DeleteJobs or SystemActions.KillJobs;
+        var data = keepsData ? (RedisValue)job.Hint : queue.Library.DataOf(job);
         return
         [
             entry.Set.Key, entry.Member, entry.Score, entry.Set.IsReversed ? 1 : -1, job.Id, job.State, (object?)Data ?? data,

@@ -284,7 +284,8 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
 
         string[] states = [.. JobRequests.States.Where(state => layout.Sets.Any(set => set.State == state))];
         string[] pausing = layout.CanPause ? [SystemActions.PauseQueue, SystemActions.ResumeQueue] : [];
-        var actions = states.SelectMany(library.ActionsOf).Concat(pausing).Concat(JobEdits.ActionsOf(library));
+        var actions = states.SelectMany(library.ActionsOf).Concat(pausing).Concat(JobEdits.ActionsOf(library))
+            .Append(SystemActions.RemoveQueue);
         var offer = new Offer(layout, states, [.. JobRequests.Actions.Intersect(actions).Except(layout.LackingActions)]);
         _lastOffer = offer;
         return offer;

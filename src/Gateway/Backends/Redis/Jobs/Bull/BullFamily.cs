@@ -43,6 +43,13 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     private static readonly string[] QueueKeys = ["wait", "paused", "active", "delayed", "prioritized", "failed", "completed", "events", "id", "meta"];
 
+    /// <summary>What <c>obliterate</c> deletes beside the jobs, and the counter of the rate limit.</summary>
+    private static readonly string[] Bookkeeping =
+    [
+        "meta", "meta-paused", "id", "events", "marker", "pc", "priority", "delay", "stalled", "stalled-check", "limiter",
+        "metrics:completed", "metrics:completed:data", "metrics:failed", "metrics:failed:data",
+    ];
+
     private readonly ConcurrentDictionary<string, JobLayout> _queues = new(StringComparer.Ordinal);
 
     /// <summary>The number of clients with each name; null if it is unknown.</summary>
@@ -157,6 +164,14 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         JobStates.Active => [],
         _ => [SystemActions.DeleteJobs],
     };
+
+    public Task<QueueRemains> RemainsOfAsync(JobLayout layout) => Task.FromResult(new QueueRemains(
+        "The queue's pause, limits, events and metrics are lost. An application that adds a job creates the queue again, "
+        + "and its job ids begin at 1.")
+    {
+        Keys = Array.ConvertAll(Bookkeeping, key => layout.Base + key),
+        Obstacles = [(layout.Base + "repeat", "schedules")],
+    });
 
     protected static JobSet[] SetsOf(string queue) =>
     [

@@ -12,6 +12,9 @@ internal sealed record CeleryBinding(string Exchange, string Route, string Queue
 
     private const int MaxSeparator = 4;
 
+    /// <summary>The member as Redis stores it.</summary>
+    public string Text { get; init; } = "";
+
     /// <summary>
     /// A binding is the routing key, a pattern and the queue, with a separator between them that is not recorded. The
     /// pattern is empty, or the regular expression of a topic. Any other text is taken to end with the name of a queue,

@@ -210,6 +210,17 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
             : $"These tasks follow it, and do not run: {JobData.Cut(string.Join(", ", names), Job.ListedBytes)}.";
     }
 
+    public Task<QueueRemains> RemainsOfAsync(JobLayout layout) => Task.FromResult(new QueueRemains(
+        "A worker or producer that starts declares the queue again. A running producer does not, and can lose the tasks "
+        + "that it routes through an exchange. The gateway does not know the schedules of Celery beat.")
+    {
+        Members =
+        [
+            .. _known.Bindings.Where(binding => binding.Queue == layout.Queue)
+                .Select(binding => (_bindings + binding.Exchange, binding.Text)),
+        ],
+    });
+
     public string[] ActionsOf(string state) => (state, Watch) switch
     {
         (JobStates.Ready, null) => [SystemActions.DeleteJobs],
@@ -259,7 +270,7 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         {
             var some = JobData.Strings(reply[0]);
             var all = some.Length < FewBindings ? [.. some] : await store.MembersAsync(_bindings + exchange);
-            bindings.AddRange(all.Select(text => CeleryBinding.Parse(exchange, text)));
+            bindings.AddRange(all.Select(text => CeleryBinding.Parse(exchange, text) with { Text = text }));
         }
 
         var queues = bindings.DistinctBy(binding => binding.Queue).ToDictionary(binding => binding.Queue, binding => binding.Separator);

@@ -126,7 +126,7 @@ internal sealed class CeleryWatch : IDisposable
         };
         if (queue == CeleryRoutes.UnknownQueue)
         {
-            string[] lacking = [SystemActions.RetryJobs, SystemActions.AddJob];
+            string[] lacking = [SystemActions.RetryJobs, SystemActions.AddJob, SystemActions.RemoveQueue];
             string[] omitted = _budget.HasOmitted ? [SystemCaveats.FailuresOmitted] : [];
             string[] caveats = [SystemCaveats.QueueNotRecorded, .. omitted];
             return layout with { Sets = [failed], Caveats = caveats, LackingActions = lacking };

@@ -40,6 +40,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
         SystemActions.EditJob when library.Name == JobLibraries.Celery => " Use add-job with the task as its template.",
         SystemActions.EditJob => " It does not keep failed jobs.",
         SystemActions.RerunJobs => " It does not keep completed jobs.",
+        SystemActions.KillJobs => " Only Sidekiq has a set of retries.",
         _ => "",
     };
 

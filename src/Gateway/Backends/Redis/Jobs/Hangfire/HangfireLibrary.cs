@@ -96,6 +96,14 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
     public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
         HangfireJob.ReadAsync(store, prefix, entries, depth);
 
+    public async Task<QueueRemains> RemainsOfAsync(JobLayout layout) =>
+        new("Hangfire creates the queue again with its next job.")
+        {
+            Members = [(prefix + "queues", layout.Queue)],
+            Obstacles = [($"{prefix}queue:{layout.Queue}:dequeued", "jobs that a server has taken")],
+            Refusal = await HangfireSchedules.WhyNeededAsync(store, prefix, layout.Queue),
+        };
+
     public string[] ActionsOf(string state) => state switch
     {
         JobStates.Failed => [SystemActions.RetryJobs, SystemActions.DeleteJobs],

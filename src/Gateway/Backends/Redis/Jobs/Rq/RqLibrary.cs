@@ -85,6 +85,17 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
     public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, JobDepth depth) =>
         RqJob.ReadAsync(store, prefix, entries, depth);
 
+    public Task<QueueRemains> RemainsOfAsync(JobLayout layout) => Task.FromResult(new QueueRemains(
+        "RQ creates the queue again with its next job. The gateway does not know the schedules of rq-scheduler or rq cron.")
+    {
+        Members = [(prefix + "queues", $"{prefix}queue:{layout.Queue}")],
+        Obstacles =
+        [
+            ($"{prefix}canceled:{layout.Queue}", "canceled jobs"),
+            ($"{prefix}queue:{layout.Queue}:intermediate", "jobs that a worker has taken"),
+        ],
+    });
+
     public string[] ActionsOf(string state) => state switch
     {
         JobStates.Failed => [SystemActions.RetryJobs, SystemActions.DeleteJobs],

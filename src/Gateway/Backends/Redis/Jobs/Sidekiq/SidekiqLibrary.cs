@@ -35,6 +35,7 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     public string Script => """
         local function change(job)
             if action == 'delete-jobs' then return end
+            if action == 'kill-jobs' then return write('ZADD', base .. 'dead', string.format('%.3f', now / 1000), job.member) end
             write('SADD', base .. 'queues', queue)
             write('LPUSH', base .. 'queue:' .. queue, job.data)
         end
@@ -121,9 +122,22 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
     public string? LossOf(Job job) =>
         job.Detail("batch") is { } batch ? $"Its batch {JobData.Cut(batch, 100)} does not succeed without it." : null;
 
+    /// <summary>Sidekiq's own Kill also trims the dead set, which would delete jobs that no preview has counted.</summary>
+    public string? ConsequenceOf(string action, string state) => action != SystemActions.KillJobs ? null
+        : "The jobs run again only if you retry them. Death handlers do not run. When the next job dies, Sidekiq deletes "
+            + "the oldest dead jobs of all queues beyond its limits, by default 10,000 jobs and 6 months.";
+
+    public Task<QueueRemains> RemainsOfAsync(JobLayout layout) => Task.FromResult(new QueueRemains(
+        "Sidekiq creates the queue again with its next job. The gateway does not know the schedules of extensions, such as "
+        + "sidekiq-cron.")
+    {
+        Members = [(prefix + "queues", layout.Queue)],
+    });
+
     public string[] ActionsOf(string state) => state switch
     {
-        JobStates.Failed or JobStates.Retrying => [SystemActions.RetryJobs, SystemActions.DeleteJobs],
+        JobStates.Failed => [SystemActions.RetryJobs, SystemActions.DeleteJobs],
+        JobStates.Retrying => [SystemActions.RetryJobs, SystemActions.KillJobs, SystemActions.DeleteJobs],
         JobStates.Delayed => [SystemActions.RunJobs, SystemActions.DeleteJobs],
         JobStates.Ready => [SystemActions.DeleteJobs],
         _ => [],
