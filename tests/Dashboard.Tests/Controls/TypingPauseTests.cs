@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using MudBlazor.Extensions;
 using Quorate.Dashboard.Components.Controls;
 using Quorate.Dashboard.Tests.Hosting;
 
@@ -19,7 +20,7 @@ public class TypingPauseTests : ConsoleContext
         {
             input.Input("ord");
             Type(field, "search", "orders");
-            Assert.Equal("orders", field.FindComponent<MudBlazor.MudTextField<string>>().Instance.Value);
+            Assert.Equal("orders", field.FindComponent<MudBlazor.MudTextField<string>>().Instance.GetState(each => each.Value));
             _ = field.Instance.SetParametersAsync(ParameterView.FromDictionary(changed));
         });
 

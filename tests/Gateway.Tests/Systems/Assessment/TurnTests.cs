@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>
 /// A generated consumer that behaves like Kafka's Java client. It fetches all of its partitions, and finishes the records
-/// of one before it turns to the next. It processes 100 records a second, and commits every 5 seconds.
+/// of one before it turns to the next. It commits every 5 seconds, but only between two batches.
 /// </summary>
 public sealed class TurnTests
 {
@@ -20,13 +20,90 @@ public sealed class TurnTests
     [InlineData(30, 8, 1, "a")]
     [InlineData(5, 1, 2, "a")]
     [InlineData(30, 1, 3, PartitionObservation.AnyConsumer)]
-    public void Backlog_IsNeverAStall_AndHasItsGrace(int poll, int trickle, int topics, string member)
+    public void Backlog_IsNeverAStall_AndHasItsGrace(int poll, double trickle, int topics, string member)
     {
         var assessed = new Consumer { Trickle = trickle, Topics = topics, Member = member }.Play(poll, until: 1500);
 
-        Assert.DoesNotContain(assessed, each => each.Reader.IsStuck);
+        Assert.Empty(SecondsOf(assessed, reader => reader.IsStuck));
         Assert.Contains(assessed, each => each.Reader.State == SystemStates.CatchingUp);
-        Assert.All(assessed.Where(each => each.Reader.Age.Value > 300), each => Assert.True(each.Reader.MayDrain, $"{each}"));
+        Assert.Empty(SecondsOf(assessed, reader => reader is { Age.Value: > 300, MayDrain: false }));
+    }
+
+    /// <summary>A batch of 500 records takes 75 or 200 seconds, after commits every 5 seconds.</summary>
+    [Theory]
+    [InlineData(2, 6.7, 1)]
+    [InlineData(30, 6.7, 1)]
+    [InlineData(5, 2.5, 1)]
+    [InlineData(30, 2.5, 1)]
+    [InlineData(5, 6.7, 3)]
+    [InlineData(30, 6.7, 3)]
+    public void Burst_ForASlowConsumer_IsNeverAStall(int poll, double speed, int topics)
+    {
+        var assessed = new Consumer { Speed = speed, Burst = 600, Trickle = 0.1, Topics = topics }.Play(poll, until: 2400);
+
+        Assert.Empty(SecondsOf(assessed, reader => reader.IsStuck));
+        Assert.Empty(SecondsOf(assessed, reader => reader is { Age.Value: > 420, MayDrain: false }));
+        Assert.Equal(SystemStates.Ok, assessed[^1].Reader.State);
+    }
+
+    [Theory]
+    [InlineData(2, 3)]
+    [InlineData(30, 3)]
+    [InlineData(5, 6)]
+    public void Topics_ThatTakeTurns_KeepTheirGrace_WhileTheirSumDrains(int poll, int topics)
+    {
+        var assessed = new Consumer { Speed = 20, Burst = 2000, Trickle = 0.4, Topics = topics }.Play(poll, until: 1200);
+
+        Assert.Empty(SecondsOf(assessed, reader => reader is { Age.Value: > 300, MayDrain: false }));
+        Assert.DoesNotContain(assessed, each => each is { Second: > BurstAt + 120, Reader.State: SystemStates.Slow });
+    }
+
+    [Theory]
+    [InlineData(5, 1)]
+    [InlineData(30, 3)]
+    public void Consumer_ThatIsTooSlow_HasNoGrace(int poll, int topics)
+    {
+        var assessed = new Consumer { Speed = 20, Burst = 500, Trickle = 5, Topics = topics }.Play(poll, until: 1800);
+
+        Assert.Contains(assessed, each => each.Second < 1500 && each.Reader is { Age.Value: > 420, MayDrain: false });
+    }
+
+    /// <summary>The turns of the waiting partitions are no commit interval.</summary>
+    [Theory]
+    [InlineData(5, 50)]
+    [InlineData(30, 120)]
+    public void Consumer_ThatHangsInALaterPartition_OfABacklogThatPredatesThePolls_IsStalledInTime(int poll, int within)
+    {
+        var consumer = new Consumer { Speed = 40, Hangs = second => second >= BurstAt + 500 };
+
+        var assessed = consumer.Play(poll, until: 1200, from: BurstAt);
+
+        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, BurstAt + 510, BurstAt + 500 + within);
+        Assert.DoesNotContain(assessed, each => each is { Second: > BurstAt + 150, Reader.State: SystemStates.Ok });
+    }
+
+    [Theory]
+    [InlineData(5, 20, 2000, 0, 45)]
+    [InlineData(30, 20, 2000, 0, 90)]
+    [InlineData(5, 20, 2000, BurstAt, 45)]
+    [InlineData(5, 40, 2000, BurstAt, 45)]
+    [InlineData(30, 6.7, 600, 0, 120)]
+    public void Consumer_ThatHangsSoonAfterABacklog_IsStalledInTime(int poll, double speed, int burst, int from, int within)
+    {
+        var hangsAt = BurstAt + (int)(1.25 * 6 * burst / speed) + 180;
+        var consumer = new Consumer { Speed = speed, Burst = burst, Trickle = 0.2, Hangs = second => second >= hangsAt };
+
+        var assessed = consumer.Play(poll, until: hangsAt + 300, from);
+
+        Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, hangsAt + 20, hangsAt + within);
+    }
+
+    [Fact]
+    public void Burst_DoesNotEndAStall()
+    {
+        var assessed = new Consumer { Hangs = second => second >= 200 }.Play(poll: 5, until: 600);
+
+        Assert.All(assessed.Where(each => each.Second >= 240), each => Assert.Equal(SystemStates.Stalled, each.Reader.State));
     }
 
     [Theory]
@@ -68,7 +145,10 @@ public sealed class TurnTests
         Assert.InRange(stalled[^1].Second, 595, 605);
     }
 
-    /// <summary>Each of its 6 partitions gets a burst of 8,000 records.</summary>
+    private static List<int> SecondsOf(List<(int Second, ReaderAssessment Reader)> assessed, Func<ReaderAssessment, bool> holds) =>
+        [.. assessed.Where(each => holds(each.Reader)).Select(each => each.Second)];
+
+    /// <summary>Each of its 6 partitions gets a burst.</summary>
     private sealed record Consumer
     {
         private const int Partitions = 6;
@@ -76,9 +156,17 @@ public sealed class TurnTests
         private readonly long[] _ends = new long[Partitions];
         private readonly long[] _fetched = new long[Partitions];
         private readonly long[] _done = new long[Partitions];
+        private readonly double[] _arrived = new double[Partitions];
+        private readonly long[] _polled = new long[Partitions];
+        private double _busyFor;
 
         /// <summary>The records that each partition gets in a second.</summary>
-        public int Trickle { get; init; } = 1;
+        public double Trickle { get; init; } = 1;
+
+        public int Burst { get; init; } = 8000;
+
+        /// <summary>The records that it processes in a second.</summary>
+        public double Speed { get; init; } = 100;
 
         public int Topics { get; init; } = 1;
 
@@ -91,20 +179,22 @@ public sealed class TurnTests
 
         public Func<int, bool> Hangs { get; init; } = _ => false;
 
-        public List<(int Second, ReaderAssessment Reader)> Play(int poll, int until)
+        public List<(int Second, ReaderAssessment Reader)> Play(int poll, int until, int from = 0)
         {
             var tracker = new SystemTracker();
             var commits = new long[Partitions];
+            var commitAt = 3;
             List<(int, ReaderAssessment)> assessed = [];
             for (var second = 0; second <= until; second++)
             {
-                Work(second);
-                if (second % 5 == 3)
+                Produce(second);
+                if (!Hangs(second) && Work(second) && second >= commitAt)
                 {
                     commits = [.. _done];
+                    commitAt = second + 5;
                 }
 
-                if (second % poll == 0)
+                if (second % poll == 0 && second >= from)
                 {
                     var reading = Polls.ReadingOf(Start.AddSeconds(second), [.. Observe(commits)]);
                     assessed.AddRange(tracker.Assess(reading).Readers.Select(reader => (second, reader)));
@@ -114,20 +204,42 @@ public sealed class TurnTests
             return assessed;
         }
 
-        private void Work(int second)
+        private void Produce(int second)
         {
-            var active = Enumerable.Range(0, second >= StuckFrom ? Partitions - 1 : Partitions).ToList();
-            var needsFetch = active.TrueForAll(part => _done[part] == _fetched[part]);
-            var capacity = Hangs(second) ? 0L : 100;
             for (var part = 0; part < Partitions; part++)
             {
                 // Without a trickle, the consumer has still been seen to commit.
-                _ends[part] += (second == BurstAt ? 8000 : 0) + (second < BurstAt ? Math.Max(Trickle, 1) : Trickle);
-                _fetched[part] = needsFetch ? _ends[part] : _fetched[part];
-                var taken = active.Contains(part) ? Math.Min(capacity, _fetched[part] - _done[part]) : 0;
-                _done[part] += taken;
-                capacity -= taken;
+                _arrived[part] += (second == BurstAt ? Burst : 0) + (second < BurstAt && Trickle == 0 ? 1 : Trickle);
+                _ends[part] = (long)_arrived[part];
             }
+        }
+
+        /// <returns>Whether it has finished a batch, and taken the next one of at most 500 records.</returns>
+        private bool Work(int second)
+        {
+            _busyFor = Math.Max(_busyFor - 1, 0);
+            if (_busyFor > 0)
+            {
+                return false;
+            }
+
+            _polled.CopyTo(_done, 0);
+            var active = Enumerable.Range(0, second >= StuckFrom ? Partitions - 1 : Partitions).ToList();
+            if (active.TrueForAll(part => _polled[part] == _fetched[part]))
+            {
+                _ends.CopyTo(_fetched, 0);
+            }
+
+            var room = 500L;
+            foreach (var part in active)
+            {
+                var taken = Math.Min(room, _fetched[part] - _polled[part]);
+                _polled[part] += taken;
+                room -= taken;
+            }
+
+            _busyFor = (500 - room) / Speed;
+            return true;
         }
 
         private IEnumerable<ReaderObservation> Observe(long[] commits) =>

@@ -88,6 +88,7 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         {
             Measure = wait.Value,
             IsLowerBound = wait.IsAtLeast,
+            Cause = assessed.IsThrottled ? SystemCauses.RateLimited : null,
             Grace = assessed.MayDrain && !isOverdue ? MaxGrace : default,
         };
     }

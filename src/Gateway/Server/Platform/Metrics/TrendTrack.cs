@@ -66,14 +66,17 @@ internal sealed record TrendTrack
 
     /// <summary>
     /// Whether the backlog will be gone within an hour at its present pace. An undecided trend counts too, but not
-    /// beyond one cycle of batches.
+    /// beyond <see cref="MaxUndecided"/>.
     /// </summary>
     public bool MayDrain => Trend switch
     {
         null => false,
-        { GrowthPerSecond: null } => IsInterrupted || !(Points[^1].At - UndecidedSince > Swings.MaxCycle),
+        { GrowthPerSecond: null } => IsInterrupted || !(Points[^1].At - UndecidedSince > MaxUndecided),
         var trend => trend.EmptyInSeconds <= MaxDrainSeconds,
     };
+
+    /// <summary>One cycle of batches, and the two commits that show a fall.</summary>
+    private double MaxUndecided => Swings.MaxCycle + (2 * Last?.UsualPause ?? 0);
 
     private TrendReading? Last { get; init; }
 

@@ -33,13 +33,13 @@ internal readonly record struct Pace(TimeSpan Assumed)
     /// <summary>The time without progress after which the partition is overdue: twice its interval.</summary>
     public TimeSpan Patience => Max(MinPatience, 2 * Max(Interval.Length, IsKnown ? default : Assumed));
 
+    public bool IsKnown => Moves >= EnoughMoves && MovedAt - FirstMovedAt >= EnoughTime;
+
     private DateTimeOffset FirstMovedAt { get; init; }
 
     private DateTimeOffset MovedAt { get; init; }
 
     private DateTimeOffset OverdueUntil { get; init; }
-
-    private bool IsKnown => Moves >= EnoughMoves && MovedAt - FirstMovedAt >= EnoughTime;
 
     /// <summary>Takes over a stored interval, unless the own one is longer.</summary>
     public Pace With(Schedule stored)

@@ -24,6 +24,18 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     /// <summary>How long the next record had waited before that move, or after it if that is longer.</summary>
     public TimeSpan AgeAtMove { get; private init; }
 
+    /// <summary>The move before that one.</summary>
+    public DateTimeOffset? MovedBefore { get; private init; }
+
+    /// <summary>The records by which it last moved.</summary>
+    public long Step { get; private init; }
+
+    /// <summary>The most records that were there at once: at its consumer's last move, or new in one poll since.</summary>
+    public long Burst { get; private init; }
+
+    /// <summary>Whether its last move was one in a backlog.</summary>
+    public bool HasMovedInBacklog => AgeAtMove >= Pace.MinPatience && AgeAtMove >= 2 * Commits.Interval.Length;
+
     /// <summary>Whether it has been assessed as stopped or stalled since its last progress.</summary>
     public bool IsStuck { get; init; }
 
@@ -82,6 +94,19 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
         return this with { IsStuck = isStuck, Commits = Commits.With(stored), Reads = Reads.With(stored) };
     }
 
+    /// <summary>Notes that its consumer has advanced in a backlog elsewhere. That pause is not its interval.</summary>
+    public PartitionProgress WaitingBehind(PartitionProgress other)
+    {
+        // A partition that waits cannot show its interval, but a consumer commits all of its partitions together.
+        var takesOver = other.Commits.IsKnown && !Commits.IsKnown;
+        return this with
+        {
+            HasWaitedItsTurn = true,
+            Commits = takesOver ? other.Commits.With(Commits.Interval) : Commits,
+            Burst = other.MovedAt == LastAt ? Last.Behind : Burst,
+        };
+    }
+
     /// <param name="isReset">Whether an operator has set this position.</param>
     public PartitionProgress After(
         ReaderObservation reader, PartitionObservation part, DateTimeOffset now, Func<PartitionObservation, bool> isReset)
@@ -101,6 +126,7 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
             LastAt = now,
             Arrivals = Arrivals.After(part, Last.Position, now),
             MovesInARow = movesInARow,
+            Burst = isOwnMove || part.Behind == 0 ? part.Behind : Math.Max(Burst, part.End - Last.End),
             HasCaughtUpSome = isOwnMove && part.End == Last.End,
             StillSince = isOwnMove || Last.Behind == 0 ? now : StillSince,
             ResumedAt = IsStuck && isOwnMove ? now : ResumedAt,
@@ -116,7 +142,13 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     /// <summary>Adds a move forward to the progress that follows this one.</summary>
     private PartitionProgress Learn(PartitionProgress next, DateTimeOffset now)
     {
-        next = next with { MovedAt = now, AgeAtMove = new[] { AgeAt(LastAt), next.AgeAt(now) }.Max() };
+        next = next with
+        {
+            MovedAt = now,
+            AgeAtMove = new[] { AgeAt(LastAt), next.AgeAt(now) }.Max(),
+            MovedBefore = MovedAt,
+            Step = next.Last.Position - Last.Position,
+        };
         if (HasWaitedItsTurn)
         {
             return next with { Commits = Commits.After(now), Reads = Reads.After(now) };

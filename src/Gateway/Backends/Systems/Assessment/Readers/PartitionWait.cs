@@ -6,16 +6,12 @@ internal enum WaitKind
     /// <summary>The partition has advanced within twice its usual interval.</summary>
     Usual,
 
-    /// <summary>It has stood still for longer, while its consumer works off a backlog in another partition.</summary>
+    /// <summary>It has stood still for longer, while its consumer works off a backlog in another partition, or a batch.</summary>
     ForItsTurn,
 
     /// <summary>It has stood still for longer, and nothing explains that.</summary>
     Overdue,
 }
-
-/// <summary>A partition that a consumer of a group has recently moved forward, in any of the group's topics.</summary>
-/// <param name="MayDrain">Whether the backlog of its topic was draining at the previous poll.</param>
-internal sealed record ConsumerWork(PartitionProgress Part, bool MayDrain);
 
 /// <summary>A partition in which a reader is behind.</summary>
 /// <param name="Patience">The time without progress after which it is overdue.</param>
@@ -27,14 +23,18 @@ internal sealed record PartitionWait(PartitionProgress Part, TimeSpan Patience, 
     /// </summary>
     private static readonly TimeSpan Jitter = TimeSpan.FromSeconds(2);
 
-    /// <summary>Whether it waits for its turn behind a backlog that is draining.</summary>
-    public bool GetsItsTurnSoon { get; private init; }
+    /// <inheritdoc cref="ConsumerWork.BatchTime"/>
+    public TimeSpan BatchTime { get; private init; }
 
-    /// <param name="work">The other partitions of the same consumer.</param>
     public static PartitionWait Of(
-        PartitionProgress part, ReaderMemory reader, int? members, IEnumerable<ConsumerWork> work, ReaderContext context)
+        PartitionProgress part, ReaderMemory reader, int? members, ConsumerWork consumer, ReaderContext context)
     {
         var now = context.Now;
+        if (consumer.LastInBacklog is { } other && other.MovedAt > part.StillSince && !part.WasSkipped)
+        {
+            part = part.WaitingBehind(other);
+        }
+
         var patience = part.PatienceOf(reader.IsCommitting);
 
         // Acknowledging leaves a consumer idle. One that was never seen to read may be working on a batch.
@@ -47,24 +47,40 @@ internal sealed record PartitionWait(PartitionProgress Part, TimeSpan Patience, 
             isLate = true;
         }
 
-        if (!isLate)
+        var batchTime = consumer.BatchTime(reader.Group.TopRate);
+        var wait = isLate ? Explain(part, patience, consumer, batchTime, now) : new(part, patience, WaitKind.Usual);
+        return wait with { BatchTime = batchTime };
+    }
+
+    /// <summary>Looks for a reason why a partition has stood still for longer than its patience.</summary>
+    private static PartitionWait Explain(
+        PartitionProgress part, TimeSpan patience, ConsumerWork consumer, TimeSpan batchTime, DateTimeOffset now)
+    {
+        if (part.WasSkipped)
         {
-            return new(part, patience, WaitKind.Usual);
+            return new(part, patience, WaitKind.Overdue);
         }
 
         // A consumer finishes the fetched records of one partition before it turns to the next.
-        var recent = work.Where(each => now - each.Part.MovedAt < patience).ToList();
-        var backlogs = recent.FindAll(each => each.Part.AgeAtMove >= patience || each.Part.AgeAt(now) >= patience);
-        if (backlogs.Count > 0 && !part.WasSkipped)
+        var recent = consumer.Parts.FindAll(each => now - each.MovedAt < patience);
+        if (recent.Exists(each => each.AgeAtMove >= patience || each.AgeAt(now) >= patience))
         {
-            return new(part with { HasWaitedItsTurn = true }, patience, WaitKind.ForItsTurn)
-            {
-                GetsItsTurnSoon = backlogs.Exists(each => each.MayDrain),
-            };
+            return new(part with { HasWaitedItsTurn = true, IsStuck = false }, patience, WaitKind.ForItsTurn);
         }
 
         // Such a partition stays overdue during a later backlog, unlike those of a consumer that had stopped altogether.
-        var isSkipped = recent.Exists(each => each.Part.MovedAt - part.StillSince >= patience);
-        return new(part with { WasSkipped = part.WasSkipped || isSkipped }, patience, WaitKind.Overdue);
+        if (recent.Exists(each => each.MovedAt - part.StillSince >= patience - Jitter))
+        {
+            return new(part with { WasSkipped = true }, patience, WaitKind.Overdue);
+        }
+
+        // A burst makes the batches larger than those from which the interval was learned.
+        var batchBeganAt = new[] { consumer.LastMovedAt, part.StillSince }.Max();
+        if (!part.IsStuck && batchTime > patience && now - batchBeganAt < batchTime)
+        {
+            return new(part with { HasWaitedItsTurn = true }, patience, WaitKind.ForItsTurn);
+        }
+
+        return new(part, patience, WaitKind.Overdue);
     }
 }

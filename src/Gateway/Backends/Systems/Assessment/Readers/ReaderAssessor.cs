@@ -21,7 +21,7 @@ internal static class ReaderAssessor
         { HasLost: true } => SystemStates.Slow,
         { IsInDoubt: true, IsLate: false } => SystemStates.Unknown,
         { IsLate: false } and ({ ExceedsInterval: false } or { Growth: null }) => SystemStates.Ok,
-        { Growth: >= 0, GetsItsTurnSoon: false } => SystemStates.Slow,
+        { Growth: >= 0, DrainsAsAGroup: false } => SystemStates.Slow,
         _ => SystemStates.CatchingUp,
     };
 
@@ -31,7 +31,13 @@ internal static class ReaderAssessor
         IReadOnlyList<(ReaderMemory Memory, ReaderObservation Reader, ReaderContext Context)> sources)
     {
         var followed = sources.Select(each => Follow(each.Memory, each.Reader, each.Context)).ToList();
-        var work = followed.SelectMany(WorkOf).ToLookup(each => each.Part.Last.Consumer);
+        var work = ConsumerWork.Of(followed);
+
+        // A source that is new to the group has no memory of it yet.
+        var group = followed.Select(memory => memory.Group).MaxBy(each => each.TopRate)!;
+        var readAt = sources.Max(each => ReaderTrend.ReadAt(each.Reader, each.Context));
+        group = group.After([.. sources.Select(each => each.Reader)], work.Values, readAt);
+        followed = followed.ConvertAll(memory => memory with { Group = group });
         return [.. sources.Zip(followed, (source, memory) => Assess(memory, source.Reader, work, source.Context))];
     }
 
@@ -45,12 +51,11 @@ internal static class ReaderAssessor
         return reader.IsUnread || IsRepeated(memory, reader) ? memory : memory.After(reader, context);
     }
 
-    private static IEnumerable<ConsumerWork> WorkOf(ReaderMemory memory) => memory.Parts
-        .Where(part => part is { MovedAt: not null, Last.Consumer: not null })
-        .Select(part => new ConsumerWork(part, memory.Track.MayDrain));
+    private static ConsumerWork ConsumerOf(PartitionProgress part, Dictionary<string, ConsumerWork> work) =>
+        part.Last.Consumer is { } member ? work[member] : ConsumerWork.None;
 
     private static ReaderMemory Assess(
-        ReaderMemory memory, ReaderObservation reader, ILookup<string?, ConsumerWork> work, ReaderContext context)
+        ReaderMemory memory, ReaderObservation reader, Dictionary<string, ConsumerWork> work, ReaderContext context)
     {
         if (IsRepeated(memory, reader))
         {
@@ -63,12 +68,12 @@ internal static class ReaderAssessor
         }
 
         var waits = memory.Parts.Where(part => part.Last.Behind > 0 && !ReaderEvidence.IsUnverified(part.Last))
-            .Select(part => PartitionWait.Of(part, memory, reader.Members, work[part.Last.Consumer], context)).ToList();
+            .Select(part => PartitionWait.Of(part, memory, reader.Members, ConsumerOf(part, work), context)).ToList();
         var oldest = waits.MinBy(wait => wait.Part.Arrivals.At);
         var evidence = ReaderEvidence.Of(reader, memory, waits, context.Now);
 
         // The trend only separates the last rows of the table. It needs to know whether an earlier row applies.
-        var track = ReaderTrend.After(memory, reader, StateOf(evidence), oldest?.Patience ?? default, context);
+        var track = ReaderTrend.After(memory, reader, StateOf(evidence), oldest, context);
         evidence = evidence with { Growth = track.Trend?.GrowthPerSecond };
         var isShrinking = reader.IsCountCapped ? memory.Parts.All(part => part.HasCaughtUpSome) : track.MayDrain;
         var assessment = new ReaderAssessment(reader, evidence, StateOf(evidence))
@@ -77,7 +82,7 @@ internal static class ReaderAssessor
             Age = new(0, IsAtLeast: reader.Parts.Any(ReaderEvidence.HasUnknownAge)),
             Activity = memory.Activity!.Describe(reader, memory.Longest.Length),
             Trend = track.Trend,
-            MayDrain = evidence.GetsItsTurnSoon || isShrinking,
+            MayDrain = evidence.DrainsAsAGroup || isShrinking,
             ReadsTopic = context.Source?.Counts.Type == "topic",
         };
         if (oldest is null)

@@ -38,8 +38,8 @@ internal sealed record ReaderEvidence
     /// </summary>
     public bool ExceedsInterval { get; init; }
 
-    /// <summary>A partition waits for its turn behind a backlog that is draining.</summary>
-    public bool GetsItsTurnSoon { get; init; }
+    /// <summary>A member reads several topics in turn, and the sum of their backlogs is draining.</summary>
+    public bool DrainsAsAGroup { get; init; }
 
     /// <summary>The change of the lag per second; null if the trend is not known.</summary>
     public double? Growth { get; init; }
@@ -68,7 +68,7 @@ internal sealed record ReaderEvidence
             IsOverdue = waits.Exists(wait => wait.Kind == WaitKind.Overdue),
             IsLate = age >= oldest.Patience || waits.Exists(wait => wait.Part.Arrivals.IsBound),
             ExceedsInterval = oldest.Part.HasMovedTwice && age >= Pace.MinPatience && age >= 2 * memory.Longest.Length,
-            GetsItsTurnSoon = waits.Exists(wait => wait.GetsItsTurnSoon),
+            DrainsAsAGroup = memory.Group.Track.MayDrain,
         };
     }
 

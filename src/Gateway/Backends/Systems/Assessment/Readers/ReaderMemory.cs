@@ -13,6 +13,9 @@ internal sealed record ReaderMemory
 
     public TrendTrack Track { get; init; } = TrendTrack.Empty;
 
+    /// <summary>Each source of a group has the same.</summary>
+    public GroupMemory Group { get; init; } = GroupMemory.Empty;
+
     /// <summary>When it last made progress in any partition; null if it has not since it was assessed as stopped.</summary>
     public DateTimeOffset? MovedAt { get; init; }
 

@@ -12,9 +12,9 @@ internal static class ReaderTrend
     private const double UsualShare = 1.25 / 2;
 
     /// <param name="state">The state that the reader has without a trend.</param>
-    /// <param name="patience">That of the partition with the oldest record; zero without a backlog.</param>
+    /// <param name="oldest">The partition with the oldest record; null without a backlog.</param>
     public static TrendTrack After(
-        ReaderMemory memory, ReaderObservation reader, string state, TimeSpan patience, ReaderContext context)
+        ReaderMemory memory, ReaderObservation reader, string state, PartitionWait? oldest, ReaderContext context)
     {
         var at = ReadAt(reader, context);
         if (state == SystemStates.Unknown || reader.IsCountCapped)
@@ -26,7 +26,7 @@ internal static class ReaderTrend
         var appended = reader.IsGroup ? source?.Appended : reader.Parts.Sum(part => part.End);
         var consumed = ConsumedBy(reader);
         var isStuck = state is SystemStates.Stopped or SystemStates.Stalled;
-        var isDeserted = reader.IsGroup && !memory.IsCommitting && patience > TimeSpan.Zero;
+        var isDeserted = reader.IsGroup && !memory.IsCommitting && oldest is not null;
 
         // Before Redis 7, a group's position is no counter.
         var isUncounted = source is { Counts.Type: "stream", Appended: null };
@@ -38,17 +38,20 @@ internal static class ReaderTrend
             Basis = isStill ? ~(consumed ?? 0) : reader.Parts.Count,
             Generation = source?.Generation ?? 0,
             Parts = reader is { Parts.Count: > 1, Behind: > 0 } ? BacklogsOf(reader) : null,
-            UsualPause = isStuck ? 0 : (patience * UsualShare).TotalSeconds,
+            UsualPause = isStuck || oldest is null ? 0 : UsualPauseOf(oldest),
             IsStuck = isStuck || isDeserted,
         });
     }
 
     /// <summary>A slow poll reads the ends of a topic long after it began.</summary>
-    private static DateTimeOffset ReadAt(ReaderObservation reader, ReaderContext context)
+    public static DateTimeOffset ReadAt(ReaderObservation reader, ReaderContext context)
     {
         var readAt = reader.ReadAt ?? context.Source?.Counts.ReadAt ?? context.Now;
         return readAt == context.Now && context.Source?.AppendedAt > readAt ? context.Source.AppendedAt.Value : readAt;
     }
+
+    private static double UsualPauseOf(PartitionWait wait) =>
+        Math.Max(wait.Patience.TotalSeconds * UsualShare, wait.BatchTime.TotalSeconds);
 
     /// <summary>The partitions of one consumer take turns, so only their sum has a pace. Its first partition holds it.</summary>
     private static float[] BacklogsOf(ReaderObservation reader)
