@@ -13,6 +13,8 @@ public sealed class RelatedEntryTests
     [InlineData(ProblemKinds.DeadLetters, "a", "queues/a%2Fb/redrive", false)]
     [InlineData(ProblemKinds.DeadLetters, "a", "locks/a", false)]
     [InlineData(ProblemKinds.DeadLetters, "a", "alerts/rules/dead_letters", true)]
+    [InlineData(ProblemKinds.DeadLetters, "a/b", "alerts/rules/dead_letters/overrides/prefix/a%2F", true)]
+    [InlineData(ProblemKinds.DeadLetters, "a/b", "alerts/rules/dead_letters/overrides/object/a", false)]
     [InlineData(ProblemKinds.DeadLetters, "a", "access/accounts/a", false)]
     [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "systems/shop/actions/retry-jobs/bull%3Amail", true)]
     [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "systems/shop/actions/retry-jobs/bull%3Asms", false)]

@@ -4,6 +4,8 @@ namespace Quorate.Dashboard.Components.Controls;
 
 public partial class OverrideDialog(Clock clock)
 {
+    private const int MaxSeconds = 86_400;
+
     /// <summary>The alerts of each rule and object, as they were when the dialog opened.</summary>
     private List<List<AlertView>> _choices = [];
     private int _chosen;
@@ -59,7 +61,9 @@ public partial class OverrideDialog(Clock clock)
         ? Text["Override.Title", _rule]
         : Text["Override.TitleOf", Item.Rule, Text.ScopeOf(Item)];
 
-    private bool IsComplete => _view is not null && Subject != "" && IsNumber(_threshold) && IsNumber(_seconds);
+    private bool IsComplete => _view is not null && Subject != "" && IsNumber(_threshold) && IsDelay;
+
+    private bool IsDelay => IsNumber(_seconds) && NumberOf(_seconds) is null or (>= 0 and <= MaxSeconds);
 
     private PutAlertOverrideRequest Request => _enabled
         ? new(NumberOf(_threshold), (long?)(NumberOf(_seconds) * 1000), Enabled: true)
@@ -72,9 +76,9 @@ public partial class OverrideDialog(Clock clock)
         _ => null,
     };
 
-    private string DelayHint => IsNumber(_seconds)
+    private string DelayHint => IsDelay
         ? Text["Override.DelayHint", Text.Duration(TimeSpan.FromMilliseconds(_view?.ForMs ?? 0))]
-        : Text["Override.NoNumber"];
+        : Text["Override.NoDelay"];
 
     private static double? NumberOf(string? text)
     {

@@ -16,9 +16,11 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
         .Concat(alerts.SelectMany(alert => alert.Evidence?.Documents ?? []).SelectMany(KeysOf))
         .Distinct().ToLookup(key => key.Area);
 
+    private readonly ILookup<string, HealthProblem> _byRule = alerts.ToLookup(alert => alert.Rule, alert => alert.Problem);
+
     /// <summary>An incident lists its own alerts. Any other alert belongs to another incident.</summary>
     public bool AreConcernedBy(IncidentEntry entry) =>
-        entry.Kind != IncidentEntryKinds.Alert && KeysOf(entry).Any(Includes);
+        entry.Kind != IncidentEntryKinds.Alert && KeysOf(entry).Any(Includes) && !IsOverrideOfOthers(entry);
 
     /// <summary>Whether an entry is the start or the end of an alert about one of the objects.</summary>
     public bool AreAlertedBy(IncidentEntry entry) => entry.Event is { Kind: "alert", Who: { } kind } item
@@ -147,6 +149,19 @@ internal sealed class AffectedObjects(IEnumerable<AlertView> alerts)
         { Code: "conflict.found.latest" or "conflict.found.fork" } => [],
         _ => [new($"{item.Kind}s", item.Subject)],
     };
+
+    /// <summary>A change of a rule concerns all of its alerts, but an override only those that it covers.</summary>
+    private bool IsOverrideOfOthers(IncidentEntry entry)
+    {
+        var path = AuditedAction.Of(entry.Event)?.Resource.Split('/');
+        if (path is not ["alerts", "rules", var rule, "overrides", var match, var subject])
+        {
+            return false;
+        }
+
+        var changed = new AlertOverrideView(rule, match, Uri.UnescapeDataString(subject));
+        return !_byRule[rule].Any(problem => changed.Covers(problem.Target));
+    }
 
     /// <summary>A problem of a whole area covers all objects there.</summary>
     private bool Includes(ObjectKey key) => _byArea[key.Area].Any(affected =>
