@@ -98,6 +98,24 @@ public sealed class JobRulesTests
         Assert.EndsWith(ending, problem.Message);
     }
 
+    /// <summary>Bull delays the jobs that exceed its rate limit.</summary>
+    [Fact]
+    public void OverdueJobs_ThatDrain_RaiseNoProblem()
+    {
+        Poll(1, _ => Idle);
+        var jobs = Idle with { OldestOverdueAt = _now };
+
+        Assert.Empty(Poll(20, poll => jobs with { Delayed = 400 - (15 * poll), Overdue = 400 - (15 * poll) }));
+    }
+
+    [Fact]
+    public void Backlog_BeginsWithTheWaitOfItsOldestJob()
+    {
+        Poll(2, _ => Idle);
+
+        Assert.Equal(Start + PollInterval, Assert.Single(Poll(16, _ => Idle with { Ready = 5 }, TimeSpan.FromDays(1))).Since);
+    }
+
     [Fact]
     public void ValuesThatAreNotAvailable_RaiseNoProblem() => Assert.Empty(Poll(60, poll => Celery with { Ready = 1000 - poll }));
 

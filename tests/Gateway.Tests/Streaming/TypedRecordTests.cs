@@ -48,7 +48,7 @@ public sealed class TypedRecordTests(RecordGateways gateways) : RecordTestBase(g
         Assert.Equal("The data is not a value of the type uuid-text.", type.Decode(new byte[36])!.Error);
     }
 
-    [Fact]
+    [LinuxFact(Needs.Shell)]
     public async Task Tail_Messages_Consume_AndTheCommandLine_DecodeAndSearch_OnlyIfATypeIsChosen()
     {
         // The last byte of 49 is the digit 1.

@@ -209,15 +209,14 @@ public sealed class KafkaOffsetTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task GroupPage_HasTheCurrentCommits()
+    public async Task GroupPage_HasTheAssessedRows_AndCorrectsNone()
     {
         var polled = await _system.RowAsync<SystemLag>(_kafka.Group, row => row.Behind == 7);
         await _kafka.CommitAsync(_topic, 10);
 
         var group = await _system.Watch.Attached.Get<Adapters.ITopicCatalog>().DescribeGroupAsync(_kafka.Group, [polled]);
 
-        var row = Assert.Single(group!.Topics);
-        Assert.Equal((0, SystemStates.Ok, polled.ReadAt), (row.Behind, row.State, row.ReadAt));
+        Assert.Equal(polled, Assert.Single(group!.Topics));
     }
 
     [Fact]

@@ -187,6 +187,9 @@ internal sealed class ActionAttribute(ActionObject about) : AllowAttribute
     /// <summary>For what the list of dormant objects offers the action: states of jobs, or <c>group</c>.</summary>
     public string CleansUp { get; set; } = "";
 
+    /// <summary>The state of the jobs with retries left for which an incident offers the action.</summary>
+    public string? RepairsFailing { get; set; }
+
     /// <summary>Whether the selected jobs can be downloaded before the action.</summary>
     public bool HasDownload { get; set; }
 

@@ -74,13 +74,15 @@ public static class SystemActions
     [Action(ActionObject.JobQueue, Redis = RepairJobs,
         RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
         Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes,
-        Repairs = RepairCondition.FailedJobs, ExpectedIn = JobStates.Failed, CleansUp = "failed")]
+        Repairs = RepairCondition.FailedJobs, RepairsFailing = JobStates.Retrying, ExpectedIn = JobStates.Failed,
+        CleansUp = "failed")]
     public const string RetryJobs = "retry-jobs";
 
     /// <summary>Makes delayed jobs ready now.</summary>
     [Action(ActionObject.JobQueue, Redis = RepairJobs,
         RequiresAny = JobSelectors, Accepts = FailureFilters, Ignores = "jobName", Audits = AuditedFailures,
-        Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes, ExpectedIn = JobStates.Delayed)]
+        Shows = Names, MovesTo = ContentDestination.ReadyJobs, Effect = Changes, ExpectedIn = JobStates.Delayed,
+        RepairsFailing = JobStates.Delayed)]
     public const string RunJobs = "run-jobs";
 
     [Action(ActionObject.JobQueue, Redis = ChangeJobs,
@@ -186,7 +188,7 @@ public static class SystemActions
     /// <summary>Moves Sidekiq's retrying jobs to its dead set.</summary>
     [Action(ActionObject.JobQueue, Redis = StopRetries,
         RequiresAny = JobSelectors, Accepts = FailureFilters, States = JobStates.Retrying, Audits = AuditedFailures,
-        Shows = Names, MovesTo = ContentDestination.DeadJobs, Effect = Changes)]
+        Shows = Names, MovesTo = ContentDestination.DeadJobs, Effect = Changes, RepairsFailing = JobStates.Retrying)]
     public const string KillJobs = "kill-jobs";
 
     /// <summary>Removes a library's queue that has no jobs, workers or schedules.</summary>

@@ -136,6 +136,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
 
             // These select only the records of a tail. Callers of 0.2.0 may send them to other operations.
             "header", "field", "partition", "newest", "encoding",
+
+            // These decode and select only Kafka's records. Callers of 0.8.0 may send them to other operations.
+            "keyType", "valueType", "value",
         ];
         var deletion = Operations.Single(operation => operation.Name == "DELETE /api/v1/queues/{name}");
         foreach (var filter in Operations.SelectMany(ParametersOf).Distinct().Except(notFilters))

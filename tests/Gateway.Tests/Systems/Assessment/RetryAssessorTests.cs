@@ -79,6 +79,19 @@ public sealed class RetryAssessorTests
         Assert.InRange(found[^1].Second, OutageAt + 300, OutageAt + 390);
     }
 
+    [Theory]
+    [InlineData(3, 90)]
+    [InlineData(10, 20)]
+    public void Jobs_ThatAreRemovedAfterTheirLastAttempt_HaveNotSucceeded(int attempts, int backoff)
+    {
+        var queue = new GeneratedQueue(JobLibraries.BullMq, backoff, Every(1)) { FailsFrom = OutageAt, MaxAttempts = attempts };
+
+        var found = Play(queue, until: OutageAt + 1200);
+
+        Assert.All(found.Where(each => each.Second <= OutageAt), each => Assert.Null(each.Failing));
+        Assert.All(found.Where(each => each.Second >= OutageAt + 270), each => Assert.NotNull(each.Failing));
+    }
+
     [Fact]
     public void OldJobsWithoutTimes_AreNoOutage_HoweverOftenTheyFail()
     {
@@ -148,6 +161,9 @@ public sealed class RetryAssessorTests
         /// <summary>The share of the attempts that fail during the outage.</summary>
         public double FailedShare { get; init; } = 1;
 
+        public int? MaxAttempts { get; init; }
+
+        /// <summary>The failures after which the job waits for a retry.</summary>
         public int FailuresOf(double at, int until, Random random)
         {
             var usual = random.NextDouble() < RetriedShare ? random.Next(1, 3) : 0;
@@ -155,7 +171,7 @@ public sealed class RetryAssessorTests
             for (; at <= until; at += Backoff)
             {
                 var isHit = at >= FailsFrom && at < FailsUntil && random.NextDouble() < FailedShare;
-                if (failures >= usual && !isHit)
+                if ((failures >= usual && !isHit) || failures + 1 == MaxAttempts)
                 {
                     break;
                 }
@@ -170,7 +186,7 @@ public sealed class RetryAssessorTests
         public FailingJob JobOf(double at, int second)
         {
             var retries = (int)((second - at) / Backoff);
-            var job = new FailingJob($"{at}", 1 + retries, null) { State = JobStates.Delayed };
+            var job = new FailingJob($"{at}", 1 + retries, null) { State = JobStates.Delayed, MaxAttempts = MaxAttempts };
             if (Library == JobLibraries.Celery)
             {
                 return job;

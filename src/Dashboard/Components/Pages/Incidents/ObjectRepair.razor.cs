@@ -7,11 +7,7 @@ public partial class ObjectRepair
 
     private static readonly string[] NodeRepairs = [FaultActions.Start, FaultActions.Heal];
 
-    private static readonly (string State, string Action)[] RepairsOfFailing =
-    [
-        (JobStates.Retrying, SystemActions.RetryJobs), (JobStates.Retrying, SystemActions.KillJobs),
-        (JobStates.Delayed, SystemActions.RunJobs),
-    ];
+    private static readonly ActionInfo Deletion = ActionInfo.All.Single(action => action is { SelectsJobs: true, IsDestructive: true });
 
     /// <summary>Counting errors reads the failed jobs, so it is repeated less often than the row is read.</summary>
     private static readonly TimeSpan CountInterval = TimeSpan.FromSeconds(30);
@@ -135,7 +131,7 @@ public partial class ObjectRepair
         Optional(id, term, count > 0 ? count : null, known => Format.Number(known));
 
     private static IEnumerable<string> ActionsOnFailing(JobQueueView jobs, string state) =>
-        RepairsOfFailing.Where(each => each.State == state).Select(each => each.Action).Intersect(jobs.Actions);
+        ActionInfo.All.Where(each => each.Declared.RepairsFailing == state).Select(each => each.Name).Intersect(jobs.Actions);
 
     /// <summary>
     /// The entries of the consumer that blocks the group. The other consumers can be working on theirs.
@@ -184,7 +180,7 @@ public partial class ObjectRepair
             && View?.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) != true);
 
     private bool AdvisesDeletion(JobQueueView jobs) => FailingState is null && jobs.Failed > 0
-        && Affected.Alert.Problem.Kind == ProblemKinds.JobsFailed && Applies(ActionInfo.Of(SystemActions.DeleteJobs));
+        && Affected.Alert.Problem.Kind == ProblemKinds.JobsFailed && Applies(Deletion);
 
     private (string, string, string)[] TimeOf(string id, string term, DateTimeOffset? time) =>
         time is { } known ? [(id, term, Clock.Second(known))] : [];

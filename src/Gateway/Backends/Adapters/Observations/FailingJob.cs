@@ -14,6 +14,9 @@ internal sealed record FailingJob(string Id, double? Attempts, DateTimeOffset? L
     /// <summary>The earliest time at which the job can have failed.</summary>
     public DateTimeOffset? NotBefore { get; init; }
 
+    /// <summary>The attempts after which its library gives it up; null if that is not known.</summary>
+    public double? MaxAttempts { get; init; }
+
     public string State { get; init; } = "";
 
     public string? Error { get; init; }

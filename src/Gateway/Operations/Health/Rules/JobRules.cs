@@ -69,7 +69,7 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             ReadAt = queue.Assessment.ReadAt,
         };
 
-    /// <summary>The rule compares the longer of the two waits. Only the ready jobs can be a backlog that drains.</summary>
+    /// <summary>The rule compares the longer of the two waits.</summary>
     private static Finding OfBacklog(JobQueue queue)
     {
         var assessed = queue.Assessment;
@@ -82,6 +82,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             evidence = "The oldest has been due for";
         }
 
+        // Bull delays the jobs that exceed its rate limit. Any other overdue jobs must be seen to drain.
+        var mayDrain = assessed.MayDrain && (!isOverdue || assessed.IsThrottled || assessed.Trend?.GrowthPerSecond < 0);
         var minutes = wait.Qualifier + Many((long)(wait.Value / 60), "minute");
         var message = $"{NameOf(queue)} is backlogged: it has {WaitingOf(queue)}. {evidence} {minutes}.{WorkersOf(assessed)}";
         return OfWaiting(queue, message) with
@@ -89,7 +91,8 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
             Measure = wait.Value,
             IsLowerBound = wait.IsAtLeast,
             Cause = assessed.IsThrottled ? SystemCauses.RateLimited : null,
-            Grace = assessed.MayDrain && !isOverdue ? MaxGrace : default,
+            Grace = mayDrain ? MaxGrace : default,
+            BeganAt = assessed.WaitingSince,
         };
     }
 
@@ -99,6 +102,7 @@ internal sealed class JobRules(SystemRules systems) : IRuleArea
         { Jobs.Workers: null } => " The number of workers is not available.",
         _ when assessed.Queue.QuietWorkers == assessed.Jobs.Workers => " All of its workers are quiet.",
         { IsThrottled: true } => " The queue is rate limited.",
+        { Jobs: { Library: JobLibraries.Rq, Overdue: > 0 } } => " Only a worker with --with-scheduler moves overdue jobs.",
         _ => "",
     };
 

@@ -1,3 +1,4 @@
+using Quorate.Core.Clocks;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
@@ -42,7 +43,11 @@ internal readonly struct BullTimes(JobEntry entry, JobFields job, JsonElement op
 
         // An active job has the start of its next attempt.
         var isFirstStart = failures == 1 && Starts == 1 && entry.Set.State != JobStates.Active;
-        return new(entry.Text, failures, FailedAt(startedAt, now)) { NotBefore = isFirstStart ? startedAt : FirstDueAt };
+        return new(entry.Text, failures, FailedAt(startedAt, now))
+        {
+            NotBefore = isFirstStart ? startedAt : FirstDueAt,
+            MaxAttempts = options.NumberOf("attempts"),
+        };
     }
 
     /// <summary>A job is due one backoff after its failure. No other state shows that time.</summary>
@@ -71,7 +76,7 @@ internal readonly struct BullTimes(JobEntry entry, JobFields job, JsonElement op
         return backoff.TextOf("type") switch
         {
             "fixed" => backoff.NumberOf("delay"),
-            "exponential" => (Math.Pow(2, Failures) - 1) * backoff.NumberOf("delay"),
+            "exponential" => (Backoff.Doubled(1, (int)Failures, maxDoublings: 62) - 1) * backoff.NumberOf("delay"),
             _ => options.NumberOf("backoff"),
         };
     }

@@ -133,7 +133,13 @@ internal static class SidekiqJob
         var rescues = rescued.Sum(each => JobData.NumberOf(each.Value.AsText()) ?? 1);
         if (job.NumberOf("retry_count") is >= 0 and var retries)
         {
-            return new(id, rescues + retries + 1, FailureTimeOf(job)) { FirstAt = JobData.TimeOf(job.NumberOf("failed_at")) };
+            return new(id, rescues + retries + 1, FailureTimeOf(job))
+            {
+                FirstAt = JobData.TimeOf(job.NumberOf("failed_at")),
+
+                // Sidekiq keeps any other job that it gives up.
+                MaxAttempts = job.TextOf("dead") == "false" ? rescues + job.NumberOf("retry") + 1 : null,
+            };
         }
 
         if (rescued.Count == 0)

@@ -124,7 +124,8 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
 
     /// <summary>Sidekiq's own Kill also trims the dead set, which would delete jobs that no preview has counted.</summary>
     public string? ConsequenceOf(string action, string state) => action != SystemActions.KillJobs ? null
-        : "The jobs run again only if you retry them. Death handlers do not run. When the next job dies, Sidekiq deletes "
+        : "The jobs run again only if you retry them. They count as new failed jobs, so jobs_failed notifies unless you "
+            + "silence it first. Death handlers do not run. When the next job dies, Sidekiq deletes "
             + "the oldest dead jobs of all queues beyond its limits, by default 10,000 jobs and 6 months.";
 
     public Task<QueueRemains> RemainsOfAsync(JobLayout layout) => Task.FromResult(new QueueRemains(

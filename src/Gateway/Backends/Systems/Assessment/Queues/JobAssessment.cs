@@ -51,6 +51,16 @@ internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset Read
     /// <summary>When the oldest overdue job was due, if this gateway was watching the queue then.</summary>
     public DateTimeOffset? OverdueSince => Jobs.OldestOverdueAt > FirstSeenAt ? Jobs.OldestOverdueAt : null;
 
+    /// <summary>When the longest wait of a ready or overdue job began, if this gateway was watching the queue then.</summary>
+    public DateTimeOffset? WaitingSince
+    {
+        get
+        {
+            var since = ReadAt.AddSeconds(-Math.Max(ReadyWait.Value, OverdueWait.TotalSeconds));
+            return since > FirstSeenAt ? since : null;
+        }
+    }
+
     /// <summary>Whether the jobs have waited ever since the queue was first seen, so that the wait may be much longer.</summary>
     public bool IsFirstWait { get; private init; }
 

@@ -15,7 +15,7 @@ internal enum FailedShare
 /// The facts that decide whether the jobs of a queue keep failing. They concern the jobs that began to fail within
 /// <see cref="Window"/>, so the retries of an old backlog are no news.
 /// </summary>
-/// <param name="Open">The jobs that have not succeeded since.</param>
+/// <param name="Open">The jobs that have not ended since.</param>
 /// <param name="Lasting">Those of them whose first failure was at least 2 minutes ago.</param>
 /// <param name="Unresolved">Those whose first failure was longer ago than any library's default backoff.</param>
 /// <param name="Unretried">Those of the unresolved jobs whose first retry is not yet due.</param>
@@ -39,7 +39,7 @@ internal sealed record RetryEvidence(
     public static RetryEvidence Of(RetryMemory memory, QueueObservation queue, DateTimeOffset now)
     {
         var recent = memory.Jobs.Values.Where(job => now - job.FirstAt <= Window).ToList();
-        var open = recent.FindAll(job => job.SucceededAt is null);
+        var open = recent.FindAll(job => job.EndedAt is null);
         var unresolved = open.FindAll(job => now - job.FirstAt >= DefaultBackoff && !job.IsUndated);
 
         // An overdue retry waits for a worker. A gateway that has just started has not seen the others succeed.

@@ -17,8 +17,11 @@ internal sealed record RetriedJob(FailingJob Job, DateTimeOffset FirstAt, DateTi
     /// <summary>Whether the first poll found it waiting for its first retry, and it can have waited for long.</summary>
     public bool IsUndated { get; init; }
 
-    /// <summary>When a poll showed that it no longer waits. A job that is found again has not succeeded after all.</summary>
-    public DateTimeOffset? SucceededAt { get; init; }
+    /// <summary>When a poll showed that it no longer waits. A job that is found again has not ended after all.</summary>
+    public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>A job near its last attempt can also have been given up and removed, as with <c>removeOnFail</c>.</summary>
+    public DateTimeOffset? SucceededAt => 2 * Job.Attempts >= Job.MaxAttempts ? null : EndedAt;
 }
 
 /// <summary>The attempts of a queue until one poll. The counts are totals, so only their differences have a meaning.</summary>
@@ -72,7 +75,7 @@ internal sealed record RetryMemory
         var absent = Jobs.Values.Where(job => !jobs.ContainsKey(job.Job.Id) && now - job.SeenAt <= RetryWave.Window);
         foreach (var job in absent.Take(MaxJobs - jobs.Count).ToList())
         {
-            jobs[job.Job.Id] = HasSucceeded(job, queue, read) ? job with { SucceededAt = now } : job;
+            jobs[job.Job.Id] = HasEnded(job, queue, read) ? job with { EndedAt = now } : job;
         }
 
         return this with
@@ -98,7 +101,7 @@ internal sealed record RetryMemory
 
     private static string? PatternOf(FailingJob job) => job.Error is null ? null : Job.HeadlineOf(ErrorPattern.Of(job.Error));
 
-    private static bool HasSucceeded(RetriedJob job, QueueObservation queue, RetryObservation read)
+    private static bool HasEnded(RetriedJob job, QueueObservation queue, RetryObservation read)
     {
         // Without a record of failed jobs, a last attempt leaves the same trace whether it succeeds or fails.
         var mayHaveDied = queue.Counts.Jobs!.Failed is null && job.Job.Attempts >= UsualLimit;
@@ -108,7 +111,7 @@ internal sealed record RetryMemory
 
         // An observation leaves out the jobs that began to fail long ago.
         var isTooOld = read.At - job.FirstAt > RetryWave.Window;
-        return job.SucceededAt is null && !mayHaveDied && !mayBeReady && !isTooOld;
+        return job.EndedAt is null && !mayHaveDied && !mayBeReady && !isTooOld;
     }
 
     /// <summary>Bull and BullMQ count the added jobs. Those that are in no other state have succeeded.</summary>
