@@ -6,7 +6,9 @@ using Quorate.Gateway.Adapters;
 
 namespace Quorate.Recorder;
 
-/// <summary>The observations of one poll, as a recording stores them. The recorder and the replay share this file.</summary>
+/// <summary>
+/// The observations of one poll, as a recording stores them. The recorder and the replay share this file.
+/// </summary>
 /// <param name="Failure">Why the whole poll failed; null if it did not.</param>
 internal sealed record RecordedPoll(
     DateTimeOffset At,

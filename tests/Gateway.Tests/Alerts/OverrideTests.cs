@@ -175,7 +175,8 @@ public sealed class OverrideTests(OverrideTests.Site site) : IClassFixture<Overr
     private async Task<AlertRuleView> RuleAsync(string name) =>
         (await _admin.ListAlertRulesAsync()).Items.Single(rule => rule.Name == name);
 
-    private Task FiringAsync(params string[] queues) => Eventually.HoldsAsync(async () => (await _admin.ListAlertsAsync()).Items
+    private Task FiringAsync(params string[] queues) =>
+        Eventually.HoldsAsync(async () => (await _admin.ListAlertsAsync()).Items
         .Where(alert => alert is { Rule: QueueUnattended, State: AlertStates.Firing })
         .Select(alert => alert.Problem.Subject).Order(StringComparer.Ordinal).SequenceEqual(queues));
 

@@ -6,7 +6,9 @@ using Quorate.Gateway.Tests.Systems;
 
 namespace Quorate.Gateway.Tests.Health;
 
-/// <summary>The group <c>billing</c> reads three topics. A gateway that starts later does not find those that are denied.</summary>
+/// <summary>
+/// The group <c>billing</c> reads three topics. A gateway that starts later does not find those that are denied.
+/// </summary>
 public sealed class CoverageFindingsTests
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);

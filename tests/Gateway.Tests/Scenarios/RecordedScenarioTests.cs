@@ -29,7 +29,8 @@ public sealed class RecordedScenarioTests(ITestOutputHelper output)
     {
         var missed = score.Missed.Select(outage => $"the outage of '{outage.Object}' was missed or late");
         var states = score.FalseStates.Take(1).Select(first => $"{first} ({score.FalseStates.Count} s in all)");
-        return score.FalseNotifications.Concat(missed).Concat(states).Select(fault => $"{score.Recording.Name}, run {run + 1}: {fault}");
+        return score.FalseNotifications.Concat(missed).Concat(states)
+            .Select(fault => $"{score.Recording.Name}, run {run + 1}: {fault}");
     }
 
     /// <summary>The counts are sums over the four runs. The delays are those of each run.</summary>

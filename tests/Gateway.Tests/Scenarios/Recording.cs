@@ -35,7 +35,8 @@ internal sealed class Recording
     private Recording(string name, DateTimeOffset middle)
     {
         Name = name;
-        Truth = JsonSerializer.Deserialize<Truth>(File.ReadAllText(Path.Combine(Folder, name + ".json")), JsonSerializerOptions.Web)!;
+        var truth = File.ReadAllText(Path.Combine(Folder, name + ".json"));
+        Truth = JsonSerializer.Deserialize<Truth>(truth, JsonSerializerOptions.Web)!;
         _shift = middle.ToUnixTimeSeconds() - (long)((Truth.Start + Truth.End) / 2);
         _polls = RecordedPoll.Read(Path.Combine(Folder, name + RecordedPoll.Extension), _shift);
     }
@@ -47,7 +48,10 @@ internal sealed class Recording
     public Truth Truth { get; }
 
     public static List<Recording> All(DateTimeOffset middle) =>
-        [.. Directory.GetFiles(Folder, "*.json").Order().Select(path => new Recording(Path.GetFileNameWithoutExtension(path), middle))];
+    [
+        .. Directory.GetFiles(Folder, "*.json").Order()
+            .Select(path => new Recording(Path.GetFileNameWithoutExtension(path), middle)),
+    ];
 
     /// <summary>Converts a time of the replay to one of the truth.</summary>
     public double TimeOf(DateTimeOffset now) => now.ToUnixTimeSeconds() - _shift;
@@ -55,7 +59,8 @@ internal sealed class Recording
     public bool Covers(DateTimeOffset now) => now >= _polls[0].At && now <= _polls[^1].At;
 
     /// <summary>A replayed poll waits for the next recorded one, so that it has the right time.</summary>
-    public bool HasPoll(DateTimeOffset from, DateTimeOffset until) => _polls.Exists(poll => poll.At >= from && poll.At <= until);
+    public bool HasPoll(DateTimeOffset from, DateTimeOffset until) =>
+        _polls.Exists(poll => poll.At >= from && poll.At <= until);
 
     /// <summary>Returns the latest poll; null if it failed.</summary>
     public Reading? Read(DateTimeOffset now)

@@ -87,7 +87,8 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _round.DisposeAsync();
 
-    private static bool IsUnderway(Truth.Outage outage, double time) => time >= outage.From && !(time > outage.Until + Aftermath);
+    private static bool IsUnderway(Truth.Outage outage, double time) =>
+        time >= outage.From && !(time > outage.Until + Aftermath);
 
     private async Task OverrideAsync(string system, Truth.Override needed)
     {
@@ -96,7 +97,9 @@ internal sealed class Replay(bool isViewed, bool restarts) : IAsyncDisposable
         response.Ok();
     }
 
-    /// <summary>A restart before the notification starts the delay again. The outage can then end before that delay.</summary>
+    /// <summary>
+    /// A restart before the notification starts the delay again. The outage can then end before that delay.
+    /// </summary>
     private bool IsMissed(Score score, Truth.Outage outage)
     {
         var notifiedAt = outage.From + score.Delays.GetValueOrDefault(outage, double.PositiveInfinity);

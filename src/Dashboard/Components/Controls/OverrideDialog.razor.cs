@@ -114,7 +114,8 @@ public partial class OverrideDialog(Clock clock)
 
     private async Task BeginAsync()
     {
-        _choices = [.. Alerts.GroupBy(alert => (alert.Problem.Region, alert.Rule, alert.Problem.Subject), (_, same) => same.ToList())];
+        var byObject = Alerts.GroupBy(alert => (alert.Problem.Region, alert.Rule, alert.Problem.Subject));
+        _choices = [.. byObject.Select(same => same.ToList())];
         if (_choices.Count > 0)
         {
             await ChooseAsync(0);

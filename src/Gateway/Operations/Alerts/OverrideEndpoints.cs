@@ -72,7 +72,8 @@ internal static class OverrideEndpoints
         SegmentName name, SegmentName match, SegmentName subject, Precondition precondition, ClusterClient cluster)
     {
         RequireMatch(match.Value);
-        var existed = RuleOverrides.Stored.Find(cluster, RuleOverrides.KeyOf(name.Value, match.Value, subject.Value)) is not null;
+        var key = RuleOverrides.KeyOf(name.Value, match.Value, subject.Value);
+        var existed = RuleOverrides.Stored.Find(cluster, key) is not null;
         var response = new DeletedResponse(subject.Value, existed);
         return precondition.Write(PutOf(name, match, subject, null), (CommandResult.Done _) => response);
     }
@@ -98,7 +99,8 @@ internal static class OverrideEndpoints
 
     private static void RequireValues(HealthRule rule, PutAlertOverrideRequest request)
     {
-        Require("threshold", request is not { Threshold: null, ForMs: null, Enabled: null }, "or 'forMs' or 'enabled' is required");
+        var isEmpty = request is { Threshold: null, ForMs: null, Enabled: null };
+        Require("threshold", !isEmpty, "or 'forMs' or 'enabled' is required");
         Durations.Require("forMs", request.ForMs, 0, DayMs);
         if (request.Threshold is not { } limit)
         {
@@ -111,7 +113,8 @@ internal static class OverrideEndpoints
         if (preset!.Comparison[0] == '<' && rule.Kind != ProblemKinds.QueueUnattended)
         {
             var most = Math.Max(preset.Limit, Threshold.Parse(rule.Expression)?.Limit ?? 0);
-            Require("threshold", limit <= most, Invariant($"must be at most {most}, because this rule fires below its threshold"));
+            var reason = Invariant($"must be at most {most}, because this rule fires below its threshold");
+            Require("threshold", limit <= most, reason);
         }
     }
 }

@@ -25,13 +25,19 @@ internal static class RowStatus
         }
 
         var firing = verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem.Severity).ToList();
-        var state = row.State is not (SystemStates.Ok or SystemStates.CatchingUp) ? row.State : firing.Count > 0 ? SystemStates.Alerting : SystemStates.Pending;
+        var state = row.State;
+        if (state is SystemStates.Ok or SystemStates.CatchingUp)
+        {
+            state = firing.Count > 0 ? SystemStates.Alerting : SystemStates.Pending;
+        }
+
+        var kinds = verdicts.OrderByDescending(verdict => verdict.Fires).Select(verdict => verdict.Problem.Kind);
         var hasOwnSeverity = row.RejectsWrites is not null || row.IsElection;
         return row with
         {
             State = state,
             Severity = RowSeverities.Worst(firing.Append(hasOwnSeverity ? row.Severity : RowSeverities.Of(state))),
-            Problems = [.. verdicts.OrderByDescending(verdict => verdict.Fires).Select(verdict => verdict.Problem.Kind).Distinct()],
+            Problems = [.. kinds.Distinct()],
         };
     }
 
@@ -48,7 +54,8 @@ internal static class RowStatus
             _ => row,
         };
 
-        return row with { State = SystemStates.Unknown, Severity = RowSeverities.Unknown, LastState = row.LastState ?? row.State };
+        var last = row.LastState ?? row.State;
+        return row with { State = SystemStates.Unknown, Severity = RowSeverities.Unknown, LastState = last };
     }
 
     /// <summary>

@@ -66,10 +66,12 @@ public sealed class ReaderAssessorTests
     }
 
     [Fact]
-    public void TheFirstRecordOfAQuietTopic_IsNoAlarm() => Assert.Equal(SystemStates.Ok, Watch(1, second => [new(0, 0, second / 595)]).State);
+    public void TheFirstRecordOfAQuietTopic_IsNoAlarm() =>
+        Assert.Equal(SystemStates.Ok, Watch(1, second => [new(0, 0, second / 595)]).State);
 
     [Fact]
-    public void AReaderPushedAlongByTrimming_HasStopped() => Assert.Equal(SystemStates.Stopped, Watch(0, second => [new(0, second, second + 100, Cursor: "0")]).State);
+    public void AReaderPushedAlongByTrimming_HasStopped() =>
+        Assert.Equal(SystemStates.Stopped, Watch(0, second => [new(0, second, second + 100, Cursor: "0")]).State);
 
     [Fact]
     public void ARowThatWaitsForItsTurn_KeepsItsVerdict()

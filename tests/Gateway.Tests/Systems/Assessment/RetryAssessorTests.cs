@@ -3,7 +3,9 @@ using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 
-/// <summary>Which jobs with retries left count as failing, in generated queues that are polled every 30 seconds.</summary>
+/// <summary>
+/// Which jobs with retries left count as failing, in generated queues that are polled every 30 seconds.
+/// </summary>
 public sealed class RetryAssessorTests
 {
     private const int OutageAt = 900;
@@ -116,7 +118,8 @@ public sealed class RetryAssessorTests
         Assert.Equal((Start.AddSeconds(OutageAt), 631L, false), (wave?.Since, wave?.Count, wave?.IsAtLeast));
     }
 
-    private static IEnumerable<double> Every(double rate) => Enumerable.Range(0, (int)(2200 * rate)).Select(job => job / rate);
+    private static IEnumerable<double> Every(double rate) =>
+        Enumerable.Range(0, (int)(2200 * rate)).Select(job => job / rate);
 
     private static QueueObservation Observe(string library, int second, List<FailingJob> failing)
     {

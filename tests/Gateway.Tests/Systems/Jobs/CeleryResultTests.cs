@@ -23,7 +23,7 @@ public sealed class CeleryResultTests(GuardedFixture gateways)
         await gateways.Admin.ListJobWorkersAsync(queue.System.Name);
 
         Assert.Null(row.Caveats);
-        Assert.Equal([DeleteJobs, AddJob], row.Jobs!.Actions);
+        Assert.Equal([DeleteJobs, AddJob, RemoveQueue], row.Jobs!.Actions);
         Assert.Contains("watch-celery", await queue.RefusalAsync(RetryJobs, new() { Jobs = ["a"] }));
         Assert.Equal(changes, await redis.SayAsync("DBSIZE"));
         Assert.DoesNotMatch("cmdstat_(publish|psubscribe|getrange)", await redis.SayAsync("INFO commandstats"));

@@ -49,7 +49,9 @@ internal sealed record ReaderObservation(
     public ReaderObservation AsUnread() => IsUnread ? this : this with { IsUnread = true };
 }
 
-/// <summary>A reader's position in one partition. The members that <see cref="SystemPosition"/> also has mean the same.</summary>
+/// <summary>
+/// A reader's position in one partition. The members that <see cref="SystemPosition"/> also has mean the same.
+/// </summary>
 internal sealed record PartitionObservation(
     int Partition, long Position, long End, DateTimeOffset? NextAt = null, string? Cursor = null)
 {
@@ -64,7 +66,9 @@ internal sealed record PartitionObservation(
 
     public bool IsCountCapped { get; init; }
 
-    /// <summary>If the next record has no known time: that of a later record, which cannot have arrived before it.</summary>
+    /// <summary>
+    /// If the next record has no known time: that of a later record, which cannot have arrived before it.
+    /// </summary>
     public DateTimeOffset? LaterAt { get; init; }
 
     /// <summary>The length of a Redis stream.</summary>

@@ -4,15 +4,20 @@ using Reader = Quorate.Gateway.Systems.Assessed<Quorate.Contracts.SystemLag, Quo
 
 namespace Quorate.Gateway.Health;
 
-/// <summary>Words the assessments of consumer groups and replicas as findings, and says how long routine work lasts.</summary>
+/// <summary>
+/// Words the assessments of consumer groups and replicas as findings, and says how long routine work lasts.
+/// </summary>
 internal static class ReaderFindings
 {
-    /// <summary>The longest commit interval, or time for one message, that is assumed until the gateway knows better.</summary>
+    /// <summary>
+    /// The longest commit interval, or time for one message, that is assumed until the gateway knows better.
+    /// </summary>
     private static readonly TimeSpan SlowConsumer = TimeSpan.FromMinutes(5);
 
     /// <summary>A server that is down has the problem of its member.</summary>
     public static bool IsStuck(Reader reader) =>
-        (reader.Assessment.IsStuck || reader.Row.Lost > 0) && reader.Row is not { Type: "replica", Condition: NodeConditions.Down };
+        (reader.Assessment.IsStuck || reader.Row.Lost > 0)
+        && reader.Row is not { Type: "replica", Condition: NodeConditions.Down };
 
     public static Finding Stuck(Reader reader, SystemFacts facts)
     {

@@ -25,7 +25,9 @@ internal sealed record QueueRemains(string Consequence)
 /// </summary>
 internal sealed class QueueRemoval(JobQueue queue, JobWriter writer)
 {
-    /// <summary>The flow of its outcome is the last job id, and then a key, a member and a kind for each change.</summary>
+    /// <summary>
+    /// The flow of its outcome is the last job id, and then a key, a member and a kind for each change.
+    /// </summary>
     private const string Script = """
         local function change(job)
             local given = cjson.decode(job.data)
@@ -116,7 +118,8 @@ internal sealed class QueueRemoval(JobQueue queue, JobWriter writer)
     private JobScript ScriptFor(QueueRemains remains, string seen)
     {
         var own = queue.Layout.Sets.Where(set => !set.IsShared && !set.IsAsked).ToLookup(set => set.Expires);
-        var obstacles = own[false].Select(WithContent).Concat(remains.Obstacles.Select(each => new[] { each.Key, each.Content }));
+        var obstacles = own[false].Select(WithContent)
+            .Concat(remains.Obstacles.Select(each => new[] { each.Key, each.Content }));
         var given = new
         {
             obstacles,

@@ -2,7 +2,9 @@ using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Hangfire's recurring jobs. The score of each is the time of its next run, or not positive if it has none.</summary>
+/// <summary>
+/// Hangfire's recurring jobs. The score of each is the time of its next run, or not positive if it has none.
+/// </summary>
 internal static class HangfireSchedules
 {
     private const int MaxOverdue = 1000;

@@ -57,7 +57,9 @@ internal static class CoverageAssessor
         return outcomes;
     }
 
-    /// <summary>In the order of their gaps. A backend also reports denials that fail no request, such as that of a key.</summary>
+    /// <summary>
+    /// In the order of their gaps. A backend also reports denials that fail no request, such as that of a key.
+    /// </summary>
     private static List<RequestFailure> FailuresOf(Reading reading, List<RequestFailure> withdrawn)
     {
         var known = withdrawn.Union(reading.Failures).ToList();
@@ -67,7 +69,9 @@ internal static class CoverageAssessor
         return [.. reported.Union(known)];
     }
 
-    /// <summary>Members and replicas are left out, because their absence is an outage. So are the partitions of a topic.</summary>
+    /// <summary>
+    /// Members and replicas are left out, because their absence is an outage. So are the partitions of a topic.
+    /// </summary>
     private static IEnumerable<(MonitoredRow Row, bool IsUnread)> RowsOf(Reading reading)
     {
         foreach (var row in reading.Rows.Where(row => row is SystemLock or SystemLeader { Type: not "partition" }))

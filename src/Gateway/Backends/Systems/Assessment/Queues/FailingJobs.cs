@@ -22,7 +22,9 @@ internal sealed record FailingJobs(DateTimeOffset Since)
     /// <summary>Most frequent first. They are payloads.</summary>
     public IReadOnlyList<JobErrorGroup> Errors { get; init; } = [];
 
-    /// <summary>Whether the outage is a clear change from the failures before it, and so is news under an open alert.</summary>
+    /// <summary>
+    /// Whether the outage is a clear change from the failures before it, and so is news under an open alert.
+    /// </summary>
     public bool IsChange { get; init; }
 
     /// <summary>When the evidence last showed an outage.</summary>

@@ -1,6 +1,8 @@
 namespace Quorate.Gateway.Systems;
 
-/// <summary>Finds when an outage of a job queue began, among the queue's usual failures or during an earlier outage.</summary>
+/// <summary>
+/// Finds when an outage of a job queue began, among the queue's usual failures or during an earlier outage.
+/// </summary>
 internal static class FailureOnset
 {
     /// <summary>A surge has this many times the rate of first failures before it.</summary>
@@ -32,7 +34,9 @@ internal static class FailureOnset
         return isNews ? new(change!.Value) { IsChange = true } : wave;
     }
 
-    /// <summary>A gateway can find an outage late. It reaches back to the last pause among the jobs that still fail.</summary>
+    /// <summary>
+    /// A gateway can find an outage late. It reaches back to the last pause among the jobs that still fail.
+    /// </summary>
     private static DateTimeOffset StartOf(RetryMemory memory, DateTimeOffset now)
     {
         var open = memory.Jobs.Values.Where(job => job.SucceededAt is null).Select(job => job.FirstAt).ToList();
@@ -50,7 +54,9 @@ internal static class FailureOnset
         return start;
     }
 
-    /// <summary>The first failure from which on the count exceeds the mean rate most, if the rate has surged there.</summary>
+    /// <summary>
+    /// The first failure from which on the count exceeds the mean rate most, if the rate has surged there.
+    /// </summary>
     /// <param name="jobs">By their first failure.</param>
     private static DateTimeOffset? SurgeOf(List<RetriedJob> jobs, DateTimeOffset now)
     {

@@ -17,7 +17,9 @@ internal enum JobWait
     ForWorkers,
 }
 
-/// <summary>A job queue at its last poll, and how its waiting jobs have changed. It is also the memory for the next.</summary>
+/// <summary>
+/// A job queue at its last poll, and how its waiting jobs have changed. It is also the memory for the next.
+/// </summary>
 /// <param name="FellAt">When the number of ready jobs last decreased or was 0, or when the queue was first seen.</param>
 internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset ReadAt, DateTimeOffset FellAt)
 {
@@ -51,7 +53,9 @@ internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset Read
     /// <summary>When the oldest overdue job was due, if this gateway was watching the queue then.</summary>
     public DateTimeOffset? OverdueSince => Jobs.OldestOverdueAt > FirstSeenAt ? Jobs.OldestOverdueAt : null;
 
-    /// <summary>When the longest wait of a ready or overdue job began, if this gateway was watching the queue then.</summary>
+    /// <summary>
+    /// When the longest wait of a ready or overdue job began, if this gateway was watching the queue then.
+    /// </summary>
     public DateTimeOffset? WaitingSince
     {
         get
@@ -61,7 +65,9 @@ internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset Read
         }
     }
 
-    /// <summary>Whether the jobs have waited ever since the queue was first seen, so that the wait may be much longer.</summary>
+    /// <summary>
+    /// Whether the jobs have waited ever since the queue was first seen, so that the wait may be much longer.
+    /// </summary>
     public bool IsFirstWait { get; private init; }
 
     /// <summary>Whether a rate limit has held back the jobs at some poll since the queue was last empty.</summary>
@@ -90,7 +96,9 @@ internal sealed record JobAssessment(QueueObservation Queue, DateTimeOffset Read
         WaitingSince = new[] { Queue.Counts.OldestAt, Jobs.OldestOverdueAt }.Min(),
     };
 
-    /// <summary>Whether the oldest job had a time since the queue was last empty. A wait without it is then a bound.</summary>
+    /// <summary>
+    /// Whether the oldest job had a time since the queue was last empty. A wait without it is then a bound.
+    /// </summary>
     private bool HadTimes { get; init; }
 
     /// <summary>

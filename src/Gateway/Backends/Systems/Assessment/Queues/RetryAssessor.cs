@@ -2,7 +2,9 @@ using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Systems;
 
-/// <summary>Decides whether the jobs of one queue keep failing although they have retries left. All methods are pure.</summary>
+/// <summary>
+/// Decides whether the jobs of one queue keep failing although they have retries left. All methods are pure.
+/// </summary>
 internal static class RetryAssessor
 {
     /// <summary>Fewer jobs say nothing about their queue, even if they are all that it has.</summary>

@@ -20,11 +20,15 @@ internal sealed record RetriedJob(FailingJob Job, DateTimeOffset FirstAt, DateTi
     /// <summary>When a poll showed that it no longer waits. A job that is found again has not ended after all.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>A job near its last attempt can also have been given up and removed, as with <c>removeOnFail</c>.</summary>
+    /// <summary>
+    /// A job near its last attempt can also have been given up and removed, as with <c>removeOnFail</c>.
+    /// </summary>
     public DateTimeOffset? SucceededAt => 2 * Job.Attempts >= Job.MaxAttempts ? null : EndedAt;
 }
 
-/// <summary>The attempts of a queue until one poll. The counts are totals, so only their differences have a meaning.</summary>
+/// <summary>
+/// The attempts of a queue until one poll. The counts are totals, so only their differences have a meaning.
+/// </summary>
 /// <param name="Failed">The failed attempts that the polls have seen.</param>
 /// <param name="Taken">The sum of all decreases of the ready jobs. At least that many attempts were made.</param>
 /// <param name="Succeeded">Null unless the library's counters give the successes, or an upper bound of them.</param>
@@ -35,7 +39,9 @@ internal sealed record RetryMemory
 {
     private const int MaxJobs = RetrySample.MaxJobs;
 
-    /// <summary>Celery gives a task up when it fails again after this many failures, unless it has another limit.</summary>
+    /// <summary>
+    /// Celery gives a task up when it fails again after this many failures, unless it has another limit.
+    /// </summary>
     private const int UsualLimit = 3;
 
     public static readonly RetryMemory Empty = new();
@@ -99,7 +105,8 @@ internal sealed record RetryMemory
         };
     }
 
-    private static string? PatternOf(FailingJob job) => job.Error is null ? null : Job.HeadlineOf(ErrorPattern.Of(job.Error));
+    private static string? PatternOf(FailingJob job) =>
+        job.Error is null ? null : Job.HeadlineOf(ErrorPattern.Of(job.Error));
 
     private static bool HasEnded(RetriedJob job, QueueObservation queue, RetryObservation read)
     {

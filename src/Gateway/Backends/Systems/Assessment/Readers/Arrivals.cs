@@ -15,7 +15,9 @@ internal sealed record Arrivals
     /// <summary>When the next record was appended. It has a meaning only while the reader is behind.</summary>
     public DateTimeOffset At { get; private init; }
 
-    /// <summary>Whether the record is older than this gateway's observations, which then cannot confirm its time.</summary>
+    /// <summary>
+    /// Whether the record is older than this gateway's observations, which then cannot confirm its time.
+    /// </summary>
     public bool PredatesPolls { get; private init; }
 
     /// <summary>Whether the record arrived at some unknown time before <see cref="At"/>.</summary>

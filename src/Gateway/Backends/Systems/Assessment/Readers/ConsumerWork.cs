@@ -3,7 +3,9 @@ namespace Quorate.Gateway.Systems;
 /// <summary>All partitions of one member of a Kafka group, in all of the group's topics.</summary>
 internal sealed class ConsumerWork(List<PartitionProgress> parts, bool spansTopics)
 {
-    /// <summary>The default of Kafka's <c>max.poll.records</c>. A consumer commits only between two such batches.</summary>
+    /// <summary>
+    /// The default of Kafka's <c>max.poll.records</c>. A consumer commits only between two such batches.
+    /// </summary>
     private const int MaxBatch = 500;
 
     /// <summary>No two batches take equally long.</summary>

@@ -2,7 +2,9 @@ using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Systems;
 
-/// <summary>What the polls have shown of one reader in one partition: when it moves, and how often it usually does.</summary>
+/// <summary>
+/// What the polls have shown of one reader in one partition: when it moves, and how often it usually does.
+/// </summary>
 /// <param name="Last">The position at the last poll.</param>
 /// <param name="FirstAt">When this gateway first read it.</param>
 internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffset FirstAt)
@@ -30,7 +32,9 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     /// <summary>The records by which it last moved.</summary>
     public long Step { get; private init; }
 
-    /// <summary>The most records that were there at once: at its consumer's last move, or new in one poll since.</summary>
+    /// <summary>
+    /// The most records that were there at once: at its consumer's last move, or new in one poll since.
+    /// </summary>
     public long Burst { get; private init; }
 
     /// <summary>Whether its last move was one in a backlog.</summary>
@@ -48,13 +52,17 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     /// <summary>Whether entries of a stuck stream group were acknowledged, but none was read since.</summary>
     public bool WasOnlyAcknowledged { get; private init; }
 
-    /// <summary>Whether it moved before the last poll while nothing was appended. That needs no count of its backlog.</summary>
+    /// <summary>
+    /// Whether it moved before the last poll while nothing was appended. That needs no count of its backlog.
+    /// </summary>
     public bool HasCaughtUpSome { get; private init; }
 
     /// <summary>Whether it has been behind without progress for as long as this gateway has seen it.</summary>
     public bool IsUnchanged => StillSince <= FirstAt;
 
-    /// <summary>Whether this gateway saw it working before it stood still. One move after a stall is not enough.</summary>
+    /// <summary>
+    /// Whether this gateway saw it working before it stood still. One move after a stall is not enough.
+    /// </summary>
     public bool WasWorking => !IsUnchanged && StillSince > ResumedAt;
 
     public bool HasMovedTwice => Commits.Moves >= 2;

@@ -6,7 +6,9 @@ internal enum WaitKind
     /// <summary>The partition has advanced within twice its usual interval.</summary>
     Usual,
 
-    /// <summary>It has stood still for longer, while its consumer works off a backlog in another partition, or a batch.</summary>
+    /// <summary>
+    /// It has stood still for longer, while its consumer works off a backlog in another partition, or a batch.
+    /// </summary>
     ForItsTurn,
 
     /// <summary>It has stood still for longer, and nothing explains that.</summary>

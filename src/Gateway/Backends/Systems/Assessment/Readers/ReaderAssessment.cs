@@ -22,7 +22,9 @@ internal sealed record ReaderAssessment(ReaderObservation Reader, ReaderEvidence
     /// <summary>Whether that record predates this gateway's polls, so that a backfill can look like lag.</summary>
     public bool IsAgeUnverified { get; init; }
 
-    /// <summary>When this gateway first read the partition of that record. An edit of the system does not change it.</summary>
+    /// <summary>
+    /// When this gateway first read the partition of that record. An edit of the system does not change it.
+    /// </summary>
     public DateTimeOffset FirstSeenAt { get; init; }
 
     /// <summary>Whether this gateway has seen that partition advance repeatedly.</summary>

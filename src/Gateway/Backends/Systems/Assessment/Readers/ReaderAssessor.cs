@@ -12,7 +12,9 @@ internal static class ReaderAssessor
     /// <summary>A stream's last read dates a stop that precedes the first poll by less than this.</summary>
     private static readonly TimeSpan RecentStop = TimeSpan.FromMinutes(10);
 
-    /// <summary>The table "Consumer lag" in docs/operations/external-systems.md. The first matching row applies.</summary>
+    /// <summary>
+    /// The table "Consumer lag" in docs/operations/external-systems.md. The first matching row applies.
+    /// </summary>
     public static string StateOf(ReaderEvidence evidence) => evidence switch
     {
         { IsUnread: true } => SystemStates.Unknown,
@@ -145,7 +147,9 @@ internal static class ReaderAssessor
         };
     }
 
-    /// <summary>A poll sees the last move late. A stream has its time, and the wait begins with the next record.</summary>
+    /// <summary>
+    /// A poll sees the last move late. A stream has its time, and the wait begins with the next record.
+    /// </summary>
     private static DateTimeOffset? StopOf(PartitionProgress part, DateTimeOffset? lastReadAt)
     {
         var arrival = part.Arrivals.At;

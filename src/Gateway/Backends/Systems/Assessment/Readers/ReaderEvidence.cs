@@ -5,7 +5,9 @@ namespace Quorate.Gateway.Systems;
 /// <summary>The facts that decide the state of a reader. <see cref="ReaderAssessor.StateOf"/> reads only these.</summary>
 internal sealed record ReaderEvidence
 {
-    /// <summary>A group whose members cannot be read gets this time to show a commit. Streams commits every 30 s.</summary>
+    /// <summary>
+    /// A group whose members cannot be read gets this time to show a commit. Streams commits every 30 s.
+    /// </summary>
     private static readonly TimeSpan FirstCommit = TimeSpan.FromMinutes(1);
 
     /// <summary>The poll could not read the position.</summary>
@@ -14,7 +16,9 @@ internal sealed record ReaderEvidence
     /// <summary>The server of a replica is down.</summary>
     public bool IsDown { get; init; }
 
-    /// <summary>No consumer is connected, or none is known to be, and the reader is not between two runs either.</summary>
+    /// <summary>
+    /// No consumer is connected, or none is known to be, and the reader is not between two runs either.
+    /// </summary>
     public bool IsAbandoned { get; init; }
 
     /// <summary>A partition has stood still for twice its usual interval, and does not wait for its turn.</summary>
@@ -76,7 +80,9 @@ internal sealed record ReaderEvidence
     public static bool IsUnverified(PartitionObservation part) =>
         part.Caveat is SystemCaveats.CommitBeyondEnd or SystemCaveats.MayBeMarker;
 
-    /// <summary>A single offset that may be a transaction marker is no backlog. Any other unverified range has no age.</summary>
+    /// <summary>
+    /// A single offset that may be a transaction marker is no backlog. Any other unverified range has no age.
+    /// </summary>
     public static bool HasUnknownAge(PartitionObservation part) => IsUnverified(part) && part.End - part.Position != 1;
 
     private static bool IsDoubtful(

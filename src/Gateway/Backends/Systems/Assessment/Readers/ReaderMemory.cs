@@ -16,7 +16,9 @@ internal sealed record ReaderMemory
     /// <summary>Each source of a group has the same.</summary>
     public GroupMemory Group { get; init; } = GroupMemory.Empty;
 
-    /// <summary>When it last made progress in any partition; null if it has not since it was assessed as stopped.</summary>
+    /// <summary>
+    /// When it last made progress in any partition; null if it has not since it was assessed as stopped.
+    /// </summary>
     public DateTimeOffset? MovedAt { get; init; }
 
     /// <summary>

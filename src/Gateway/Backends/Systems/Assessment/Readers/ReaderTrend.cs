@@ -53,7 +53,9 @@ internal static class ReaderTrend
     private static double UsualPauseOf(PartitionWait wait) =>
         Math.Max(wait.Patience.TotalSeconds * UsualShare, wait.BatchTime.TotalSeconds);
 
-    /// <summary>The partitions of one consumer take turns, so only their sum has a pace. Its first partition holds it.</summary>
+    /// <summary>
+    /// The partitions of one consumer take turns, so only their sum has a pace. Its first partition holds it.
+    /// </summary>
     private static float[] BacklogsOf(ReaderObservation reader)
     {
         var backlogs = new float[reader.Parts.Count];
