@@ -98,6 +98,31 @@ public sealed class TurnTests
         Assert.InRange(assessed.Find(each => each.Reader.IsStuck).Second, hangsAt + 20, hangsAt + within);
     }
 
+    /// <summary>Its batches grow until they take 4.6 minutes.</summary>
+    [Theory]
+    [InlineData(2)]
+    [InlineData(10)]
+    [InlineData(30)]
+    public void Consumer_ThatIsTooSlow_IsNotStalled(int poll)
+    {
+        var consumer = new Consumer { Speed = 1.8, Burst = 0, Trickle = 0.1, LaterTrickle = 0.67, Topics = 2 };
+
+        Assert.Empty(SecondsOf(consumer.Play(poll, until: 2400), reader => reader.IsStuck));
+    }
+
+    /// <summary>The successor repeats the batch of 150 seconds that its predecessor had almost finished.</summary>
+    [Theory]
+    [InlineData(5)]
+    [InlineData(30)]
+    public void Successor_HasTheTimeOfABatch_UnlessItKeepsCrashing(int poll)
+    {
+        var replaced = new Consumer { Speed = 3.3, Burst = 400, Trickle = 0.1, IsReplaced = second => second == 590 };
+        var crashing = new Consumer { Speed = 3.3, Burst = 400, Trickle = 0.1, IsReplaced = second => second > 500 && second % 60 == 0 };
+
+        Assert.Empty(SecondsOf(replaced.Play(poll, until: 1500), reader => reader.IsStuck));
+        Assert.InRange(SecondsOf(crashing.Play(poll, until: 1500), reader => reader.IsStuck)[0], 600, 900);
+    }
+
     [Fact]
     public void Burst_DoesNotEndAStall()
     {
@@ -159,9 +184,15 @@ public sealed class TurnTests
         private readonly double[] _arrived = new double[Partitions];
         private readonly long[] _polled = new long[Partitions];
         private double _busyFor;
+        private int _restarts;
 
         /// <summary>The records that each partition gets in a second.</summary>
         public double Trickle { get; init; } = 1;
+
+        /// <summary>Replaces the trickle from the time of the burst.</summary>
+        public double? LaterTrickle { get; init; }
+
+        public Func<int, bool> IsReplaced { get; init; } = _ => false;
 
         public int Burst { get; init; } = 8000;
 
@@ -188,6 +219,13 @@ public sealed class TurnTests
             for (var second = 0; second <= until; second++)
             {
                 Produce(second);
+                if (IsReplaced(second))
+                {
+                    _restarts++;
+                    _busyFor = 0;
+                    commits.CopyTo(_polled, 0);
+                }
+
                 if (!Hangs(second) && Work(second) && second >= commitAt)
                 {
                     commits = [.. _done];
@@ -209,7 +247,9 @@ public sealed class TurnTests
             for (var part = 0; part < Partitions; part++)
             {
                 // Without a trickle, the consumer has still been seen to commit.
-                _arrived[part] += (second == BurstAt ? Burst : 0) + (second < BurstAt && Trickle == 0 ? 1 : Trickle);
+                var before = Trickle == 0 ? 1 : Trickle;
+                _arrived[part] += second < BurstAt ? before : LaterTrickle ?? Trickle;
+                _arrived[part] += second == BurstAt ? Burst : 0;
                 _ends[part] = (long)_arrived[part];
             }
         }
@@ -244,7 +284,8 @@ public sealed class TurnTests
 
         private IEnumerable<ReaderObservation> Observe(long[] commits) =>
             from part in Enumerable.Range(0, Partitions)
-            let member = part == Partitions - 1 ? StuckMember ?? Member : Member
+            let current = Member + new string('+', _restarts)
+            let member = part == Partitions - 1 ? StuckMember ?? current : current
             group new PartitionObservation(part, commits[part], _ends[part], null, $"{commits[part]}") { Consumer = member }
                 by part * Topics / Partitions into topic
             select new ReaderObservation("mailer", "group", $"topic-{topic.Key}", "records", 1, [.. topic]);

@@ -37,8 +37,15 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     /// </summary>
     public long Burst { get; private init; }
 
-    /// <summary>Whether its last move was one in a backlog.</summary>
-    public bool HasMovedInBacklog => AgeAtMove >= Pace.MinPatience && AgeAtMove >= 2 * Commits.Interval.Length;
+    /// <summary>Whether its last move was one in a backlog. Unknown members can also just commit at different times.</summary>
+    public bool HasMovedInBacklog => AgeAtMove >= Pace.MinPatience
+        && (Last.Consumer != PartitionObservation.AnyConsumer || AgeAtMove >= 2 * Commits.Interval.Length);
+
+    /// <summary>
+    /// When it got another member, which begins a new batch. Only the first change since its last move counts, so
+    /// that a consumer that keeps crashing is found.
+    /// </summary>
+    public DateTimeOffset? AssignedAt { get; private init; }
 
     /// <summary>Whether it has been assessed as stopped or stalled since its last progress.</summary>
     public bool IsStuck { get; init; }
@@ -128,8 +135,10 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
         var isOwnMove = hasMoved && (!IsStuck || (isWorking && !isReset(part) && Resumes(reader, part)));
         var staysStill = !isOwnMove && part.Behind > 0;
         var staysStuck = IsStuck && staysStill;
+        var hasNewMember = part.Consumer != Last.Consumer && part.Consumer is not (null or PartitionObservation.AnyConsumer);
         var next = this with
         {
+            AssignedAt = hasNewMember && (isOwnMove || !(AssignedAt > StillSince)) ? now : AssignedAt,
             Last = part,
             LastAt = now,
             Arrivals = Arrivals.After(part, Last.Position, now),

@@ -49,7 +49,7 @@ internal sealed record PartitionWait(PartitionProgress Part, TimeSpan Patience, 
             isLate = true;
         }
 
-        var batchTime = consumer.BatchTime(reader.Group.TopRate);
+        var batchTime = consumer.BatchTime(reader.Group);
         var wait = isLate ? Explain(part, patience, consumer, batchTime, now) : new(part, patience, WaitKind.Usual);
         return wait with { BatchTime = batchTime };
     }
@@ -77,7 +77,7 @@ internal sealed record PartitionWait(PartitionProgress Part, TimeSpan Patience, 
         }
 
         // A burst makes the batches larger than those from which the interval was learned.
-        var batchBeganAt = new[] { consumer.LastMovedAt, part.StillSince }.Max();
+        var batchBeganAt = new[] { consumer.LastMovedAt, part.StillSince, part.AssignedAt }.Max();
         if (!part.IsStuck && batchTime > patience && now - batchBeganAt < batchTime)
         {
             return new(part with { HasWaitedItsTurn = true }, patience, WaitKind.ForItsTurn);

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Systems;
 
@@ -11,6 +12,9 @@ internal static class ReaderAssessor
 {
     /// <summary>A stream's last read dates a stop that precedes the first poll by less than this.</summary>
     private static readonly TimeSpan RecentStop = TimeSpan.FromMinutes(10);
+
+    /// <summary>A trend can reach back this far.</summary>
+    private static readonly TimeSpan RecentRebalance = TimeSpan.FromSeconds(TrendTrack.KeptSeconds);
 
     /// <summary>
     /// The table "Consumer lag" in docs/operations/external-systems.md. The first matching row applies.
@@ -33,10 +37,10 @@ internal static class ReaderAssessor
         IReadOnlyList<(ReaderMemory Memory, ReaderObservation Reader, ReaderContext Context)> sources)
     {
         var followed = sources.Select(each => Follow(each.Memory, each.Reader, each.Context)).ToList();
-        var work = ConsumerWork.Of(followed);
+        var work = ConsumerWork.Of(sources.Select(each => each.Reader.Reads).Zip(followed));
 
         // A source that is new to the group has no memory of it yet.
-        var group = followed.Select(memory => memory.Group).MaxBy(each => each.TopRate)!;
+        var group = followed.Select(memory => memory.Group).MaxBy(each => each.TopicRates.Count)!;
         var readAt = sources.Max(each => ReaderTrend.ReadAt(each.Reader, each.Context));
         group = group.After([.. sources.Select(each => each.Reader)], work.Values, readAt);
         followed = followed.ConvertAll(memory => memory with { Group = group });
@@ -77,14 +81,13 @@ internal static class ReaderAssessor
         // The trend only separates the last rows of the table. It needs to know whether an earlier row applies.
         var track = ReaderTrend.After(memory, reader, StateOf(evidence), oldest, context);
         evidence = evidence with { Growth = track.Trend?.GrowthPerSecond };
-        var isShrinking = reader.IsCountCapped ? memory.Parts.All(part => part.HasCaughtUpSome) : track.MayDrain;
         var assessment = new ReaderAssessment(reader, evidence, StateOf(evidence))
         {
             Parts = [.. memory.Parts.Select(part => part.Last)],
             Age = new(0, IsAtLeast: reader.Parts.Any(ReaderEvidence.HasUnknownAge)),
             Activity = memory.Activity!.Describe(reader, memory.Longest.Length),
             Trend = track.Trend,
-            MayDrain = evidence.DrainsAsAGroup || isShrinking,
+            MayDrain = evidence.DrainsAsAGroup || MayDrain(memory, reader, track),
             ReadsTopic = context.Source?.Counts.Type == "topic",
         };
         if (oldest is null)
@@ -99,6 +102,18 @@ internal static class ReaderAssessor
             Track = track,
             Last = WithBacklog(assessment, waits, oldest, context),
         };
+    }
+
+    private static bool MayDrain(ReaderMemory memory, ReaderObservation reader, TrendTrack track)
+    {
+        if (reader.IsCountCapped)
+        {
+            return memory.Parts.All(part => part.HasCaughtUpSome);
+        }
+
+        // A rebalance moves backlogs between the members, so the trend has no end for each of them.
+        var wasRebalanced = memory.Parts.Any(part => memory.ListedAt - part.AssignedAt < RecentRebalance);
+        return track.MayDrain || (wasRebalanced && track.Trend?.GrowthPerSecond < 0);
     }
 
     /// <summary>A position that could not be read again is no evidence of anything.</summary>
