@@ -108,6 +108,16 @@ public sealed class JobRulesTests
         Assert.Empty(Poll(20, poll => jobs with { Delayed = 400 - (15 * poll), Overdue = 400 - (15 * poll) }));
     }
 
+    /// <summary>The second poll misses 80 jobs that wait for a retry.</summary>
+    [Fact]
+    public void Backlog_WithAnEarlySetback_RaisesNoProblemInItsLastMinutes()
+    {
+        for (var ready = 700; ready > 0; ready -= 33)
+        {
+            Assert.Empty(Poll(1, _ => Idle with { Ready = ready == 667 ? ready - 80 : ready }, _now - Start));
+        }
+    }
+
     [Fact]
     public void Backlog_BeginsWithTheWaitOfItsOldestJob()
     {

@@ -50,6 +50,36 @@ public sealed class RealWaveTests : IAsyncLifetime
         Assert.Equal(("SMTP timeout", 300), (Assert.Single(alert.Errors!).Error, alert.Problem.Failures!.NewCount));
     }
 
+    [RedisFact]
+    public async Task Retries_ThatBeganBeforeAJobDied_HaveTheirOwnError()
+    {
+        const string Attempt = """
+            for i = 1, 50 do
+                local key = 'bull:mail:' .. i
+                redis.call('HSET', key, 'name', 'send', 'opts', '{"attempts":100000}', 'timestamp', ARGV[1],
+                    'processedOn', ARGV[1], 'failedReason', 'SMTP timeout')
+                redis.call('HINCRBY', key, 'atm', 2)
+                redis.call('ZADD', 'bull:mail:delayed', (ARGV[1] + 3600000) * 4096 + redis.call('HGET', key, 'atm'), i)
+            end
+            """;
+        var began = DateTimeOffset.UtcNow.AddSeconds(-130).ToUnixTimeMilliseconds();
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("EVAL", Attempt, 0, began);
+        await FailAsync(redis, "dead", 1, DateTimeOffset.UtcNow, "Invalid address");
+        await Client.PutSystemAsync("jobs", $"redis://{redis.Address}");
+        var first = await SentAsync(ProblemKinds.JobsFailed, 1);
+        await ErrorAsync("Invalid address", () => Task.CompletedTask);
+
+        await ErrorAsync("SMTP timeout", () => redis.ExecuteAsync("EVAL", Attempt, 0, began));
+
+        Task ErrorAsync(string error, Func<Task> act) => Eventually.HoldsAsync(async () =>
+        {
+            await act();
+            await Client.ListSystemRowsAsync<SystemQueue>();
+            return (await Client.GetIncidentAsync(first.IncidentId!)).Alerts[0].Errors?[0].Error == error;
+        });
+    }
+
     [Fact]
     public async Task DeadLettersAndFailedRuns_AfterEarlierOnes_AreSentAgain()
     {

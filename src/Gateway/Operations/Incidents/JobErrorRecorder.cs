@@ -105,7 +105,7 @@ internal sealed class JobErrorRecorder(
             && store.Index.Of(view) is { } incident)
         {
             var alerts = incident.Alerts.Select(
-                alert => alert.View.Id == view.Id ? WithErrors(alert, errors, policy, candidate.Since) : alert);
+                alert => alert.View.Id == view.Id ? WithErrors(alert, errors, policy, candidate) : alert);
             store.Merge(incident with { Alerts = [.. alerts] });
             _reads[view.Id] = new(began, candidate.Failed, candidate.Since);
         }
@@ -115,10 +115,12 @@ internal sealed class JobErrorRecorder(
     /// Adds a reading to the earlier ones of its wave, because a repair deletes jobs and retried jobs can fail
     /// differently. The older failures that remain after a repair do not replace a wave.
     /// </summary>
-    private IncidentAlert WithErrors(IncidentAlert alert, List<AlertError> read, string? policy, DateTimeOffset? since)
+    private IncidentAlert WithErrors(IncidentAlert alert, List<AlertError> read, string? policy, Candidate candidate)
     {
+        // A wave of retries is found minutes after its start, and a job can have run out of retries meanwhile.
+        var since = candidate.Since;
         var known = alert.Errors;
-        if (known?.Since is not null && !(since >= known.Since))
+        if (known?.Since is not null && !(since >= known.Since) && !RetryWave.IsIn(candidate.Alert.Problem))
         {
             return alert;
         }

@@ -8,8 +8,10 @@ public sealed class BatchTests
 {
     private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
 
-    [Fact]
-    public void RateOfACheapTopic_DoesNotApplyToABurstInACostlyOne()
+    [Theory]
+    [InlineData("a")]
+    [InlineData(PartitionObservation.AnyConsumer)]
+    public void RateOfACheapTopic_DoesNotApplyToABurstInACostlyOne(string member)
     {
         var stalled = Play(until: 700, second =>
         {
@@ -17,8 +19,8 @@ public sealed class BatchTests
             var burst = second > 300 ? 1200 : 0;
             return
             [
-                Topic("cheap", Part(0, 50 * committedAt, 50 * second, "a")),
-                Topic("costly", Part(0, committedAt / 5, (second / 5) + burst, "a")),
+                Topic("cheap", Part(0, 50 * committedAt, 50 * second, member)),
+                Topic("costly", Part(0, committedAt / 5, (second / 5) + burst, member)),
             ];
         });
 

@@ -28,6 +28,12 @@ public sealed class ThrottledQueueTests
         Assert.Equal(_old.AddSeconds(1), library.QueueOf("mail").Row.OldestAt);
     }
 
+    [JobLibraryFact(BullMq5)]
+    public Task BullMq_HasTheOldestAgeOfAnyPriority() => OldestOfAnyPriorityAsync(JobLibraries.BullMq, BullMq5);
+
+    [JobLibraryFact(Bull)]
+    public Task Bull_HasTheOldestAgeOfAnyPriority() => OldestOfAnyPriorityAsync(JobLibraries.Bull, Bull);
+
     [JobLibraryFact(BullMq6)]
     public async Task TheGlobalLimits_AreShown_AndThrottleOnceTheyAreReached()
     {
@@ -95,5 +101,21 @@ public sealed class ThrottledQueueTests
         {
             await app.CallAsync(new { command = "withOptions", label = "limited", options });
         }
+    }
+
+    private async Task OldestOfAnyPriorityAsync(string kind, string package)
+    {
+        await using var library = await PolledLibrary.StartAsync(kind);
+        await using var app = new ScriptedJobDriver(package, library.Redis.Port);
+        library.Scanned.Add("bull:mail:id");
+        var oldest = await app.AddAsync("starved", priority: 5);
+        await library.Redis.SayAsync($"HSET bull:mail:{oldest} timestamp {_old.ToUnixTimeMilliseconds()}");
+        for (var job = 0; job < 48; job++)
+        {
+            await app.AddAsync("new", priority: (int)Math.Pow(job % 4, 2) + 1);
+        }
+
+        Assert.Equal(49, (await library.PollAsync()).Ready);
+        Assert.Equal(_old, library.QueueOf("mail").Row.OldestAt);
     }
 }

@@ -55,6 +55,9 @@ internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool Is
     /// <summary>If a score is the Unix time at which the job is due: the units in one second.</summary>
     public long DueScale { get; init; } = 1;
 
+    /// <summary>Null unless the jobs are ordered by their priority, and only then by their arrival.</summary>
+    public PriorityIndex? Priorities { get; init; }
+
     /// <summary>Whether a member can also be <c>queue:id</c>.</summary>
     public bool IsQualified { get; init; }
 

@@ -75,6 +75,13 @@ internal sealed record TrendTrack
         var trend => trend.EmptyInSeconds <= MaxDrainSeconds,
     };
 
+    /// <summary>
+    /// Whether the backlog has halved within 2 minutes. The trend calls a backlog steady once it is smaller than its
+    /// earlier swings.
+    /// </summary>
+    public bool IsAboutToEnd => Points is [.., var last]
+        && Array.Exists(Points, point => last.At - point.At <= 120 && point.Value > 2 * last.Value);
+
     /// <summary>One cycle of batches, and the two commits that show a fall.</summary>
     private double MaxUndecided => Swings.MaxCycle + (2 * Last?.UsualPause ?? 0);
 

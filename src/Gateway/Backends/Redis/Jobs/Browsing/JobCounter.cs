@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Redis;
 /// <summary>Produces the rows of one library's queues.</summary>
 internal sealed class JobCounter(JobStore store, IJobLibrary library)
 {
-    /// <summary>The jobs that are examined at each end of a set of priorities. Its oldest job can be anywhere.</summary>
+    /// <summary>The jobs that are examined at each end of a set of priorities.</summary>
     private const int PrioritySample = 10;
 
     /// <summary>The jobs that are examined behind one that a worker has put back. Each worker can put back several.</summary>
@@ -186,6 +186,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             ranges.AddRange(ready.SelectMany(set => HeadsOf(set, needsNewest), (set, range) => (set, range)));
         }
 
+        var prioritized = ranges.Select(each => each.Item1).Where(set => set.Priorities is not null).Distinct()
+            .Where(set => sizes[set] > (set.Kind == JobSetKind.List ? 2 : 2 * PrioritySample)).ToList();
+        ranges.AddRange(await PriorityIndex.HeadsAsync(store, prioritized));
         var jobs = await ReadTimesAsync(ranges);
 
         // A job that was put back is in front of those that have waited meanwhile.

@@ -29,9 +29,14 @@ internal sealed class BullLibrary(JobStore store, string[] prefixes) : BullFamil
         .. from each in await Store.ReadEachAsync(
                candidates, queue => [.. KindCommands(queue), ["GETRANGE", $"{queue}:id", 0, 20], ["EXISTS", $"{queue}:meta-paused"]])
            where !IsBullMq(each.Replies) && $"{each.Replies[1]}" != "stream" && long.TryParse($"{each.Replies[2]}", out _)
-           select new JobLayout(each.Item, each.Item[PrefixOf(each.Item)!.Length..], each.Item + ":", SetsOf(each.Item))
+           select new JobLayout(each.Item, each.Item[PrefixOf(each.Item)!.Length..], each.Item + ":", PrioritizedSetsOf(each.Item))
            {
                IsPaused = (long?)each.Replies[3] == 1,
            },
     ];
+
+    /// <summary>Bull inserts a job into its list by priority, and keeps the priorities in a set beside it.</summary>
+    private static JobSet[] PrioritizedSetsOf(string queue) => Array.ConvertAll(
+        SetsOf(queue),
+        set => set.State == JobStates.Ready ? set with { Priorities = new($"{queue}:priority", Scale: 1) } : set);
 }

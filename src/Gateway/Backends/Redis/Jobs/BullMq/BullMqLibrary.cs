@@ -69,7 +69,11 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
         var version = recorded is null ? null : JobData.After(recorded, "bullmq:") ?? recorded;
         JobSet[] sets =
         [
-            .. SetsOf(queue), new(JobStates.Ready, $"{queue}:prioritized", JobSetKind.SortedSet),
+            .. SetsOf(queue),
+            new(JobStates.Ready, $"{queue}:prioritized", JobSetKind.SortedSet)
+            {
+                Priorities = new($"{queue}:prioritized", Scale: 1L << 32),
+            },
             new(JobStates.Blocked, $"{queue}:waiting-children", JobSetKind.SortedSet),
         ];
         return new(queue, queue[(queue.LastIndexOf(':') + 1)..], queue + ":", sets)

@@ -49,7 +49,7 @@ internal static class QueueAssessor
             jobs = JobAssessment.After(jobs, queue, readAt) with
             {
                 Trend = track.Trend,
-                MayDrain = track.MayDrain,
+                MayDrain = track.MayDrain || track.IsAboutToEnd,
                 Failing = retries.Failing,
                 AreRetriesUnknown = retries.IsUnknown,
             };

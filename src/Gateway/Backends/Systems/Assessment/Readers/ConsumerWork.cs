@@ -1,5 +1,3 @@
-using Quorate.Gateway.Adapters;
-
 namespace Quorate.Gateway.Systems;
 
 /// <summary>All partitions of one member of a Kafka group, in all of the group's topics.</summary>
@@ -20,7 +18,7 @@ internal sealed class ConsumerWork
     private readonly ILookup<string, PartitionProgress> _byTopic;
     private readonly Dictionary<string, long> _bursts;
 
-    /// <summary>The seconds between its last two moves; null if they are not known to be those of one member.</summary>
+    /// <summary>The seconds between its last two moves; null during a rebalance, when they can be those of several members.</summary>
     private readonly double? _lastPause;
 
     private ConsumerWork(List<(string Topic, PartitionProgress Part)> parts)
@@ -33,7 +31,7 @@ internal sealed class ConsumerWork
 
         var moved = Parts.FindAll(part => part.MovedAt == LastMovedAt);
         WasBusy = moved.Exists(part => part.AgeAtMove >= Pace.MinPatience);
-        if (!moved.Exists(part => part.Last.Consumer == PartitionObservation.AnyConsumer))
+        if (!moved.Exists(part => part.IsRebalancing))
         {
             _lastPause = (LastMovedAt - moved.Max(part => part.MovedBefore))?.TotalSeconds;
         }

@@ -47,6 +47,9 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
     /// </summary>
     public DateTimeOffset? AssignedAt { get; private init; }
 
+    /// <summary>Whether its member was known, and is not now. The member of a Streams group is never known.</summary>
+    public bool IsRebalancing { get; private init; }
+
     /// <summary>Whether it has been assessed as stopped or stalled since its last progress.</summary>
     public bool IsStuck { get; init; }
 
@@ -138,6 +141,7 @@ internal sealed record PartitionProgress(PartitionObservation Last, DateTimeOffs
         var hasNewMember = part.Consumer != Last.Consumer && part.Consumer is not (null or PartitionObservation.AnyConsumer);
         var next = this with
         {
+            IsRebalancing = part.Consumer == PartitionObservation.AnyConsumer && (IsRebalancing || part.Consumer != Last.Consumer),
             AssignedAt = hasNewMember && (isOwnMove || !(AssignedAt > StillSince)) ? now : AssignedAt,
             Last = part,
             LastAt = now,
