@@ -50,6 +50,8 @@ internal static class AlertFigures
         SystemLag { Type: "group", Behind: 0, Members: 0 } =>
             new(AlertEndings.Skipped, "The group had no backlog any more, but no consumer was connected."),
         SystemLag reader => new(AlertEndings.Cleared, $"It was then {CountOf(reader)} behind."),
+        SystemQueue { Jobs: { Overdue: > 0 and var overdue, Ready: { } ready } } => new(
+            AlertEndings.Cleared, $"The queue then had {Many(ready, "ready job")} and {Many(overdue, "overdue job")}."),
         SystemQueue { Jobs: { Failed: { } failed, Ready: { } ready } } =>
             new(AlertEndings.Cleared, $"The queue then had {Many(failed, "failed job")} and {Many(ready, "ready job")}."),
         _ => null,

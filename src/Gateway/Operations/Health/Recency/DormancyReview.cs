@@ -124,7 +124,7 @@ internal static class DormancyReview
         }
 
         var remaining = (long)verdict.Problem.Value.GetValueOrDefault();
-        var message = $"No job has failed for {FailureWords.LengthOf(readAt - failures.LastAt)}. "
+        var message = $"The queue has had no new failed job for {FailureWords.LengthOf(readAt - failures.LastAt)}. "
             + $"{Many(remaining, "failed job")} {(remaining == 1 ? "remains" : "remain")}.";
         return verdict with
         {
