@@ -34,6 +34,16 @@ public partial class IncidentRepairTests
     }
 
     [Fact]
+    public void Backlog_ShowsItsRateLimit_AlsoBetweenTwoThrottles()
+    {
+        ListQueue(new(JobLibraries.BullMq, "mail", 80, 0, 0, 0, false, 1) { RateLimitMax = 2, RateLimitDurationMs = 60_000 });
+
+        var page = Show(IncidentExamples.Alert(ProblemKinds.JobsBehind, "shop/bull:mail"));
+
+        Assert.Equal(["ready", "rate-limit", "workers"], FiguresOf(page));
+    }
+
+    [Fact]
     public void OverdueJobs_AreTheEvidenceOfAQueueWithoutReadyJobs()
     {
         ListQueue(new(JobLibraries.Rq, "mail", 0, 9, 0, 0, false, 1) { Overdue = 7, OldestOverdueAt = Examples.Now });

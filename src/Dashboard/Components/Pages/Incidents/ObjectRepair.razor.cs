@@ -179,6 +179,9 @@ public partial class ObjectRepair
         || (Affected.IsAboutFailures && WaveJobs != 0
             && View?.Dormant?.Problems.Contains(ProblemKinds.JobsFailed) != true);
 
+    private bool IsAboutWaiting(JobQueueView jobs) => !Affected.IsAboutFailures
+        && (jobs.Overdue > 0 || jobs.ThrottledUntil is not null || Affected.Alert.Problem.Kind == ProblemKinds.JobsBehind);
+
     private bool AdvisesDeletion(JobQueueView jobs) => FailingState is null && jobs.Failed > 0
         && Affected.Alert.Problem.Kind == ProblemKinds.JobsFailed && Applies(Deletion);
 
@@ -234,8 +237,7 @@ public partial class ObjectRepair
             .. IfAny("ready", Text["Incident.Ready"], jobs.Ready),
             .. Optional("workers", Text["Incident.Workers"], jobs.Workers, count => Format.Number(count)),
         ],
-        SystemQueue { Jobs: { } jobs } queue
-            when !Affected.IsAboutFailures && (jobs.Overdue > 0 || jobs.ThrottledUntil is not null) =>
+        SystemQueue { Jobs: { } jobs } queue when IsAboutWaiting(jobs) =>
         [
             .. IfAny("overdue", Text["Jobs.Overdue"], jobs.Overdue),
             .. TimeOf("overdue-since", Text["Evidence.overdue_since"], jobs.OldestOverdueAt),
