@@ -80,7 +80,7 @@ public sealed class GeneratedReferenceTests
         var rows = NameList.All.Select(line => line.Split(' ')).Where(words => words[0] == "testid").Select(words => words[1])
             .Order(StringComparer.Ordinal).GroupBy(id => id.Split('-')[0]).Select(ids => new[] { CodeList(ids) });
 
-        AssertTables("docs/internals/ui-test-ids.md", Section("All ids", ["Ids with the same first word"], rows));
+        AssertTables("docs/reference/ui-test-ids.md", Section("All ids", ["Ids with the same first word"], rows));
     }
 
     private static string Parameters(Command command) => Table(

@@ -30,7 +30,7 @@ internal sealed class TestIdNames
         _identifiers = Regex.Matches(source, @"(?<=[.(])(?:[A-Z]\w+)|\b\d+\b").Select(match => match.Value).ToHashSet(StringComparer.OrdinalIgnoreCase);
 
         // The first column of each table of ids, and the ids that the text mentions.
-        var manual = File.ReadAllLines(Path.Combine(NameList.Repository, "docs", "internals", "ui-test-ids.md"));
+        var manual = File.ReadAllLines(Path.Combine(NameList.Repository, "docs", "reference", "ui-test-ids.md"));
         Documented =
         [
             .. manual.Where(line => Regex.IsMatch(line, @"^\| `[a-z]")).SelectMany(line => Code(line.Split('|')[1])),
