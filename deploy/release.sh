@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the packages, and `quorate` as one file for each platform, in artifacts/release.
+# Makes the packages, `quorate` as one file for each platform, and the notices of its libraries, in artifacts/release.
 # On Linux with clang or gcc, the file for this machine's platform runs client commands as native code.
 #
 #   deploy/release.sh [PLATFORM...]

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the released `quorate` for one platform: a single file that needs no .NET.
+# Builds the released `quorate` for one platform: a single file that needs no .NET. THIRD-PARTY-NOTICES.txt is written beside it.
 # On Linux with clang or gcc, the file for this machine's platform runs client commands as native code.
 #
 #   deploy/single-file.sh PLATFORM FILE
@@ -18,6 +18,7 @@ full=$work/full/quorate
 # IsRidAgnostic compiles the referenced projects once for all platforms.
 dotnet publish "$deploy/../src/Cli" -p:IsRidAgnostic=true -v quiet -r "$platform" -o "$work/full"
 cp "$full" "$file"
+cp "$work/full/THIRD-PARTY-NOTICES.txt" "$(dirname "$file")"
 if [ "$platform" = "$native" ]; then
   dotnet publish "$deploy/native" -v quiet -r "$platform" -o "$work/native"
   # The native client, the full program, and the trailer that native/FullProgram.cs reads.

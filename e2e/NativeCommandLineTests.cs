@@ -10,6 +10,7 @@ public sealed class NativeCommandLineTests
         var output = await Terminal.RunAsync(gateway: null, script: $"""
             mkdir released
             '{Paths.Repository}deploy/single-file.sh' linux-{Paths.Architecture} released/quorate >&2
+            for work in Microsoft.NETCore.App.Runtime librdkafka.redist AWSSDK.S3; do grep -q "^$work [0-9]" released/THIRD-PARTY-NOTICES.txt; done
             export PATH=$PWD/released:$PATH DOTNET_ROOT=$PWD/released QUORATE_URL=http://127.0.0.1:{FreePort.Next()}
             export DOTNET_BUNDLE_EXTRACT_BASE_DIR=$PWD/server
             quorate dev --urls $QUORATE_URL {string.Join(' ', Gateway.WithDefaults([]))} > banner & server=$!

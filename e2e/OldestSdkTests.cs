@@ -17,7 +17,7 @@ public sealed class OldestSdkTests
         var command = Terminal.Blocks("README.md", "")[0].Split('#')[0];
         var output = await Terminal.RunAsync(gateway: null, script: $$"""
             mkdir 'a clone'; cd 'a clone'
-            (cd '{{Paths.Repository}}'; tar cf - --exclude bin --exclude obj src deploy docs *.props global.json README.md .editorconfig) | tar xf -
+            (cd '{{Paths.Repository}}'; tar cf - --exclude bin --exclude obj src deploy docs *.props global.json LICENSE README.md .editorconfig) | tar xf -
 
             # The test runner's variables point to its own SDK.
             unset CI QUORATE_HOME ${!MSBuild*} ${!MSBUILD*} ${!DOTNET_ROOT*} DOTNET_HOST_PATH

@@ -3,8 +3,9 @@ FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 ARG TARGETARCH
 WORKDIR /source
 # Only build inputs: a change to any copied file compiles everything again.
-COPY .editorconfig global.json *.props ./
+COPY .editorconfig global.json LICENSE *.props ./
 COPY deploy/*.targets deploy/
+COPY deploy/notices deploy/notices
 COPY docs/operations/runbook.md docs/operations/runbook.zh.md docs/operations/
 COPY src src
 # With IsRidAgnostic, the three programs share one build of the projects that they refer to.

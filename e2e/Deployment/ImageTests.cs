@@ -43,6 +43,9 @@ public sealed class ImageTests
         Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(In($"{manifest["Config"]}")))) + ".json", $"{manifest["Config"]}");
 
         Assert.Contains($"DOTNET_GCgen0size={gen0Size}", config["Env"]!.AsArray().GetValues<string>());
+        var notices = File.ReadAllText(In("app/THIRD-PARTY-NOTICES.txt"));
+        Assert.Contains("\nSystem.CommandLine ", notices);
+        Assert.Equal(name == "gateway", notices.Contains("\nMudBlazor ") && notices.Contains("Monaco Editor"));
         Assert.False(Directory.Exists(In("app/runtimes")), "The image has libraries for other platforms.");
         Assert.All(["app/quorate-node.dll", "app/Quorate.Core.dll"], file => Assert.Equal(architecture, PrecompiledFor(In(file))));
 
