@@ -132,18 +132,23 @@ internal sealed class Parts(Lineup lineup, BenchOptions options)
     {
         var (etcd, cluster) = (lineup.Etcd, lineup.Clusters[0]);
         IFailoverPeer[] peers = [etcd, .. lineup.Clusters];
-        var results = await Failover.MeasureAsync(peers, options.Failovers, hangs: false, cancel);
-        var hung = await Failover.MeasureAsync(peers, options.Failovers, hangs: true, cancel);
+        var killed = await Failover.MeasureAsync(peers, options.Failovers, LeaderFailure.Killed, cancel);
+        var frozen = await Failover.MeasureAsync(peers, options.Failovers, LeaderFailure.Frozen, cancel);
+        var loaded = await Failover.MeasureAsync(peers, options.Failovers, LeaderFailure.FrozenUnderLoad, cancel);
         return new Section(
             "Failover",
             [
-                new Comparison("Failover, SIGKILL to next acknowledged write", cluster.Name, "ms", results[etcd], results[cluster], true, Targets.Failover),
-                new("Failover, SIGSTOP to next acknowledged write", cluster.Name, "ms", hung[etcd], hung[cluster], true, null),
+                Compare("SIGKILL", killed, Targets.Failover),
+                Compare("SIGSTOP", frozen, null),
+                Compare("SIGSTOP under load", loaded, null),
             ],
             [
                 $"{options.Failovers} leaders killed in each cluster, taking turns, each after the one before had come back and caught up.",
-                "As many were then frozen. The table has the kills.",
+                $"As many were then frozen, and as many after {Failover.LoadTime.TotalSeconds:0} s of writes by {WriteLoad.Clients} clients.",
             ],
-            Failover.Details(results));
+            Failover.Details([.. killed.Values, .. frozen.Values, .. loaded.Values]));
+
+        Comparison Compare(string signal, IReadOnlyDictionary<IFailoverPeer, Failover> results, double? target) => new(
+            $"Failover, {signal} to next acknowledged write", cluster.Name, "ms", results[etcd].Times, results[cluster].Times, true, target);
     }
 }

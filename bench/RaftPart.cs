@@ -47,7 +47,8 @@ internal static class RaftPart
             rows.Add(Row($"{what}, median", "ms", peer.MedianMs, ours.MedianMs, true, EmbeddedClient.Name));
         }
 
-        var failovers = await Failover.MeasureAsync([library, quorate], options.Failovers, hangs: false, cancel);
+        var killed = await Failover.MeasureAsync([library, quorate], options.Failovers, LeaderFailure.Killed, cancel);
+        var failovers = killed.ToDictionary(failover => failover.Key, failover => failover.Value.Times);
         rows.Add(Row("Consensus alone, SIGKILL to next acknowledged write", "ms", failovers[library], failovers[quorate], true, quorate.Name));
         foreach (var (cluster, figures) in failovers)
         {

@@ -8,9 +8,11 @@ namespace Quorate.Bench.Measure;
 /// From SIGKILL or SIGSTOP of the leader to the next acknowledged write. A write is started every few milliseconds, whether or not earlier ones have
 /// been answered, so that neither side pays for a request that was lost with the dead leader.
 /// </summary>
-/// <param name="hangs">Whether the leader is frozen instead of killed. Only a timeout then reveals the failure.</param>
-internal sealed class Failover(IFailoverPeer peer, bool hangs)
+internal sealed class Failover(IFailoverPeer peer, LeaderFailure failure)
 {
+    /// <summary>How long the load runs before the leader is frozen.</summary>
+    public static readonly TimeSpan LoadTime = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -19,15 +21,18 @@ internal sealed class Failover(IFailoverPeer peer, bool hangs)
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(1);
 
     private readonly List<double> _milliseconds = [];
+    private readonly List<double> _loads = [];
     private string? _invalid;
 
+    /// <summary>In milliseconds.</summary>
+    public Figures Times => Figures.Median(_milliseconds, _invalid);
+
     /// <summary>Kills so many leaders of each cluster, taking turns.</summary>
-    /// <returns>In milliseconds.</returns>
-    public static async Task<IReadOnlyDictionary<IFailoverPeer, Figures>> MeasureAsync(
-        IReadOnlyList<IFailoverPeer> peers, int kills, bool hangs, CancellationToken cancel)
+    public static async Task<IReadOnlyDictionary<IFailoverPeer, Failover>> MeasureAsync(
+        IReadOnlyList<IFailoverPeer> peers, int kills, LeaderFailure failure, CancellationToken cancel)
     {
-        Progress.Say($"  {(hangs ? "freezing" : "killing")} {kills} leaders of each cluster");
-        var failovers = peers.ToDictionary(peer => peer, peer => new Failover(peer, hangs));
+        Progress.Say($"  {failure}: {kills} leaders of each cluster");
+        var failovers = peers.ToDictionary(peer => peer, peer => new Failover(peer, failure));
         for (var i = 0; i < kills; i++)
         {
             foreach (var failover in failovers.Values)
@@ -36,33 +41,28 @@ internal sealed class Failover(IFailoverPeer peer, bool hangs)
             }
         }
 
-        return failovers.ToDictionary(failover => failover.Key, failover => Figures.Median(failover.Value._milliseconds, failover.Value._invalid));
+        return failovers;
     }
 
-    public static Table Details(IReadOnlyDictionary<IFailoverPeer, Figures> results) => new(
-        ["System", "Median, ms", "95th percentile, ms", "Longest, ms"],
-        [.. results.Select(result => (string[])[result.Key.Name, Numbers.Show(result.Value.Typical), Numbers.Show(result.Value.Percentile(0.95)), Numbers.Show(result.Value.Most)])]);
+    public static Table Details(IEnumerable<Failover> failovers) => new(
+        ["System", "Leader", "Writes/s before", "Median, ms", "95th percentile, ms", "Longest, ms"],
+        [.. failovers.Select(failover => failover.Row())]);
+
+    /// <summary>Whether the write was refused, lost or too late.</summary>
+    public static bool IsFailedWrite(Exception error) =>
+        error is BenchException or HttpRequestException or IOException or OperationCanceledException;
+
+    private string[] Row()
+    {
+        double[] figures = [Figures.Median(_loads).Typical, Times.Typical, Times.Percentile(0.95), Times.Most];
+        return [peer.Name, $"{failure}", .. figures.Select(figure => Numbers.Show(figure))];
+    }
 
     /// <summary>Kills the leader, waits for the next acknowledged write, and brings the node back.</summary>
     private async Task KillOnceAsync(CancellationToken cancel)
     {
         var before = await peer.LeaderAsync(cancel);
-        var writers = peer.WritersWithout(before.Node);
-        await Task.WhenAll(writers.Select(write => write(cancel)));
-
-        var started = Stopwatch.GetTimestamp();
-        if (hangs)
-        {
-            peer.Freeze(before.Node);
-            _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
-            peer.Kill(before.Node);
-        }
-        else
-        {
-            peer.Kill(before.Node);
-            _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
-        }
-
+        await FailAsync(before, cancel);
         if (!await HasSuccessorAsync(before, cancel))
         {
             _invalid ??= $"after {before.Node} was killed no other leader was seen: it may not have led";
@@ -70,6 +70,36 @@ internal sealed class Failover(IFailoverPeer peer, bool hangs)
 
         await peer.RestartAsync(before.Node, cancel);
         await Task.Delay(Settle, cancel);
+    }
+
+    private async Task FailAsync(Leadership leader, CancellationToken cancel)
+    {
+        var writers = peer.WritersWithout(leader.Node);
+        await Task.WhenAll(writers.Select(write => write(cancel)));
+        var isLoaded = failure == LeaderFailure.FrozenUnderLoad;
+        await using var load = new WriteLoad(writers, isLoaded ? WriteLoad.Clients : 0);
+        if (isLoaded)
+        {
+            await Task.Delay(LoadTime, cancel);
+            if (await peer.LeaderAsync(cancel) != leader)
+            {
+                _invalid ??= "the load alone caused an election";
+            }
+        }
+
+        _loads.Add(load.WritesPerSecond);
+        var started = Stopwatch.GetTimestamp();
+        if (failure == LeaderFailure.Killed)
+        {
+            peer.Kill(leader.Node);
+            _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
+        }
+        else
+        {
+            peer.Freeze(leader.Node);
+            _milliseconds.Add(await AwaitWriteAsync(writers, started, cancel));
+            peer.Kill(leader.Node);
+        }
     }
 
     private static async Task<double> AwaitWriteAsync(IReadOnlyList<Func<CancellationToken, Task<bool>>> writers, long started, CancellationToken cancel)
@@ -103,7 +133,7 @@ internal sealed class Failover(IFailoverPeer peer, bool hangs)
                     acknowledged.TrySetResult(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
                 }
             }
-            catch (Exception error) when (error is BenchException or HttpRequestException or IOException or OperationCanceledException)
+            catch (Exception error) when (IsFailedWrite(error))
             {
                 // Refused, lost or too late: what the next attempts are for.
             }
