@@ -10,9 +10,6 @@ internal sealed record EarlierVersion(string Number, string Commit, int Format)
     /// <summary>The latest release.</summary>
     public static EarlierVersion Release { get; } = new("0.8.0", "ffe40aa3", 10);
 
-    /// <summary>The last release with log format 9.</summary>
-    public static EarlierVersion Version050 { get; } = new("0.5.0", "22b8693e", 9);
-
     /// <summary>The last release whose chart and images do not guard a rollback.</summary>
     public static EarlierVersion Version040 { get; } = new("0.4.0", "22a2c2c8", 8);
 
@@ -20,7 +17,7 @@ internal sealed record EarlierVersion(string Number, string Commit, int Format)
     /// The last release with the log format before today's. Finalizing an upgrade needs a node that lacks the newest
     /// format. Set this to <see cref="Release"/> when a format is added after a release.
     /// </summary>
-    public static EarlierVersion PreviousFormat => Version050;
+    public static EarlierVersion PreviousFormat => Release;
 
     /// <returns>The assembly.</returns>
     public Task<string> BuildNodeAsync() => BuildAsync("src/Cluster/Node", "quorate-node.dll");
