@@ -42,12 +42,13 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
             cd $QUORATE_HOME; echo 'echo by cron' > report.sh; chmod +x report.sh
             env -i PATH=/usr/bin:/bin QUORATE_HOME=$PWD DOTNET_ROOT=$(dirname $(realpath $(which dotnet))) sh -c '{Terminal.Blocks("docs/guides/cli.md", "crontab")[0].Split("* ")[^1].Replace("~/.dotnet", ".")}'
             cd '{Paths.Repository}'
-            {Terminal.Blocks("README.md").Single().Replace("data/admin-token", "~/.quorate/dev/admin-token")}
+            {Terminal.Blocks("README.md").Single().Replace("data/admin-token", "~/.quorate/dev/admin-token").Replace("nightly-report", "report")}
+            dotnet run --project samples/Hello http://localhost:5080
             kill $!; wait $!
             """;
 
-        Assert.Contains(await File.ReadAllTextAsync(Paths.Repository + "samples/Hello/Program.cs"), await File.ReadAllTextAsync(Paths.Repository + "README.md"));
-        Assert.Matches(@"Only I am here, with token \d+\. by cron Only I am here.*fencingToken", await terminal.RunAsync(script
+        Assert.Contains(await File.ReadAllTextAsync(Paths.Repository + "samples/Hello/Program.cs"), Terminal.Blocks("docs/guides/locks.md", "csharp"));
+        Assert.Matches(@"Only I am here, with token \d+\. by cron .*fencingToken.*Only I am here", await terminal.RunAsync(script
             .Replace("dotnet pack", $"dotnet pack -c {Paths.Configuration}").Replace("dotnet run", $"dotnet run {built}")
             .Replace("--global", "--tool-path $QUORATE_HOME/tools")
             .Replace("~/.quorate", "$QUORATE_HOME").Replace("localhost:5080", address)));
