@@ -146,7 +146,8 @@ public sealed class ObservedStateTests(Chromium browser)
         await using var tab = await browser.OpenAsync(cluster.Gateway, "/topology");
 
         cluster[first, second].Drop();
-        await Expect(tab.TestId($"link-{first}-{second}")).ToContainTextAsync($"no contact from {first} to {second}");
+        await Expect(tab.TestId($"link-{first}-{second}"))
+            .ToHaveAccessibleNameAsync($"{first} – {second}: no contact from {first} to {second}");
         await ExpectNodeAsync(tab, leader, "healthy", "Writes stop");
         await ExpectNodeAsync(tab, first, "healthy", "Writes continue");
         await ShootAsync(cluster, $"/topology?node={leader}", "one-way");
