@@ -43,18 +43,14 @@ internal sealed class DemoBlobs(BlobReceiver receiver)
 
     private static async Task TrickleAsync(PipeWriter writer, byte[] content, CancellationToken cancel)
     {
-        try
+        for (var sent = 0; sent < content.Length; sent += Step)
         {
-            for (var sent = 0; sent < content.Length; sent += Step)
-            {
-                await writer.WriteAsync(content.AsMemory(sent, Math.Min(Step, content.Length - sent)), cancel);
-                await Task.Delay(Pause, cancel);
-            }
+            await writer.WriteAsync(content.AsMemory(sent, Math.Min(Step, content.Length - sent)), cancel);
+            await Task.Delay(Pause, cancel);
         }
-        finally
-        {
-            await writer.CompleteAsync();
-        }
+
+        // A cancelled upload must not end its body, because the receiver would reject that body as too short.
+        await writer.CompleteAsync();
     }
 
     private async Task PutAsync(string id, string contentType, Stream content, long? size, CancellationToken cancel)
