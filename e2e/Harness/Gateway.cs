@@ -89,7 +89,7 @@ internal sealed class Gateway : IAsyncDisposable
         foreach (var client in regions?.Select(gateway.Client.In) ?? [gateway.Client])
         {
             await Deadlines.EventuallyAsync(
-                async () => (await client.GetSettingsAsync()).Items.Single(setting => setting.Key == "format").Value != "1", "the log format is raised");
+                async () => (await client.GetSettingsAsync()).Items.Single(setting => setting.Key == "format").Value is not (null or "1"), "the log format is raised");
         }
 
         return gateway;

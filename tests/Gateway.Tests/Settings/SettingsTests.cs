@@ -1,5 +1,8 @@
 using System.Diagnostics;
+using Microsoft.Extensions.Configuration;
+using Quorate.Gateway.Settings;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Settings;
 
@@ -29,6 +32,19 @@ public sealed class SettingsTests
             var item = answer["items"].EnumerateArray().Single(each => each.GetProperty("key").GetString() == key);
             return (item.GetProperty("value").GetString(), item.GetProperty("source").GetString());
         }
+    }
+
+    /// <summary>An operator reads the format before a downgrade, which can be during an outage.</summary>
+    [Fact]
+    public async Task SettingsOfTheCluster_HaveNoValue_BeforeTheStateIsLoaded()
+    {
+        await using var unreached = ClusterClient.Connect($"n1=127.0.0.1:{FreePort.Next()}");
+
+        var settings = SettingsFeature.All(new ConfigurationBuilder().Build(), unreached);
+
+        var ofCluster = settings.Where(setting => setting.Source == SettingSources.Cluster).ToList();
+        Assert.Contains(ofCluster, setting => setting.Key == "format");
+        Assert.All(ofCluster, setting => Assert.Null(setting.Value));
     }
 
     [Fact]

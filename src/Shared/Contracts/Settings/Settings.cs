@@ -23,7 +23,7 @@ public sealed record SettingsView(string Version, IReadOnlyList<SettingView> Ite
 public sealed record UnknownSetting(string Key, string? Suggestion, string? Place);
 
 /// <param name="Key">The configuration key, or the name of a setting stored in the cluster.</param>
-/// <param name="Value">The value; null if it is unset or secret.</param>
+/// <param name="Value">The value; null if it is unset or secret. A value of the cluster is also null until the gateway has loaded the state.</param>
 /// <param name="Source">One of <see cref="SettingSources"/>.</param>
 /// <param name="Place">The file or environment variable that supplies the value; null for other sources.</param>
 /// <param name="Secret">Whether the value is secret and therefore never returned.</param>

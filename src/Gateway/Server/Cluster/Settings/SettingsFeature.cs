@@ -29,7 +29,7 @@ internal static class SettingsFeature
         .. GatewaySettings.All.Where(setting => setting is not (MapSetting or { IsForReplica: true })).Select(setting => Of(configuration, setting)),
         .. ProviderConfiguration.RolesOfGroups(configuration).OrderBy(group => group.Key, StringComparer.Ordinal)
             .Select(group => Of(configuration, $"{ProviderConfiguration.Groups}:{group.Key}", string.Join(',', group.Value))),
-        .. cluster.Peek(OfCluster),
+        .. cluster.Peek(state => OfCluster(cluster.IsReplaying ? null : state)),
     ];
 
     private static SettingView Of(IConfiguration configuration, Setting setting) =>
@@ -43,13 +43,14 @@ internal static class SettingsFeature
         return new SettingView(key, value, source, place, Secret: false);
     }
 
-    private static IEnumerable<SettingView> OfCluster(ClusterState state) =>
+    /// <param name="state">Null during a replay, whose values are those of the past.</param>
+    private static IEnumerable<SettingView> OfCluster(ClusterState? state) =>
     [
-        InCluster("format", state.Formats.Version),
-        InCluster("quotaBytes", state.Quota.Bytes),
-        InCluster("sync.maxEntries", state.Sync.Retention.MaxEntries),
-        InCluster("sync.maxBytes", state.Sync.Retention.MaxBytes),
-        InCluster("events.rules", state.Events.Routing.Rules.Count),
+        InCluster("format", state?.Formats.Version),
+        InCluster("quotaBytes", state?.Quota.Bytes),
+        InCluster("sync.maxEntries", state?.Sync.Retention.MaxEntries),
+        InCluster("sync.maxBytes", state?.Sync.Retention.MaxBytes),
+        InCluster("events.rules", state?.Events.Routing.Rules.Count),
     ];
 
     private static SettingView InCluster(string key, long? value) =>
