@@ -28,7 +28,8 @@ public static partial class CommandLine
           --regions VALUE                 Regions in this process, such as eu,us,ap. Each has its own cluster in the data
                                           directory. The first is the default for requests. List (,).
           --demo                          Runs a sample workload under demo/. A new cluster gets the regions eu and us, unless
-                                          nodes or regions are set. Default: false
+                                          nodes or regions are set. The sample data stays, so give the demo its own --data.
+                                          Default: false
           --help                          Show this help.
 
         Give any setting as --Section:Key VALUE, in appsettings.json, or as an environment variable with __ for each colon.

@@ -293,7 +293,8 @@ internal static class GatewaySettings
         "Gateway:WarmUpConsole", true, "Renders the overview in the background after a start, for a faster first visit.");
 
     public static readonly FlagSetting DemoEnabled = new(
-        "Demo:Enabled", false, "Runs a sample workload under `demo/`. A new cluster gets the regions `eu` and `us`, unless nodes or regions are set.")
+        "Demo:Enabled", false, "Runs a sample workload under `demo/`. A new cluster gets the regions `eu` and `us`, unless nodes or regions are set. "
+            + "The sample data stays, so give the demo its own `--data`.")
     { Option = "--demo" };
 
     /// <summary>The fields above, in their order. It must be initialized after them.</summary>
