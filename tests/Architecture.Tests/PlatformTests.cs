@@ -6,7 +6,7 @@ namespace Quorate.Architecture.Tests;
 public sealed class PlatformTests
 {
     private static readonly ILookup<string, string> Sources = Repository.Files("src", "*.cs")
-        .Concat(Repository.Files("deploy", "*.cs"))
+        .Concat(Repository.Files("deploy/native", "*.cs"))
         .ToLookup(file => Path.GetFileName(file), Repository.Read);
 
     /// <summary>A call of Flush without arguments refers to Stream, so only Flush(bool) matches.</summary>

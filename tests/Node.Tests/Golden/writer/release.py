@@ -156,7 +156,10 @@ class Release:
         with log.open("w") as output, subprocess.Popen(command, cwd=directory, env=environment, stdout=output) as process:
             try:
                 wait_for(lambda: process.poll() is not None or gateway.url in log.read_text(), "the gateway listens")
-                wait_for(lambda: any(item["key"] == "format" and int(item["value"] or 0) > 1 for item in gateway.call("GET", "settings")["items"]), "it is ready")
+                wait_for(
+                    lambda: any(item["key"] == "format" and int(item["value"] or 0) > 1 for item in gateway.call("GET", "settings")["items"]),
+                    "it is ready",
+                )
                 yield gateway
             finally:
                 process.kill()
