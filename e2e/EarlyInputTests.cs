@@ -47,6 +47,18 @@ public sealed class EarlyInputTests(Chromium browser)
         await keyboard.PressAsync("Escape");
         await Expect(tab.Page.Locator(".mud-dialog")).ToHaveCountAsync(0);
 
+        // With the focus outside the field, the dialog closes itself, and leaves before the server knows that.
+        await keyboard.PressAsync("Control+k");
+        await tab.Page.WaitForFunctionAsync("document.querySelector('.mud-dialog-container')?.mudKeyInterceptor");
+        await tab.Page.Locator(".mud-dialog").EvaluateAsync("dialog => { dialog.tabIndex = -1; dialog.focus(); }");
+        await keyboard.PressAsync("Escape");
+        await keyboard.PressAsync("Control+k");
+        await keyboard.TypeAsync("shop/door");
+        await Expect(tab.Page.Locator("#early-search")).ToHaveCountAsync(0);
+        await Expect(tab.TestId("palette-input")).ToHaveValueAsync("shop/door");
+        await keyboard.PressAsync("Escape");
+        await Expect(tab.Page.Locator(".mud-dialog")).ToHaveCountAsync(0);
+
         await tab.TestId("lock-force-release").ClickAsync();
         await tab.Dialog.WaitForAsync();
         await keyboard.TypeAsync("the whole reason");

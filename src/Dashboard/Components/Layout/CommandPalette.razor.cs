@@ -11,6 +11,11 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     private static readonly DialogOptions Look = new() { NoHeader = true, CloseOnEscapeKey = true, MaxWidth = MaxWidth.Small, FullWidth = true, Position = DialogPosition.TopCenter };
 
+    /// <summary>
+    /// Each opening gets a new dialog. One that has closed itself does not open again until the browser has
+    /// acknowledged a further render, and the next Ctrl+K can arrive before that.
+    /// </summary>
+    private int _openings;
     private bool _open;
     private bool _answered;
     private bool _isSlow;
@@ -38,8 +43,21 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     public void Dispose() => _search?.Cancel();
 
+    private void FollowDialog(int opening, bool isVisible)
+    {
+        if (opening == _openings)
+        {
+            _open = isVisible;
+        }
+    }
+
     private void Open()
     {
+        if (!_open)
+        {
+            _openings++;
+        }
+
         _search?.Cancel();
         (_open, _query, _active, _answered, _isSlow) = (true, "", 0, false, false);
         _results = PaletteSearch.Find(Entries(), "");
