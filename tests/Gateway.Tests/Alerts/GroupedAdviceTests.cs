@@ -45,6 +45,16 @@ public sealed class GroupedAdviceTests
     }
 
     [Fact]
+    public void LostSpareVoter_HasTheAdviceOfAPartition_UnlessANodeIsDown()
+    {
+        var risk = BuiltIn(ProblemKinds.NoSpareVoter);
+        var partitioned = BuiltIn(ProblemKinds.NodeAway, NodeCauses.Partitioned);
+
+        Assert.StartsWith("The node is running.", Assert.Single(AdviceOf(risk, partitioned)));
+        Assert.Equal([risk.Problem.Advice], AdviceOf(risk, partitioned, BuiltIn(ProblemKinds.NodeAway)));
+    }
+
+    [Fact]
     public void ResolvedAlerts_HaveNoAdvice() =>
         Assert.Empty(AdviceOf(Cause with { State = AlertStates.Resolved }, Custom with { State = AlertStates.Resolved }));
 

@@ -60,6 +60,20 @@ internal static class GroupedNotification
     public static string? Time(DateTimeOffset? at) =>
         at?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
+    /// <summary>A partitioned voter is running, so the advice to restore it would mislead.</summary>
+    private static string AdviceOf(ProblemGroup group)
+    {
+        var cause = group.Cause;
+        if (cause is not { Kind: ProblemKinds.NoSpareVoter, Cause: null } || CauseAdvice.IsWritten(cause))
+        {
+            return cause.Advice;
+        }
+
+        var nodes = group.All.Where(problem => problem.Kind == ProblemKinds.NodeAway).ToList();
+        var arePartitioned = nodes is not [] && nodes.TrueForAll(node => node.Cause == NodeCauses.Partitioned);
+        return CauseAdvice.For(cause.Kind, cause.Advice, arePartitioned ? NodeCauses.Partitioned : null);
+    }
+
     /// <summary>The cause's advice replaces the built-in advice of its consequences, but not an operator's instructions.</summary>
     private static IEnumerable<string> FurtherAdviceOf(HealthProblem cause, IReadOnlyList<DueAlert> due) =>
         due.Select(each => each.View)
@@ -147,7 +161,7 @@ internal static class GroupedNotification
             Notification.Prefix(label ?? (isResolved ? AlertStates.Resolved : group.Severity), origin.Environment, region)
                 + summary,
             [.. further.Take(MaxDetails).Select(Located), .. omitted],
-            isResolved ? null : cause.Advice,
+            isResolved ? null : AdviceOf(group),
             isResolved ? null : origin.RunbookOf(cause.Kind));
 
         string Located(HealthProblem problem) => region is null ? $"{problem.Region}: {problem.Message}" : problem.Message;
