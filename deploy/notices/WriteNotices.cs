@@ -58,7 +58,8 @@ public sealed class WriteNotices : Microsoft.Build.Utilities.Task
     public string Compose()
     {
         var notices = new StringBuilder("This program of Quorate contains the following works of third parties.\n");
-        notices.Append("Their license texts follow the list.\n");
+        notices.Append("The license texts follow the list, beginning with Quorate's own.\n");
+        AddText("Quorate", ApacheLicense);
         var manifests = Files.Select(FindManifest).OfType<string>().Distinct();
         foreach (var manifest in manifests.OrderBy(Path.GetFileNameWithoutExtension, StringComparer.Ordinal))
         {

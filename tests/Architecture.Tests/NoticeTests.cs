@@ -25,6 +25,7 @@ public sealed class NoticeTests : IDisposable
         var notices = Compose([.. files]);
 
         Assert.All(packages, package => Assert.Contains($"\n{package.Key.Replace('/', ' ')}\n  License: ", notices));
+        Assert.Contains("=\nQuorate\n", notices);
         Assert.Contains("The Npgsql Development Team", notices);
         Assert.Contains("\nPostgreSQL License\n", notices);
         Assert.Contains("LICENSE.lz4", notices);
