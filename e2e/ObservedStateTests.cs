@@ -153,7 +153,8 @@ public sealed class ObservedStateTests(Chromium browser)
         await ShootAsync(cluster, $"/topology?node={leader}", "one-way");
         await tab.GoAsync("/leaders");
         await tab.TestId("transfer-leadership").ClickAsync();
-        await Expect(tab.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync($"link from {first} to {second} is down");
+        await Expect(tab.Page.GetByRole(AriaRole.Dialog))
+            .ToContainTextAsync($"There is no contact from {first} to {second}");
         await tab.Page.Keyboard.PressAsync("Escape");
         await tab.GoAsync("/topology");
         cluster[first, second].Heal();
