@@ -50,7 +50,7 @@ public sealed class BrowserSessionTests : IAsyncLifetime
             node.Start();
         }
 
-        await Eventually.HoldsAsync(async () => await copy.StatusAsync(second) == HttpStatusCode.Unauthorized);
+        await Revocation.WaitAsync(() => copy.StatusAsync(second));
         Assert.Equal(HttpStatusCode.OK, await other.StatusAsync(second));
     }
 
@@ -121,7 +121,7 @@ public sealed class BrowserSessionTests : IAsyncLifetime
         links.Resume(lagging.Cluster);
         Assert.Equal(HttpStatusCode.OK, await browser.StatusAsync(lagging));
         await admin.RevokeTokenAsync(issued.Id);
-        await Eventually.HoldsAsync(async () => await browser.StatusAsync(lagging) == HttpStatusCode.Unauthorized);
+        await Revocation.WaitAsync(() => browser.StatusAsync(lagging));
     }
 
     [Fact]

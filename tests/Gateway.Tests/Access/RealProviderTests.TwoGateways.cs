@@ -39,7 +39,7 @@ public sealed partial class RealProviderTests
 
         using var copy = browser.Copy();
         await browser.PostAsync(second, Routes.SignOut);
-        await Eventually.HoldsAsync(async () => await copy.StatusAsync(first) == HttpStatusCode.Unauthorized);
+        await Revocation.WaitAsync(() => copy.StatusAsync(first));
         await AssertAsksForAnAccountAsync(browser);
 
         using var refused = new TestBrowser();

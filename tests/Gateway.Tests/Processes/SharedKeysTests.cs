@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using Quorate.Client;
 using Quorate.Contracts;
+using Quorate.Gateway.Tests.Access;
 using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Access;
 
@@ -158,7 +159,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
 
         _nodes.ForEach(node => node.Continue());
 
-        await Eventually.HoldsAsync(async () => await AskAsync(Routes.Cluster, tokens["ada"]) == HttpStatusCode.Unauthorized);
+        await Revocation.WaitAsync(() => AskAsync(Routes.Cluster, tokens["ada"]));
         await Eventually.HoldsAsync(async () =>
             await linked.GetAsync(new Uri(gateway.Address, $"{Routes.Audit}?operationId=forceReleaseLock&result=forbidden")) is { IsSuccessStatusCode: true } audit
             && (await audit.Content.ReadAsStringAsync()).Contains("locks/l", StringComparison.Ordinal));
