@@ -40,16 +40,25 @@ public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IC
     public async Task Election_heldInTheBrowser_isANewTermThatAnOperatorCaused()
     {
         await using var tab = await browser.OpenAsync(_gateway, "/leaders");
-        var before = (await _gateway.Client.GetClusterAsync()).Term;
 
-        await tab.TestId("hold-election").ClickAsync();
-        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync(await _gateway.LeaderAsync());
-        await tab.ConfirmAsync();
+        // A concurrent write can outdate the candidate's log. It then loses, and a timeout causes a later term.
+        await Deadlines.EventuallyAsync(CandidateWinsAsync, "the candidate wins");
 
-        await Expect(tab.TestId("leadership-done")).ToBeVisibleAsync();
         await tab.TestId("system-leaders-row").ClickAsync();
         await Expect(tab.Rows("term-row").First).ToContainTextAsync("operator", new() { IgnoreCase = true });
-        Assert.True((await _gateway.Client.GetClusterAsync()).Term > before);
+
+        async Task<bool> CandidateWinsAsync()
+        {
+            var before = await TermAsync();
+            await tab.TestId("hold-election").ClickAsync();
+            await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync(await _gateway.LeaderAsync());
+            await tab.ConfirmAsync();
+            await Expect(tab.TestId("leadership-done")).ToBeVisibleAsync();
+            await Deadlines.EventuallyAsync(async () => await TermAsync() > before, "a new term begins");
+            return await TermAsync() == before + 1;
+        }
+
+        async Task<long> TermAsync() => (await _gateway.Client.GetLeadersAsync()).Items[0].Term;
     }
 
     [BrowserFact]

@@ -49,10 +49,18 @@ public sealed class ElectionCauseTests
         await using var cluster = await ClusterFixture.StartAsync();
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
+        var leaders = 1;
 
-        await client.HoldElectionAsync();
+        // A concurrent write can outdate the candidate's log. It then loses, and a timeout causes a later term.
+        await Eventually.HoldsAsync(async () =>
+        {
+            var term = cluster.Cluster.Leader!.Value.Term.Value;
+            var elected = await client.HoldElectionAsync();
+            leaders++;
+            return elected.Term == term + 1;
+        });
 
-        await Eventually.HoldsAsync(async () => (await client.GetTimelineAsync("leader")).Total == 2);
+        await Eventually.HoldsAsync(async () => (await client.GetTimelineAsync("leader")).Total == leaders);
         Assert.Contains("(requested by an operator)", (await client.GetTimelineAsync("leader")).Items[0].Message);
     }
 }
