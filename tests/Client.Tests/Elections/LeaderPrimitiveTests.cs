@@ -53,6 +53,10 @@ public sealed class LeaderPrimitiveTests(MethodGateway shared) : MethodTestBase(
         await Eventually.HoldsAsync(async () =>
             (await Client.GetElectionAsync(Name)).Leader is { } leader && leader.ExpiresAt > leader.Since + (1.2 * Writer.Ttl));
 
+        // The cluster shows a renewal before the service has its response. A second one proves that the first returned.
+        var later = (await Client.GetElectionAsync(Name)).Leader!.ExpiresAt + (Writer.Ttl / 10);
+        await Eventually.HoldsAsync(async () => (await Client.GetElectionAsync(Name)).Leader?.ExpiresAt > later);
+
         await service.StopAsync(default);
 
         await Eventually.HoldsAsync(async () => (await Client.GetElectionAsync(Name)).Leader is null);
