@@ -153,6 +153,10 @@
   addEventListener('focusin', ({ target, relatedTarget }) => {
     if (target.closest('.frame') && relatedTarget?.closest('#early-search, .mud-dialog')) relatedTarget.focus();
   });
+  // So does a dialog, even if the user has closed it and begun the next search meanwhile.
+  addEventListener('focusin', ({ target, relatedTarget }) => {
+    if (relatedTarget?.id === 'early-search' && closingDialog?.contains(target)) relatedTarget.focus();
+  });
   // A dialog stays for one round trip after Escape. The next search begins at once, and waits for it to leave.
   addEventListener('keydown', ({ key, isComposing, target }) => {
     if (key !== 'Escape' || isComposing || document.querySelector('.mud-popover-open')) return;
