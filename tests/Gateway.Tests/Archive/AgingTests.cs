@@ -21,9 +21,10 @@ public sealed class AgingTests(ITestOutputHelper output)
 
     private static readonly TimeSpan Month = TimeSpan.FromDays(31);
 
+    /// <summary>The file keeps its largest size after a late pruning, so the size is that of the used pages.</summary>
     [ServerFact(RedisServer.Program)]
     public Task Gateway_WithSqlite_LevelsOff_AndReportsANewFault() =>
-        AgeAsync("", "SELECT page_count * 4096 FROM pragma_page_count");
+        AgeAsync("", "SELECT (page_count - freelist_count) * 4096 FROM pragma_page_count, pragma_freelist_count");
 
     /// <summary>Autovacuum follows real time, so the size is that of the live rows.</summary>
     [PostgresFact(RedisServer.Program)]
