@@ -21,7 +21,7 @@ public sealed class AgingTests(ITestOutputHelper output)
 
     private static readonly TimeSpan Month = TimeSpan.FromDays(31);
 
-    /// <summary>The file keeps its largest size after a late pruning, so the size is that of the used pages.</summary>
+    /// <summary>The file keeps the size of its busiest month, so the size is that of the used pages.</summary>
     [ServerFact(RedisServer.Program)]
     public Task Gateway_WithSqlite_LevelsOff_AndReportsANewFault() =>
         AgeAsync("", "SELECT (page_count - freelist_count) * 4096 FROM pragma_page_count, pragma_freelist_count");
@@ -57,6 +57,9 @@ public sealed class AgingTests(ITestOutputHelper output)
             $$"""{"connectionString":"redis://{{redis.Address}}"}""")).Ok();
         const string Rule = """{"severity":"critical","advice":"Read it.","expression":"quorate_system_lag > 5"}""";
         (await cluster.Api.PutAsync(Routes.AlertRule("behind"), Rule)).Ok();
+
+        // The groups stay unread for a month. Only a round before their replacement would raise and store these alerts.
+        (await cluster.Api.PutAsync(Routes.AlertRule("reader_stuck"), """{"enabled":false}""")).Ok();
         List<long> sizes = [];
         List<long> heaps = [];
         for (var month = 0; month < Months; month++)
