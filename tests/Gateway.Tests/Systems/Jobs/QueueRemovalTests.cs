@@ -19,6 +19,26 @@ public sealed class QueueRemovalTests(GuardedFixture gateways)
     [JobLibraryFact(Bull)]
     public Task BullQueue_LeavesNoKey() => RemoveBullQueueAsync(Bull);
 
+    [JobLibraryFact(BullMq5)]
+    public async Task BullMq5Queue_InACluster_LeavesNoKey()
+    {
+        var servers = await RedisServer.StartClusterAsync(RedisServer.Program);
+        await using var low = servers.Low;
+        await using var high = servers.High;
+        await using var library = new ScriptedJobDriver(BullMq5, low.Port, "{a}");
+        await library.AddAsync("first", priority: 2);
+        await GrantAsync(high, "Monitor a cluster");
+        var address = await GrantAsync(low, "Monitor a cluster");
+        var system = await Fronted.AddAsync(gateways, $"redis://{address}?allow={RemoveQueue},{DeleteJobs}");
+        await using var queue = new AttachedQueue(gateways.Admin, system, "{a}:mail");
+        await queue.RowAsync(_ => true);
+        await RefuseWhileInUseAsync(queue, library);
+
+        await RemoveAsync(queue, "{a}:mail");
+        Assert.Equal("0", await low.SayAsync("DBSIZE"));
+        Assert.Equal("0", await high.SayAsync("DBSIZE"));
+    }
+
     [JobLibraryFact(Sidekiq)]
     public Task SidekiqQueue_IsNoLongerListed() => RemoveRegisteredQueueAsync(Sidekiq);
 
@@ -80,6 +100,10 @@ public sealed class QueueRemovalTests(GuardedFixture gateways)
         await queue.RowAsync(_ => true);
         Assert.Contains("CLIENT LIST", await queue.RefusalAsync(RemoveQueue));
     }
+
+    private static Task<string> GrantAsync(RedisServer redis, params string[] more) => redis.GrantAsync(
+        DocumentedPermissions.Systems,
+        ["Monitor", "Count the workers of BullMQ and Bull", "Actions on job queues", .. more]);
 
     private static Task<JobOperation?> DeleteAsync(AttachedQueue queue, string state) =>
         queue.ActAsync(DeleteJobs, new() { All = true, State = state });
@@ -153,9 +177,7 @@ public sealed class QueueRemovalTests(GuardedFixture gateways)
 
     private async Task<AttachedQueue> AttachAsync(RedisServer redis, string name, params string[] allowed)
     {
-        var address = await redis.GrantAsync(
-            DocumentedPermissions.Systems,
-            ["Monitor", "Count the workers of BullMQ and Bull", "Actions on job queues", .. allowed]);
+        var address = await GrantAsync(redis, allowed);
         var allow = string.Join(',', [RemoveQueue, DeleteJobs, .. allowed]);
         var queue = new AttachedQueue(gateways.Admin, await Fronted.AddAsync(gateways, $"redis://{address}?allow={allow}"), name);
         await queue.RowAsync(_ => true);
