@@ -51,19 +51,46 @@ public sealed class MovedNodeTests : IDisposable
         AwaitEverybodyFollows("n3");
     }
 
+    [Fact]
+    public void Start_AtANewAddressAfterTheLeaderMoved_FindsTheLeaderThroughAFollower()
+    {
+        // With a recorded start of n2, n3 refuses the next one until the leader has recorded it.
+        Eventually.True(
+            () => _nodes["n3"].Host!.Wanted.Any(node => node is { Id: "n2", Run.Count: > 0 }),
+            "n3 has the start of n2");
+        Stop("n2");
+        Move("n1");
+        AwaitEverybodyFollows("n1");
+
+        StartElsewhere("n2");
+
+        AwaitEverybodyFollows("n1");
+    }
+
     private void Move(params string[] ids)
     {
         foreach (var id in ids)
         {
-            _nodes[id].Dispose();
+            Stop(id);
         }
 
         foreach (var id in ids)
         {
-            var peers = new Dictionary<NodeId, EndPoint>(_founded);
-            peers.Remove(new NodeId(id));
-            Start(id, peers);
+            StartElsewhere(id);
         }
+    }
+
+    private void Stop(string id)
+    {
+        _nodes[id].Dispose();
+        _nodes.Remove(id);
+    }
+
+    private void StartElsewhere(string id)
+    {
+        var peers = new Dictionary<NodeId, EndPoint>(_founded);
+        peers.Remove(new NodeId(id));
+        Start(id, peers);
     }
 
     private void Start(string id, IReadOnlyDictionary<NodeId, EndPoint>? peers = null)
@@ -87,16 +114,27 @@ public sealed class MovedNodeTests : IDisposable
                 return true;
             }
 
-            if (host.Status is { Role: not RaftRole.Leader, Leader.IsNone: false })
+            // A campaign would fail while the candidate's log is behind. A transfer brings that log up to date first.
+            foreach (var other in _nodes.Values.Select(node => node.Host))
             {
-                host.AskAsync(raft =>
+                if (other != host && other?.Status.Role == RaftRole.Leader)
                 {
-                    raft.Campaign();
-                    return true;
-                }).Wait();
+                    other.AskAsync(raft => BeginTransfer(raft, host.Status.Id)).Wait();
+                }
             }
 
             return false;
         },
         $"everybody follows {leader}");
+
+    /// <summary>A second request would restart the timeout of the transfer in progress.</summary>
+    private static bool BeginTransfer(RaftNode leader, NodeId target)
+    {
+        if (!leader.TransferTarget.IsNone)
+        {
+            return false;
+        }
+
+        return leader.TransferLeadership(target);
+    }
 }

@@ -131,7 +131,7 @@ internal static class Handshake
             throw new HandshakeException($"{to} sent an unknown response");
         }
 
-        ThrowUnlessWelcome(first, to);
+        ThrowUnlessWelcome(first, to, []);
         var nonce = challenge.Bytes().ToArray();
         writer.Clear();
         var proofs = secret?.Prove(Said(Side.Dialling, Welcome, hello, nonce)) ?? [];
@@ -150,13 +150,13 @@ internal static class Handshake
             throw new HandshakeException($"{to} could not prove that it knows this node's cluster secret. Use the same secret on all nodes and gateways");
         }
 
-        ThrowUnlessWelcome(answer, to);
         var addresses = new PeerAddress[verdict.Remaining > 0 ? verdict.Count() : 0];
         for (var i = 0; i < addresses.Length; i++)
         {
             addresses[i] = new PeerAddress(EntryCodec.ReadNode(ref verdict), verdict.String());
         }
 
+        ThrowUnlessWelcome(answer, to, addresses);
         var features = verdict.Remaining > 0 ? verdict.Byte() : 0;
         return new Acceptance(addresses, Observes: (features & ObservesPeers) != 0);
     }
@@ -202,16 +202,21 @@ internal static class Handshake
 
         if (refuse(hello) is var (why, reason))
         {
-            throw Refuse(stream, why, reason, Proof((byte)why));
+            // A follower refuses a restarted node until that node has reached the leader, which may have moved.
+            var addresses = why == HandshakeRefusal.Unavailable ? Addresses() : null;
+            throw Refuse(stream, why, reason, Proof((byte)why), addresses);
         }
 
         writer.Clear();
         writer.Byte(Welcome);
         writer.Bytes(Proof(Welcome));
-        Write(writer, hello.Purpose == ConnectionPurpose.Peer && others is not null ? others() : []);
+        Write(writer, Addresses());
         writer.Byte(ObservesPeers);
         Send(stream, writer);
         return hello;
+
+        IReadOnlyList<PeerAddress> Addresses() =>
+            hello.Purpose == ConnectionPurpose.Peer && others is not null ? others() : [];
 
         byte[] Proof(byte verdict) => key is null ? [] : HMACSHA256.HashData(key, Said(Side.Listening, verdict, hello.Word, nonce).Span);
     }
@@ -276,16 +281,24 @@ internal static class Handshake
         return introduction;
     }
 
-    private static HandshakeException Refuse(Stream stream, HandshakeRefusal why, string reason, params ReadOnlySpan<byte> proof)
+    /// <param name="others">Releases up to 0.8.0 send no addresses with a refusal, and ignore those that they receive.</param>
+    private static HandshakeException Refuse(
+        Stream stream, HandshakeRefusal why, string reason,
+        ReadOnlySpan<byte> proof = default, IReadOnlyList<PeerAddress>? others = null)
     {
         var writer = new ByteWriter();
         writer.Byte((byte)why);
         writer.Bytes(proof);
+        if (others is not null)
+        {
+            Write(writer, others);
+        }
+
         Send(stream, writer);
         return new HandshakeException(reason, why);
     }
 
-    private static void ThrowUnlessWelcome(byte verdict, NodeId to)
+    private static void ThrowUnlessWelcome(byte verdict, NodeId to, IReadOnlyList<PeerAddress> others)
     {
         if (verdict != Welcome)
         {
@@ -307,7 +320,10 @@ internal static class Handshake
                     HandshakeRefusal.WrongCertificate => $"{to} rejected the certificate of this process, because it was issued for a different name",
                     _ => $"{to} sent an unknown response",
                 },
-                (HandshakeRefusal)verdict);
+                (HandshakeRefusal)verdict)
+            {
+                Others = others,
+            };
         }
     }
 

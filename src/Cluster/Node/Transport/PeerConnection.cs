@@ -260,9 +260,14 @@ internal sealed class PeerConnection
             _handlers.Told(accepted.Others);
             return stream;
         }
-        catch
+        catch (Exception e)
         {
             socket.Dispose();
+            if (e is HandshakeException { Others.Count: > 0 } refusal)
+            {
+                _handlers.Told(refusal.Others);
+            }
+
             throw;
         }
     }

@@ -11,6 +11,9 @@ public sealed class TransportException(string message, Exception? inner = null) 
 public sealed class HandshakeException(string message, HandshakeRefusal? refusal = null) : IOException(message)
 {
     public HandshakeRefusal? Refusal { get; } = refusal;
+
+    /// <summary>The addresses of other nodes that came with the refusal.</summary>
+    internal IReadOnlyList<PeerAddress> Others { get; init; } = [];
 }
 
 internal static class Reasons
