@@ -152,9 +152,7 @@
   // A page or panel takes the focus one round trip after its render. The user can be typing above it by then.
   addEventListener('focusin', ({ target, relatedTarget }) => {
     if (target.closest('.frame') && relatedTarget?.closest('#early-search, .mud-dialog')) relatedTarget.focus();
-  });
-  // So does a dialog, even if the user has closed it and begun the next search meanwhile.
-  addEventListener('focusin', ({ target, relatedTarget }) => {
+    // So does a dialog, even if the user has closed it and begun the next search meanwhile.
     if (relatedTarget?.id === 'early-search' && closingDialog?.contains(target)) relatedTarget.focus();
   });
   // A dialog stays for one round trip after Escape. The next search begins at once, and waits for it to leave.
