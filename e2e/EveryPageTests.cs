@@ -75,9 +75,7 @@ public sealed partial class EveryPageTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/locks", Laptop with { Width = 700 });
         var token = tab.Page.Locator("th.column-fencingToken");
         await Expect(tab.Row("lock-row", "report")).ToBeVisibleAsync();
-
-        // The prerendered rows have a header of their own.
-        await Expect(tab.Page.Locator(".first-rows")).ToHaveCountAsync(0);
+        await tab.ExpectLiveRowsAsync();
         await Expect(token).ToBeHiddenAsync();
 
         await tab.TestId("table-export").GetByRole(AriaRole.Button).ClickAsync();

@@ -50,7 +50,7 @@ public sealed class FirstHtmlTests(Chromium browser)
             // A read that is too slow is left to the circuit, as the first one on a busy machine can be.
             await Deadlines.EventuallyAsync(() => IsCompleteAsync(gateway.Http, path), $"the document of {path} is complete");
             await tab.GoAsync($"{path}#{Uri.EscapeDataString(data)}");
-            await Expect(tab.Page.Locator(".first-rows")).ToHaveCountAsync(0);
+            await tab.ExpectLiveRowsAsync();
             var flashes = await tab.Page.EvaluateAsync<string[]>("[...new Set(flashes)]");
             Assert.True(flashes.Length == 0, $"{path}: {string.Join(", ", flashes)}");
         }

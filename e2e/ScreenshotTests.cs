@@ -160,7 +160,7 @@ public sealed class ScreenshotTests(Chromium browser)
         foreach (var (page, part) in views)
         {
             await tab.GoAsync($"/{page}");
-            await Expect(tab.Page.Locator(".first-rows")).ToHaveCountAsync(0);
+            await tab.ExpectLiveRowsAsync();
             await Expect(tab.TestId(part).First).ToBeVisibleAsync();
             await tab.KeepAsync(page);
         }

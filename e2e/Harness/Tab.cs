@@ -48,6 +48,9 @@ internal sealed partial class Tab : IAsyncDisposable
         await Expect(TestId("live-indicator")).ToHaveAttributeAsync("data-state", "connected");
     }
 
+    /// <summary>Waits until the live tables have replaced the prerendered rows, which have a header of their own.</summary>
+    public Task ExpectLiveRowsAsync() => Expect(Page.Locator(".first-rows")).ToHaveCountAsync(0);
+
     public ILocator TestId(string id) => Page.GetByTestId(id);
 
     /// <summary>The row of a table by the key it stands for, or another thing that has one.</summary>
