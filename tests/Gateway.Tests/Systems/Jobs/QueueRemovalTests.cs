@@ -27,10 +27,7 @@ public sealed class QueueRemovalTests(GuardedFixture gateways)
         await using var high = servers.High;
         await using var library = new ScriptedJobDriver(BullMq5, low.Port, "{a}");
         await library.AddAsync("first", priority: 2);
-        await GrantAsync(high, "Monitor a cluster");
-        var address = await GrantAsync(low, "Monitor a cluster");
-        var system = await Fronted.AddAsync(gateways, $"redis://{address}?allow={RemoveQueue},{DeleteJobs}");
-        await using var queue = new AttachedQueue(gateways.Admin, system, "{a}:mail");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "{a}:mail", [low, high], $",{RemoveQueue}");
         await queue.RowAsync(_ => true);
         await RefuseWhileInUseAsync(queue, library);
 
@@ -100,10 +97,6 @@ public sealed class QueueRemovalTests(GuardedFixture gateways)
         await queue.RowAsync(_ => true);
         Assert.Contains("CLIENT LIST", await queue.RefusalAsync(RemoveQueue));
     }
-
-    private static Task<string> GrantAsync(RedisServer redis, params string[] more) => redis.GrantAsync(
-        DocumentedPermissions.Systems,
-        ["Monitor", "Count the workers of BullMQ and Bull", "Actions on job queues", .. more]);
 
     private static Task<JobOperation?> DeleteAsync(AttachedQueue queue, string state) =>
         queue.ActAsync(DeleteJobs, new() { All = true, State = state });
@@ -177,7 +170,9 @@ public sealed class QueueRemovalTests(GuardedFixture gateways)
 
     private async Task<AttachedQueue> AttachAsync(RedisServer redis, string name, params string[] allowed)
     {
-        var address = await GrantAsync(redis, allowed);
+        var address = await redis.GrantAsync(
+            DocumentedPermissions.Systems,
+            ["Monitor", "Count the workers of BullMQ and Bull", "Actions on job queues", .. allowed]);
         var allow = string.Join(',', [RemoveQueue, DeleteJobs, .. allowed]);
         var queue = new AttachedQueue(gateways.Admin, await Fronted.AddAsync(gateways, $"redis://{address}?allow={allow}"), name);
         await queue.RowAsync(_ => true);
