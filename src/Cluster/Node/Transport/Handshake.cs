@@ -289,7 +289,7 @@ internal static class Handshake
         var writer = new ByteWriter();
         writer.Byte((byte)why);
         writer.Bytes(proof);
-        if (others is not null)
+        if (others is { Count: > 0 })
         {
             Write(writer, others);
         }
