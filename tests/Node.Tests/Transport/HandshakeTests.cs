@@ -13,6 +13,9 @@ public sealed class HandshakeTests
 {
     private const uint Magic = 0x31545251;
 
+    /// <summary>A refusal must not reveal these to a stranger or a client.</summary>
+    private static readonly PeerAddress[] Addresses = [new(new NodeId("b"), "127.0.0.1:1")];
+
     [Fact]
     public void Connect_SameSecret_IsLetIn()
     {
@@ -81,7 +84,7 @@ public sealed class HandshakeTests
     [Fact]
     public void Connect_SenderThatDoesNotAnswerTheChallenge_IsRefusedWithOneLine()
     {
-        using var a = new TestNode("a", TestNode.Options with { Secret = "s3cret" });
+        using var a = new TestNode("a", TestNode.Options with { Secret = "s3cret" }) { Others = Addresses };
         a.Transport.UpdatePeers(new Dictionary<NodeId, EndPoint> { [new NodeId("b")] = new IPEndPoint(IPAddress.Loopback, 1) });
         using var stranger = Dial(a);
         SendHello(stranger, "b", "a");
@@ -100,7 +103,7 @@ public sealed class HandshakeTests
     [InlineData("b", "c", 2, "'c'")]
     public void Connect_Stranger_IsRefusedWithOneLine(string from, string to, byte verdict, string reason)
     {
-        using var a = new TestNode("a");
+        using var a = new TestNode("a") { Others = Addresses };
         a.Transport.UpdatePeers(new Dictionary<NodeId, EndPoint> { [new NodeId("b")] = new IPEndPoint(IPAddress.Loopback, 1) });
         using var stranger = Dial(a);
         SendHello(stranger, from, to);
@@ -238,7 +241,7 @@ public sealed class HandshakeTests
     [Fact]
     public void Connect_AsClientWhereNoneAreServed_IsRefused()
     {
-        using var a = new TestNode("a");
+        using var a = new TestNode("a") { Others = Addresses };
         using var client = Dial(a);
         SendHello(client, "gateway-1", "", purpose: 2);
         Assert.Equal([5, 0], Verdict(client));

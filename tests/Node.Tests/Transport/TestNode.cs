@@ -22,6 +22,7 @@ internal sealed class TestNode : IDisposable
                 },
                 PeerDisconnected = Disconnected.Enqueue,
                 ClientConnected = clients,
+                Others = () => Others,
             },
             Logger);
         Transport.Start();
@@ -46,6 +47,8 @@ internal sealed class TestNode : IDisposable
     public ConcurrentQueue<NodeId> Disconnected { get; } = new();
 
     public Action<Message> OnReceived { get; set; } = _ => { };
+
+    public IReadOnlyList<PeerAddress> Others { get; init; } = [];
 
     public int Port => Transport.LocalEndPoint.Port;
 
