@@ -48,7 +48,7 @@ internal sealed partial class Tab : IAsyncDisposable
         await Expect(TestId("live-indicator")).ToHaveAttributeAsync("data-state", "connected");
     }
 
-    /// <summary>Waits until the live tables have replaced the prerendered rows, which have a header of their own.</summary>
+    /// <summary>Waits until the prerendered rows have left. They have a header of their own.</summary>
     public Task ExpectLiveRowsAsync() => Expect(Page.Locator(".first-rows")).ToHaveCountAsync(0);
 
     public ILocator TestId(string id) => Page.GetByTestId(id);
