@@ -8,7 +8,7 @@ namespace Quorate.EndToEnd.Harness;
 internal sealed record EarlierVersion(string Number, string Commit, int Format)
 {
     /// <summary>The latest release.</summary>
-    public static EarlierVersion Release { get; } = new("0.8.0", "ffe40aa3", 10);
+    public static EarlierVersion Release { get; } = new("0.9.0", "3e7beacd", 11);
 
     /// <summary>The last release whose chart and images do not guard a rollback.</summary>
     public static EarlierVersion Version040 { get; } = new("0.4.0", "22a2c2c8", 8);
