@@ -17,7 +17,7 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
     private static readonly string[] Volatile =
     [
         "expiresAt", "expiresInMs", "waitUntil", "dueAt", "invitedUntil", "movedAt", "lastSeen", "oldestAgeMs", "rates", "recentDepths", "layer",
-        "used", "held", "releaseAt", "runbook", "isReplicated",
+        "used", "held", "releaseAt", "runbook", "isReplicated", "lastActiveAt",
     ];
 
     private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("quorate-released-");

@@ -72,10 +72,12 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
         Assert.Equal("invited", await SignInAsync(gateway, Routes.Credentials, ("code", Text(facts, "invitation")!), ("password", Text(facts, "password")!)));
     }
 
-    [Fact]
-    public async Task SessionThatVersion080SignedOut_StaysEnded()
+    [Theory]
+    [InlineData("0.8-ffe40aa3")]
+    [InlineData("0.9-3e7beacd")]
+    public async Task SessionThatAReleaseSignedOut_StaysEnded(string release)
     {
-        var data = releases["0.8-ffe40aa3"];
+        var data = releases[release];
         var browser = data.Gateway.Browser();
         browser.DefaultRequestHeaders.Add("Cookie", Text(data.Facts, "signedOutCookie"));
 

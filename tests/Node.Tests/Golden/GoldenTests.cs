@@ -15,10 +15,12 @@ public sealed class GoldenTests : IDisposable
 
     public static TheoryData<string> Versions => [.. GoldenData.Versions];
 
-    public static TheoryData<string, string, string> Directories =>
-        InEachVersion(("cluster", "n1"), ("cluster", "n2"), ("cluster", "n3"), ("regions", "eu/n1"), ("regions", "us/n1"));
+    public static TheoryData<string, string, string> Directories => InEachVersion(
+        ("cluster", "n1"), ("cluster", "n2"), ("cluster", "n3"), ("regions", "eu/n1"), ("regions", "us/n1"),
+        ("clock", "n1"));
 
-    public static TheoryData<string, string, string> Backups => InEachVersion(("cluster", "n1"), ("regions", "eu/n1"));
+    public static TheoryData<string, string, string> Backups =>
+        InEachVersion(("cluster", "n1"), ("regions", "eu/n1"), ("clock", "n1"));
 
     [Theory]
     [MemberData(nameof(Directories))]
@@ -118,7 +120,14 @@ public sealed class GoldenTests : IDisposable
         var rows = new TheoryData<string, string, string>();
         foreach (var version in GoldenData.Versions)
         {
-            Array.ForEach(directories, directory => rows.Add(version, directory.Name, directory.Node));
+            foreach (var (name, node) in directories)
+            {
+                // Only the releases since 0.9.0 have the data of a corrected clock.
+                if (name != "clock" || File.Exists(GoldenData.PathOf(version, "clock.tar.br")))
+                {
+                    rows.Add(version, name, node);
+                }
+            }
         }
 
         return rows;

@@ -20,6 +20,14 @@ namespace Quorate.Node.Tests.Golden;
 /// </summary>
 internal static class StateListing
 {
+    /// <summary>The snapshot records of the clocks, by tag. No table exposes them.</summary>
+    private static readonly Dictionary<byte, string> ClockRecords = new()
+    {
+        [180] = "retention of tombstones",
+        [181] = "least stamp of documents",
+        [182] = "least stamp of the cache",
+    };
+
     /// <param name="log">What the state came from: it names what cannot be asked for as a list.</param>
     public static string Of(ClusterState state, IReadOnlyList<Entry> log)
     {
@@ -69,6 +77,7 @@ internal static class StateListing
         Section("meters", state.Ledger.Meters("").Select(meter => (meter.Prefix, (object?)meter)));
         Section("procedures", state.Procedures.Range("").Select(procedure => (procedure.Name, (object?)state.Procedures.Versions(procedure.Name))));
         Section("revisions of definitions", Revisions(state).Select(each => (each.Name, (object?)each.Revision)));
+        Section("clocks", Clocks(state));
         return text.Append("\"end\": {}\n}\n").ToString();
 
         void Section(string name, IEnumerable<(string Name, object? Item)> items) => text.Append(CultureInfo.InvariantCulture, $"\"{name}\": {{")
@@ -113,6 +122,10 @@ internal static class StateListing
             yield return ($"{session.Id} {number}", state.Sessions.Reply(new SessionSequence(session.Id, number)));
         }
     }
+
+    private static IEnumerable<(string Name, object? Item)> Clocks(ClusterState state) => state.Freeze().Records()
+        .Where(record => ClockRecords.ContainsKey(record.Span[0]))
+        .Select(record => (ClockRecords[record.Span[0]], (object?)Convert.ToHexStringLower(record.Span[1..])));
 
     private static IEnumerable<(string Name, long Revision)> Revisions(ClusterState state) =>
     [

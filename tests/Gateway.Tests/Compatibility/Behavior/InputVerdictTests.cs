@@ -80,7 +80,7 @@ public sealed class InputVerdictTests(ClusterFixture cluster)
         VerdictsOf("0.3-0270a721").Places.Select(place => place.Operation).Distinct().Order(),
         LenientOperations.All.Order());
 
-    /// <summary>Records the verdicts of a release. tests/Node.Tests/Golden/README.md has the procedure.</summary>
+    /// <summary>The verdicts were recorded this way up to 0.8.0. Later releases have none.</summary>
     [Fact]
     public void Recording_HasEveryOperation()
     {

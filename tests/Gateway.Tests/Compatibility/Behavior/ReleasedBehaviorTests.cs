@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Microsoft.Data.Sqlite;
 using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Systems;
 using Quorate.Node.Tests.Golden;
@@ -39,9 +41,13 @@ public sealed class ReleasedBehaviorTests
     [RedisFact]
     public Task Version080() => AssertSameBehaviorAsync("0.8-ffe40aa3");
 
+    [RedisFact]
+    public Task Version090() => AssertSameBehaviorAsync("0.9-3e7beacd");
+
     [Theory]
     [InlineData("0.7-58568ef5")]
     [InlineData("0.8-ffe40aa3")]
+    [InlineData("0.9-3e7beacd")]
     public async Task ReadingsInTheArchiveAndItsBuffer_AreCharted(string release)
     {
         const string Recording = "readings-history.json";
@@ -56,6 +62,51 @@ public sealed class ReleasedBehaviorTests
         await Eventually.HoldsAsync(async () => (await api.GetAsync(Routes.Annotations)).Text.Contains("reopened"));
 
         data.AssertSame(Recording, await data.ReplayAsync(Recording, api));
+    }
+
+    [Fact]
+    public async Task Version090_ChecksumsOfBlocks_AreVerified()
+    {
+        await using var data = new ReleasedData("0.9-3e7beacd", "readings");
+        var file = SqliteArchive.FileIn(Path.Combine(data.Unpack("readings"), "archive"));
+
+        var blocks = await ColumnAsync<byte[]>(file, "SELECT data FROM blocks");
+
+        Assert.NotEmpty(await ColumnAsync<long>(file, "SELECT step FROM blocks WHERE step > 0"));
+        foreach (var block in blocks)
+        {
+            Assert.NotEmpty(Bundle.Unpack(block).ToList());
+            block[^1] ^= 1;
+            Assert.Throws<InvalidDataException>(() => Bundle.Unpack(block).ToList());
+        }
+    }
+
+    /// <summary>A clock that began anew would start at the last batch, or follow the wall clock.</summary>
+    [Fact]
+    public async Task Version090_RetentionClocksOfTheArchive_Continue()
+    {
+        const string Clocks = "SELECT value FROM positions WHERE name LIKE 'fence retention % now' ORDER BY name";
+        await using var data = new ReleasedData("0.9-3e7beacd", "readings");
+        var directory = Path.Combine(data.Unpack("readings"), "archive");
+        var file = SqliteArchive.FileIn(directory);
+        var stored = await ColumnAsync<long>(file, Clocks);
+        var options = new ArchiveOptions(true, directory, null, 0, default, 30, false);
+        var nextYear = data.Facts.GetProperty("writtenAt").GetDateTimeOffset().AddYears(1);
+
+        using (var store = new ArchiveStore(options, TimeProvider.System))
+        {
+            await store.UseAsync(
+                async (database, cancel) =>
+                {
+                    await database.PruneAsync(nextYear, TimeSpan.FromSeconds(1), options.Days, cancel);
+                    return true;
+                },
+                Eventually.Deadline,
+                default);
+        }
+
+        Assert.NotEmpty(stored);
+        Assert.Equal(stored.Select(ms => ms + 1000), await ColumnAsync<long>(file, Clocks));
     }
 
     /// <summary>No response shows these members, and a gateway that cannot read them notifies again.</summary>
@@ -100,6 +151,7 @@ public sealed class ReleasedBehaviorTests
         await AssertSeriesAsync(data.Facts, api, redis.Address);
         await AssertRulesFireAsync(data.Facts, api);
         await AssertBuiltInNamesAsync(data.Facts, api);
+        await AssertChangedRulesAsync(data.Facts, api);
         data.AssertSame("behavior-responses.json", await data.ReplayAsync("behavior-responses.json", api));
         await AssertSameResponsesAsync(data.Facts.GetProperty("calls"), api, "revision");
 
@@ -107,6 +159,21 @@ public sealed class ReleasedBehaviorTests
         await AssertSameResponsesAsync(data.Facts.GetProperty("writes"), api);
         Assert.Equal(0, (int)await redis.ExecuteAsync("EXISTS", "produced"));
         Assert.Equal(2, (int)await redis.ExecuteAsync("LLEN", "orders"));
+    }
+
+    private static async Task<List<T>> ColumnAsync<T>(string sqliteFile, string query)
+    {
+        await using var connection = new SqliteConnection($"Data Source={sqliteFile};Pooling=false");
+        await connection.OpenAsync();
+        await using var command = new SqliteCommand(query, connection);
+        await using var rows = await command.ExecuteReaderAsync();
+        List<T> values = [];
+        while (await rows.ReadAsync())
+        {
+            values.Add(await rows.GetFieldValueAsync<T>(0));
+        }
+
+        return values;
     }
 
     private static string[] TextsOf(JsonElement list) => list.Deserialize<string[]>()!;
@@ -145,6 +212,21 @@ public sealed class ReleasedBehaviorTests
 
             Assert.Empty(TextsOf(list.Value).Except(today));
         }
+    }
+
+    /// <summary>The replay omits built-in rules, and with them the overrides that exist since 0.9.0.</summary>
+    private static async Task AssertChangedRulesAsync(JsonElement facts, ApiClient api)
+    {
+        if (!facts.TryGetProperty("changedRules", out var recorded))
+        {
+            return;
+        }
+
+        var today = (await api.GetAsync(Routes.AlertRules)).Ok()["items"].EnumerateArray()
+            .ToDictionary(rule => rule.GetProperty("name").GetString()!);
+
+        Assert.NotEmpty(recorded.EnumerateObject());
+        ListingDifference.AssertNone(JsonSerializer.Serialize(recorded), JsonSerializer.Serialize(today));
     }
 
     /// <param name="varying">The member of the responses that differs for each request.</param>

@@ -14,8 +14,9 @@ from workload import DAY_MS
 FAILED_AT = "1735689600000"
 FAILED_JOB = ["name", "send", "data", "{}", "opts", "{}", "timestamp", FAILED_AT, "finishedOn", FAILED_AT]
 FAILED_JOB += ["failedReason", "The mailbox is full"]
+DUE_AT = 1767225600000
 
-#: A plain list, a stream with a group, a lock, and the keys of Sidekiq and BullMQ. Two jobs failed in 2025.
+#: A plain list, a stream with a group, a lock, and the keys of Sidekiq and BullMQ. Two jobs failed in 2025, and one is overdue.
 REDIS = [
     ["RPUSH", "orders", "a", "b"],
     ["XADD", "events", "1-1", "value", "a"],
@@ -32,6 +33,10 @@ REDIS = [
     ["HSET", "bull:invoices:1", *FAILED_JOB],
     ["HSET", "bull:invoices:2", *FAILED_JOB],
     ["ZADD", "bull:invoices:failed", FAILED_AT, "1", FAILED_AT, "2"],
+    ["SET", "bull:reports:id", "1"],
+    ["HSET", "bull:reports:meta", "opts.maxLenEvents", "10000"],
+    ["HSET", "bull:reports:1", "name", "yearly", "data", "{}", "opts", "{}", "timestamp", str(DUE_AT - 1000), "delay", "1000"],
+    ["ZADD", "bull:reports:delayed", str(DUE_AT << 12), "1"],
 ]
 
 #: A stream whose group reads in batches.
@@ -107,10 +112,13 @@ def procedures(gateway: Gateway) -> list[dict[str, Any]]:
     return calls
 
 
-def incident_of(gateway: Gateway, rule: str) -> str:
+def incident_of(gateway: Gateway, rule: str, subject: str | None = None) -> str:
+    def is_wanted(alert: dict[str, Any]) -> bool:
+        return alert["rule"] == rule and subject in (None, alert["problem"]["subject"])
+
     def incidents() -> list[str]:
         paths = [f"incidents/{item['id']}" for item in gateway.call("GET", "incidents")["items"]]
-        return [path for path in paths if any(alert["rule"] == rule for alert in gateway.call("GET", path)["alerts"])]
+        return [path for path in paths if any(is_wanted(alert) for alert in gateway.call("GET", path)["alerts"])]
 
     wait_for(incidents, "the alert has an incident")
     return incidents()[0]
@@ -217,6 +225,35 @@ def failed_jobs(gateway: Gateway) -> list[str]:
     """Returns the read of the open incident about the old failed jobs, once it has their error."""
     incident = incident_of(gateway, "jobs_failed")
     wait_for(lambda: b"The mailbox is full" in gateway.send("GET", incident).body, "the incident has the error")
+    wait_for(lambda: gateway.call("GET", incident)["incident"]["isReplicated"], "the incident is replicated")
+    return [f"/api/v1/{incident}"]
+
+
+def overrides(gateway: Gateway) -> dict[str, Any]:
+    """Stores each kind of override, and a changed rule that keeps its grace. Returns what is stored, by rule."""
+    changes: dict[tuple[str, str, str], dict[str, Any]] = {
+        ("jobs_unattended", "object", "cache/bull:reports"): {"forMs": 1000},
+        ("jobs_failed", "prefix", "cache/bull:größe-"): {"threshold": 100},
+        ("queue_unattended", "object", "muted"): {"enabled": False},
+    }
+    for (rule, match, subject), change in changes.items():
+        path = f"alerts/rules/{rule}/overrides/{match}/{quote(subject, safe='')}"
+        gateway.call("PUT", path, change, {"X-Reason": "golden"})
+    gateway.call("PUT", "alerts/rules/jobs_behind", {"severity": "info", "advice": "Wait.", "keepsGrace": True})
+
+    stored = {}
+    for item in gateway.call("GET", "alerts/rules")["items"]:
+        for override in item.get("overrides", []):
+            del override["status"]  # It depends on what the process has read so far.
+        if item.get("overrides") or item.get("keepsGrace"):
+            stored[item["name"]] = {name: item[name] for name in ("overrides", "keepsGrace") if name in item}
+    return stored
+
+
+def overdue_jobs(gateway: Gateway) -> list[str]:
+    """Returns the read of the open incident about the overdue job, once its evidence has that job."""
+    incident = incident_of(gateway, "jobs_unattended", "cache/bull:reports")
+    wait_for(lambda: b"overdue_since" in gateway.send("GET", incident).body, "the incident has the evidence")
     wait_for(lambda: gateway.call("GET", incident)["incident"]["isReplicated"], "the incident is replicated")
     return [f"/api/v1/{incident}"]
 

@@ -31,6 +31,13 @@ def wait_for(condition: Callable[[], object], what: str) -> None:
         time.sleep(0.05)
 
 
+def wrong_clock(offset: str) -> dict[str, str]:
+    """The environment of a process whose wall clock is off, such as by `+1d`. Its monotonic clock stays right."""
+    library = max(Path("/usr/lib").glob("*/faketime/libfaketime.so.1"))
+    monotonic = {"FAKETIME_DONT_FAKE_MONOTONIC": "1", "FAKETIME_FORCE_MONOTONIC_FIX": "0"}
+    return {"LD_PRELOAD": str(library), "FAKETIME": offset} | monotonic
+
+
 def free_port() -> int:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         return int(listener.getsockname()[1])
@@ -147,12 +154,12 @@ class Release:
         subprocess.run([*self.program("Cli", "quorate"), *arguments], env=environment, input=stdin, text=True, stdout=subprocess.DEVNULL, check=True)
 
     @contextmanager
-    def start(self, directory: Path, *settings: str, token: str | None = None) -> Iterator[Gateway]:
+    def start(self, directory: Path, *settings: str, token: str | None = None, clock: str | None = None) -> Iterator[Gateway]:
         """Runs a gateway on `data` in the directory and kills it at the end, so that the data is that of a crash."""
         gateway = Gateway(free_port(), token)
         command = [*self.program("Gateway", "Quorate.Gateway"), "--data=data", f"--urls={gateway.url}", *settings]
         log = directory / "gateway.log"
-        environment = os.environ | {"DOTNET_GCHeapHardLimit": HEAP_LIMIT}
+        environment = os.environ | {"DOTNET_GCHeapHardLimit": HEAP_LIMIT} | (wrong_clock(clock) if clock else {})
         with log.open("w") as output, subprocess.Popen(command, cwd=directory, env=environment, stdout=output) as process:
             try:
                 wait_for(lambda: process.poll() is not None or gateway.url in log.read_text(), "the gateway listens")

@@ -357,6 +357,16 @@ def archive(gateway: Gateway) -> None:
     wait_for(lambda: b'"mail"' in gateway.begin("GET", "past").getresponse().read(), "a point-in-time view has the queue")
 
 
+def dated(gateway: Gateway, name: str) -> None:
+    """Writes what has a date that matters: documents and cached values are ordered by it, and messages have an age."""
+    call = gateway.call
+    for key in (name, "latest", f"deleted-{name}"):
+        call("PUT", f"collections/dated/docs/{key}", {"value": name})
+    call("DELETE", f"collections/dated/docs/deleted-{name}")
+    call("PUT", f"cache/{name}", {"value": name})
+    call("POST", "queues/dated/messages", {"messages": [{"body": name}]})
+
+
 def drops(gateway: Gateway) -> None:
     """Drops two collections in eu. A concurrent write in us survives one of the drops."""
     call = gateway.call
@@ -394,7 +404,7 @@ def regions(gateway: Gateway, redis: str) -> None:
 
     # Not in the other data set: a gateway that opens this data would connect to the address.
     call("PUT", "systems/cache", {"connectionString": f"{redis}?queues=orders*&allow=publish,get,tail"})
-    call("PUT", "systems/jobs", {"connectionString": f"{redis}?payloads=granted&allow=add-job,rename-key"})
+    call("PUT", "systems/jobs", {"connectionString": f"{redis}?payloads=granted&allow=add-job,rename-key,kill-jobs,remove-queue"})
     call("PUT", "alerts/channels/pager", {"kind": "pagerduty", "address": f"{gateway.url}/hook#routingKey={'0' * 32}", "severity": "critical"})
     call("PUT", "alerts/channels/stored", {"kind": "webhook", "address": f"{gateway.url}/hook", "severity": "critical"})
     channel = {"kind": "webhook", "address": f"{gateway.url}/hook", "severity": "critical", "errorTexts": False}

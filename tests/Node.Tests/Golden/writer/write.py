@@ -1,6 +1,6 @@
 """Writes the golden data of a release with the binaries of that release. README.md has the procedure.
 
-Usage: python3 write.py RELEASE_CHECKOUT OUTPUT_FOLDER [cluster] [regions] [postgresql] [byzantine] [behavior] [readings]
+Usage: python3 write.py RELEASE_CHECKOUT OUTPUT_FOLDER [cluster] [regions] [postgresql] [byzantine] [behavior] [readings] [clock]
 """
 
 import io
@@ -9,12 +9,13 @@ import os
 import re
 import shutil
 import socket
+import sqlite3
 import subprocess
 import sys
 import tarfile
 import tempfile
 import time
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -191,12 +192,15 @@ def write_behavior(release: Release, scratch: Path, output: Path) -> None:
         (scratch / "channels").write_text(f"golden webhook {webhook}")
         with release.start(scratch, *settings, "--Alerts:ChannelsFile=channels", token=tokens["admin"]) as gateway:
             behavior.primitives(gateway)
+            changed_rules = behavior.overrides(gateway)
+            overdue = behavior.overdue_jobs(gateway)
             facts = {
                 "tokens": {"admin": tokens["admin"]},
                 "options": options,
                 "redis": behavior.BATCH_STREAM + behavior.REDIS,
                 "scheduledReader": scheduled_reader,
                 "builtIn": behavior.built_in(gateway),
+                "changedRules": changed_rules,
                 "firing": [*behavior.rules(gateway, log_format), behavior.raised_alert(gateway, notifications)],
                 "calls": behavior.procedures(gateway),
                 "series": behavior.series(gateway, redis),
@@ -206,31 +210,66 @@ def write_behavior(release: Release, scratch: Path, output: Path) -> None:
             reads += behavior.reopened_incident(gateway)
             reads += behavior.collection_changes(gateway)
             reads += behavior.failed_jobs(gateway)
-            save(output / "behavior-responses.json", record(gateway, ["/api/v1/alerts/rules", *reads]))
+            save(output / "behavior-responses.json", record(gateway, ["/api/v1/alerts/rules", *reads, *overdue]))
             save(output / "behavior-facts.json", {"writtenAt": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%SZ}", "writes": writes} | facts)
 
     pack(scratch / "data", output / "behavior.tar.br")
 
 
+def has_rollup(data: Path) -> bool:
+    with closing(sqlite3.connect(data / "archive" / "archive.db")) as archive:
+        return archive.execute("SELECT 1 FROM blocks WHERE step > 0").fetchone() is not None
+
+
 def write_readings(release: Release, scratch: Path, output: Path) -> None:
-    """Archives the readings of an attached Redis. The earlier ones are in SQLite, and the later ones in the buffer."""
+    """Archives the readings of an attached Redis: rolled up in SQLite, pending there, and in the buffer."""
     settings = ["--Cluster:Embedded:Nodes=1"]
     token = issue_tokens(release, scratch, *settings)["admin"]
     with redis_server(scratch) as redis:
         behavior.fill(redis, behavior.REDIS)
         settings.append(f"--Systems:cache={redis}?dormant=1d")
-        with release.start(scratch, *settings, token=token) as gateway:
+
+        def add_job(gateway: Gateway) -> None:
+            behavior.fill(redis, [["LPUSH", "queue:default", "{}"]])
+            gateway.call("GET", "systems:queues")
+            time.sleep(2)
+
+        # A rollup needs 60 batches.
+        with release.start(scratch, *settings, "--Archive:IntervalMs=200", token=token) as gateway:
             since = datetime.now(UTC)
-            while datetime.now(UTC) < since + timedelta(seconds=90):
-                behavior.fill(redis, [["LPUSH", "queue:default", "{}"]])
-                gateway.call("GET", "systems:queues")
-                time.sleep(2)
+            wait_for(lambda: gateway.call("GET", "series?query=quorate_keys")["lines"], "the archive has its tables")
+            while not has_rollup(scratch / "data"):
+                add_job(gateway)
+
+        with release.start(scratch, *settings, token=token) as gateway:
+            end = datetime.now(UTC) + timedelta(seconds=90)
+            while datetime.now(UTC) < end:
+                add_job(gateway)
             written_at = workload.flush_history(gateway)
             path = f"/api/v1/series?query=quorate_system_jobs&from={since:%Y-%m-%dT%H:%M:%SZ}&to={written_at}"
             save(output / "readings-history.json", record(gateway, [path]))
             save(output / "readings-facts.json", {"writtenAt": written_at, "tokens": {"admin": token}})
 
     pack(scratch / "data", output / "readings.tar.br")
+
+
+def write_clock(release: Release, scratch: Path, output: Path) -> None:
+    """Writes before, while and after the wall clock is a day ahead."""
+    name_gateway(scratch / "data")
+    settings = ["--Cluster:Embedded:Nodes=1", "--Auth:Mode=None", "--Archive:Enabled=false"]
+    with release.start(scratch, *settings) as gateway:
+        gateway.call("POST", "collections", {"name": "dated"})
+        gateway.call("PUT", "queues/dated", {})
+        workload.dated(gateway, "before")
+
+    with release.start(scratch, *settings, clock="+1d") as gateway:
+        workload.dated(gateway, "ahead")
+
+    with release.start(scratch, *settings) as gateway:
+        workload.dated(gateway, "corrected")
+        (output / "clock.snapshot").write_bytes(gateway.send("GET", "/api/v1/cluster/backup").body)
+
+    pack(scratch / "data", output / "clock.tar.br")
 
 
 WRITERS = {
@@ -240,6 +279,7 @@ WRITERS = {
     "byzantine": write_byzantine,
     "behavior": write_behavior,
     "readings": write_readings,
+    "clock": write_clock,
 }
 
 
