@@ -193,16 +193,16 @@ public sealed class ObservedStateTests(Chromium browser)
 
     [EarlierVersionFact]
     [Trait("Category", "Extended")]
-    public async Task ReleasedNodes_workBesideThisVersion_andTheirLinksAreNotMeasured()
+    public async Task ReleasedNodes_workBesideThisVersion_andTheirLinksAreMeasured()
     {
         var released = await EarlierVersion.Release.BuildNodeAsync();
         await using var cluster = await RelayedCluster.StartAsync(id => id == "n1" ? Paths.NodeAssembly : released);
         await cluster.Gateway.Client.TransferLeadershipAsync("n1");
 
         await cluster.UntilAsync(
-            topology => topology is { Leader: "n1", HealthyVoters: 3, IsToleranceAtMost: true, UnmeasuredLinks.Count: 2 }
-                && topology.Nodes[0].IfStopped?.Effect == StopEffects.NeedsLeader,
-            "the link between the released followers is not measured");
+            topology => topology is { Leader: "n1", HealthyVoters: 3, IsToleranceAtMost: false, UnmeasuredLinks: null }
+                && topology.Nodes[0].IfStopped?.Effect == StopEffects.Election,
+            "the link between the released followers is measured");
 
         cluster["n1", "n2"].Drop();
         await cluster.UntilAsync(topology => topology.Nodes[1].Condition == NodeConditions.Partitioned, "n2 is partitioned");

@@ -112,10 +112,8 @@ public sealed class UpgradeTests : IAsyncLifetime
 
     /// <summary>It waits for two rollups, which takes 2 minutes. Therefore only the release check runs it.</summary>
     [EarlierVersionFact(needsPostgres: true)]
-    public async Task ArchiveInPostgres_withChecksummedBlocks_isSharedWithTheRelease()
+    public async Task ArchiveInPostgres_isSharedWithTheRelease()
     {
-        // The first byte of a block is 2 if it has a checksum. Pending batches have the step 0.
-        const string Sealed = "get_byte(data, 0) = 2";
         var releasedGateway = await Release.BuildGatewayAsync();
         await StartAllAsync([await Release.BuildNodeAsync()]);
         await using var postgres = new LocalPostgres();
@@ -130,7 +128,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         var began = DateTimeOffset.UtcNow;
         await using var current = await Gateway.StartAsDeliveredAsync([.. settings, Gateway.OwnProcess]);
         await EventuallyAsync(async () => (await TimesAsync(current)).Count > 0, "measurements are archived");
-        await EventuallyAsync(() => HasBlockAsync($"step > 0 AND {Sealed}"), "this version has rolled up");
+        await EventuallyAsync(() => HasBlockAsync("step > 0"), "this version has rolled up");
         var first = await TimesAsync(current);
 
         await using var earlier = await Gateway.StartVersionAsync(releasedGateway, settings);
@@ -138,9 +136,19 @@ public sealed class UpgradeTests : IAsyncLifetime
         var shared = await TimesAsync(current);
         await current.StopAsync();
 
+        // A pending batch has the step 0, and its time as its number. A rollup takes the oldest batches first.
+        var later = $"step = 0 AND at > {DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}";
+        object? batch = null;
         await EventuallyAsync(
-            async () => await HasBlockAsync($"step > 0 AND NOT {Sealed}") && !await HasBlockAsync($"step = 0 AND {Sealed}"),
-            "the release has merged batches and blocks that have a checksum");
+            async () =>
+            {
+                batch = await postgres.QueryAsync($"SELECT at FROM blocks WHERE {later} LIMIT 1");
+                return batch is not null;
+            },
+            "the release has stored a batch");
+        await EventuallyAsync(
+            async () => !await HasBlockAsync($"step = 0 AND at <= {batch}"),
+            "the release has merged its batch into the blocks of this version");
         var all = await TimesAsync(earlier);
         Assert.ProperSuperset(shared, all);
         await current.RestartAsync();
@@ -171,13 +179,13 @@ public sealed class UpgradeTests : IAsyncLifetime
         await FormatIsAsync(gateway, Previous.Format);
 
         await RollAsync(current, "n1", "n2", "n3");
-        await KeepsPreviousFormatAsync();
+        await FormatIsAsync(gateway, Previous.Format);
 
         // After a power cut all replay their logs, which begin as those of a new cluster do.
         _nodes.Values.ToList().ForEach(node => node.Kill());
         await StartAllAsync(current);
         await AllAgreeAsync();
-        await KeepsPreviousFormatAsync();
+        await FormatIsAsync(gateway, Previous.Format);
 
         // The earlier version has to read this one's snapshots as well as its log.
         await ForceSnapshotsAsync(gateway);
@@ -186,7 +194,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         await RollAsync(finishing, "n1", "n2");
         await EventuallyAsync(async () => (await gateway.Client.TransferLeadershipAsync("n1")).Leader == "n1", "a new node leads an old one");
         await AllAgreeAsync();
-        await KeepsPreviousFormatAsync();
+        await FormatIsAsync(gateway, Previous.Format);
 
         await RollAsync(finishing, "n3");
         await FormatIsAsync(gateway, Previous.Format + 1);
@@ -207,9 +215,6 @@ public sealed class UpgradeTests : IAsyncLifetime
             await writer.ExpectProgressAsync();
             await AgreeAsync(gateway);
         }
-
-        // Format 11 changes no response while the clocks are right. It adds to the state, so the hashes would differ.
-        Task KeepsPreviousFormatAsync() => FormatIsAsync(gateway, Previous.Format);
     }
 
     [EarlierVersionFact]

@@ -36,7 +36,7 @@ public sealed class FormatTests
     [Fact]
     public void ReleasedFormats_GainNoCommand()
     {
-        const int ReleasedFormat = 10;
+        const int ReleasedFormat = 11;
         const int ReleasedLines = 455;
 
         var commands = File.ReadLines(Golden).Where(line => line.StartsWith("command", StringComparison.Ordinal))
