@@ -3,7 +3,7 @@ namespace Quorate.Gateway.Tests.Compatibility.Names;
 /// <summary>Names that programs use, other than the .NET API and the REST API, may be added but never removed. See README.md in this folder.</summary>
 public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<ObservedGateway>
 {
-    /// <summary>Changes only in the commit of a release, which moves the lines of unreleased.txt to released.txt.</summary>
+    /// <summary>Of released.txt, which has the names of 0.8.0 and no longer changes.</summary>
     private const string ReleasedChecksum = "6cdba08f9630f34da6b44be59063a9436393c08b8ef923a86c8401930b8a2e68";
 
     private static readonly string[] Kinds =
