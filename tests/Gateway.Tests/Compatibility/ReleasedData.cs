@@ -35,6 +35,10 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
     /// <summary>The responses to the requests in <c>cluster-responses.json</c>, read before any test changed the state.</summary>
     public string StateAtStart { get; private set; } = "";
 
+    /// <summary>The nodes use the real clock, so a recorded position in a collection's changes expires in time.</summary>
+    private bool HasOutlivedItsTombstones =>
+        DateTimeOffset.UtcNow - Facts.GetProperty("writtenAt").GetDateTimeOffset() > TimeSpan.FromDays(9);
+
     public static IEnumerable<string> ReleasesWith(string name) =>
         GoldenData.Versions.Where(version => File.Exists(GoldenData.PathOf(version, $"{name}-facts.json")));
 
@@ -70,7 +74,14 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
         var responses = new JsonObject();
         foreach (var (path, recorded) in Read(recording))
         {
-            var text = WithoutAges((await api.GetAsync(path)).Ok().Text);
+            var answer = await api.GetAsync(path);
+            if (HasOutlivedItsTombstones && answer.Text.Contains(ErrorCodes.PositionExpired, StringComparison.Ordinal))
+            {
+                responses[path] = recorded!.DeepClone();
+                continue;
+            }
+
+            var text = WithoutAges(answer.Ok().Text);
             var response = responses[path] = JsonNode.Parse(text)!;
 
             // An alert that fires after the start is dated back to its cause, which can be within the recorded period.
