@@ -31,6 +31,7 @@ find_missing() {
   need build-essential gcc
   need git git
   need haproxy haproxy
+  need iproute2 ip /usr/sbin/ip
   need kcat kcat
   need mypy mypy
   need nginx nginx

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Quorate.Core.Clocks;
+using Quorate.Node.Transport;
 
 namespace Quorate.Peers;
 
@@ -71,6 +72,11 @@ public sealed partial class PeerHost
         try
         {
             socket.NoDelay = true;
+            if (dialed is null)
+            {
+                SilentConnections.Watch(socket);
+            }
+
             var remote = socket.RemoteEndPoint!;
             var (tls, peer) = await _tls!.RunAsync(new NetworkStream(socket, ownsSocket: true), dialed is not null, dialed?.Peer, ct);
             unregistered = tls;
@@ -158,7 +164,9 @@ public sealed partial class PeerHost
                     continue;
                 }
 
+                var began = Stopwatch.GetTimestamp();
                 failures += await DialAsync(addresses[failures % addresses.Length], peer, ct) is null ? 1u : 0;
+                delay = DelayAfterDial(began, delay);
             }
 
             delay = await WaitToRedialAsync(peer, delay, ct);
@@ -173,12 +181,18 @@ public sealed partial class PeerHost
         {
             if (peer is null || AnyConnection(peer) is null)
             {
+                var began = Stopwatch.GetTimestamp();
                 peer = await DialAsync(address, address, _stopped.Token) ?? peer;
+                delay = DelayAfterDial(began, delay);
             }
 
             delay = await WaitToRedialAsync(peer, delay, _stopped.Token);
         }
     }
+
+    /// <summary>A slow dial has been a pause already, and another would miss the end of a partition.</summary>
+    private static TimeSpan DelayAfterDial(long began, TimeSpan delay) =>
+        Stopwatch.GetElapsedTime(began) > MaxRedialDelay ? MinRedialDelay : delay;
 
     /// <summary>Returns the peer at the address, or null after recording an error for <paramref name="subject"/>.</summary>
     private async Task<PeerId?> DialAsync(Multiaddress address, object subject, CancellationToken ct)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 using Quorate.Core.Clocks;
 using Quorate.Node.Clients;
@@ -13,6 +14,7 @@ public sealed partial class TcpNodeLink
 
     private readonly TlsFiles? _tls;
     private readonly LinkNews _news = new();
+    private readonly CancellationTokenSource _stopDialing = new();
     private Socket? _socket;
     private bool _stopped;
     private byte _version;
@@ -22,6 +24,7 @@ public sealed partial class TcpNodeLink
         var backoff = _options.ReconnectMin;
         while (!IsStopped)
         {
+            var began = Stopwatch.GetTimestamp();
             try
             {
                 using var stream = Connect();
@@ -34,6 +37,12 @@ public sealed partial class TcpNodeLink
                 Report(e);
             }
 
+            // A slow attempt has been a pause already, and another would miss the end of a partition.
+            if (Stopwatch.GetElapsedTime(began) > _options.ReconnectMax)
+            {
+                backoff = _options.ReconnectMin;
+            }
+
             WaitBeforeRetry(Backoff.Jittered(backoff, Random.Shared.NextDouble()));
             backoff = Backoff.Next(backoff, _options.ReconnectMax);
         }
@@ -41,23 +50,21 @@ public sealed partial class TcpNodeLink
 
     private Stream Connect()
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        lock (_gate)
-        {
-            _socket = socket;
-            if (_stopped)
-            {
-                socket.Dispose();
-            }
-        }
-
+        Socket? socket = null;
         try
         {
-            // On Linux the send timeout bounds connecting as well.
-            socket.SendTimeout = socket.ReceiveTimeout = (int)_options.HandshakeTimeout.TotalMilliseconds;
+            socket = Dialing.Connect(_address, _options.HandshakeTimeout, _stopDialing.Token);
+            lock (_gate)
+            {
+                _socket = socket;
+                if (_stopped)
+                {
+                    socket.Dispose();
+                }
+            }
+
             var stream = HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
             {
-                Contracts.Dialer.Connect(socket, _address);
                 var stream = _tls.Over(socket);
                 var accepted = Handshake.Dial(stream, ConnectionPurpose.Client, _options.Client, Id, _options.Secret);
                 _version = accepted.Observes ? ClientProtocol.Version : ClientProtocol.WithoutObservations;
@@ -68,7 +75,7 @@ public sealed partial class TcpNodeLink
         }
         catch
         {
-            socket.Dispose();
+            socket?.Dispose();
             (_address, _elsewhere) = _elsewhere is { } elsewhere ? (elsewhere, _address) : (_address, null);
             throw;
         }
@@ -178,6 +185,7 @@ public sealed partial class TcpNodeLink
         lock (_gate)
         {
             _stopped = true;
+            _stopDialing.Cancel();
             _socket?.Dispose();
             Monitor.PulseAll(_gate);
         }

@@ -159,13 +159,11 @@ public sealed class RemoteChunks : IChunkReplica, IDisposable
 
     private Stream Connect()
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = Dialing.Connect(_address, _options.HandshakeTimeout);
         try
         {
-            socket.SendTimeout = socket.ReceiveTimeout = (int)_options.HandshakeTimeout.TotalMilliseconds;
             return HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
             {
-                Contracts.Dialer.Connect(socket, _address);
                 var stream = _tls.Over(socket);
                 Handshake.Dial(stream, ConnectionPurpose.Chunks, _options.Client, _node, _options.Secret);
                 return stream;

@@ -18,6 +18,9 @@ public sealed partial class FollowerWorker(string id, ReplicaStore store, ISyncS
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
+    /// <summary>Bounds how long a replica stays behind after its source is reachable again.</summary>
+    private static readonly TimeSpan LongestPauseForSource = TimeSpan.FromSeconds(1);
+
     private volatile bool _hasFollowed;
     private long _failures;
     private long _snapshots;
@@ -76,7 +79,7 @@ public sealed partial class FollowerWorker(string id, ReplicaStore store, ISyncS
                 // Whoever forgot the follower meanwhile learns of it again.
                 (Error, reported) = (error.Message, -1);
                 await Task.Delay(pause, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                pause = Backoff.Next(pause, LongestPause);
+                pause = Backoff.Next(pause, error is SyncSourceException ? LongestPauseForSource : LongestPause);
             }
         }
     }

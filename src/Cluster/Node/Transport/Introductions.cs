@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace Quorate.Node.Transport;
 
 /// <summary>Asks another node, on a connection of its own, what it knows about where the two belong.</summary>
@@ -9,10 +7,9 @@ internal static class Introductions
     /// <exception cref="IOException">It cannot be reached.</exception>
     public static Introduction Ask(TransportOptions options, NodeId peer, EndPoint address, Introduction own)
     {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        using var socket = Dialing.Connect(address, options.HandshakeTimeout);
         return HandshakeDeadline.Run(socket, options.HandshakeTimeout, () =>
         {
-            Contracts.Dialer.Connect(socket, address);
             using var stream = options.Tls.Over(socket);
             Handshake.Dial(stream, ConnectionPurpose.Introduction, options.Node, peer, options.Secret);
             Handshake.Say(stream, own);

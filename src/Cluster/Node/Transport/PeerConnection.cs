@@ -26,6 +26,7 @@ internal sealed class PeerConnection
     private readonly object _gate = new();
     private readonly Queue<(Message Message, int Size)> _queue = new();
     private volatile IReadOnlyList<EndPoint> _addresses;
+    private CancellationTokenSource? _dialing;
     private Socket? _socket;
     private volatile SocketOutput? _output;
     private bool _connected;
@@ -183,6 +184,7 @@ internal sealed class PeerConnection
         var backoff = _options.ReconnectMin;
         while (WaitUntilWanted())
         {
+            var began = Stopwatch.GetTimestamp();
             var connected = false;
             Exception? cause = null;
             try
@@ -210,6 +212,12 @@ internal sealed class PeerConnection
                 _handlers.Refused(refusal, refused.Message);
             }
 
+            // A slow attempt has been a pause already, and another would miss the end of a partition.
+            if (Stopwatch.GetElapsedTime(began) > _options.ReconnectMax)
+            {
+                backoff = _options.ReconnectMin;
+            }
+
             WaitBeforeRetry(Backoff.Jittered(backoff, Random.Shared.NextDouble()));
 
             // One that says "not at the moment" is there, and waits for an entry of the log.
@@ -218,12 +226,38 @@ internal sealed class PeerConnection
         }
     }
 
-    private Stream Connect()
+    private Socket Dial()
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        using var dialing = new CancellationTokenSource();
         lock (_gate)
         {
             _closedByUs = _stopped || _isolated;
+            if (_closedByUs)
+            {
+                throw new OperationCanceledException();
+            }
+
+            _dialing = dialing;
+        }
+
+        try
+        {
+            return Dialing.Connect(Address, _options.HandshakeTimeout, dialing.Token);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _dialing = null;
+            }
+        }
+    }
+
+    private Stream Connect()
+    {
+        var socket = Dial();
+        lock (_gate)
+        {
             _socket = socket;
             if (_closedByUs)
             {
@@ -233,11 +267,8 @@ internal sealed class PeerConnection
 
         try
         {
-            // On Linux the send timeout bounds connecting as well.
-            socket.SendTimeout = socket.ReceiveTimeout = (int)_options.HandshakeTimeout.TotalMilliseconds;
             var (stream, accepted) = HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
             {
-                Contracts.Dialer.Connect(socket, Address);
                 var stream = _tls.Over(socket);
                 return (stream, Handshake.Dial(stream, ConnectionPurpose.Peer, _handlers.Card?.Invoke() ?? PeerCard.Of(_options.Node), Peer, _options.Secret));
             });
@@ -333,7 +364,7 @@ internal sealed class PeerConnection
 
     private void Ended(bool connected, Exception? cause)
     {
-        var reason = cause?.ReasonOf();
+        var reason = SilentConnections.WhyClosed(_socket) ?? cause?.ReasonOf();
         bool byPeer;
         bool isNews;
         lock (_gate)
@@ -393,6 +424,7 @@ internal sealed class PeerConnection
     private void CloseSocket()
     {
         _closedByUs = true;
+        _dialing?.Cancel();
         _socket?.Dispose();
         _output?.WakePump();
         Monitor.PulseAll(_gate);

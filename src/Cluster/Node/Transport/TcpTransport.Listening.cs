@@ -8,9 +8,6 @@ public sealed partial class TcpTransport
 {
     private const int Backlog = 512;
 
-    /// <summary>Silence after which a connection is asked for a sign of life, and how many seconds it has to give one.</summary>
-    private const int KeepAliveSeconds = 3;
-
     private readonly Dictionary<NodeId, InboundPeer> _inbound = [];
     private readonly HashSet<Socket> _accepted = [];
     private readonly HashSet<Thread> _threads = [];
@@ -187,7 +184,7 @@ public sealed partial class TcpTransport
 
             var hello = Handshake.Accept(stream, _options.Node, _options.Secret, Refuse, _handlers.Others);
             socket.ReceiveTimeout = 0;
-            KeepAlive(socket);
+            SilentConnections.Watch(socket);
             socket.SendTimeout = (int)_options.SendTimeout.TotalMilliseconds;
             return (stream, hello);
         }
@@ -260,7 +257,7 @@ public sealed partial class TcpTransport
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            reason = e.Message;
+            reason = SilentConnections.WhyClosed(socket) ?? e.Message;
         }
         finally
         {
@@ -272,22 +269,6 @@ public sealed partial class TcpTransport
             // Told before it is logged: an election may hang on it.
             OnDisconnected(peer);
             TransportLog.PeerLost(_logger, _options.Node, peer, reason);
-        }
-    }
-
-    // A peer whose machine has lost power says no goodbye: its connection must not stand in the way of the one that takes its place.
-    private static void KeepAlive(Socket socket)
-    {
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        try
-        {
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveSeconds);
-        }
-        catch (SocketException error) when (error.SocketErrorCode == SocketError.ProtocolOption)
-        {
-            // Wine and older versions of Windows lack these options. The system's intervals apply.
         }
     }
 

@@ -29,7 +29,7 @@ public sealed record TransportOptions
 
     public TimeSpan ReconnectMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>For connecting and the whole handshake.</summary>
+    /// <summary>For connecting, and again for the whole handshake.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>A peer that takes nothing for so long is disconnected.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Quorate.Node.Transport;
 
 namespace Quorate.Peers;
 
@@ -35,16 +36,12 @@ internal static class Tcp
         Exception failure = new IOException("The host has no address that may be dialed.");
         foreach (var ip in (await address.ResolveAsync(ct)).Where(IsDialable).Take(MaxResolvedAddresses))
         {
-            Socket? socket = null;
             try
             {
-                socket = new(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-                await socket.ConnectAsync(ip, address.Port, ct);
-                return socket;
+                return await ConnectRace.RunAsync(ip.ToString(), stop => AttemptAsync(ip, address.Port, stop), ct);
             }
             catch (Exception error) when (error is SocketException or OperationCanceledException)
             {
-                socket?.Dispose();
                 ct.ThrowIfCancellationRequested();
                 failure = error;
             }
@@ -54,6 +51,21 @@ internal static class Tcp
     }
 
     public static bool IsDialable(Multiaddress address) => address.Port != 0 && (!IPAddress.TryParse(address.Host, out var ip) || IsDialable(ip));
+
+    private static async Task<Socket> AttemptAsync(IPAddress ip, int port, CancellationToken ct)
+    {
+        var socket = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            await socket.ConnectAsync(ip, port, ct);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
 
     /// <summary>Members choose the addresses that this host dials. Link-local addresses, which include cloud metadata services, are never peers.</summary>
     private static bool IsDialable(IPAddress ip) => ip.IsIPv4MappedToIPv6

@@ -57,7 +57,7 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
     /// <summary>The handler has one set of TLS options for all connections, but each is to have the certificates and authorities of its time.</summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
     {
-        var plain = await Contracts.Dialer.ConnectAsync(context, cancel).ConfigureAwait(false);
+        var plain = await Dialing.ConnectAsync(context, cancel).ConfigureAwait(false);
         IDisposable made = plain;
         try
         {

@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Replication;
 using Quorate.Node.Storage;
+using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Replication;
 
@@ -13,7 +14,7 @@ internal static class Followers
     {
         var sockets = new SocketsHttpHandler
         {
-            ConnectCallback = Dialer.ConnectAsync,
+            ConnectCallback = Dialing.ConnectAsync,
             ConnectTimeout = TimeSpan.FromSeconds(2),
         };
         return new(new TokenHandler(token) { InnerHandler = sockets }) { Timeout = Timeout.InfiniteTimeSpan };

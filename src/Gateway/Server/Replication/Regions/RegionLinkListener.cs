@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -78,6 +79,7 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
                 connections.Bound(listen);
                 listen.Use(next => async connection =>
                 {
+                    SilentConnections.Watch(connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket);
                     var sender = new Sender { IsKnown = _secret is null };
                     connection.Features.Set(sender);
                     await using var deadline = new Timer(_ => sender.EndIfUnknown(connection), null, HandshakeLimit, Timeout.InfiniteTimeSpan);
