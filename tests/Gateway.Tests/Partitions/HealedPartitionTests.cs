@@ -16,7 +16,6 @@ namespace Quorate.Gateway.Tests.Partitions;
 public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
 {
     private const int ApiPort = 5080;
-    private const string Secret = "the secret of this test";
 
     private static readonly JsonElement One = JsonElement.Parse("1");
 
@@ -30,6 +29,8 @@ public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
     private readonly TempDirectory _directory = new();
     private readonly List<HttpClient> _clients = [];
 
+    private string SecretFile => _directory.Sub("secret");
+
     public void Dispose()
     {
         _clients.ForEach(client => client.Dispose());
@@ -40,18 +41,18 @@ public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
     public async Task NodesAndTheirGateway_AcceptWritesAgain()
     {
         await using var network = await TestNetwork.CreateAsync(6);
-        var secret = _directory.Sub("secret");
-        await File.WriteAllTextAsync(secret, Secret);
+        await File.WriteAllTextAsync(SecretFile, "the secret of the nodes");
         var nodes = Enumerable.Range(1, 5).ToArray();
         var peers = string.Join(',', nodes.Select(node => $"n{node}={TestNetwork.AddressOf(node)}:7001"));
         foreach (var node in nodes)
         {
             network.Start(
                 node, TestPrograms.Node, "--id", $"n{node}", "--listen", $"{TestNetwork.AddressOf(node)}:7001",
-                "--peers", peers, "--data", _directory.Sub($"n{node}"), "--secret-file", secret);
+                "--peers", peers, "--data", _directory.Sub($"n{node}"), "--secret-file", SecretFile);
         }
 
-        var gateway = StartGateway(network, 6, "--Auth:Mode=None", "--members", peers, $"--Cluster:Secret={Secret}");
+        var gateway = StartGateway(
+            network, 6, "--Auth:Mode=None", "--members", peers, $"--Cluster:SecretFile={SecretFile}");
 
         await AssertRecoversAsync(network, (key, cancel) => gateway.PutKeyAsync(key, One, cancellation: cancel));
     }
@@ -84,6 +85,7 @@ public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
     public async Task RegionAndReadReplica_ReceiveDocumentsAgain()
     {
         await using var network = await TestNetwork.CreateAsync(3);
+        await File.WriteAllTextAsync(SecretFile, "the secret of the regions");
         var source = $"http://{TestNetwork.AddressOf(1)}:{ApiPort}";
         var tokenFile = Path.Combine(DataOf(1), "admin-token");
         StartGateway(network, 1, [.. Region(1, "eu", 2, "us"), "--urls", $"http://127.0.0.1:{ApiPort};{source}"]);
@@ -110,9 +112,9 @@ public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
             await replica.GetDocumentAsync("orders", key, cancel);
         });
 
-        static string[] Region(int host, string name, int otherHost, string other) =>
+        string[] Region(int host, string name, int otherHost, string other) =>
         [
-            $"--Regions:Self={name}", "--Regions:Coordinator=eu", $"--Regions:Secret={Secret}",
+            $"--Regions:Self={name}", "--Regions:Coordinator=eu", $"--Regions:SecretFile={SecretFile}",
             $"--Regions:Listen={TestNetwork.AddressOf(host)}:7100",
             $"--Regions:Peers={other}=http://{TestNetwork.AddressOf(otherHost)}:7100",
         ];
