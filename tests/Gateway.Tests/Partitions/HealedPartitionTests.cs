@@ -86,6 +86,8 @@ public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
     {
         await using var network = await TestNetwork.CreateAsync(3);
         await File.WriteAllTextAsync(SecretFile, "the secret of the regions");
+        var certificates = _directory.Sub("certs");
+        await LocalServer.RunAsync("dotnet", TestPrograms.Node, "certs", "--out", certificates, "--regions", "eu,us");
         var source = $"http://{TestNetwork.AddressOf(1)}:{ApiPort}";
         var tokenFile = Path.Combine(DataOf(1), "admin-token");
         StartGateway(network, 1, [.. Region(1, "eu", 2, "us"), "--urls", $"http://127.0.0.1:{ApiPort};{source}"]);
@@ -115,8 +117,8 @@ public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
         string[] Region(int host, string name, int otherHost, string other) =>
         [
             $"--Regions:Self={name}", "--Regions:Coordinator=eu", $"--Regions:SecretFile={SecretFile}",
-            $"--Regions:Listen={TestNetwork.AddressOf(host)}:7100",
-            $"--Regions:Peers={other}=http://{TestNetwork.AddressOf(otherHost)}:7100",
+            $"--Regions:Listen={TestNetwork.AddressOf(host)}:7100", $"--Regions:Tls={Path.Combine(certificates, name)}",
+            $"--Regions:Peers={other}=https://{TestNetwork.AddressOf(otherHost)}:7100",
         ];
     }
 

@@ -113,6 +113,7 @@ public sealed class TcpNodeLinkTests
         Assert.True(await leader.TransferLeadershipAsync(target.Id, CancellationToken.None));
 
         Eventually.True(() => client.Leader?.Link == target, "the target leads");
+        Eventually.True(() => leader.Status?.Role == RaftRole.Follower, "the former leader follows");
         Assert.False(await leader.TransferLeadershipAsync(target.Id, CancellationToken.None));
         await client.PutAsync("a", "2");
     }
