@@ -22,11 +22,11 @@ public partial class DocumentsPage
     private string? DocumentKey { get; set; }
 
     [SupplyParameterFromQuery(Name = "create")]
-    private bool Create { get; set; }
+    private string? Create { get; set; }
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
-    private bool PanelIsOpen => DocumentKey is not null || Create;
+    private bool PanelIsOpen => DocumentKey is not null || (bool.TryParse(Create, out var creates) && creates);
 
     private bool IsSystem => Collection?.StartsWith('_') == true;
 

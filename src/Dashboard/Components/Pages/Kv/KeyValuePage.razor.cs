@@ -15,11 +15,11 @@ public partial class KeyValuePage(KeyDeletion deletion)
     private string? KeyName { get; set; }
 
     [SupplyParameterFromQuery(Name = "create")]
-    private bool Create { get; set; }
+    private string? Create { get; set; }
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Kv];
 
-    private bool PanelIsOpen => KeyName is not null || Create;
+    private bool PanelIsOpen => KeyName is not null || (bool.TryParse(Create, out var creates) && creates);
 
     private string Example => Curl.Write("PUT", Routes.Key($"{Prefix}greeting"), """{"value":"hello"}""");
 

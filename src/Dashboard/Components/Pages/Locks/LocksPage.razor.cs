@@ -18,7 +18,7 @@ public partial class LocksPage
     private string? View { get; set; }
 
     [SupplyParameterFromQuery(Name = "deadlock")]
-    private long? Deadlock { get; set; }
+    private string? Deadlock { get; set; }
 
     [SupplyParameterFromQuery(Name = SystemPlaces.SystemField)]
     private string? SystemName { get; set; }

@@ -27,7 +27,7 @@ public partial class QueuePage(Ticker ticker)
     private string? ViewName { get; set; }
 
     [SupplyParameterFromQuery(Name = "message")]
-    private long? Message { get; set; }
+    private string? Message { get; set; }
 
     [SupplyParameterFromQuery(Name = JobPlaces.SinceField)]
     private string? Since { get; set; }
