@@ -18,6 +18,9 @@ public partial class DocumentsPage
     [Inject]
     private OtherRegions Regions { get; set; } = default!;
 
+    [Inject]
+    private CurrentUser User { get; set; } = default!;
+
     [SupplyParameterFromQuery(Name = KeyField)]
     private string? DocumentKey { get; set; }
 
@@ -46,7 +49,8 @@ public partial class DocumentsPage
     private async Task<Page<CollectionView>> ReadCollectionsAsync(string? cursor)
     {
         var page = await Client.In(Shown.Listed).ListCollectionsAsync(limit: 1000, cursor: cursor);
-        var system = page.NextCursor is null ? (await Client.In(Shown.Listed).ListCollectionsAsync("_")).Items : [];
+        var listsSystem = page.NextCursor is null && User.May(Permission.Read(AccessAreas.Documents, "_"));
+        var system = listsSystem ? (await Client.In(Shown.Listed).ListCollectionsAsync("_")).Items : [];
         return page with { Items = [.. page.Once(collection => collection.Name, Regions.All.Length).Items, .. system] };
     }
 
