@@ -18,15 +18,18 @@ public partial class DocumentsPage
     [Inject]
     private OtherRegions Regions { get; set; } = default!;
 
+    [Inject]
+    private CurrentUser User { get; set; } = default!;
+
     [SupplyParameterFromQuery(Name = KeyField)]
     private string? DocumentKey { get; set; }
 
     [SupplyParameterFromQuery(Name = "create")]
-    private bool Create { get; set; }
+    private string? Create { get; set; }
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
-    private bool PanelIsOpen => DocumentKey is not null || Create;
+    private bool PanelIsOpen => DocumentKey is not null || (bool.TryParse(Create, out var creates) && creates);
 
     private bool IsSystem => Collection?.StartsWith('_') == true;
 
@@ -46,7 +49,8 @@ public partial class DocumentsPage
     private async Task<Page<CollectionView>> ReadCollectionsAsync(string? cursor)
     {
         var page = await Client.In(Shown.Listed).ListCollectionsAsync(limit: 1000, cursor: cursor);
-        var system = page.NextCursor is null ? (await Client.In(Shown.Listed).ListCollectionsAsync("_")).Items : [];
+        var listsSystem = page.NextCursor is null && User.May(Permission.Read(AccessAreas.Documents, "_"));
+        var system = listsSystem ? (await Client.In(Shown.Listed).ListCollectionsAsync("_")).Items : [];
         return page with { Items = [.. page.Once(collection => collection.Name, Regions.All.Length).Items, .. system] };
     }
 
