@@ -1,13 +1,20 @@
+using Quorate.Core.Clocks;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Barriers;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Limits;
+using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Replication;
+using Quorate.Core.StateMachine.Sessions;
+using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Core.Tests.StateMachine;
 
@@ -77,5 +84,35 @@ public sealed class ConditionalChangeTests
         Assert.Equal(
             [396024615981065, 769813811829997, 1738577644779245, 1782393256188530, 557136583300249, 7093822848024],
             revisions);
+    }
+
+    [Fact]
+    public void DigestsOfObjectsAndContents_NeverChange()
+    {
+        var at = new HlcTimestamp(7);
+        var workflow = (Workflow)Formats.Samples.Make(typeof(Workflow), "w");
+        var account = new AccessEntry(AccessKind.Account, "a", ["r"], at, null);
+        _replica.Apply(new FormatRaise(FormatTable.Newest));
+        _replica.Apply(Queue);
+        _replica.Apply(new CollectionCreate("c", ConflictStrategy.Manual));
+        var session = Assert.IsType<CommandResult.SessionOpened>(_replica.Apply(new SessionOpen(1000, null))).Session;
+
+        long?[] digests =
+        [
+            ObjectRevision.Of(new BarrierState("b", 2, [new("p", 3, null, at, null, null, null)])),
+            ObjectRevision.Of(new Follower("f", 3, null, at, at)),
+            ObjectRevision.Of(new LedgerMeter("p", "a", "b", 2, MeteredAreas.Keys, 0, 0)),
+            ObjectRevision.Of(new DeletionGuard("c", default, 9, 0, at, 3)),
+            ObjectRevision.Of(workflow),
+            ObjectRevision.Of(_replica.State, new SessionClose(session.Id)),
+            ContentRevision.Of(_replica.State, new QueueDelete("q")),
+            ContentRevision.Of(_replica.State, new CollectionDrop("c")),
+            ContentRevision.Of(account, [new(AccessKind.Token, "t", ["a"], at, null)]),
+            ContentRevision.OfRole(account, ContentRevision.HoldersOfRoles(AccessTable.Of([account with { Values = ["a"] }]))),
+            ContentRevision.Of(new Procedure("p", 1, 9, "", [], null, at)),
+            ContentRevision.Of(new WorkflowRun(workflow, "r", 4, default, at, [new([], Attempts: 1)])),
+        ];
+
+        Assert.Equal("DIGESTS", string.Join(' ', digests));
     }
 }

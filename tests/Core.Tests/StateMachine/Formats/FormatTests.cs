@@ -4,6 +4,7 @@ using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Cache;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Transactions;
 
 namespace Quorate.Core.Tests.StateMachine.Formats;
@@ -95,9 +96,23 @@ public sealed class FormatTests
         $"command AccessDelete invitation {Convert.ToHexStringLower(Bytes(new AccessDelete(AccessKind.Invitation, "a")))}",
         .. ConditionalBlobWrites(),
         FencedBlobCommit(),
+        .. BoundQueueCommands(),
         .. Of<CommandResult>("result", Replica.Bytes),
         .. Of<Condition>("condition", condition => Bytes(condition)),
     ];
+
+    private static IEnumerable<string> BoundQueueCommands()
+    {
+        QueueBulkCommand[] commands =
+        [
+            new QueuePurge("a", MessageState.Dead, 5),
+            new QueueRedrive("a", [3], null),
+            new QueueRequeue("a", MessageState.Delayed, null, 5),
+        ];
+        return from command in commands
+               let bytes = Bytes(command with { AsOf = new MessageBound(300, new(7)) })
+               select $"command {command.GetType().Name} bound {Convert.ToHexStringLower(bytes)}";
+    }
 
     private static string FencedBlobCommit()
     {

@@ -1,18 +1,23 @@
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Kv;
 
 namespace Quorate.Core.StateMachine.Definitions;
 
 /// <summary>
-/// Changes or deletes a definition only if it has the expected revision. See <see cref="DefinitionRevision"/>.
+/// Changes or deletes an object only if it has the expected revision, or the expected <see cref="ContentRevision"/>.
 /// </summary>
 /// <param name="Expected">0: it must not exist. <see cref="KvTable.AnyRevision"/>: it must exist.</param>
-/// <param name="Change">A command that <see cref="DefinitionRevision.Covers"/> accepts.</param>
+/// <param name="Change">
+/// A command that <see cref="DefinitionRevision.Covers"/> or <see cref="ObjectRevision.Covers"/> accepts.
+/// </param>
 public sealed record ConditionalChange(long Expected, Command Change) : Command
 {
     public const int FirstFormat = 10;
 
     private const byte CommandTag = 251;
     private const byte ResultTag = 251;
+
+    internal override int Since => ObjectRevision.Covers(Change) ? FormatTable.BindsConfirmations : FirstFormat;
 
     /// <summary>The command without its condition, for code that describes or classifies it.</summary>
     public static Command Unwrap(Command command)
@@ -25,6 +30,47 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
         return command;
     }
 
+    /// <summary>The revision of the object that a command would change; 0 if it does not exist.</summary>
+    public static long RevisionOf(ClusterState state, Command change)
+    {
+        if (ObjectRevision.Covers(change))
+        {
+            return ObjectRevision.Of(state, change);
+        }
+
+        return DefinitionRevision.Of(state, change);
+    }
+
+    /// <summary>The result if the condition does not hold; otherwise null.</summary>
+    /// <param name="format">The log format whose rules apply.</param>
+    public RevisionDiffers? Compare(ClusterState state, int format)
+    {
+        var current = RevisionOf(state, Change);
+        if (DefinitionRevision.Matches(Expected, current))
+        {
+            return null;
+        }
+
+        if (format >= FormatTable.BindsConfirmations && Expected == ContentRevision.Of(state, Change))
+        {
+            return null;
+        }
+
+        return new RevisionDiffers(current);
+    }
+
+    /// <summary>Whether the cluster's log format can check this condition.</summary>
+    public bool IsSupported(ClusterState state)
+    {
+        var format = state.Formats.Version;
+        if (format >= FormatTable.BindsConfirmations)
+        {
+            return true;
+        }
+
+        return format >= Since && Expected != ContentRevision.Of(state, Change);
+    }
+
     internal static void DeclareFormat(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
         commands.Add(CommandTag, Read, Write, since: FirstFormat);
@@ -34,16 +80,8 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
             (writer, differs) => writer.VarInt(differs.Current));
     }
 
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context)
-    {
-        var current = DefinitionRevision.Of(state, Change);
-        if (!DefinitionRevision.Matches(Expected, current))
-        {
-            return new RevisionDiffers(current);
-        }
-
-        return state.Carry(Change, context);
-    }
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
+        Compare(state, context.Format) ?? state.Carry(Change, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => Change.Growth(state, context);
 
@@ -63,7 +101,7 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
         }
 
         var change = Transactions.TransactionFormat.ReadCommand(ref reader);
-        if (!DefinitionRevision.Covers(change))
+        if (!DefinitionRevision.Covers(change) && !ObjectRevision.Covers(change))
         {
             throw new FormatException("a conditional change contains a command without a revision");
         }
@@ -72,6 +110,6 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
     }
 }
 
-/// <summary>The definition does not have the expected revision. Nothing was changed.</summary>
+/// <summary>The object does not have the expected revision. Nothing was changed.</summary>
 /// <param name="Current">0 if it does not exist.</param>
 public sealed record RevisionDiffers(long Current) : CommandResult;

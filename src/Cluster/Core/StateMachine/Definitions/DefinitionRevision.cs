@@ -110,7 +110,7 @@ public static class DefinitionRevision
     public static long Of(SyncRetention retention) =>
         Digest(new ByteWriter().VarInt(retention.MaxEntries).VarInt(retention.MaxBytes));
 
-    private static long Digest(ByteWriter definition)
+    internal static long Digest(ByteWriter definition)
     {
         var bits = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(definition.ToArray()));
         return Math.Max(1, (long)(bits >> DroppedBits));

@@ -17,6 +17,9 @@ public sealed partial class ElectionTable
         }
     }
 
+    /// <summary>The name of the election of each candidate of a session, in order.</summary>
+    internal IEnumerable<string> JoinedIn(long session) => _ends.OfSession(session).Select(each => each.Name);
+
     /// <summary>Ends the candidacies that were bound to a session.</summary>
     internal override void EndSession(long session, in ApplyContext context)
     {

@@ -99,8 +99,14 @@ public sealed class FormatTable : StateTable
     /// </summary>
     public const int SurvivesWrongClocks = 11;
 
+    /// <summary>
+    /// From this version on, every destructive command takes a condition, and a condition can cover an object's
+    /// contents.
+    /// </summary>
+    public const int BindsConfirmations = 12;
+
     /// <summary>The newest version that this program understands.</summary>
-    public static int Newest => Math.Max(SurvivesWrongClocks, StateFormats.Commands.Newest);
+    public static int Newest => Math.Max(BindsConfirmations, StateFormats.Commands.Newest);
 
     /// <summary>The version that the cluster writes.</summary>
     public int Version { get; private set; } = 1;

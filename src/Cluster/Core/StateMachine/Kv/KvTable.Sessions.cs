@@ -23,6 +23,9 @@ public sealed partial class KvTable
         }
     }
 
+    /// <summary>The keys that end with a session, in order.</summary>
+    internal IEnumerable<string> KeysOf(long session) => _ofSessions.GetValueOrDefault(session) ?? [];
+
     private void Join(long? owner, string key)
     {
         if (owner is { } session)

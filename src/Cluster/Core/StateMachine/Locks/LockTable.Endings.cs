@@ -116,6 +116,13 @@ public sealed partial class LockTable
         }
     }
 
+    /// <summary>The names of the locks that are held in a session, in order.</summary>
+    internal IEnumerable<string> HeldIn(long session) => _bySession
+        .GetViewBetween((session, "", ""), (session + 1, "", ""))
+        .Where(bound => Get(bound.Lock)?.HoldOf(bound.Owner)?.Session == session)
+        .Select(bound => bound.Lock)
+        .Distinct();
+
     /// <summary>Releases what a session held and ends what it waited for.</summary>
     internal override void EndSession(long session, in ApplyContext context)
     {

@@ -3,31 +3,52 @@ namespace Quorate.Core.StateMachine.Queues;
 /// <summary>What an operator may do with messages.</summary>
 public sealed partial class MessageQueue
 {
+    /// <summary>The messages that a command would purge or move. The queue must not change meanwhile.</summary>
+    public IEnumerable<QueueMessage> Select(QueueBulkCommand command)
+    {
+        var state = command.Source;
+        var limit = Math.Min(command.Max ?? MaxMoved, MaxMoved);
+        var messages = Browse(state);
+        if (command.Chosen is { } ids)
+        {
+            messages = ids.Distinct().Take(limit).Select(id => Find(state, id)).OfType<QueueMessage>();
+        }
+
+        if (command.AsOf is { } bound)
+        {
+            messages = messages.Where(bound.Includes);
+        }
+
+        return command is QueuePurge { Max: null } ? messages : messages.Take(limit);
+    }
+
+    /// <summary>The number of messages that remain in the command's state if it takes this many.</summary>
+    public long RemainingAfter(QueueBulkCommand command, long count) => CountOf(command.Source) - count;
+
     internal QueueResult Apply(QueuePurge purge)
     {
-        var count = CountOf(purge.State);
-        if (purge.Max is { } max && max < count)
+        var state = purge.State;
+        var before = CountOf(state);
+        if (purge.Max < before || (purge.AsOf is not null && state == MessageState.InFlight))
         {
-            var some = Browse(purge.State).Take(Math.Min(max, MaxMoved)).ToList();
-            foreach (var message in some)
+            foreach (var message in Select(purge).ToList())
             {
-                Remove(purge.State, message);
+                Remove(state, message);
             }
-
-            count = some.Count;
         }
         else
         {
-            Clear(purge.State);
+            ClearUpTo(state, purge.AsOf);
         }
 
+        var count = before - CountOf(state);
         _counters = _counters with { Purged = _counters.Purged + count };
-        return new QueueResult.Purged(count, CountOf(purge.State));
+        return new QueueResult.Purged(count, CountOf(state));
     }
 
     internal QueueResult Apply(QueueRedrive redrive, in ApplyContext context)
     {
-        var chosen = Choose(MessageState.Dead, redrive.Ids, redrive.Max);
+        var chosen = Select(redrive).ToList();
         foreach (var message in chosen)
         {
             Take(MessageState.Dead, message);
@@ -40,7 +61,7 @@ public sealed partial class MessageQueue
 
     internal QueueResult Apply(QueueRequeue requeue, in ApplyContext context)
     {
-        var chosen = Choose(requeue.From, requeue.Ids, requeue.Max);
+        var chosen = Select(requeue).ToList();
         foreach (var message in chosen)
         {
             Remove(requeue.From, message);
@@ -51,12 +72,20 @@ public sealed partial class MessageQueue
         return new QueueResult.Moved(chosen.Count, CountOf(requeue.From));
     }
 
-    private List<QueueMessage> Choose(MessageState state, IReadOnlyList<long>? ids, int? max)
+    /// <summary>Few messages arrive after a preview, so putting those back is cheaper than removing the others.</summary>
+    private void ClearUpTo(MessageState state, MessageBound? asOf)
     {
-        var limit = Math.Min(max ?? MaxMoved, MaxMoved);
-        return ids is null
-            ? [.. Browse(state).Take(limit)]
-            : [.. ids.Distinct().Take(limit).Select(id => ById(state).TryGet(id, out var message) ? message : null).OfType<QueueMessage>()];
+        List<QueueMessage> later = [];
+        if (asOf is { } bound)
+        {
+            later.AddRange(Browse(state).Where(message => !bound.Includes(message)));
+        }
+
+        Clear(state);
+        foreach (var message in later)
+        {
+            Put(state, message);
+        }
     }
 
     private void Remove(MessageState state, QueueMessage message)

@@ -24,15 +24,44 @@ public abstract record QueueCommand(string Name) : Command
         .On(footprint.State.Queues, Name).Range(receipts.Count, 1, MaxItems, "receipts")
         .Each(footprint.State.Queues.Get(Name)?.Current(receipts) ?? [], 0, MaxItems, "receipts", message => footprint
             .Owns(ItemKind.Delivery, number: message.Id).Changes(ItemKind.Message, number: message.Id));
+}
 
-    private protected Footprint Moves(Footprint footprint, MessageState from, IReadOnlyList<long>? ids, int? max)
+/// <summary>An operator's command about the messages of one state.</summary>
+public abstract record QueueBulkCommand(string Name, int? Max) : QueueCommand(Name)
+{
+    /// <summary>Leaves out the messages that arrived after a preview. Null: none is left out.</summary>
+    public MessageBound? AsOf { get; init; }
+
+    internal abstract MessageState Source { get; }
+
+    /// <summary>Null: the messages in their order.</summary>
+    internal virtual IReadOnlyList<long>? Chosen => null;
+
+    internal override void Declare(Footprint footprint)
     {
-        footprint.Writes(footprint.State.Queues, Name).Range(ids?.Count, 1, MaxItems, "ids").Range(max, 1, MessageQueue.MaxMoved, "max");
-        footprint.Work += StateSize.Item * Math.Min(footprint.State.Queues.Get(Name)?.CountOf(from) ?? 0, ids?.Count ?? max ?? MessageQueue.MaxMoved);
-        _ = ids is null ? footprint.Empties() : footprint;
-        return from != MessageState.InFlight ? footprint
-            : ids is null ? footprint.Clears()
-            : footprint.Each(ids, 1, MaxItems, "ids", id => footprint.Owns(ItemKind.Delivery, number: id));
+        var ids = Chosen;
+        var count = footprint.State.Queues.Get(Name)?.CountOf(Source) ?? 0;
+        footprint.Writes(footprint.State.Queues, Name)
+            .Range(ids?.Count, 1, MaxItems, "ids").Range(Max, 1, MessageQueue.MaxMoved, "max");
+        footprint.Work += StateSize.Item * Math.Min(count, ids?.Count ?? Max ?? MessageQueue.MaxMoved);
+        if (ids is null)
+        {
+            footprint.Empties();
+        }
+
+        if (Source != MessageState.InFlight)
+        {
+            return;
+        }
+
+        if (ids is null)
+        {
+            footprint.Clears();
+        }
+        else
+        {
+            footprint.Each(ids, 1, MaxItems, "ids", id => footprint.Owns(ItemKind.Delivery, number: id));
+        }
     }
 }
 
@@ -160,24 +189,29 @@ public sealed record QueueExtend(string Name, IReadOnlyList<Receipt> Receipts, l
 
 /// <summary>Removes messages for good: the next to be delivered, or the oldest, first.</summary>
 /// <param name="Max">At most <see cref="MessageQueue.MaxMoved"/>; null: all, however many.</param>
-public sealed record QueuePurge(string Name, MessageState State, int? Max) : QueueCommand(Name)
+public sealed record QueuePurge(string Name, MessageState State, int? Max) : QueueBulkCommand(Name, Max)
 {
-    internal override void Declare(Footprint footprint) => Moves(footprint, State, ids: null, Max);
+    internal override MessageState Source => State;
 }
 
 /// <summary>Makes dead messages ready again, with no deliveries counted, at the end of their priorities.</summary>
 /// <param name="Ids">Which; null: the oldest.</param>
 /// <param name="Max">At most, and never more than <see cref="MessageQueue.MaxMoved"/> in one command.</param>
-public sealed record QueueRedrive(string Name, IReadOnlyList<long>? Ids, int? Max) : QueueCommand(Name)
+public sealed record QueueRedrive(string Name, IReadOnlyList<long>? Ids, int? Max) : QueueBulkCommand(Name, Max)
 {
-    internal override void Declare(Footprint footprint) => Moves(footprint, MessageState.Dead, Ids, Max);
+    internal override MessageState Source => MessageState.Dead;
+
+    internal override IReadOnlyList<long>? Chosen => Ids;
 }
 
 /// <summary>Makes delayed or in-flight messages ready now. A consumer that has one loses it: its receipt is void.</summary>
 /// <param name="From"><see cref="MessageState.Delayed"/> or <see cref="MessageState.InFlight"/>.</param>
 /// <param name="Ids">Which; null: the oldest.</param>
 /// <param name="Max">As in <see cref="QueueRedrive"/>.</param>
-public sealed record QueueRequeue(string Name, MessageState From, IReadOnlyList<long>? Ids, int? Max) : QueueCommand(Name)
+public sealed record QueueRequeue(string Name, MessageState From, IReadOnlyList<long>? Ids, int? Max)
+    : QueueBulkCommand(Name, Max)
 {
-    internal override void Declare(Footprint footprint) => Moves(footprint, From, Ids, Max);
+    internal override MessageState Source => From;
+
+    internal override IReadOnlyList<long>? Chosen => Ids;
 }

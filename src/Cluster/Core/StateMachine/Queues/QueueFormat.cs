@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Queues;
 
 /// <summary>The bytes of commands and results about queues, and of what they have in common with snapshots. Never reuse a tag.</summary>
@@ -24,19 +26,13 @@ internal static class QueueFormat
                 67,
                 (ref reader) => new QueueExtend(reader.String(), reader.List(ReadReceipt), reader.OptionalInt64()),
                 (writer, extend) => writer.String(extend.Name).List(extend.Receipts, Write).OptionalInt64(extend.VisibilityMs))
-            .Add(
-                68,
-                (ref reader) => new QueuePurge(reader.String(), reader.OneOf<MessageState>(), (int?)reader.OptionalInt64()),
-                (writer, purge) => writer.String(purge.Name).Byte((byte)purge.State).OptionalInt64(purge.Max))
-            .Add(
-                69,
-                (ref reader) => new QueueRedrive(reader.String(), ReadIds(ref reader), (int?)reader.OptionalInt64()),
-                (writer, redrive) => writer.String(redrive.Name).Optional(redrive.Ids, WriteIds).OptionalInt64(redrive.Max))
-            .Add(
-                70,
-                (ref reader) => new QueueRequeue(reader.String(), ReadSource(ref reader), ReadIds(ref reader), (int?)reader.OptionalInt64()),
-                (writer, requeue) => writer.String(requeue.Name).Byte((byte)requeue.From).Optional(requeue.Ids, WriteIds).OptionalInt64(requeue.Max))
+            .Add<QueuePurge>(68, ReadPurge, WritePurge)
+            .Add<QueueRedrive>(69, ReadRedrive, WriteRedrive)
+            .Add<QueueRequeue>(70, ReadRequeue, WriteRequeue)
             .Add(71, (ref reader) => new QueueGiveBack(reader.String(), reader.List(ReadReceipt)), (writer, back) => writer.String(back.Name).List(back.Receipts, Write));
+        AddBounded<QueuePurge>(commands, 72, ReadPurge, WritePurge);
+        AddBounded<QueueRedrive>(commands, 73, ReadRedrive, WriteRedrive);
+        AddBounded<QueueRequeue>(commands, 74, ReadRequeue, WriteRequeue);
         results
             .Add(60, (ref _) => new QueueResult.NotFound())
             .Add(61, (ref reader) => new QueueResult.Configured(reader.Bool()), (writer, configured) => writer.Bool(configured.Created))
@@ -139,4 +135,38 @@ internal static class QueueFormat
     private static void WriteHeader(ByteWriter writer, KeyValuePair<string, string> header) => writer.String(header.Key).String(header.Value);
 
     private static KeyValuePair<string, string> ReadHeader(ref ByteReader reader) => new(reader.String(), reader.String());
+
+    /// <summary>The form with <see cref="QueueBulkCommand.AsOf"/>, which follows the bytes of the plain form.</summary>
+    private static void AddBounded<T>(TaggedFormat<Command> commands, byte tag, Reader<T> read, Action<ByteWriter, T> write)
+        where T : QueueBulkCommand
+    {
+        commands.Add<T>(
+            tag,
+            (ref reader) => read(ref reader) with { AsOf = new MessageBound(reader.VarInt(), reader.Time()) },
+            (writer, command) =>
+            {
+                write(writer, command);
+                writer.VarInt(command.AsOf!.Value.LastId).Time(command.AsOf.Value.LastSince);
+            },
+            when: command => command.AsOf is not null,
+            since: FormatTable.BindsConfirmations);
+    }
+
+    private static QueuePurge ReadPurge(ref ByteReader reader) =>
+        new(reader.String(), reader.OneOf<MessageState>(), (int?)reader.OptionalInt64());
+
+    private static void WritePurge(ByteWriter writer, QueuePurge purge) =>
+        writer.String(purge.Name).Byte((byte)purge.State).OptionalInt64(purge.Max);
+
+    private static QueueRedrive ReadRedrive(ref ByteReader reader) =>
+        new(reader.String(), ReadIds(ref reader), (int?)reader.OptionalInt64());
+
+    private static void WriteRedrive(ByteWriter writer, QueueRedrive redrive) =>
+        writer.String(redrive.Name).Optional(redrive.Ids, WriteIds).OptionalInt64(redrive.Max);
+
+    private static QueueRequeue ReadRequeue(ref ByteReader reader) =>
+        new(reader.String(), ReadSource(ref reader), ReadIds(ref reader), (int?)reader.OptionalInt64());
+
+    private static void WriteRequeue(ByteWriter writer, QueueRequeue requeue) =>
+        writer.String(requeue.Name).Byte((byte)requeue.From).Optional(requeue.Ids, WriteIds).OptionalInt64(requeue.Max);
 }

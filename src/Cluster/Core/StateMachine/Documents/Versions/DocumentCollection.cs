@@ -35,6 +35,9 @@ public sealed class DocumentCollection
     /// <summary>Documents that can be read.</summary>
     public int Count => _documents.Count;
 
+    /// <summary>The sequence number of the newest change among the documents; 0 if none has one.</summary>
+    internal long LastSequence => _bySequence.Count == 0 ? 0 : _bySequence.Last.Key;
+
     /// <summary>Bytes of all values that can be read.</summary>
     public long Bytes { get; private set; }
 
