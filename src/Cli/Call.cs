@@ -38,6 +38,9 @@ internal sealed class Call(ParseResult parsed, Signals signals)
 
     public Signals Signals => signals;
 
+    /// <summary>The client, whose write is conditional if the option is given.</summary>
+    public QuorateClient ClientIf(Option<long?> revision) => Get(revision) is { } given ? Client.IfMatch(given) : Client;
+
     public CancellationToken Stop => signals.Stop;
 
     /// <summary>A reason is often a commit message, but a header has only one line.</summary>

@@ -36,6 +36,8 @@ internal static class LedgerCommands
         "--area", "Meter only keys, queues, documents or events. Repeatable. Default for a new meter: all four.");
     private static readonly Option<string> Interval = Flag<string>("--interval", "The length of a time bucket. Default: hour.")
         .AcceptOnlyFromAmong(SpendIntervals.Minute, SpendIntervals.Hour, SpendIntervals.Day);
+    private static readonly Option<long?> IfAccount = IfRevisionOf("account");
+    private static readonly Option<long?> IfMeter = IfRevisionOf("meter");
 
     public static Command Create() => new("ledger", "Ledger accounts, transfers and meters.")
     {
@@ -46,8 +48,8 @@ internal static class LedgerCommands
         new Command("show", "Shows an account with its balance and pending amounts.") { Account }
             .Runs(async call => PrintAccount(call, await call.Client.GetLedgerAccountAsync(call.Get(Account), call.Stop))),
         new Command("list", "Lists accounts.") { Prefix }.Runs(ListAsync),
-        new Command("delete", "Deletes an account that has balance 0.") { Account }
-            .Runs(async call => PrintDeleted(call, await call.Client.DeleteLedgerAccountAsync(call.Get(Account), call.Reason, call.Stop))),
+        new Command("delete", "Deletes an account that has balance 0.") { Account, IfAccount }.Runs(async call => PrintDeleted(
+            call, await call.ClientIf(IfAccount).DeleteLedgerAccountAsync(call.Get(Account), call.Reason, call.Stop))),
         new Command("transfer", "Moves or reserves an amount, and prints the transfer's id.") { From, To, Amount, Id, Pending, Ttl, Memo }
             .Writes(TransferAsync),
         new Command("link", "Applies several transfers, either all or none.") { Source }.Writes(LinkAsync),
@@ -65,8 +67,8 @@ internal static class LedgerCommands
             new Command("put", "Creates a meter. If it exists, changes only the settings that are given.") { Metered, From, Payee, Price, Areas }
                 .Runs(PutMeterAsync),
             new Command("list", "Lists meters with their totals.") { Prefix }.Runs(ListMetersAsync),
-            new Command("delete", "Deletes a meter.") { Metered }
-                .Runs(async call => PrintDeleted(call, await call.Client.DeleteLedgerMeterAsync(call.Get(Metered), call.Reason, call.Stop))),
+            new Command("delete", "Deletes a meter.") { Metered, IfMeter }.Runs(async call => PrintDeleted(
+                call, await call.ClientIf(IfMeter).DeleteLedgerMeterAsync(call.Get(Metered), call.Reason, call.Stop))),
         },
     };
 

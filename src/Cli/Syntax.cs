@@ -58,6 +58,10 @@ internal static class Syntax
 
     public static Option<T> Flag<T>(string name, string description) => new(name) { Description = description };
 
+    /// <summary>The condition of a destructive command. See <see cref="Call.ClientIf"/>.</summary>
+    public static Option<long?> IfRevisionOf(string what) =>
+        Flag<long?>("--if-revision", $"Proceed only if the {what} has this revision, as '-o json' prints it.");
+
     public static Option<TimeSpan?> Duration(string name, string description) => new(name)
     {
         Description = description,

@@ -24,18 +24,21 @@ internal static class WorkflowCommands
     private static readonly Option<bool> Definitions = Flag<bool>("--definitions", "List the definitions instead of the runs.");
     private static readonly Option<string> Status = Flag<string>("--status", "List only runs with this status.").AcceptOnlyFromAmong(
         RunStatuses.Running, RunStatuses.Compensating, RunStatuses.Completed, RunStatuses.Failed, RunStatuses.Cancelled, RunStatuses.Stuck);
+    private static readonly Option<long?> IfDefinition = IfRevisionOf("definition");
+    private static readonly Option<long?> IfRun = IfRevisionOf("run");
 
     public static Command Create() => new("workflow", "Workflow definitions, runs and task queues.")
     {
-        new Command("put", "Creates or updates a definition. Existing runs keep their version.") { Name, Source, DryRun }.Runs(PutAsync),
+        new Command("put", "Creates or updates a definition. Existing runs keep their version.") { Name, Source, DryRun, IfDefinition }
+            .Runs(PutAsync),
         new Command("start", "Starts a run, and prints its id.") { Name, Input, Id, AsString, Proposals, Wait }.Runs(StartAsync),
         new Command("list", "Lists runs or definitions.") { Prefix, Status, Definitions }.Runs(ListAsync),
         new Command("show", "Shows a definition, or a run and its steps.") { Name, OptionalRun }.Runs(ShowAsync),
         new Command("signal", "Sends a signal to a step of a run.") { Name, Run, Step, Payload, AsString }.Runs(SignalAsync),
-        new Command("cancel", "Cancels a run and starts its compensations.") { Name, Run }
-            .Runs(async call => Print(call, await call.Client.CancelRunAsync(call.Get(Name), call.Get(Run), call.Reason, call.Stop))),
-        new Command("resume", "Retries the failed step or compensation of a run.") { Name, Run }
-            .Runs(async call => Print(call, await call.Client.ResumeRunAsync(call.Get(Name), call.Get(Run), call.Reason, call.Stop))),
+        new Command("cancel", "Cancels a run and starts its compensations.") { Name, Run, IfRun }.Runs(async call => Print(
+            call, await call.ClientIf(IfRun).CancelRunAsync(call.Get(Name), call.Get(Run), call.Reason, call.Stop))),
+        new Command("resume", "Retries the failed step or compensation of a run.") { Name, Run, IfRun }.Runs(async call => Print(
+            call, await call.ClientIf(IfRun).ResumeRunAsync(call.Get(Name), call.Get(Run), call.Reason, call.Stop))),
         new Command("queues", "Lists task queues with their workers, backlog and oldest task.") { Prefix }.Runs(QueuesAsync),
     };
 
@@ -46,10 +49,11 @@ internal static class WorkflowCommands
             throw new ExitException(Exit.Usage, """The definition must be one JSON object, such as {"steps":[{"name":"charge"}]}.""");
         }
 
-        // 'show -o json' prints these two members, which strict handling would reject.
-        var members = definition.EnumerateObject().Where(member => member.Name is not ("name" or "version"));
+        // 'show -o json' prints these members, which strict handling would reject.
+        var members = definition.EnumerateObject().Where(member => member.Name is not ("name" or "version" or "revision"));
         var request = JsonElement.Parse($"{{{string.Join(',', members)}}}");
-        var stored = await call.Client.PutWrittenWorkflowAsync(call.Get(Name), request, call.Get(DryRun), call.Reason, call.Stop);
+        var stored = await call.ClientIf(IfDefinition)
+            .PutWrittenWorkflowAsync(call.Get(Name), request, call.Get(DryRun), call.Reason, call.Stop);
         call.Print(stored, call.Get(DryRun) ? "The definition is valid." : $"Version {stored.Version}.");
     }
 

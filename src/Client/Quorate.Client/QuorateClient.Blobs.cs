@@ -55,4 +55,12 @@ public sealed partial class QuorateClient
     /// <exception cref="QuorateException"><c>upload_not_found</c>.</exception>
     public Task AbortBlobUploadAsync(string id, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync(Request(HttpMethod.Delete, Routes.BlobUpload(id), reason: reason), cancellation);
+
+    /// <summary>Aborts one upload, and not a later upload of the same blob.</summary>
+    internal Task AbortBlobUploadAsync(BlobUploadView upload, string? reason)
+    {
+        var request = Request(HttpMethod.Delete, Routes.BlobUpload(upload.Id), reason: reason);
+        request.Headers.Add(Headers.UploadId, Text(upload.Upload));
+        return SendAsync(request, CancellationToken.None);
+    }
 }

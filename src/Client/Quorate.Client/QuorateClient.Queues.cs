@@ -68,4 +68,19 @@ public sealed partial class QuorateClient
     /// <summary>Makes delayed or in-flight messages ready now.</summary>
     public Task<MoveResponse> RequeueAsync(string name, RequeueRequest request, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<MoveResponse>(Request(HttpMethod.Post, $"{Routes.Queue(name)}/requeue", request, reason), cancellation);
+
+    /// <summary>Counts the messages of a purge. Pass the response's <c>AsOf</c> to purge only those.</summary>
+    public Task<PurgeResponse> PreviewPurgeAsync(
+        string name, PurgeRequest request, CancellationToken cancellation = default) =>
+        PostAsync<PurgeResponse>($"{Routes.Queue(name)}/purge?dryRun=true", request, cancellation);
+
+    /// <summary>Counts the messages of a redrive. Pass the response's <c>AsOf</c> to redrive only those.</summary>
+    public Task<MoveResponse> PreviewRedriveAsync(
+        string name, RedriveRequest request, CancellationToken cancellation = default) =>
+        PostAsync<MoveResponse>($"{Routes.Queue(name)}/redrive?dryRun=true", request, cancellation);
+
+    /// <summary>Counts the messages of a requeue. Pass the response's <c>AsOf</c> to requeue only those.</summary>
+    public Task<MoveResponse> PreviewRequeueAsync(
+        string name, RequeueRequest request, CancellationToken cancellation = default) =>
+        PostAsync<MoveResponse>($"{Routes.Queue(name)}/requeue?dryRun=true", request, cancellation);
 }

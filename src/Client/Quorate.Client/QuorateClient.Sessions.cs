@@ -16,6 +16,10 @@ public sealed partial class QuorateClient
         int? limit = null, string? cursor = null, string? search = null, string? sort = null, int? offset = null, CancellationToken cancellation = default) =>
         ListAsync<SessionView>(Routes.Sessions, null, limit, cursor, cancellation, search, sort, offset);
 
+    /// <summary>Returns an open session, with what ends when it is closed.</summary>
+    public Task<SessionView> GetSessionAsync(string id, CancellationToken cancellation = default) =>
+        GetAsync<SessionView>(Routes.Session(id), cancellation);
+
     /// <exception cref="QuorateException"><c>session_not_found</c> when it has ended; what it held is gone.</exception>
     public Task<SessionView> KeepSessionAliveAsync(string id, CancellationToken cancellation = default) =>
         PostAsync<SessionView>($"{Routes.Session(id)}/keepalive", null, cancellation);

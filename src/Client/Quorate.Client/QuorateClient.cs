@@ -20,7 +20,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     private const int MaxErrorBodyChars = 512;
 
     private LockFence? _fence;
-    private long? _ifMatch;
+    private string? _ifMatch;
     private Action<Exception>? _onError;
 
     /// <summary>Locks as handles that renew themselves.</summary>
@@ -43,9 +43,12 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     /// Use it for one write, with the <c>Revision</c> of an account, a role, a queue or a similar object. The write
     /// throws <see cref="QuorateException"/> with <c>revision_mismatch</c> if the object has changed.
     /// </remarks>
-    public QuorateClient IfMatch(long revision) => Copy(copy => copy._ifMatch = revision);
+    public QuorateClient IfMatch(long revision) => IfMatch(revision.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Sends a write with <see cref="IfMatch"/>, if the gateway supports that for its object.</summary>
+    /// <summary>For objects whose revision is a string, such as documents and blobs.</summary>
+    internal QuorateClient IfMatch(string tag) => Copy(copy => copy._ifMatch = tag);
+
+    /// <summary>Sends a write with <see cref="IfMatch(long)"/>, if the gateway supports that for its object.</summary>
     /// <param name="revision">Null if the gateway reported none. That of a new object is 0.</param>
     internal async Task WriteIfMatchAsync(long? revision, Func<QuorateClient, Task> write)
     {
@@ -155,7 +158,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
         if (request.Method != HttpMethod.Get && _ifMatch is not null
             && !request.Headers.NonValidated.Contains("If-Match"))
         {
-            AddIfMatch(request, _ifMatch);
+            request.Headers.TryAddWithoutValidation("If-Match", _ifMatch);
         }
 
         if (_onReceipt is not null && request.Method != HttpMethod.Get)

@@ -28,13 +28,10 @@ internal static class MotionWrites
         }
 
         // The members must not vote on a change that is already known to fail.
-        if (command is ConditionalChange conditional)
+        if (command is ConditionalChange conditional
+            && cluster.Peek(state => conditional.Compare(state, state.Formats.Version)) is { } differs)
         {
-            var current = cluster.Peek(state => DefinitionRevision.Of(state, conditional.Change));
-            if (!DefinitionRevision.Matches(conditional.Expected, current))
-            {
-                return new RevisionDiffers(current);
-            }
+            return differs;
         }
 
         // A fence would not be checked when a later vote applies the command.

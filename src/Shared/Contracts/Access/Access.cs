@@ -215,6 +215,16 @@ public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bo
     /// <summary>The value for <c>If-Match</c> in a change or a deletion. A built-in role has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
+
+    /// <summary>The number of accounts that have the role. Only the list of roles has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Accounts { get; init; }
+
+    /// <summary>
+    /// The value for <c>If-Match</c> in a deletion that must fail if the accounts with this role have changed since.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ContentRevision { get; init; }
 }
 
 /// <param name="Grants">The role's permissions. Grants are additive; anything that no grant allows is denied.</param>
@@ -233,6 +243,13 @@ public sealed record AccountView(
     /// <summary>The value for <c>If-Match</c> in a change or a deletion. It covers the roles.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
+
+    /// <summary>
+    /// The value for <c>If-Match</c> in a deletion of the account or its password that must fail if a credential has
+    /// changed since.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ContentRevision { get; init; }
 }
 
 /// <param name="Id">The passkey's public identifier. The secret stays on the owner's device.</param>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -17,7 +19,12 @@ public static partial class AccessAreas
 /// <param name="Missing">The number of parties still required for the next round. Equals <c>parties</c> while none is waiting.</param>
 /// <param name="Waiting">The parties waiting for the next round, in arrival order.</param>
 /// <param name="Inside">The parties that have not yet left an earlier round. Missing parties are likely to be among them.</param>
-public sealed record BarrierView(string Name, int Parties, int Missing, IReadOnlyList<BarrierMember> Waiting, IReadOnlyList<BarrierMember> Inside) : RegionalItem;
+public sealed record BarrierView(string Name, int Parties, int Missing, IReadOnlyList<BarrierMember> Waiting, IReadOnlyList<BarrierMember> Inside) : RegionalItem
+{
+    /// <summary>The value for <c>If-Match</c> when the barrier is broken or deleted. It covers the parties.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <param name="Generation">The number of the party's round; null while the party is waiting.</param>
 /// <param name="Since">When the party began waiting or passed the barrier.</param>

@@ -31,6 +31,10 @@ public sealed record CollectionView(
     /// <summary>The value for <c>If-Match</c> in a change or a deletion. It does not cover the documents.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
+
+    /// <summary>The value for <c>If-Match</c> in a deletion that must fail if a document has changed since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ContentRevision { get; init; }
 }
 
 /// <param name="Documents">The number of documents deleted.</param>

@@ -104,7 +104,12 @@ public sealed record LedgerSpendBucket(DateTimeOffset At, long Amount);
 /// <param name="Bytes">The bytes charged since the meter was created.</param>
 /// <param name="Charged">The amount charged since the meter was created.</param>
 public sealed record LedgerMeterView(
-    string Prefix, string Account, string To, long PricePerByte, IReadOnlyList<string> Areas, long Bytes, long Charged) : RegionalItem;
+    string Prefix, string Account, string To, long PricePerByte, IReadOnlyList<string> Areas, long Bytes, long Charged) : RegionalItem
+{
+    /// <summary>The value for <c>If-Match</c> in a change or a deletion. It does not cover the totals.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <param name="Account">The account that pays.</param>
 /// <param name="To">The account that receives the charges. Required, except with proof of stake: by default, the members share them by weight.</param>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -81,25 +82,56 @@ public sealed record ExtendResponse(int Count, DateTimeOffset VisibleAt, IReadOn
 /// <param name="State">One of <see cref="MessageStates"/>: the state of the messages to delete.</param>
 /// <param name="Max">The maximum number of messages to delete, in queue order: 1 to 100,000. Null: all.</param>
 /// <example>{ "state": "dead", "max": 100 }</example>
-public sealed record PurgeRequest(string State, int? Max = null);
+public sealed record PurgeRequest(string State, int? Max = null)
+{
+    /// <summary>
+    /// The <c>asOf</c> of a dry run. Messages that have entered the state since that dry run are left alone.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AsOf { get; init; }
+}
 
 /// <param name="Remaining">Messages left in that state.</param>
-public sealed record PurgeResponse(long Purged, long Remaining);
+public sealed record PurgeResponse(long Purged, long Remaining)
+{
+    /// <summary>Only in a dry run. Send it in the request to affect only the messages that were counted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AsOf { get; init; }
+}
 
 /// <param name="Ids">The ids of 1 to 1,000 dead letters. Null: the oldest dead letters.</param>
 /// <param name="Max">The maximum number of messages to move: 1 to 100,000. One request never moves more than 100,000.</param>
 /// <example>{ "max": 100 }</example>
-public sealed record RedriveRequest(IReadOnlyList<long>? Ids = null, int? Max = null);
+public sealed record RedriveRequest(IReadOnlyList<long>? Ids = null, int? Max = null)
+{
+    /// <summary>
+    /// The <c>asOf</c> of a dry run. Messages that have entered the state since that dry run are left alone.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AsOf { get; init; }
+}
 
 /// <param name="State">One of <c>delayed</c>, <c>inflight</c>: the state of the messages to requeue. Receipts of in-flight messages become invalid.</param>
 /// <param name="Ids">The ids of 1 to 1,000 messages. Null: the oldest messages.</param>
 /// <param name="Max">The maximum number of messages to move: 1 to 100,000. One request never moves more than 100,000.</param>
 /// <example>{ "state": "delayed", "max": 100 }</example>
-public sealed record RequeueRequest(string State, IReadOnlyList<long>? Ids = null, int? Max = null);
+public sealed record RequeueRequest(string State, IReadOnlyList<long>? Ids = null, int? Max = null)
+{
+    /// <summary>
+    /// The <c>asOf</c> of a dry run. Messages that have entered the state since that dry run are left alone.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AsOf { get; init; }
+}
 
 /// <param name="Moved">The number of messages that are ready again.</param>
 /// <param name="Remaining">The number of messages left in the source state.</param>
-public sealed record MoveResponse(int Moved, long Remaining);
+public sealed record MoveResponse(int Moved, long Remaining)
+{
+    /// <summary>Only in a dry run. Send it in the request to affect only the messages that were counted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AsOf { get; init; }
+}
 
 /// <summary>A message as seen without consuming it.</summary>
 /// <param name="State">One of <see cref="MessageStates"/>.</param>

@@ -114,6 +114,10 @@ public sealed record QueueView(
     /// <summary>The trend of the ready messages, without its history. Only the live topic has it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowTrend? Trend { get; init; }
+
+    /// <summary>The value for <c>If-Match</c> in a deletion that must fail if a message has been enqueued since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ContentRevision { get; init; }
 }
 
 /// <summary>Cumulative counters since the queue was created.</summary>

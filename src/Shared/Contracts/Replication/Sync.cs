@@ -73,6 +73,10 @@ public sealed record FollowerView(
     public bool IsAtLeast { get; init; }
 
     internal Estimate TimeLag => new(LagSeconds, IsAtLeast);
+
+    /// <summary>The value for <c>If-Match</c> in a removal. It changes when the replica makes progress.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
 }
 
 /// <param name="Chunks">The SHA-256 of each chunk to check, as 64 hexadecimal digits. At most 1,000 chunks.</param>

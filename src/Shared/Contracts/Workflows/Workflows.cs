@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -73,7 +75,14 @@ public sealed record WorkflowDefinition(IReadOnlyList<StepDefinition> Steps, lon
 
 /// <param name="Version">The version of the definition, starting at 1.</param>
 /// <param name="Steps">The steps with defaults applied, in dependency order.</param>
-public sealed record WorkflowView(string Name, long Version, IReadOnlyList<StepDefinition> Steps, long? TimeoutMs, long KeepMs) : RegionalItem;
+public sealed record WorkflowView(string Name, long Version, IReadOnlyList<StepDefinition> Steps, long? TimeoutMs, long KeepMs) : RegionalItem
+{
+    /// <summary>
+    /// The value for <c>If-Match</c> in a change or a deletion. In a dry run, that of the stored definition, or 0.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Revision { get; init; }
+}
 
 /// <param name="Definitions">The definitions that changed (delta), or all definitions (snapshot).</param>
 /// <param name="Runs">The runs that changed (delta), or the first runs (snapshot). A snapshot has at most 100 definitions and runs together.</param>

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Definitions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Gateway.Hosting;
@@ -6,8 +7,8 @@ using Quorate.Gateway.Hosting;
 namespace Quorate.Gateway.Api;
 
 /// <summary>
-/// Writes a definition, such as an account, a queue or an alert rule, under the request's <see cref="Precondition"/>.
-/// The command is a <see cref="GatewayRecordPut"/>, or one that <see cref="DefinitionRevision.Covers"/> accepts.
+/// Changes an object, such as an account, a lock or an alert rule, under the request's <see cref="Precondition"/>.
+/// The command is a <see cref="GatewayRecordPut"/>, or one that a <see cref="ConditionalChange"/> can contain.
 /// </summary>
 internal static class DefinitionWrites
 {
@@ -18,6 +19,11 @@ internal static class DefinitionWrites
         where T : class => Execute.By(
             (cluster, headers, context) => precondition.ExecuteAsync(command, target ?? cluster, headers, context),
             (TResult done, LeaseCalendar _) => view(done));
+
+    /// <summary>The function that sends a command under the precondition, for <see cref="Execute"/>.</summary>
+    public static Func<ClusterClient, WriteHeaders, HttpContext, Task<CommandResult>> Sends(
+        this Precondition precondition, Command command) =>
+        (cluster, headers, context) => precondition.ExecuteAsync(command, cluster, headers, context);
 
     /// <summary>The response of a dry run, which fails as the write would. The mirror must have caught up.</summary>
     public static Execute<T> DryRun<T>(
@@ -47,21 +53,19 @@ internal static class DefinitionWrites
             return await cluster.ExecuteAsync(command, headers, context);
         }
 
-        var current = await cluster.ReadAsync(state => DefinitionRevision.Of(state, command), context.RequestAborted);
-        if (cluster.Peek(state => state.Formats.Version) >= ConditionalChange.FirstFormat)
+        var conditional = new ConditionalChange(expected, command);
+        var (isSupported, differs) = await cluster.ReadAsync(
+            state => (conditional.IsSupported(state), conditional.Compare(state, FormatTable.Newest)),
+            context.RequestAborted);
+        if (isSupported)
         {
             // The log decides, so that a retry of a write that has succeeded gets its first response.
-            return await cluster.ExecuteAsync(new ConditionalChange(expected, command), headers, context);
+            return await cluster.ExecuteAsync(conditional, headers, context);
         }
 
         // Until an upgrade is finalized, the log cannot compare. Refusing the write would disable the console's
         // dialogs.
-        if (!DefinitionRevision.Matches(expected, current))
-        {
-            return new RevisionDiffers(current);
-        }
-
-        return await cluster.ExecuteAsync(command, headers, context);
+        return differs ?? await cluster.ExecuteAsync(command, headers, context);
     }
 
     /// <summary>The revision that a write has produced; null if another write has already replaced it.</summary>
@@ -98,7 +102,7 @@ internal static class DefinitionWrites
             return state.GatewayRecords.Get(put.Name)?.Revision ?? 0;
         }
 
-        return DefinitionRevision.Of(state, command);
+        return ConditionalChange.RevisionOf(state, command);
     }
 
     /// <summary>A gateway record can be compared in every log format.</summary>

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Blobs;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Sessions;
@@ -82,6 +83,7 @@ internal sealed class Owner(string account, string? provider, Action<string, str
 
     private static Thing[] ThingsOf(Command command) => command switch
     {
+        ConditionalChange conditional => ThingsOf(conditional.Change),
         ISessionBound { Session: { } session } => [Session(session)],
         KvPutInSession put => [Session(put.Session)],
         SessionKeepAlive keepAlive => [Session(keepAlive.Session)],

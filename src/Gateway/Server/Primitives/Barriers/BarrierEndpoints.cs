@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Barriers;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
@@ -33,10 +34,10 @@ internal static class BarrierEndpoints
 
         var named = barriers.MapGroup("/{name}").AcceptsBack(typeof(BarrierMember), typeof(EnterBarrierResponse));
         named.MapQuery("", GetBarrier, NotFound);
-        named.MapCommand(HttpMethods.Delete, "", DeleteBarrier, NotFound);
+        named.MapCommand(HttpMethods.Delete, "", DeleteBarrier, NotFound, ApiProblems.RevisionMismatch);
         named.MapCommand(HttpMethods.Post, "/enter", EnterBarrier, Incomplete, Broken, PartiesMismatch);
         named.MapCommand(HttpMethods.Post, "/leave", LeaveBarrier, NotFound);
-        named.MapCommand(HttpMethods.Post, "/break", BreakBarrier, NotFound);
+        named.MapCommand(HttpMethods.Post, "/break", BreakBarrier, NotFound, ApiProblems.RevisionMismatch);
     }
 
     /// <summary>Lists the barriers that have parties waiting or inside, ordered by name.</summary>
@@ -82,13 +83,16 @@ internal static class BarrierEndpoints
     }
 
     /// <summary>Breaks a barrier: notifies all waiting parties that it will not open. The barrier can be reused immediately.</summary>
-    private static Execute<BreakBarrierResponse> BreakBarrier(SegmentName name) => Break(name.Value, delete: false);
+    private static Execute<BreakBarrierResponse> BreakBarrier(SegmentName name, Precondition precondition) =>
+        Break(name.Value, precondition, delete: false);
 
     /// <summary>Deletes a barrier: breaks it and removes the parties inside. Requests that are waiting for those parties to leave return.</summary>
-    private static Execute<BreakBarrierResponse> DeleteBarrier(SegmentName name) => Break(name.Value, delete: true);
+    private static Execute<BreakBarrierResponse> DeleteBarrier(SegmentName name, Precondition precondition) =>
+        Break(name.Value, precondition, delete: true);
 
-    private static Execute<BreakBarrierResponse> Break(string name, bool delete) =>
-        Execute.Command(new BarrierBreak(name, delete), (BarrierResult.Broken broken) => new BreakBarrierResponse(name, broken.Told));
+    private static Execute<BreakBarrierResponse> Break(string name, Precondition precondition, bool delete) =>
+        precondition.Write(
+            new BarrierBreak(name, delete), (BarrierResult.Broken broken) => new BreakBarrierResponse(name, broken.Told));
 
     /// <exception cref="InvalidArgumentException">A member is not valid.</exception>
     private static BarrierEnter ToCommand(string name, EnterBarrierRequest request)
@@ -109,7 +113,10 @@ internal static class BarrierEndpoints
     {
         var members = barrier.Members.Select(party => new BarrierMember(
             party.Name, party.Generation, Times.Of(party.Since), Times.Of(party.Until, calendar), SessionIds.Text(party.Session))).ToLookup(party => party.Generation is null);
-        return new BarrierView(barrier.Name, barrier.Parties, barrier.Parties - members[true].Count(), [.. members[true]], [.. members[false]]);
+        return new BarrierView(barrier.Name, barrier.Parties, barrier.Parties - members[true].Count(), [.. members[true]], [.. members[false]])
+        {
+            Revision = ObjectRevision.Of(barrier),
+        };
     }
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch

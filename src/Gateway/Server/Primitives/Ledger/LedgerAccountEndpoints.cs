@@ -13,7 +13,10 @@ internal static class LedgerAccountEndpoints
         var named = ledger.MapGroup(Routes.LedgerAccounts + "/{name}");
         named.MapQuery("", GetLedgerAccount, LedgerProblems.AccountNotFound);
         named.MapCommand(HttpMethods.Put, "", PutLedgerAccount, LedgerProblems.AccountInUse);
-        named.MapCommand(HttpMethods.Delete, "", DeleteLedgerAccount, LedgerProblems.AccountInUse).Needs(AccessAreas.Ledger, AccessLevels.Manage);
+        named.MapCommand(
+            HttpMethods.Delete, "", DeleteLedgerAccount, LedgerProblems.AccountInUse,
+            ApiProblems.RevisionMismatch)
+            .Needs(AccessAreas.Ledger, AccessLevels.Manage);
         named.MapQuery("/statement", GetLedgerStatement, LedgerProblems.AccountNotFound);
         named.MapQuery("/pending", ListPendingTransfers, LedgerProblems.AccountNotFound);
         named.MapQuery("/spend", GetLedgerSpend, LedgerProblems.AccountNotFound);
@@ -72,8 +75,10 @@ internal static class LedgerAccountEndpoints
     }
 
     /// <summary>Deletes a ledger account that has balance 0, no pending transfer and no meter. Succeeds even if the account does not exist.</summary>
-    private static Execute<DeletedResponse> DeleteLedgerAccount(SegmentName name) =>
-        Execute.Command(new LedgerAccountDelete(name.Value), (LedgerResult.Deleted deleted) => new DeletedResponse(name.Value, deleted.Existed));
+    private static Execute<DeletedResponse> DeleteLedgerAccount(SegmentName name, Precondition precondition) =>
+        precondition.Write(
+            new LedgerAccountDelete(name.Value),
+            (LedgerResult.Deleted deleted) => new DeletedResponse(name.Value, deleted.Existed));
 
     /// <summary>Returns an account's statement, newest first: its remembered transfers, and the metering charges between them.</summary>
     private static Query<Page<LedgerStatementLine>> GetLedgerStatement(SegmentName name, PageQuery page)

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Gateway.Permissions;
 
@@ -18,8 +19,10 @@ internal static class LedgerMeterEndpoints
         ledger.MapQuery(Routes.LedgerMeters + "/{prefix}", GetLedgerMeter, LedgerProblems.MeterNotFound);
 
         var managed = ledger.MapGroup(Routes.LedgerMeters + "/{prefix}").Needs(AccessAreas.Ledger, AccessLevels.Manage, byName: false);
-        managed.MapCommand(HttpMethods.Put, "", PutLedgerMeter, LedgerProblems.AccountNotFound);
-        managed.MapCommand(HttpMethods.Delete, "", DeleteLedgerMeter);
+        managed.MapCommand(
+            HttpMethods.Put, "", PutLedgerMeter, LedgerProblems.AccountNotFound,
+            ApiProblems.RevisionMismatch);
+        managed.MapCommand(HttpMethods.Delete, "", DeleteLedgerMeter, ApiProblems.RevisionMismatch);
     }
 
     /// <summary>Lists meters with their totals, ordered by prefix.</summary>
@@ -36,7 +39,8 @@ internal static class LedgerMeterEndpoints
     /// Charges the bytes that are written under a prefix to an account. A write that the account cannot pay for is rejected. Releases, renewals, acks and
     /// deletes are free. The caller also needs permission to manage the prefix in each metered area.
     /// </summary>
-    private static Execute<LedgerMeterView> PutLedgerMeter(SegmentName prefix, PutLedgerMeterRequest request, HttpContext context)
+    private static Execute<LedgerMeterView> PutLedgerMeter(
+        SegmentName prefix, PutLedgerMeterRequest request, Precondition precondition, HttpContext context)
     {
         var fees = context.RequestServices.GetRequiredService<ICommitStrategy>().FeeAccount;
         var (account, to) = (Names.Require("account", request.Account), Names.Require("to", request.To ?? fees));
@@ -59,16 +63,21 @@ internal static class LedgerMeterEndpoints
             flags |= flag;
         }
 
-        return Execute.Command(
+        return precondition.Write(
             new LedgerMeterPut(prefix.Value, account, to, LedgerRequests.OptionalAmount("pricePerByte", request.PricePerByte) ?? 1, flags),
             (LedgerResult.MeterWritten written) => ViewOf(written.Meter));
     }
 
     /// <summary>Deletes a meter. Succeeds even if the meter does not exist.</summary>
-    private static Execute<DeletedResponse> DeleteLedgerMeter(SegmentName prefix) =>
-        Execute.Command(new LedgerMeterDelete(prefix.Value), (LedgerResult.Deleted deleted) => new DeletedResponse(prefix.Value, deleted.Existed));
+    private static Execute<DeletedResponse> DeleteLedgerMeter(SegmentName prefix, Precondition precondition) =>
+        precondition.Write(
+            new LedgerMeterDelete(prefix.Value),
+            (LedgerResult.Deleted deleted) => new DeletedResponse(prefix.Value, deleted.Existed));
 
     private static LedgerMeterView ViewOf(LedgerMeter meter) => new(
         meter.Prefix, meter.Account, meter.To, meter.PricePerByte,
-        [.. Areas.Where(area => meter.Areas.HasFlag(area.Flag)).Select(area => area.Name)], meter.Bytes, meter.Charged);
+        [.. Areas.Where(area => meter.Areas.HasFlag(area.Flag)).Select(area => area.Name)], meter.Bytes, meter.Charged)
+    {
+        Revision = ObjectRevision.Of(meter),
+    };
 }

@@ -27,7 +27,10 @@ internal static class LockEndpoints
         var named = locks.MapGroup(Routes.Locks + "/{name}");
         named.MapQuery("", GetLock, LockProblems.LockNotFound).WithMetadata([.. ListLimits.LockDocs]).Ignores("hold wait");
         named.MapQuery("/history", GetLockHistory, LockProblems.LockNotFound);
-        named.MapCommand(HttpMethods.Delete, "", ForceReleaseLock, LockProblems.LockNotFound).Needs(AccessAreas.Locks, AccessLevels.Manage)
+        named.MapCommand(
+            HttpMethods.Delete, "", ForceReleaseLock, LockProblems.LockNotFound,
+            ApiProblems.RevisionMismatch)
+            .Needs(AccessAreas.Locks, AccessLevels.Manage)
             .WithMetadata(new RevisionOf((state, name, _) => state.Locks.Get(name)?.NewestToken, (state, name) => state.Locks.Get(name)?.Holds.Max(hold => (long?)hold.Token)));
         named.MapCommand(HttpMethods.Post, "/acquire", AcquireLock, NotGranted);
         named.MapCommand(HttpMethods.Post, "/renew", RenewLock);
@@ -85,9 +88,13 @@ internal static class LockEndpoints
         LockRequests.ToCommand(name.Value, request),
         (CommandResult.LockReleased released) => new ReleaseLockResponse(name.Value, request.Owner, released.Remaining));
 
-    /// <summary>Force-releases a lock from all its holders and grants it to the first waiter. Intended as a last resort for operators.</summary>
-    private static Execute<ForceReleaseLockResponse> ForceReleaseLock(SegmentName name) => Execute.Command(
-        new LockForceRelease(name.Value),
+    /// <summary>
+    /// Force-releases a lock from all its holders and grants it to the first waiter. Intended as a last resort for
+    /// operators. A precondition refers to the lock's <c>fencingToken</c>.
+    /// </summary>
+    private static Execute<ForceReleaseLockResponse> ForceReleaseLock(
+        SegmentName name, Precondition precondition) => Execute.By(
+        precondition.Sends(new LockForceRelease(name.Value)),
         (CommandResult.LockForceReleased forced, LeaseCalendar calendar) =>
             new ForceReleaseLockResponse(name.Value, [.. forced.Released.Select(hold => LockViews.Of(hold, calendar))]));
 

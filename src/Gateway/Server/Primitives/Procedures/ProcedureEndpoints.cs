@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Gateway.Ledger;
 using Quorate.Gateway.Metrics;
@@ -40,7 +41,8 @@ internal static class ProcedureEndpoints
         named.MapQuery("/versions/{version}", GetProcedureVersion, notFound);
         named.MapCommand(HttpMethods.Put, "", PutProcedure, ProcedureProblems.Invalid, ApiProblems.RevisionMismatch)
             .Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current).AnswersWithETag();
-        named.MapCommand(HttpMethods.Delete, "", DeleteProcedure, notFound).Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current);
+        named.MapCommand(HttpMethods.Delete, "", DeleteProcedure, notFound, ApiProblems.RevisionMismatch)
+            .Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current);
         named.MapCommand(HttpMethods.Post, "/call", CallProcedure, [.. ofRuns, ProcedureProblems.Unconfirmed]).WithMetadata(current);
         named.MapOperation(
             HttpMethods.Post,
@@ -95,8 +97,11 @@ internal static class ProcedureEndpoints
             defined => ETag(defined.Version));
     }
 
-    /// <summary>Deletes a procedure with all its versions.</summary>
-    private static Execute<DeletedResponse> DeleteProcedure(SegmentName name, ProcedureMeter meter) => Execute.Command(
+    /// <summary>
+    /// Deletes a procedure with all its versions. A precondition refers to the version or to <c>contentRevision</c>.
+    /// </summary>
+    private static Execute<DeletedResponse> DeleteProcedure(
+        SegmentName name, Precondition precondition, ProcedureMeter meter) => precondition.Write(
         new ProcedureDelete(name.Value),
         (ProcedureResult.Deleted _) =>
         {
@@ -201,7 +206,10 @@ internal static class ProcedureEndpoints
 
     private static ProcedureView ViewOf(Procedure procedure, LeaseCalendar calendar) => new(
         procedure.Name, procedure.Version, procedure.Revision, procedure.Source, ProcedureGrants.ViewOf(procedure), procedure.Author,
-        Times.Of(procedure.CreatedAt));
+        Times.Of(procedure.CreatedAt))
+    {
+        ContentRevision = ContentRevision.Of(procedure),
+    };
 
     private static string ETag(long version) => string.Create(CultureInfo.InvariantCulture, $"\"{version}\"");
 }

@@ -4,7 +4,9 @@ using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Queues;
 
-/// <summary>Queues as a whole, and what an operator does with them; messages are in <see cref="QueueMessageEndpoints"/>.</summary>
+/// <summary>
+/// Queues as a whole. Messages are in <see cref="QueueMessageEndpoints"/> and <see cref="QueueBulkEndpoints"/>.
+/// </summary>
 internal static class QueueEndpoints
 {
     /// <summary>Not its messages: nobody could agree in time about a queue that is in use.</summary>
@@ -24,9 +26,7 @@ internal static class QueueEndpoints
         named.MapCommand(HttpMethods.Delete, "", DeleteQueue, QueueProblems.QueueNotFound, ApiProblems.RevisionMismatch)
             .Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
         named.MapQuery("/history", GetQueueHistory, QueueProblems.QueueNotFound);
-        named.MapCommand(HttpMethods.Post, "/purge", PurgeQueue, QueueProblems.QueueNotFound).Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
-        named.MapCommand(HttpMethods.Post, "/redrive", RedriveQueue, QueueProblems.QueueNotFound);
-        named.MapCommand(HttpMethods.Post, "/requeue", RequeueMessages, QueueProblems.QueueNotFound);
+        QueueBulkEndpoints.Map(named, Revision);
         QueueMessageEndpoints.Map(named);
     }
 
@@ -72,25 +72,12 @@ internal static class QueueEndpoints
         }
     }
 
-    /// <summary>Deletes a queue and all its messages. Waiting consumers are notified.</summary>
+    /// <summary>
+    /// Deletes a queue and all its messages. Waiting consumers are notified. A precondition refers to <c>revision</c>
+    /// or to <c>contentRevision</c>.
+    /// </summary>
     private static Execute<DeleteQueueResponse> DeleteQueue(SegmentName name, Precondition precondition) =>
         precondition.Write(
             new QueueDelete(name.Value),
             (QueueResult.Deleted deleted) => new DeleteQueueResponse(name.Value, deleted.Messages));
-
-    /// <summary>Permanently deletes some or all of a queue's messages in a given state.</summary>
-    private static Execute<PurgeResponse> PurgeQueue(SegmentName name, PurgeRequest request) =>
-        Execute.Command(QueueRequests.ToCommand(name.Value, request), (QueueResult.Purged purged) => new PurgeResponse(purged.Count, purged.Remaining));
-
-    /// <summary>
-    /// Redrives dead letters: makes them ready again and resets their delivery counts. Applies to all dead letters, a maximum number, or the given ids.
-    /// </summary>
-    private static Execute<MoveResponse> RedriveQueue(SegmentName name, RedriveRequest? request) =>
-        Move(QueueRequests.ToCommand(name.Value, request ?? new RedriveRequest()));
-
-    /// <summary>Makes delayed or in-flight messages ready immediately. The receipts of requeued in-flight messages become invalid.</summary>
-    private static Execute<MoveResponse> RequeueMessages(SegmentName name, RequeueRequest request) => Move(QueueRequests.ToCommand(name.Value, request));
-
-    private static Execute<MoveResponse> Move(QueueCommand command) =>
-        Execute.Command(command, (QueueResult.Moved moved) => new MoveResponse(moved.Count, moved.Remaining));
 }

@@ -35,6 +35,7 @@ internal static class QueueViews
             recent)
         {
             Revision = DefinitionRevision.Of(queue),
+            ContentRevision = ContentRevision.Of(queue),
         };
     }
 

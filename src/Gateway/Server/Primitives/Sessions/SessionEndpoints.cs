@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Net.Http.Headers;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Sessions;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Permissions;
@@ -21,7 +22,7 @@ internal static class SessionEndpoints
         sessions.MapQuery("", ListSessions).Needs(AccessAreas.Sessions);
         sessions.MapCommand(HttpMethods.Post, "", OpenSession).WithMetadata(new ResponseHeaderDoc(HeaderNames.Location, "The URL path of the new session."));
         sessions.MapQuery("/{id}", GetSession, ApiProblems.SessionNotFound);
-        sessions.MapCommand(HttpMethods.Delete, "/{id}", CloseSession);
+        sessions.MapCommand(HttpMethods.Delete, "/{id}", CloseSession, ApiProblems.RevisionMismatch);
         sessions.MapCommand(HttpMethods.Post, "/{id}/keepalive", KeepSessionAlive);
         sessions.MapQuery("/{id}/outcomes/{sequence}", GetOutcome, ApiProblems.SessionNotFound, ApiProblems.SequenceTooOld);
     }
@@ -51,15 +52,26 @@ internal static class SessionEndpoints
         });
     }
 
-    /// <summary>Returns an open session.</summary>
+    /// <summary>Returns an open session, with what ends when it is closed.</summary>
     private static Query<SessionView> GetSession(SegmentName id, HttpContext context)
     {
         var number = SessionIds.Parse(id.Value);
         var whose = context.Rights().Reads(AccessAreas.Sessions, null) ? "" : Owner.Of(context)!.Suffix;
         return Query.Of(
-            state => state.Sessions.Get(number) is { } session && (session.Name ?? "").EndsWith(whose, StringComparison.Ordinal) ? session : null,
-            SessionViews.Of,
+            Find,
+            (found, calendar) => SessionViews.Of(found.Session, found.Holdings, calendar),
             new CommandResult.SessionUnknown(number));
+
+        FoundSession? Find(ClusterState state)
+        {
+            var session = state.Sessions.Get(number);
+            if (session is null || !(session.Name ?? "").EndsWith(whose, StringComparison.Ordinal))
+            {
+                return null;
+            }
+
+            return new FoundSession(session, SessionHoldings.Of(state, number)!);
+        }
     }
 
     /// <summary>Renews a session's lease for its full time to live, counted from now.</summary>
@@ -78,9 +90,13 @@ internal static class SessionEndpoints
             (CommandResult.SessionRenewed renewed, LeaseCalendar calendar) => SessionViews.Of(session!, calendar) with { ExpiresAt = Times.Of(renewed.ExpiresAt, calendar) });
     }
 
-    /// <summary>Closes a session, releasing its locks and cancelling its waiting requests.</summary>
-    private static ExecuteAs<NoContent> CloseSession(SegmentName id) =>
-        Execute.As(new SessionClose(SessionIds.Parse(id.Value)), (CommandResult.SessionClosed _, LeaseCalendar _) => TypedResults.NoContent());
+    /// <summary>
+    /// Closes a session, releasing its locks and cancelling its waiting requests. A precondition refers to
+    /// <c>holdings.revision</c>.
+    /// </summary>
+    private static ExecuteAs<NoContent> CloseSession(SegmentName id, Precondition precondition) => Execute.As(
+        precondition.Sends(new SessionClose(SessionIds.Parse(id.Value))),
+        (CommandResult.SessionClosed _, LeaseCalendar _) => TypedResults.NoContent());
 
     /// <summary>Reports whether a session's write with a given sequence number was applied, and the result that a retry would return.</summary>
     private static async Task<Results<Ok<SessionOutcome>, Refusal>> GetOutcome(
@@ -102,4 +118,6 @@ internal static class SessionEndpoints
             : reply?.Result is CommandResult.SequenceTooOld ? new Refusal(reply.Result)
             : TypedResults.Ok(SessionViews.Of(id.Value, number.Sequence, reply, result => results.OutcomeOf(result, cluster.Calendar)));
     }
+
+    private sealed record FoundSession(Session Session, SessionHoldings Holdings);
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Sessions;
 
 namespace Quorate.Gateway.Sessions;
@@ -8,6 +9,12 @@ internal static class SessionViews
 {
     public static SessionView Of(Session session, LeaseCalendar calendar) => new(
         SessionIds.Text(session.Id)!, session.Name, session.TtlMs, Times.Of(session.CreatedAt), Times.Of(session.ExpiresAt, calendar));
+
+    public static SessionView Of(Session session, SessionHoldings holdings, LeaseCalendar calendar) =>
+        Of(session, calendar) with
+        {
+            Holdings = new(holdings.Locks, holdings.Keys, holdings.Candidacies, holdings.Revision),
+        };
 
     public static SessionOutcome Of(string session, long sequence, SessionReply? reply, Func<CommandResult, Outcome> outcomeOf) => reply is null
         ? new SessionOutcome(session, sequence, OutcomeStatuses.NotCommitted, Index: null, Result: null)

@@ -1,4 +1,5 @@
 using Microsoft.OpenApi;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Live;
@@ -34,16 +35,18 @@ internal static class WorkflowEndpoints
 
         var workflow = all.MapGroup(Routes.Workflows + "/{name}");
         workflow.MapQuery("", GetWorkflow, notFound);
-        workflow.MapCommand(HttpMethods.Put, "", PutWorkflow);
-        workflow.MapCommand(HttpMethods.Delete, "", DeleteWorkflow, notFound).Needs(AccessAreas.Workflows, AccessLevels.Manage);
+        workflow.MapCommand(HttpMethods.Put, "", PutWorkflow, ApiProblems.RevisionMismatch);
+        workflow.MapCommand(HttpMethods.Delete, "", DeleteWorkflow, notFound, ApiProblems.RevisionMismatch)
+            .Needs(AccessAreas.Workflows, AccessLevels.Manage);
         workflow.MapCommand(HttpMethods.Post, "/runs", StartRun, notFound, conflict);
 
         var run = workflow.MapGroup("/runs/{id}");
         run.MapQuery("", GetRun, notFound).WithMetadata(Wait, After);
-        run.MapCommand(HttpMethods.Delete, "", DeleteRun, notFound, conflict).Needs(AccessAreas.Workflows, AccessLevels.Manage);
+        run.MapCommand(HttpMethods.Delete, "", DeleteRun, notFound, conflict, ApiProblems.RevisionMismatch)
+            .Needs(AccessAreas.Workflows, AccessLevels.Manage);
         run.MapCommand(HttpMethods.Post, "/signals/{step}", SignalRun, notFound, conflict);
-        run.MapCommand(HttpMethods.Post, "/cancel", CancelRun, notFound, conflict);
-        run.MapCommand(HttpMethods.Post, "/resume", ResumeRun, notFound, conflict);
+        run.MapCommand(HttpMethods.Post, "/cancel", CancelRun, notFound, conflict, ApiProblems.RevisionMismatch);
+        run.MapCommand(HttpMethods.Post, "/resume", ResumeRun, notFound, conflict, ApiProblems.RevisionMismatch);
     }
 
     public static Execute<RunResponse> Run(Command command) => Execute.Command(command, (WorkflowResult.Accepted accepted) => WorkflowViews.Of(accepted));
@@ -59,7 +62,9 @@ internal static class WorkflowEndpoints
     /// Creates or updates a workflow definition, which applies to new runs only. An identical definition has no effect. The caller needs write access to the
     /// workflow's task queues. A dry run only validates the definition, and returns the currently stored version, or 0 if there is none.
     /// </summary>
-    private static Execute<WorkflowView> PutWorkflow(SegmentName name, WorkflowDefinition definition, DryRunQuery dryRun, HttpContext context)
+    private static async Task<Execute<WorkflowView>> PutWorkflow(
+        SegmentName name, WorkflowDefinition definition, Precondition precondition, DryRunQuery dryRun,
+        HttpContext context)
     {
         var workflow = WorkflowRequests.ToWorkflow(name.Value, definition);
         foreach (var queue in workflow.Steps.SelectMany(step => new[] { step.Queue, step.Compensation }).Where(queue => !string.IsNullOrEmpty(queue)))
@@ -67,18 +72,23 @@ internal static class WorkflowEndpoints
             context.Rights().Require(AccessAreas.Workflows, AccessLevels.Write, queue);
         }
 
-        return dryRun.Value
-            ? Execute.By(StoredVersionAsync, (WorkflowResult.Defined defined, LeaseCalendar _) => ViewOf(defined))
-            : Execute.Command(new WorkflowDefine(workflow), (WorkflowResult.Defined defined) => ViewOf(defined));
+        var define = new WorkflowDefine(workflow);
+        if (!dryRun.Value)
+        {
+            return precondition.Write(
+                define, (WorkflowResult.Defined defined) => WorkflowViews.Of(workflow with { Version = defined.Version }));
+        }
 
-        WorkflowView ViewOf(WorkflowResult.Defined defined) => WorkflowViews.Of(workflow with { Version = defined.Version });
-
-        async Task<CommandResult> StoredVersionAsync(ClusterClient cluster, WriteHeaders headers, HttpContext request) =>
-            new WorkflowResult.Defined(await cluster.ReadAsync(state => state.Workflows.Get(name.Value)?.Version ?? 0, request.RequestAborted));
+        var cluster = context.RequestServices.GetRequiredService<ClusterClient>();
+        var stored = await cluster.ReadAsync(state => state.Workflows.Get(name.Value), context.RequestAborted);
+        var view = WorkflowViews.Of(workflow with { Version = stored?.Version ?? 0 });
+        return precondition.DryRun(define, cluster, view with { Revision = ObjectRevision.Of(stored) });
     }
 
     /// <summary>Deletes a workflow definition. Existing runs continue.</summary>
-    private static Execute<DeletedResponse> DeleteWorkflow(SegmentName name) => Execute.Command(new WorkflowDelete(name.Value), (CommandResult.Done _) => new DeletedResponse(name.Value, true));
+    private static Execute<DeletedResponse> DeleteWorkflow(SegmentName name, Precondition precondition) =>
+        precondition.Write(
+            new WorkflowDelete(name.Value), (CommandResult.Done _) => new DeletedResponse(name.Value, true));
 
     /// <summary>Lists workflow runs, ordered by workflow name and run id.</summary>
     private static Query<Page<RunSummary>> ListRuns(TableQuery<WorkflowRun, RunsTable> query, HttpContext context)
@@ -142,11 +152,17 @@ internal static class WorkflowEndpoints
         RepeatedRunRequests.Signal(new RunSignal(name.Value, id.Value, step.Value, Payloads.Require("payload", request.Payload)));
 
     /// <summary>Cancels a workflow run and runs the compensations of its steps in reverse order.</summary>
-    private static Execute<RunResponse> CancelRun(SegmentName name, SegmentName id) => Run(new RunCancel(name.Value, id.Value));
+    private static Execute<RunResponse> CancelRun(SegmentName name, SegmentName id, Precondition precondition) =>
+        Run(new RunCancel(name.Value, id.Value), precondition);
 
     /// <summary>Resumes a workflow run by retrying the failed step or compensation. Completed steps are not repeated.</summary>
-    private static Execute<RunResponse> ResumeRun(SegmentName name, SegmentName id) => Run(new RunResume(name.Value, id.Value));
+    private static Execute<RunResponse> ResumeRun(SegmentName name, SegmentName id, Precondition precondition) =>
+        Run(new RunResume(name.Value, id.Value), precondition);
 
     /// <summary>Deletes a finished workflow run, so that its id can be reused.</summary>
-    private static Execute<RunResponse> DeleteRun(SegmentName name, SegmentName id) => Run(new RunDelete(name.Value, id.Value));
+    private static Execute<RunResponse> DeleteRun(SegmentName name, SegmentName id, Precondition precondition) =>
+        Run(new RunDelete(name.Value, id.Value), precondition);
+
+    private static Execute<RunResponse> Run(RunCommand command, Precondition precondition) =>
+        precondition.Write(command, (WorkflowResult.Accepted accepted) => WorkflowViews.Of(accepted));
 }

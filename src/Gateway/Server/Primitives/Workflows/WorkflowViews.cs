@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Gateway.Workflows;
@@ -9,14 +10,20 @@ internal static class WorkflowViews
 
     public static string WordOf(Enum value) => value.ToString().ToLowerInvariant();
 
-    public static WorkflowView Of(Workflow workflow) => new(workflow.Name, workflow.Version, [.. workflow.Steps.Select(step => Of(step, workflow))], workflow.TimeoutMs, workflow.KeepMs);
+    public static WorkflowView Of(Workflow workflow) => new(workflow.Name, workflow.Version, [.. workflow.Steps.Select(step => Of(step, workflow))], workflow.TimeoutMs, workflow.KeepMs)
+    {
+        Revision = ObjectRevision.Of(workflow),
+    };
 
     public static RunResponse Of(WorkflowResult.Accepted accepted) => new(accepted.Workflow, accepted.Run, WordOf(accepted.Status), accepted.Changed);
 
     public static RunView Of(WorkflowRun run, LeaseCalendar calendar) => new(
         run.Workflow.Name, run.Id, run.Workflow.Version, WordOf(run.Status), run.Revision, Payloads.ViewOf(run.Input), Times.Of(run.StartedAt), run.HasEnded ? Times.Of(run.ChangedAt) : null, run.Error, run.CanResume,
         [.. run.Steps.Zip(run.Workflow.Steps, (state, step) => new StepView(
-            Of(step, run.Workflow), WordOf(state.Status), state.Compensates, state.Attempts, Payloads.ViewOf(state.Output), Times.Of(state.Due, calendar), state.Proposal, [.. state.History.Select(Of)]))]);
+            Of(step, run.Workflow), WordOf(state.Status), state.Compensates, state.Attempts, Payloads.ViewOf(state.Output), Times.Of(state.Due, calendar), state.Proposal, [.. state.History.Select(Of)]))])
+    {
+        ContentRevision = ContentRevision.Of(run),
+    };
 
     public static RunSummary SummaryOf(WorkflowRun run) => new(
         run.Workflow.Name, run.Id, WordOf(run.Status), [.. ActiveSteps(run)], run.Steps.Count(step => step.Status == StepStatus.Completed), run.Steps.Length, Times.Of(run.StartedAt), Times.Of(run.ChangedAt), run.Error);

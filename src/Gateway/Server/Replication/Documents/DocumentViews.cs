@@ -14,6 +14,7 @@ internal static class DocumentViews
         Times.Of(collection.CreatedAt))
     {
         Revision = DefinitionRevision.Of(collection),
+        ContentRevision = ContentRevision.Of(collection),
     };
 
     /// <summary>A document of a list, without a large value.</summary>

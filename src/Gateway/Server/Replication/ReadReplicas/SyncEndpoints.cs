@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
@@ -18,7 +19,10 @@ internal static class SyncEndpoints
             .WithMetadata(new ChangesBesideTheLog());
         sync.MapCommand(HttpMethods.Put, "/retention", SetSyncRetention, ApiProblems.RevisionMismatch)
             .Needs(AccessAreas.Cluster, AccessLevels.Manage);
-        sync.MapCommand(HttpMethods.Delete, "/followers/{id}", RemoveFollower, SyncProblems.FollowerNotFound).Needs(AccessAreas.Cluster, AccessLevels.Manage);
+        sync.MapCommand(
+            HttpMethods.Delete, "/followers/{id}", RemoveFollower, SyncProblems.FollowerNotFound,
+            ApiProblems.RevisionMismatch)
+            .Needs(AccessAreas.Cluster, AccessLevels.Manage);
         PullEndpoints.Map(sync);
     }
 
@@ -69,11 +73,16 @@ internal static class SyncEndpoints
     /// <summary>
     /// Deregisters a read replica, so that the change log is no longer retained for it. A running replica registers again and may then need a snapshot.
     /// </summary>
-    private static Execute<FollowerStanding> RemoveFollower(SegmentName id, SyncMonitor monitor) => Execute.By(
+    private static Execute<FollowerStanding> RemoveFollower(
+        SegmentName id, Precondition precondition, SyncMonitor monitor) => Execute.By(
         async (cluster, headers, context) =>
         {
-            var result = await cluster.ExecuteAsync(new FollowerLeave(id.Value), headers, context);
-            monitor.Forget(id.Value);
+            var result = await precondition.ExecuteAsync(new FollowerLeave(id.Value), cluster, headers, context);
+            if (result is not RevisionDiffers)
+            {
+                monitor.Forget(id.Value);
+            }
+
             return result;
         },
         (SyncResult.Standing standing, LeaseCalendar _) => SyncRequests.Standing(id.Value, standing));

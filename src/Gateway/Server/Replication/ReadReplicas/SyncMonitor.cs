@@ -111,6 +111,7 @@ public sealed class SyncMonitor
             contact?.MissingChunks)
         {
             IsAtLeast = age.IsAtLeast,
+            Revision = ObjectRevision.Of(follower),
         };
     }
 

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Replication;
 
 namespace Quorate.Gateway.Regions;
@@ -13,7 +14,10 @@ internal static class DeletionGuardViews
             Times.Of(guard.Since!.Value),
             guard.Held,
             guard.Collection == SyncEntry.BlobCollection ? state.Blobs.Count : state.Documents.Get(guard.Collection)?.Count ?? 0,
-            [.. state.Regions.DeletionGuards.HeldOf(guard.Collection).Select(change => change.Origin).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)])),
+            [.. state.Regions.DeletionGuards.HeldOf(guard.Collection).Select(change => change.Origin).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)])
+        {
+            Revision = ObjectRevision.Of(guard),
+        }),
     ];
 
     /// <exception cref="InvalidArgumentException">There is no such action.</exception>

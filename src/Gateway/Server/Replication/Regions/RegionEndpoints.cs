@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Gateway.Hosting;
@@ -22,7 +23,9 @@ internal static class RegionEndpoints
         regions.MapQuery("/{region}/queue", GetSyncQueue);
         regions.MapCommand(HttpMethods.Post, "/{region}/queue/retry", RetrySyncQueue);
         regions.MapQuery("/{region}/brakes", ListDeletionGuards).WithName("listBrakes");
-        regions.MapCommand(HttpMethods.Post, "/{region}/brakes/{collection}", DecideDeletionGuard, RegionProblems.DeletionGuardNotFound)
+        regions.MapCommand(
+            HttpMethods.Post, "/{region}/brakes/{collection}", DecideDeletionGuard, RegionProblems.DeletionGuardNotFound,
+            ApiProblems.RevisionMismatch)
             .WithName("decideBrake").Needs(AccessAreas.Cluster, AccessLevels.Manage);
     }
 
@@ -64,21 +67,30 @@ internal static class RegionEndpoints
     /// them.
     /// </summary>
     private static async Task<Results<Ok<DeletionGuardResponse>, Refusal>> DecideDeletionGuard(
-        Region region, SegmentName collection, DeletionGuardRequest request, WriteHeaders headers, CancellationToken cancel)
+        Region region, SegmentName collection, DeletionGuardRequest request, Precondition precondition,
+        WriteHeaders headers, HttpContext context)
     {
         var action = DeletionGuardViews.ActionOf(request);
         RegionCommand command = action == DeletionGuardActions.Release
             ? new DeletionGuardRelease(collection.Value, AtOnce)
             : new DeletionGuardRefuse(collection.Value, AtOnce);
-        var (options, affected) = (Several(headers), 0L);
+        var each = new WriteHeaders(Several(headers));
+        var affected = 0L;
         while (true)
         {
-            var result = await region.Cluster.ExecuteAsync(command, options, cancel);
+            var result = await precondition.ExecuteAsync(command, region.Cluster, each, context);
             if (result is RegionResult.DeletionGuardMoved moved)
             {
                 affected += moved.Count;
                 if (moved.Remaining > 0)
                 {
+                    // A deletion that arrives between two entries ends the request, because the caller has not seen it.
+                    var guard = region.Cluster.Peek(state => state.Regions.DeletionGuards.Get(collection.Value));
+                    if (precondition.Expected > 0 && guard is not null)
+                    {
+                        precondition = new Precondition(ObjectRevision.Of(guard with { Held = moved.Remaining }));
+                    }
+
                     continue;
                 }
             }

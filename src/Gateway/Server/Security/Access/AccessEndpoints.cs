@@ -47,7 +47,8 @@ internal static class AccessEndpoints
         access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/tokens", IssueToken, AccountNotFound).WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/invitations", Invite, AccountNotFound).WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Delete, Routes.AccessTokens + "/{id}", RevokeToken);
-        access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}/password", DeletePassword).NeedsAccount();
+        access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}/password", DeletePassword, Mismatch)
+            .NeedsAccount();
         access.MapCommand(HttpMethods.Delete, Routes.Passkeys + "/{id}", DeletePasskey).NeedsAccount();
         access.MapQuery(Routes.Roles, ListRoles);
         access.MapCommand(HttpMethods.Put, Routes.Roles + "/{name}", PutRole, Mismatch).WithMetadata(RoleRevision)
@@ -159,10 +160,11 @@ internal static class AccessEndpoints
     }
 
     /// <summary>Removes an account's password immediately and closes the connections opened with it. Any user may remove their own password.</summary>
-    private static Execute<DeletedResponse> DeletePassword(SegmentName name, ClusterClient cluster, HttpContext context)
+    private static Execute<DeletedResponse> DeletePassword(
+        SegmentName name, Precondition precondition, ClusterClient cluster, HttpContext context)
     {
         RequireCredentialsOf(context, cluster, name.Value);
-        return Delete(AccessKind.Password, name, Precondition.None);
+        return Delete(AccessKind.Password, name, precondition);
     }
 
     /// <summary>Revokes an access token immediately and closes the connections opened with it.</summary>
@@ -173,8 +175,22 @@ internal static class AccessEndpoints
     }
 
     /// <summary>Lists roles and the permissions that they grant.</summary>
-    private static Query<Page<RoleView>> ListRoles(HttpContext context) => Query.Of(state => new Page<RoleView>(
-        [.. Rights.RolesOf(state.Access).Select(role => ViewOf(role, state, context))], null));
+    private static Query<Page<RoleView>> ListRoles(HttpContext context) => Query.Of(state =>
+    {
+        var holders = ContentRevision.HoldersOfRoles(state.Access);
+        return new Page<RoleView>([.. Rights.RolesOf(state.Access).Select(WithHolders)], null);
+
+        RoleView WithHolders(RoleView role)
+        {
+            var view = ViewOf(role, state, context) with { Accounts = holders[role.Name].Count() };
+            if (role.BuiltIn || state.Access.Get(AccessKind.Role, role.Name) is not { } stored)
+            {
+                return view;
+            }
+
+            return view with { ContentRevision = ContentRevision.OfRole(stored, holders) };
+        }
+    });
 
     private static RoleView ViewOf(RoleView role, ClusterState state, HttpContext context)
     {
@@ -304,6 +320,7 @@ internal static class AccessEndpoints
             Of(AccessKind.Invitation).Max(invitation => EndOf(invitation, calendar)))
         {
             Revision = DefinitionRevision.Of(Entry),
+            ContentRevision = ContentRevision.Of(Entry, Owned),
         };
 
         private IEnumerable<AccessEntry> Of(AccessKind kind) => Owned.Where(entry => entry.Kind == kind);

@@ -44,12 +44,15 @@ internal static class LenientOperations
         """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
 
     /// <summary>
-    /// The operations that accept <c>If-Match</c> since 0.6.0. They ignored names such as <c>version</c> before, so
+    /// The operations that accept <c>If-Match</c> since 0.6.0 or later. They ignored names such as <c>version</c> before, so
     /// they must not reject those as mistakes for the header.
     /// </summary>
     public static IReadOnlySet<string> WithLaterPrecondition { get; } = """
         createCollection deleteAccount deleteAlertChannel deleteAlertRule deleteLimit deleteQueue deleteRole
         deleteSavedView deleteSystem dropCollection putAccount putAlertChannel putAlertRule putLimit putQueue putRole
         putSavedView setSyncRetention
+        breakBarrier cancelRun closeSession decideBrake deleteBarrier deleteLedgerAccount deleteLedgerMeter
+        deletePassword deleteProcedure deleteRun deleteWorkflow forceReleaseLock putLedgerMeter putWorkflow
+        removeFollower resumeRun
         """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
 }
