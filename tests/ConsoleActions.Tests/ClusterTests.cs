@@ -52,6 +52,25 @@ public sealed class ClusterTests(ThreeNodes gateway) : SystemTest(gateway), ICla
         await Eventually.HoldsAsync(async () => (await Api.GetClusterAsync()).HealthyVoters == 3);
     }
 
+    [Theory]
+    [InlineData("/faults", "node-stop")]
+    [InlineData("/topology?view=members", "member-remove")]
+    public async Task Prediction_ThatAnotherFailureOutdates_BlocksItsDialog(string address, string button)
+    {
+        await Eventually.HoldsAsync(async () => (await Api.GetClusterAsync()).HealthyVoters == 3);
+        var nodes = Gateway.Server.Followers.Select(node => node.Id.Value).ToList();
+        await OpenAsync(address);
+        Click($"{button}-{nodes[0]}");
+        SeeReady();
+
+        await Api.ActOnNodeAsync(nodes[1], FaultActions.Stop);
+
+        See("confirm-changed", nodes[0]);
+        SeeDisabled("confirm-submit");
+        await Api.ActOnNodeAsync(nodes[1], FaultActions.Start);
+        await Eventually.HoldsAsync(async () => (await Api.GetClusterAsync()).HealthyVoters == 3);
+    }
+
     [Fact]
     public async Task Member_IsAdded_AndRemoved()
     {

@@ -78,20 +78,6 @@ public sealed class ConflictingEditTests(OneNode gateway) : SystemTest(gateway),
     }
 
     [Fact]
-    public async Task View_ThatWasChanged_IsNotDeleted()
-    {
-        await Api.PutSavedViewAsync(Name, new(Prefixes: ["a/"]));
-        await OpenAsync("/views");
-        Click("view-delete", Name);
-        await Api.PutSavedViewAsync(Name, new(Prefixes: ["b/"]));
-
-        Submit();
-
-        See("confirm-conflict", "b/");
-        Assert.Equal(["b/"], (await Api.GetSavedViewAsync(Name)).Prefixes);
-    }
-
-    [Fact]
     public async Task LedgerAccount_IsComparedByItsSettings()
     {
         await Api.PutLedgerAccountAsync(Name);

@@ -81,17 +81,25 @@ public sealed class RegionTests(TwoRegions gateway) : ConsoleTest(gateway), ICla
 
     [Theory]
     [InlineData("brake-release", 0)]
-    [InlineData("brake-refuse", 2)]
+    [InlineData("brake-refuse", 3)]
     public async Task HeldDeletions_AreDecided(string button, int kept)
     {
         string[] keys = ["a", "b", "c", "d"];
         await Us.RunBatchAsync(new([.. keys.Select(key => new Operation.PutDocument(Name, key, Json("1")))]));
         await UntilDocumentsAsync(Api, keys.Length);
+        await Us.PutDocumentAsync(Name, "late", Json("1"));
+        await UntilDocumentsAsync(Api, keys.Length + 1);
         await Us.RunBatchAsync(new([.. keys.Select(key => new Operation.DeleteDocument(Name, key))]));
         await OpenAsync(Regions);
-        See("brake", "2", "eu");
+        See("brake-row", "2 ", Name);
+        Click(button, Name);
+        SeeReady();
 
-        ActOn(Name, button);
+        await Us.DeleteDocumentAsync(Name, "late");
+        See("confirm-conflict", "3");
+        SeeDisabled("confirm-submit");
+        Click("confirm-accept");
+        Confirm();
 
         SeeResult(Name);
         SeeNo("brake-row", Name);

@@ -25,6 +25,17 @@ public sealed class Curl(NavigationManager navigation, IOptions<DashboardOptions
 
     public string Get(string path) => Write("GET", path);
 
+    /// <summary>Adds a condition to a command, unless it is another program's or the tag is null.</summary>
+    internal static string IfMatch(string command, string? tag)
+    {
+        if (tag is null || !command.StartsWith("curl", StringComparison.Ordinal))
+        {
+            return command;
+        }
+
+        return $"{command} -H {Quote($"If-Match: {tag}")}";
+    }
+
     /// <param name="body">A request, of which is left out what it does not say; or its text.</param>
     public string Write(string method, string path, object? body = null, string? reason = null, long? ifRevision = null)
     {

@@ -1,9 +1,13 @@
+using System.Globalization;
+
 namespace Quorate.Dashboard.Hosting;
 
 /// <summary>
 /// The stored object that a dialog creates, changes or deletes. <see cref="Definitions"/> has each kind.
 /// </summary>
-/// <param name="Shown">What the user has seen of it; null if the dialog creates it.</param>
+/// <param name="Shown">
+/// What the user has seen of it. Null if the dialog creates it, or reads its target when it opens.
+/// </param>
 /// <param name="ReadAsync">Returns its current state; null if it does not exist.</param>
 public sealed record Definition(
     QuorateClient Client, string Name, DefinitionState? Shown, Func<Task<DefinitionState?>> ReadAsync)
@@ -12,6 +16,12 @@ public sealed record Definition(
     /// False if its routes accept no <c>If-Match</c>. The dialog then compares just before it writes.
     /// </summary>
     public bool HasRevision { get; init; } = true;
+
+    /// <summary>Whether a later read cannot change what the dialog does.</summary>
+    internal bool IsReadOnce { get; init; }
+
+    /// <summary>The region, if the dialog lets the user choose it.</summary>
+    internal string? ChosenRegion { get; init; }
 }
 
 /// <param name="Revision">Null if the gateway reports none.</param>
@@ -20,6 +30,22 @@ public sealed record DefinitionState(long? Revision, JsonElement Fields)
 {
     /// <summary>The object as the gateway returned it.</summary>
     internal object Stored { get; init; } = default!;
+
+    /// <summary>The value of <c>If-Match</c>; null if there is none.</summary>
+    internal string? Tag
+    {
+        get => field ?? Revision?.ToString(CultureInfo.InvariantCulture);
+        init;
+    }
+
+    /// <summary>Two states with the same identity are the same to a dialog.</summary>
+    internal string Identity
+    {
+        get => field ?? Tag ?? Fields.GetRawText();
+        init;
+    }
+
+    internal T As<T>() => (T)Stored;
 }
 
 /// <summary>How each kind of definition is read and compared.</summary>
@@ -86,7 +112,7 @@ internal static class Definitions
         client, name, shown, () => client.GetEventRoutingAsync(),
         routing => State(routing.Version, new { routing.Rules }));
 
-    private static Definition Of<T>(
+    internal static Definition Of<T>(
         QuorateClient client, string name, T? shown, Func<Task<T>> read, Func<T, DefinitionState> describe)
         where T : class?
     {
@@ -95,13 +121,13 @@ internal static class Definitions
         DefinitionState? StateOf(T? stored) => stored is null ? null : describe(stored) with { Stored = stored };
     }
 
-    private static async Task<T> FindAsync<T>(Task<Page<T>> list, Func<T, bool> isWanted) =>
+    internal static async Task<T> FindAsync<T>(Task<Page<T>> list, Func<T, bool> isWanted) =>
         (await list).Items.FirstOrDefault(isWanted)!;
 
-    private static DefinitionState State(long? revision, object fields) =>
+    internal static DefinitionState State(long? revision, object fields) =>
         new(revision, JsonSerializer.SerializeToElement(fields, ContractJson.Options));
 
-    private static string List(IEnumerable<string> items) => string.Join(", ", items);
+    internal static string List(IEnumerable<string> items) => string.Join(", ", items);
 
-    private static string TextOf(AccessGrant grant) => $"{grant.Area}:{grant.Level}:{grant.Prefix}".TrimEnd(':');
+    internal static string TextOf(AccessGrant grant) => $"{grant.Area}:{grant.Level}:{grant.Prefix}".TrimEnd(':');
 }

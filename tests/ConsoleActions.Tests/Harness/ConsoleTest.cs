@@ -90,6 +90,13 @@ public abstract class ConsoleTest(TestGateway gateway) : IAsyncLifetime
         });
     }
 
+    /// <summary>Fills in what the open dialog requires, and waits until it could be confirmed.</summary>
+    protected void SeeReady() => Tab.Until("for the dialog to be ready", () =>
+    {
+        CompleteRequired();
+        return All("confirm-submit").Any(button => !button.HasAttribute("disabled"));
+    });
+
     /// <summary>Completes the open dialog with the fields and with what it requires, and submits it.</summary>
     protected void Submit(params (string Id, string Text)[] fields)
     {
@@ -98,13 +105,7 @@ public abstract class ConsoleTest(TestGateway gateway) : IAsyncLifetime
             Type(id, text);
         }
 
-        Tab.Until("for the dialog to be ready", () =>
-        {
-            var reason = All("confirm-reason").FirstOrDefault(each => each.HasAttribute("aria-required"));
-            Complete(reason, "a test");
-            Complete(All("confirm-input").FirstOrDefault(), All("confirm-name").FirstOrDefault()?.TextContent ?? "");
-            return TryUse("confirm-submit", null, Activate);
-        });
+        Tab.Until("for the dialog to be ready", TrySubmit);
     }
 
     /// <summary>Clicks the action of a notification.</summary>
@@ -141,6 +142,14 @@ public abstract class ConsoleTest(TestGateway gateway) : IAsyncLifetime
 
     protected void SeeEnabled(string id) => Use(id, null, _ => { });
 
+    protected void SeeDisabled(string id) =>
+        Tab.Until($"for {id} to be disabled", () => All(id).Any(element => element.HasAttribute("disabled")));
+
+    /// <summary>Submits the open dialog, unless it has already noticed that its object has changed.</summary>
+    protected void SubmitUnlessChanged() => Tab.Until(
+        "for the dialog to be ready or to report a change",
+        () => TrySubmit() || Has("confirm-changed") || Has("confirm-gone"));
+
     protected void SeeNo(string id, string? key = null) =>
         Tab.Until($"for {id} {key} to go", () => !All(id, key).Any());
 
@@ -174,6 +183,19 @@ public abstract class ConsoleTest(TestGateway gateway) : IAsyncLifetime
     {
         var selector = $"[data-key='{key}']";
         return element.Closest(selector) is not null || element.Closest("tr")?.QuerySelector(selector) is not null;
+    }
+
+    private bool TrySubmit()
+    {
+        CompleteRequired();
+        return TryUse("confirm-submit", null, Activate);
+    }
+
+    private void CompleteRequired()
+    {
+        var reason = All("confirm-reason").FirstOrDefault(each => each.HasAttribute("aria-required"));
+        Complete(reason, "a test");
+        Complete(All("confirm-input").FirstOrDefault(), All("confirm-name").FirstOrDefault()?.TextContent ?? "");
     }
 
     private bool Has(string id) => Tab.HasMarkup($"data-testid=\"{id}\"");

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Components;
 using Quorate.Dashboard.Components.Controls;
+using Quorate.Dashboard.Hosting;
 
 namespace Quorate.Dashboard.Tests.Controls;
 
@@ -121,11 +122,8 @@ public class ConfirmButtonTests : ConsoleContext
             builder.AddComponentParameter(2, nameof(ConfirmButton.Action), "Stop");
             builder.AddComponentParameter(3, nameof(ConfirmButton.TypeToConfirm), typed);
             builder.AddComponentParameter(4, nameof(ConfirmButton.Command), (Func<string?, string>)(reason => $"curl {reason}"));
-            builder.AddComponentParameter(5, nameof(ConfirmButton.OnConfirm), confirm ?? (reason =>
-            {
-                _reasons.Add(reason);
-                return Task.CompletedTask;
-            }));
+            builder.AddComponentParameter(5, nameof(ConfirmButton.OnSave), (Func<QuorateClient, string?, Task>)Save);
+            builder.AddComponentParameter(5, nameof(ConfirmButton.Target), Targets.Immutable(new(new HttpClient()), "n1"));
             builder.AddComponentParameter(6, nameof(ConfirmButton.OnDone), EventCallback.Factory.Create(this, () => _done = true));
             builder.AddComponentParameter(7, nameof(ConfirmButton.Result), (Func<string?>)(() => "Stopped <b>n1</b>."));
             builder.AddComponentParameter(8, "data-testid", "stop");
@@ -133,5 +131,16 @@ public class ConfirmButtonTests : ConsoleContext
         });
         Press(button, "stop");
         return button;
+
+        Task Save(QuorateClient client, string? reason)
+        {
+            if (confirm is not null)
+            {
+                return confirm(reason);
+            }
+
+            _reasons.Add(reason);
+            return Task.CompletedTask;
+        }
     }
 }

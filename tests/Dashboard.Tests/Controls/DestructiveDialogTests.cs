@@ -9,6 +9,10 @@ public partial class DestructiveDialogTests
     /// <summary>These calls end a state or reject a request, and lose no data.</summary>
     private static readonly string[] Harmless = ["gateway-remove", "glass-end", "override-remove", "silence-end"];
 
+    /// <summary>These need several nodes, regions or members, so the tests of those areas change their targets.</summary>
+    private static readonly string[] TestedWithTheirArea =
+        ["DeletionGuardNotice", "MemberFaults", "NodeFaultButton", "RemoveMemberDialog", "bulk-resolve"];
+
     private static readonly Dialog[] Dialogs =
     [
         .. from path in Directory.EnumerateFiles(Path.Combine(TextTests.Source, "Components"), "*.razor", SearchOption.AllDirectories)
@@ -35,6 +39,28 @@ public partial class DestructiveDialogTests
         from dialog in Dialogs
         where dialog.IsDestructive && !(dialog.Has("<Consequence ") && dialog.Has(" Result="))
         select dialog.Id);
+
+    /// <summary>Only the client of <c>OnSave</c> sends the revision that the dialog has shown.</summary>
+    [Fact]
+    public void DestructiveDialog_IsBoundToATarget() => Assert.Empty(
+        from dialog in Dialogs
+        where dialog.IsDestructive && !(dialog.Has(" Target=") && dialog.Has(" OnSave=") && !dialog.Has(" OnConfirm="))
+        select dialog.Id);
+
+    /// <summary>A new dialog fails here until <c>BoundDialogTests</c> changes its object.</summary>
+    [Fact]
+    public void DestructiveDialog_WhoseTargetCanChange_HasACase()
+    {
+        var cases = File.ReadAllText(
+            Path.Combine(TextTests.Source, "..", "..", "tests", "ConsoleActions.Tests", "BoundDialogTests.cs"));
+
+        Assert.Empty(
+            from dialog in Dialogs
+            where dialog.IsDestructive && !dialog.Has("Targets.Immutable(") && !dialog.Has("Targets.Messages(")
+            where !TestedWithTheirArea.Contains(dialog.Id)
+            where !cases.Contains($"\"{dialog.Id}\"", StringComparison.Ordinal)
+            select dialog.Id);
+    }
 
     [Fact]
     public void Dialog_ThatSendsADelete_IsDestructive() => Assert.Empty(

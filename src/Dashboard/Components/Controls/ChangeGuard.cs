@@ -102,6 +102,6 @@ internal sealed class ChangeGuard
 
         Conflict = (before.Fields, current.Fields);
         await merge.InvokeAsync(new OtherChange(before.Stored, current.Stored));
-        return new ExplainedException(text[merge.HasDelegate ? "Overwrite.Merged" : "Overwrite.Changed", target.Name]);
+        return new ExplainedException(text["Overwrite.Merged", target.Name]);
     }
 }

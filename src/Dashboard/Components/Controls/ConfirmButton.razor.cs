@@ -1,3 +1,4 @@
+using System.Globalization;
 using MudBlazor;
 
 namespace Quorate.Dashboard.Components.Controls;
@@ -5,9 +6,10 @@ namespace Quorate.Dashboard.Components.Controls;
 /// <summary>A button that states the consequences of an action, asks for a reason, and shows the equivalent command.</summary>
 /// <remarks>
 /// A dialog with <see cref="TypeToConfirm"/> is destructive. Its content states the loss, its button is red and stays disabled until
-/// the name is typed, and it ends with a result. <c>DestructiveDialogTests</c> lists these dialogs.
+/// the name is typed, and it ends with a result. It is bound to its <see cref="Target"/>.
+/// <c>DestructiveDialogTests</c> lists these dialogs.
 /// </remarks>
-public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDisposable
+public partial class ConfirmButton(Browser browser, ISnackbar snackbar, TimeProvider time) : IDisposable
 {
     private const int MaxReasonLength = 200;
     private const int ResultMs = 10_000;
@@ -59,12 +61,13 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     [Parameter]
     public Func<string?, Task>? OnConfirm { get; set; }
 
-    /// <summary>The stored object that <see cref="OnSave"/> writes, as the page shows it.</summary>
+    /// <summary>The stored object that a form creates or edits, as the page shows it.</summary>
     [Parameter]
     public Definition? Changes { get; set; }
 
     /// <summary>
-    /// Replaces <see cref="OnConfirm"/>. Its client writes only if the user has seen the object's revision.
+    /// Replaces <see cref="OnConfirm"/>. Its client writes only if the user has seen the revision of
+    /// <see cref="Changes"/> or <see cref="Target"/>.
     /// </summary>
     [Parameter]
     public Func<QuorateClient, string?, Task>? OnSave { get; set; }
@@ -140,7 +143,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     [CascadingParameter]
     private OpenEditors? Editors { get; set; }
 
-    internal bool IsEditing => _open && Changes is not null;
+    internal bool IsEditing => _open && (Changes ?? Target) is not null;
 
     private bool IsDestructive => TypeToConfirm is not null;
 
@@ -151,12 +154,15 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     private bool IsFilledIn => !(NeedsReason && Reason is null)
         && (TypeToConfirm is null || _typed == TypeToConfirm || _typed == Format.Name(TypeToConfirm));
 
-    private bool CanSubmit => !_working && Ready && IsFilledIn;
+    private bool IsReady => Ready && _bound is not { Holds: false };
+
+    private bool CanSubmit => !_working && IsReady && IsFilledIn;
 
     /// <summary>The library draws the dialog elsewhere, and leaves it there.</summary>
     public void Dispose()
     {
         Editors?.Remove(this);
+        ReportClosed();
         _ = CloseAsync();
     }
 
@@ -170,6 +176,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     protected override void OnParametersSet()
     {
+        FollowTarget();
         if (_isFillingForm)
         {
             // This render follows OnOpen, so the form and the object have the same state.
@@ -191,7 +198,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         }
 
         _deferred = null;
-        if (isUnchanged && Ready && !PreviewWarns)
+        if (isUnchanged && IsReady && !PreviewWarns)
         {
             // As an event, so that the dialog renders its progress and its error.
             return EventCallback.Factory.Create(this, SubmitAsync).InvokeAsync();
@@ -203,18 +210,22 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     private string EquivalentCommand()
     {
-        var command = Command(Reason);
-        if (_guard.Revision is not { } revision || !command.StartsWith("curl", StringComparison.Ordinal))
+        if (Target is { HasRevision: true })
         {
-            return command;
+            return Curl.IfMatch(Command(Reason), _bound?.Recorded?.Tag);
         }
 
-        return $"{command} -H {Curl.Quote($"If-Match: {revision}")}";
+        return Curl.IfMatch(Command(Reason), _guard.Revision?.ToString(CultureInfo.InvariantCulture));
     }
 
     private Task WriteAsync()
     {
         var reason = Reason;
+        if (_bound is { } bound)
+        {
+            return bound.WriteAsync(client => OnSave!(client, reason), Text);
+        }
+
         if (OnSave is not { } save)
         {
             return OnConfirm!(reason);
@@ -223,7 +234,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         return _guard.SaveAsync(client => save(client, reason), OnConflict, Text);
     }
 
-    private Task OpenAsync()
+    private async Task OpenAsync()
     {
         _guard.Begin(Changes);
         _isFillingForm = OnOpen.HasDelegate;
@@ -234,12 +245,14 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         (_open, _typed, _reason, _failure) = (true, "", "", null);
         _errors.Clear();
         snackbar.RemoveByKey(ResultKey);
-        return OnOpen.InvokeAsync();
+        await BindAsync();
+        await OnOpen.InvokeAsync();
     }
 
     private Task CloseAsync()
     {
         ForgetEarlySubmit();
+        StopWatching();
         return _dialog?.CloseAsync() ?? Task.CompletedTask;
     }
 
@@ -282,7 +295,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
 
     private async Task SubmitAsync()
     {
-        if (AwaitsPreview && IsFilledIn && !_working)
+        if ((AwaitsPreview || AwaitsFacts) && IsFilledIn && !_working)
         {
             NoteEarlySubmit();
             return;

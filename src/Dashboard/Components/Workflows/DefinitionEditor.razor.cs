@@ -86,16 +86,18 @@ public partial class DefinitionEditor(TimeProvider time, CurrentUser user, Brows
 
     private async Task SaveAsync(string? reason)
     {
-        // The API has no precondition for definitions. This check catches a change made while the editor was open.
-        var shown = _preview!.Version;
-        _preview = await Client.PutWrittenWorkflowAsync(Name, _text.Value, dryRun: true);
-        if (_preview.Version != shown && Replaces is { } warning)
+        try
         {
+            await Client.IfMatch(_preview!.Revision ?? 0).PutWrittenWorkflowAsync(Name, _text.Value, dryRun: false, reason);
+        }
+        catch (QuorateException rejected) when (rejected.Code == ErrorCodes.RevisionMismatch)
+        {
+            // The next confirmation replaces exactly the version that the warning names.
+            _preview = await Client.PutWrittenWorkflowAsync(Name, _text.Value, dryRun: true);
             StateHasChanged();
-            throw new ExplainedException(warning);
+            throw new ExplainedException(Replaces ?? Text["Target.Refused"]);
         }
 
-        await Client.PutWrittenWorkflowAsync(Name, _text.Value, dryRun: false, reason);
         browser.DropDrafts(DraftName);
         Navigation.NavigateTo(Here(Addresses.Definition(Name)));
     }

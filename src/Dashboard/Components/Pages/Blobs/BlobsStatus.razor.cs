@@ -6,6 +6,8 @@ public partial class BlobsStatus
     /// <summary>Transfers shown with a bar each.</summary>
     private const int MaxTransfers = 50;
 
+    private BlobUploadView? _aborted;
+
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Blobs, Topics.Lag];
 
     private string Progress(BlobTransfer item)
@@ -23,4 +25,7 @@ public partial class BlobsStatus
         BlobTransferKinds.Arrival => "replication",
         _ => "down",
     };
+
+    private string AbortCommand(string id, string? reason) =>
+        $"{Curl.Write("DELETE", Routes.BlobUpload(id), reason: reason)} -H '{Headers.UploadId}: {_aborted?.Upload}'";
 }

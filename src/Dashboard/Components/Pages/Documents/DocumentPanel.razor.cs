@@ -31,7 +31,7 @@ public partial class DocumentPanel(Browser browser)
     [Parameter, EditorRequired]
     public EventCallback<string> OnCreated { get; set; }
 
-    private string Path(string key, string? rev = null) => Addresses.With(Routes.Document(Collection, key), ("rev", rev));
+    private string Path(string key) => Routes.Document(Collection, key);
 
     private string DraftName => $"{Scope.Id}/document/{Collection}/{DocumentKey}";
 

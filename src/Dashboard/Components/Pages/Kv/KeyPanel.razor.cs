@@ -4,6 +4,7 @@ namespace Quorate.Dashboard.Components.Pages;
 public partial class KeyPanel(TimeProvider time, KeyDeletion deletion, Browser browser)
 {
     private KeyEditor? _editor;
+    private KeyView? _deleted;
     private KeyChanges? _seen;
     private string? _newKey;
     private string? _failure;
@@ -214,9 +215,9 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion, Browser b
             ? current.Deserialize<KeyView>(ContractJson.Options)
             : null;
 
-    private async Task DeleteAsync(string? reason)
+    private async Task DeleteAsync(QuorateClient client, string? reason)
     {
-        await deletion.DeleteAsync(Client, _editor!.Base!, reason);
+        await deletion.DeleteAsync(client, _deleted!, reason);
         deletion.OfferUndo();
     }
 }

@@ -57,6 +57,10 @@ public partial class LocksPage
 
     private static string Holders(SystemLock row) => string.Join(", ", row.Holders);
 
+    private string LossOf(LockView view) => Text[
+        "Lock.BulkLoses", view.Name, string.Join(", ", view.Holders.Select(holder => holder.Owner)),
+        view.WaiterCount ?? view.Waiters.Count];
+
     private static string AddressOf(RecentDeadlock deadlock, string? region) => Addresses.With(
         Addresses.Locks, ("view", WaitsView), ("deadlock", Format.Id(deadlock.Index)), ("region", region));
 

@@ -11,6 +11,7 @@ public partial class MessageActDialog
     private string _max = "";
     private bool _valid = true;
     private long _affected;
+    private CountedMessages? _counted;
 
     [Parameter, EditorRequired]
     public required string Name { get; set; }
@@ -37,8 +38,7 @@ public partial class MessageActDialog
     [Parameter(CaptureUnmatchedValues = true)]
     public Dictionary<string, object>? Attributes { get; set; }
 
-    /// <summary>One request moves no more; it purges as many as there are.</summary>
-    private long Most => Act == MessageAct.Purge ? Count : Math.Min(Count, MaxOfOneRequest);
+    private long Most => _counted?.Count ?? Count;
 
     private int? Max => _valid && _max.Length > 0 ? int.Parse(_max, CultureInfo.InvariantCulture) : null;
 
@@ -48,15 +48,29 @@ public partial class MessageActDialog
 
     private object Request => Act switch
     {
-        MessageAct.Redrive => new RedriveRequest(Ids, Max),
-        MessageAct.Requeue => new RequeueRequest(State, Ids, Max),
-        _ => new PurgeRequest(State, Max),
+        MessageAct.Redrive => new RedriveRequest(Ids, Max) { AsOf = _counted?.AsOf },
+        MessageAct.Requeue => new RequeueRequest(State, Ids, Max) { AsOf = _counted?.AsOf },
+        _ => new PurgeRequest(State, Max) { AsOf = _counted?.AsOf },
     };
 
     private void SetMax(string? value)
     {
         _max = value?.Trim() ?? "";
         _valid = _max.Length == 0 || (int.TryParse(_max, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= MaxOfOneRequest);
+    }
+
+    private async Task<CountedMessages> CountAsync()
+    {
+        if (Act == MessageAct.Purge)
+        {
+            var purge = await Client.PreviewPurgeAsync(Name, new(State));
+            return new CountedMessages(purge.Purged, purge.AsOf);
+        }
+
+        var move = Act == MessageAct.Redrive
+            ? await Client.PreviewRedriveAsync(Name, new(Ids))
+            : await Client.PreviewRequeueAsync(Name, new(State, Ids));
+        return new CountedMessages(move.Moved, move.AsOf);
     }
 
     private async Task DoAsync(string? reason) => _affected = Request switch
