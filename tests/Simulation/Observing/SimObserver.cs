@@ -141,12 +141,11 @@ internal sealed class SimObserver
     {
         var raft = agent.Process.Raft;
         var observed = NodeObservations.Of(raft, node.Options.Raft, node.Snapshots.LengthOf);
-        var sinceLeader = TimeSpan.FromMilliseconds(raft.TicksSinceLeader * node.Options.Raft.TickMs);
         agent.ReportedAt = Now;
         agent.Status = new NodeStatus(
             node.Id, raft.Role, raft.Term, raft.Leader.Name, raft.VotedFor.Name, raft.CommitIndex,
             agent.Process.AppliedIndex, raft.LastIndex, raft.Snapshot.Index, raft.Membership.Named(),
-            raft.TicksSinceLeader < 0 ? null : sinceLeader,
+            raft.SinceLeader,
             RaftHost.Named(RaftHost.CurrentMembers(raft)), RoundTrips: [], StartedAt: default, Fsync: default, 0, 0, 0,
             agent.Process.HasRoom, Failure: null, Mark: null)
         {

@@ -4,11 +4,13 @@ namespace Quorate.Core.Raft;
 public sealed partial class RaftNode
 {
     private readonly SortedDictionary<NodeId, bool> _votes = [];
+    private readonly LeaderlessClock _leaderless;
 
     private ElectionCause _cause = ElectionCause.Timeout;
     private int _electionElapsed;
     private int _electionTimeout;
     private int _ticksSinceLeader;
+    private long _leaderHeardAtMs;
 
     private int _ticksSinceStart;
 
@@ -170,7 +172,7 @@ public sealed partial class RaftNode
     }
 
     /// <summary>A message of the current leader arrived.</summary>
-    private void HearLeader(NodeId leader)
+    private void HearLeader(NodeId leader, LeaseTime? lease = null)
     {
         if (Role == RaftRole.Leader)
         {
@@ -184,8 +186,21 @@ public sealed partial class RaftNode
 
         Leader = leader;
         _electionElapsed = 0;
-        _ticksSinceLeader = 0;
         _earlyCampaignIn = -1;
+        NoteLeader(lease);
+    }
+
+    /// <summary>The current term has a leader, which can be this node.</summary>
+    private void NoteLeader(LeaseTime? lease)
+    {
+        _ticksSinceLeader = 0;
+        _leaderHeardAtMs = StopwatchMs;
+
+        // A term that is missing from the winner's log is recorded nowhere, so it must not end the time without a leader.
+        if (_log.LastTerm == Term)
+        {
+            _leaderless.Hear(Term, lease, StopwatchMs);
+        }
     }
 
     private void StartPreVote(ElectionCause cause)
@@ -322,7 +337,7 @@ public sealed partial class RaftNode
             }
         }
 
-        var start = new TermStart(Id, _cause, votes, _ticksSinceLeader < 0 ? -1 : (long)_ticksSinceLeader * _config.TickMs);
+        var start = new TermStart(Id, _cause, votes, _leaderless.ElapsedMs(StopwatchMs));
         AppendOwn(EntryKind.TermStart, RaftDataCodec.Encode(start));
         if (_memberships[^1].Index == LogIndex.Zero)
         {
@@ -330,14 +345,10 @@ public sealed partial class RaftNode
             ProposeMembership(Membership);
         }
 
-        _ticksSinceLeader = 0;
+        NoteLeader(Lease);
     }
 
-    private void StepDown()
-    {
-        BecomeFollower(Term, NodeId.None);
-        _ticksSinceLeader = 0;
-    }
+    private void StepDown() => BecomeFollower(Term, NodeId.None);
 
     private void AbandonLeadership()
     {

@@ -50,6 +50,7 @@ public sealed partial class RaftNode
     {
         _electionElapsed++;
         _heartbeatElapsed++;
+        NoteLeader(Lease);
         TickTransfer();
         TickLease();
         if (_electionElapsed >= _config.ElectionTicksMin + GraceTicks)
@@ -226,6 +227,8 @@ public sealed partial class RaftNode
             NoteMembership(entry);
         }
 
+        // The log may have just received the first entry of this term.
+        NoteLeader(lease: null);
         var match = LogIndex.Max(CommitIndex, request.PreviousIndex + request.Entries.Count);
         if (_config.Rules.Keep(match, _log.LastIndex) is var kept && kept < _log.LastIndex)
         {
@@ -284,7 +287,7 @@ public sealed partial class RaftNode
 
     private void OnHeartbeatRequest(HeartbeatRequest request)
     {
-        HearLeader(request.From);
+        HearLeader(request.From, request.Lease);
         _lease.Hear(Term, request.Lease);
         CommitTo(LogIndex.Min(request.Commit, _log.LastIndex));
         _sendAfterSave.Add(new HeartbeatResponse(_config.Group, Id, request.From, Term, request.ReadRound, Report));

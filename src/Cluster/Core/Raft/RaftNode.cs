@@ -45,6 +45,7 @@ public sealed partial class RaftNode
         _jitter = jitter;
         _log = new RaftLog(restored.Snapshot, restored.Entries);
         _lease = new LeaseClock((long)config.ElectionTicksMin * config.TickMs);
+        _leaderless = new LeaderlessClock((long)config.ElectionTicksMax * config.TickMs);
         _memberships.Add((restored.Snapshot.Index, restored.Snapshot.Membership));
         foreach (var entry in restored.Entries)
         {
@@ -82,8 +83,13 @@ public sealed partial class RaftNode
     /// <summary>The term of an entry of this node's log; null when it is compacted away or not there.</summary>
     public Term? TermAt(LogIndex index) => _log.TermAt(index);
 
-    /// <summary>Ticks since a leader was last heard from; 0 on the leader, -1 when there never was one.</summary>
-    public int TicksSinceLeader => Role == RaftRole.Leader ? 0 : _ticksSinceLeader;
+    /// <summary>The time since a leader was last heard, by the stopwatch; zero on the leader, null if there never was one.</summary>
+    public TimeSpan? SinceLeader => (Role, _ticksSinceLeader) switch
+    {
+        (RaftRole.Leader, _) => TimeSpan.Zero,
+        (_, < 0) => null,
+        _ => TimeSpan.FromMilliseconds(StopwatchMs - _leaderHeardAtMs),
+    };
 
     /// <summary>What this node says of its machine to whoever leads; the host keeps it current.</summary>
     public MemberReport Report { get; set; }

@@ -259,7 +259,7 @@ public sealed partial class RaftHost
             LastIndex: node.LastIndex,
             SnapshotIndex: _snapshots.Latest?.Index ?? node.Snapshot.Index,
             Membership: _named.Of == node.Membership ? _named.Names : (_named = (node.Membership, node.Membership.Named())).Names,
-            SinceLeader: node.TicksSinceLeader < 0 ? null : TimeSpan.FromMilliseconds((double)node.TicksSinceLeader * _options.Raft.TickMs),
+            SinceLeader: node.SinceLeader,
             Members: node.Role == RaftRole.Leader ? Named(CurrentMembers(node)) : [],
             RoundTrips: node.Role == RaftRole.Leader ? Named(_roundTrips) : [],
             StartedAt: _startedAt,

@@ -49,6 +49,9 @@ internal sealed class RaftCluster
         }
     }
 
+    /// <summary>Lets time pass without a tick, as when the hosts are paused.</summary>
+    public void Pause(long ms) => _nowMs += ms;
+
     public void Tick(SimNode node)
     {
         _nowMs += 10;
