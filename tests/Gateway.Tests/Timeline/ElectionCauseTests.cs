@@ -24,6 +24,26 @@ public sealed class ElectionCauseTests
     }
 
     [Fact]
+    public async Task OrderlyStop_IsNotALostLeader()
+    {
+        await using var cluster = await ClusterFixture.StartAsync();
+        using (var before = new HttpClient { BaseAddress = cluster.Address })
+        {
+            // The first node stops first, which leaves the others a majority.
+            var first = new QuorateClient(before);
+            await Eventually.HoldsAsync(async () => (await first.GetClusterAsync()).FaultTolerance == 1);
+            await first.TransferLeadershipAsync(cluster.Nodes[0].Id.Value);
+        }
+
+        await cluster.RestartAsync();
+
+        using var http = new HttpClient { BaseAddress = cluster.Address };
+        var client = new QuorateClient(http);
+        await client.CreateCollectionAsync("orders");
+        Assert.DoesNotContain((await client.GetLeadersAsync()).Items, term => term.Cause == ElectionCauses.ConnectionLost);
+    }
+
+    [Fact]
     public async Task Outage_ThatRestartedNodesEnd_HasTheLengthThatTheGatewayObserved()
     {
         await using var cluster = await ClusterFixture.StartAsync();

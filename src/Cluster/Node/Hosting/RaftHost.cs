@@ -235,11 +235,17 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
         await _snapshotter.Written;
     }
 
-    /// <summary>Stops the threads. What was not durable is lost, as in a crash; the log stays open.</summary>
-    public void Dispose()
+    /// <summary>Begins no further round. Only <see cref="Dispose"/> may follow.</summary>
+    internal void Halt()
     {
         _stopping = true;
         _inbox.Wake();
+    }
+
+    /// <summary>Stops the threads. What was not durable is lost, as in a crash; the log stays open.</summary>
+    public void Dispose()
+    {
+        Halt();
         if (_loop.IsAlive)
         {
             _loop.Join();

@@ -97,6 +97,13 @@ public sealed class EmbeddedCluster : IDisposable
     public void Dispose()
     {
         _logs.Ended = true;
+
+        // Otherwise the followers would see the leader's connections close, and record an election after its loss.
+        foreach (var node in _nodes)
+        {
+            node.Host?.Halt();
+        }
+
         foreach (var node in _nodes)
         {
             node.Dispose();
