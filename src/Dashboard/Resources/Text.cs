@@ -14,6 +14,7 @@ public sealed class Text(TimeProvider? time = null)
     private static readonly Dictionary<string, string> ChineseWords = WithStates(Load(isChinese: true));
 
     private Dictionary<string, string> _words = EnglishWords;
+    private DateTimeOffset? _shownAt;
 
     /// <summary><see cref="English"/> or <see cref="Chinese"/>; anything else becomes English.</summary>
     public string Language
@@ -41,6 +42,10 @@ public sealed class Text(TimeProvider? time = null)
     /// <inheritdoc cref="TimeFormat.Duration"/>
     public string Duration(TimeSpan? duration) => Times.Duration(duration);
 
+    /// <summary>These words for a view of the past, in which every age runs up to the time that the view shows.</summary>
+    /// <param name="at">Null for the present.</param>
+    internal Text AsOf(DateTimeOffset? at) => at is null ? this : new(time) { _words = _words, _shownAt = at };
+
     /// <summary>The time since an event, without "ago". Two days or more are whole days.</summary>
     /// <param name="now">Null for the present.</param>
     internal string Age(DateTimeOffset at, DateTimeOffset? now = null)
@@ -56,7 +61,7 @@ public sealed class Text(TimeProvider? time = null)
 
     /// <summary>The time from an event until <c>now</c>, or else until the present.</summary>
     internal TimeSpan Elapsed(DateTimeOffset at, DateTimeOffset? now = null) =>
-        (now ?? (time ?? TimeProvider.System).GetUtcNow()) - at;
+        (now ?? _shownAt ?? (time ?? TimeProvider.System).GetUtcNow()) - at;
 
     /// <inheritdoc cref="TimeFormat.Seconds"/>
     public string Seconds(double? seconds) => Times.Seconds(seconds);

@@ -6,7 +6,7 @@ internal sealed class TimeFormat(string days, string hours, string minutes, stri
     public static readonly TimeFormat English = new("d", "h", "min", "s", "ms");
     public static readonly TimeFormat Chinese = new("天", "小时", "分钟", "秒", "毫秒");
 
-    /// <summary>The largest unit, and the next one while the first has a single digit: <c>3 min 12 s</c>, <c>19 min</c>. Never rounds up.</summary>
+    /// <summary>The largest unit, and the next one while the first has a single digit: <c>3 min 12 s</c>, <c>19 min</c>, <c>80 ms</c>. Never rounds up.</summary>
     public string Duration(TimeSpan? duration)
     {
         if (duration?.Duration() is not { } time)
@@ -18,7 +18,7 @@ internal sealed class TimeFormat(string days, string hours, string minutes, stri
         var first = Array.FindIndex(parts, part => part.Value != 0);
         if (first < 0)
         {
-            return Format.WithUnit("0", seconds);
+            return time.Milliseconds == 0 ? Format.WithUnit("0", seconds) : Milliseconds(time.Milliseconds);
         }
 
         var shown = parts.Skip(first).Take(parts[first].Value < 10 ? 2 : 1).Where(part => part.Value != 0);

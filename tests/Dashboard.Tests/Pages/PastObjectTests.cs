@@ -36,6 +36,15 @@ public sealed class PastObjectTests : ConsoleContext
     }
 
     [Fact]
+    public void Ages_RunUpToTheTimeOfTheView()
+    {
+        var text = new Quorate.Dashboard.Resources.Text().AsOf(Then);
+        var link = new LinkView("n1", "n2", LinkStates.Down, null) { Since = Then.AddSeconds(-10) };
+
+        Assert.Matches(@"for 10\ss$", ConditionWords.Of(link, text));
+    }
+
+    [Fact]
     public void Range_OfAQueue_HasTheChartsOfItsRegion()
     {
         ShowRegions();

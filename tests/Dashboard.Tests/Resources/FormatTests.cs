@@ -53,6 +53,7 @@ public class FormatTests
 
     [Theory]
     [InlineData(0, "0 s")]
+    [InlineData(0.0805, "80 ms")]
     [InlineData(59, "59 s")]
     [InlineData(60, "1 min")]
     [InlineData((19 * 60) + 37, "19 min")]
@@ -60,7 +61,7 @@ public class FormatTests
     [InlineData(192, "3 min 12 s")]
     [InlineData(3600 + 59, "1 h")]
     [InlineData((26 * 3600) + 300, "1 d 2 h")]
-    public void Duration_HasASecondPart_OnlyAfterASingleDigit(int seconds, string expected) =>
+    public void Duration_HasASecondPart_OnlyAfterASingleDigit(double seconds, string expected) =>
         Assert.Equal(Thin(expected), Format.Duration(TimeSpan.FromSeconds(seconds)));
 
     [Theory]

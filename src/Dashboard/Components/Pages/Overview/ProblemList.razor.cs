@@ -69,7 +69,7 @@ public partial class ProblemList
     {
         null => Text["Problems.Unknown"],
         _ when IsStale => Text["Problems.Stale"],
-        _ => Text.Headline(View, Incidents?.Count ?? 0, _others),
+        _ => ShownText.Headline(View, Incidents?.Count ?? 0, _others),
     };
 
     protected override void OnParametersSet()
@@ -113,6 +113,8 @@ public partial class ProblemList
         : group.RelatedCount > 0 ? Text.Count("Board.Related", group.RelatedCount)
         : group.Count > 1 ? Text["Board.Alerts", Format.Number(group.Count)]
         : ProblemErrors.Of(group.Items[0]) is null ? null : Text["Detail.Show"];
+
+    private Text ShownText => Text.AsOf(Query.At);
 
     private string Age(DateTimeOffset since) => Text.Duration(View!.At > since ? View.At - since : TimeSpan.Zero);
 

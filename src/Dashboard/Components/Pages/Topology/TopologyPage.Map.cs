@@ -3,7 +3,8 @@ namespace Quorate.Dashboard.Components.Pages;
 /// <summary>The map combines the evaluated rows with the pushed topology of each region, which is newer.</summary>
 public partial class TopologyPage
 {
-    private List<NetworkGroup> Groups() => Sources().ConvertAll(new NetworkDrawing(Text, AddressOf).Of);
+    private List<NetworkGroup> Groups() =>
+        Sources().ConvertAll(new NetworkDrawing(Text.AsOf(Client.PointInTime), AddressOf).Of);
 
     private List<NetworkSource> Sources()
     {
