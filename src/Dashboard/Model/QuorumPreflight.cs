@@ -60,28 +60,50 @@ public sealed record QuorumPreflight(
     }
 
     /// <param name="action">One of <see cref="FaultActions"/>.</param>
-    public static QuorumPreflight Of(Topology topology, NodeView node, string action)
+    public static QuorumPreflight Of(Topology topology, NodeView node, string action) =>
+        action is FaultActions.Stop or FaultActions.Isolate ? OfLoss(topology, node, action) : OfReturn(topology, node);
+
+    private static QuorumPreflight OfLoss(Topology topology, NodeView node, string action)
     {
-        var counting = VoterGroups.Counting(topology);
-        var counts = counting.Contains(node.Id);
-        var before = counting.Count;
-        var outlook = QuorumOutlook.Of(topology);
-        if (action is FaultActions.Stop or FaultActions.Isolate)
+        var before = VoterGroups.Counting(topology).Count;
+        if (action == FaultActions.Isolate && topology is { Voters: 1, HasQuorum: true })
         {
-            var effect = outlook.IfStopped(node).Effect;
-            var remaining = counts ? before - 1 : before;
-            var writesGoOn = effect != StopEffects.WritesStop;
-            var survives = Math.Max(outlook.Without(node.Id).Margin, 0);
-            return new(topology.Voters, before, remaining, writesGoOn, survives, node.Id == topology.Leader, counts)
-            {
-                IsUnproven = effect == StopEffects.NeedsLeader || topology.UnreachableLeader is not null,
-                LacksLinks = !writesGoOn && remaining >= outlook.Needed,
-            };
+            // The gateway still reaches an isolated node, and a single voter is its own majority.
+            return new(1, before, before, WritesGoOn: true, Survives: 0, LosesLeader: false, AffectsQuorum: false);
         }
 
-        var returns = node.Voter && !counts;
-        var after = Math.Min(returns ? before + 1 : before, topology.Voters);
-        var spare = after - outlook.Needed;
-        return new(topology.Voters, before, after, spare >= 0, Math.Max(spare, 0), false, returns);
+        var rest = topology with { Nodes = [.. topology.Nodes.Where(other => other.Id != node.Id)] };
+        var after = VoterGroups.Counting(rest).Count;
+        if (action == FaultActions.Isolate && node.Voter)
+        {
+            // The node goes on running, as a group of one.
+            after = Math.Max(after, 1);
+        }
+
+        var outlook = QuorumOutlook.Of(topology);
+        var effect = outlook.IfStopped(node).Effect;
+        var writesGoOn = effect != StopEffects.WritesStop;
+        var survives = Math.Max(outlook.Without(node.Id).Margin, 0);
+        var hasMajority = after >= outlook.Needed;
+
+        // A connected majority without a leader is holding an election.
+        var isElecting = hasMajority && topology.Leader is null;
+        return new(topology.Voters, before, after, writesGoOn, survives, node.Id == topology.Leader, after < before)
+        {
+            IsUnproven = effect == StopEffects.NeedsLeader || topology.UnreachableLeader is not null || isElecting,
+            LacksLinks = !writesGoOn && hasMajority,
+        };
+    }
+
+    private static QuorumPreflight OfReturn(Topology topology, NodeView node)
+    {
+        var before = VoterGroups.Counting(topology).Count;
+        var outlook = QuorumOutlook.AfterReturn(topology, node);
+        var after = outlook.Able.Count;
+        var writesGoOn = outlook.Margin >= 0;
+        return new(topology.Voters, before, after, writesGoOn, Math.Max(outlook.Margin, 0), false, after > before)
+        {
+            IsUnproven = topology.UnreachableLeader is not null || (!writesGoOn && after >= outlook.Needed),
+        };
     }
 }

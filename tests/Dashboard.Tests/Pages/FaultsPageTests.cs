@@ -72,8 +72,9 @@ public class FaultsPageTests : ConsoleContext
     public void Actions_NodeCutOff_OffersHeal()
     {
         var cut = Examples.Cluster() with { Links = [new("n1", "n2", LinkStates.Cut, null), new("n2", "n1", LinkStates.Cut, null)] };
-        var page = Show(cut);
+        var page = Show(cut with { Nodes = [cut.Nodes[0] with { IsIsolated = true }, .. cut.Nodes.Skip(1)] });
 
+        Assert.True(Find(page, "node-heal-n2").HasAttribute("disabled"));
         Assert.False(Find(page, "node-heal-n1").HasAttribute("disabled"));
         Assert.True(Find(page, "node-isolate-n1").HasAttribute("disabled"));
         Assert.Equal("cut", Find(page, "link-n1-n2").GetAttribute("data-state"));

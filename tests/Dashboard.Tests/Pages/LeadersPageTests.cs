@@ -194,6 +194,23 @@ public class LeadersPageTests : ConsoleContext
         Assert.Empty(All(page, "confirm-dialog"));
     }
 
+    [Theory]
+    [InlineData(null, 8)]
+    [InlineData("n3", 9)]
+    public void Transfer_Result_EndsWithItsLeader(string? leader, long term)
+    {
+        Gateway.Answer("POST", "/api/v1/cluster/leadership", new TransferLeadershipResponse("n1", 8));
+        var page = Show();
+        Press(page, "transfer-leadership");
+        Submit(page, "confirm-dialog");
+        ShowCluster(Examples.Cluster() with { Leader = "n1", Term = 8 });
+        Find(page, "leadership-done");
+
+        ShowCluster(Examples.Cluster() with { Leader = leader, Term = term });
+
+        Eventually(page, () => Assert.Empty(All(page, "leadership-done")));
+    }
+
     [Fact]
     public void Transfer_Failed_KeepsTheDialogAndSaysThatNothingMoved()
     {

@@ -104,6 +104,33 @@ internal sealed record QuorumOutlook(
     public bool CanLead(string node) =>
         Able.Contains(node) && !NotReachable.Contains(node) && Reach(node, Able) >= Needed;
 
+    /// <summary>The voter to which a transfer hands leadership; null if the transfer is rejected.</summary>
+    /// <param name="target">Null for the fit voter with the longest log.</param>
+    public static NodeView? Successor(Topology topology, string? target)
+    {
+        var outlook = Of(topology);
+        return topology.Nodes
+            .Where(node => node.Id != topology.Leader && node.Id == (target ?? node.Id) && outlook.CanLead(node.Id))
+            .MaxBy(node => node.MatchIndex);
+    }
+
+    /// <summary>The outlook once a stopped or isolated node has returned and caught up.</summary>
+    public static QuorumOutlook AfterReturn(Topology topology, NodeView returning)
+    {
+        // Without a leader no voter can take over, so those that can vote count.
+        var others = topology.Nodes.Where(node => topology.HasQuorum ? node.CanTakeOver : CanVote(node));
+        var able = others.Append(returning).Where(node => node.Voter).Select(node => node.Id).Distinct();
+        var outlook = Of(topology);
+        return outlook with
+        {
+            Able = [.. able],
+            Broken = [.. outlook.Broken.Where(link => link.From != returning.Id && link.To != returning.Id)],
+        };
+
+        static bool CanVote(NodeView node) =>
+            node is { IsIsolated: false, Health: not (NodeHealths.Stopped or NodeHealths.Unreachable) };
+    }
+
     /// <summary>The largest k for which a group exists in which each voter reaches k of them, itself included.</summary>
     private int LargestCore()
     {

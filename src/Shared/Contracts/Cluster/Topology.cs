@@ -266,6 +266,10 @@ public sealed record NodeView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStatusUnknown { get; init; }
 
+    /// <summary>Whether fault injection has isolated the node. Only the gateway that runs the node knows this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsIsolated { get; init; }
+
     /// <summary>
     /// Whether the node is unreachable after an orderly shutdown, or after a stop that this gateway could not classify.
     /// </summary>

@@ -201,7 +201,7 @@ public partial class ObjectRepair
         from node in cluster.Nodes
         where View is SystemMember ? node.Id == View.Name : Affected.Alert.Problem.Kind == ProblemKinds.NoQuorum
         from action in NodeRepairs
-        where NodeActions.Applies(cluster, node, action)
+        where NodeActions.Applies(node, action)
         select (node, action);
 
     /// <summary>Where a consumer group is blocked, with a link to that place; null if the row does not show it.</summary>

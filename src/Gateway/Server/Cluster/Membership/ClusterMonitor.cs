@@ -141,6 +141,7 @@ public sealed class ClusterMonitor(
         return view with
         {
             Health = isStopped ? NodeHealths.Stopped : view.Health,
+            IsIsolated = embedded is { IsIsolated: true },
             KeyCount = embedded?.Host?.ReadState(state => (long)state.Kv.Count),
             Hlc = hlc is { } shown ? Times.Text(shown) : null,
             ClockOffsetMs =

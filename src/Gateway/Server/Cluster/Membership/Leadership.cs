@@ -84,11 +84,16 @@ internal sealed partial class Leadership(ClusterClient cluster, ITopologySource 
         while (true)
         {
             var current = topology.Current;
-            var outlook = QuorumOutlook.Of(current);
             var voters = current.Nodes.Where(node => node.Voter && node.Id != leader && node.Id == (target ?? node.Id))
                 .ToList();
-            var best = voters.Where(node => outlook.CanLead(node.Id)).MaxBy(node => node.MatchIndex);
+            var best = QuorumOutlook.Successor(current, target);
             var mayRecover = voters.Exists(node => node.Condition is not (NodeConditions.Behind or NodeConditions.Down));
+            if (best?.Id == leader)
+            {
+                // The topology does not show the latest election yet.
+                best = null;
+            }
+
             if (best is not null || !mayRecover || Stopwatch.GetElapsedTime(started) > TargetLimit)
             {
                 return best?.Id;
