@@ -24,7 +24,7 @@ public sealed class ReplicationTests(Chromium browser)
         await tab.Row("follower-row", "f2").GetByRole(AriaRole.Link).ClickAsync();
         await Expect(tab.TestId("sync-last")).ToContainTextAsync("31");
         await tab.TestId("sync-trigger").ClickAsync();
-        await Expect(tab.TestId("sync-answer")).ToContainTextAsync("2 of 2 read replicas are in sync up to change 31");
+        await Expect(tab.TestId("sync-answer")).ToContainTextAsync("2 of 2 read replicas were in sync up to change 31");
         await Expect(tab.TestId("follower-chart")).ToBeVisibleAsync();
         await tab.ExpectNotReloadedAsync();
     }

@@ -116,6 +116,10 @@ public class ConsortiumPagesTests : ConsoleContext
 
         Assert.Equal("pending", Find(page, "motion-outcome").GetAttribute("data-state"));
         Assert.Equal(new MotionVoteRequest(true, "m3"), Posted<MotionVoteRequest>());
+
+        Gateway.List<MotionView>(Routes.Motions, () => []);
+        ShowCluster((Healthy with { Height = Healthy.Height + 1 }).AsTopology());
+        Eventually(page, () => Assert.Empty(All(page, "motion-outcome")));
     }
 
     [Fact]
@@ -152,7 +156,7 @@ public class ConsortiumPagesTests : ConsoleContext
     [Fact]
     public void Propose_SendsThePolicy_AndRejectsAnInvalidCount()
     {
-        Gateway.Answer("POST", Routes.Motions, new MotionResponse(13, MotionStatuses.Pending, 2));
+        Gateway.Answer("POST", Routes.Motions, new MotionResponse(Motion.Id, MotionStatuses.Pending, 2));
         var page = ShowMotions(Healthy);
         Press(page, "motion-propose");
         Choose(page, "motion-kind", "set_policy");
@@ -172,7 +176,7 @@ public class ConsortiumPagesTests : ConsoleContext
     [Fact]
     public void Propose_ForAnExistingPolicy_KeepsWhatIsNotEdited()
     {
-        Gateway.Answer("POST", Routes.Motions, new MotionResponse(13, MotionStatuses.Pending, 2));
+        Gateway.Answer("POST", Routes.Motions, new MotionResponse(Motion.Id, MotionStatuses.Pending, 2));
         var page = ShowMotions(Healthy);
         Gateway.Answer("GET", Routes.Policies, new Page<PolicySpec>([new("keys", ["m1", "m2"], "kept/", 2)], null));
         Press(page, "motion-propose");

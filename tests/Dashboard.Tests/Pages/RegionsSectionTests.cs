@@ -154,7 +154,7 @@ public class RegionsSectionTests : ConsoleContext
 
         Press(page, "sync-retry-parked");
         Submit(page, "confirm-dialog");
-        Eventually(page, () => Assert.Contains("Retrying 1 change", Find(page, "sync-retried").TextContent));
+        Eventually(page, () => Assert.Contains("Requeued 1 change", Find(page, "sync-retried").TextContent));
     }
 
     [Fact]

@@ -72,7 +72,7 @@ public class ReplicationPageTests : ConsoleContext
 
         Press(page, "sync-trigger");
 
-        Eventually(page, () => Assert.Contains("1 of 2 read replicas are in sync up to change 100", Find(page, "sync-answer").TextContent));
+        Eventually(page, () => Assert.Contains("1 of 2 read replicas were in sync up to change 100", Find(page, "sync-answer").TextContent));
     }
 
     [Fact]

@@ -9,12 +9,16 @@ public partial class ConflictPage
     private long _stamp;
     private bool _missing;
     private string? _answer;
+    private (string?, string?, int?) _answeredVersion;
     private string? _failure;
 
     [SupplyParameterFromQuery(Name = "conflict")]
     private string? Id { get; set; }
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, Topics.Conflicts];
+
+    /// <summary>The result of a resolution or an undo holds only until this changes.</summary>
+    private (string?, string?, int?) Version => (_conflict?.Status, _conflict?.Current?.Rev, _conflict?.Settlements.Count);
 
     protected override async Task OnParametersSetAsync()
     {
@@ -66,6 +70,7 @@ public partial class ConflictPage
     {
         (_merge, _answer) = (null, status == ConflictStatuses.Undone ? "undone" : "resolved");
         await ReadAsync();
+        _answeredVersion = Version;
     }
 
     /// <summary>A settlement with neither a version nor a value has forked the document.</summary>

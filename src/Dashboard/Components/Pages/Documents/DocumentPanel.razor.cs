@@ -9,7 +9,7 @@ public partial class DocumentPanel(Browser browser)
     private long _readAt;
     private bool _missing;
     private bool _working;
-    private bool _saved;
+    private string? _savedRev;
 
     [Parameter, EditorRequired]
     public required string Collection { get; set; }
@@ -80,7 +80,7 @@ public partial class DocumentPanel(Browser browser)
 
     private void Edit(JsonText text)
     {
-        _saved = false;
+        _savedRev = null;
         _editor!.Edit(text);
     }
 
@@ -112,7 +112,7 @@ public partial class DocumentPanel(Browser browser)
                 _editor.Edit(editor.Text);
             }
 
-            _saved = true;
+            _savedRev = _editor.Base?.Rev;
             browser.DropDrafts(DraftName);
             if (DocumentKey is null && Region is not null)
             {

@@ -9,7 +9,7 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion, Browser b
     private string? _failure;
     private bool _missing;
     private bool _working;
-    private bool _saved;
+    private long? _savedRevision;
 
     /// <summary>Null to create one.</summary>
     [Parameter, EditorRequired]
@@ -141,13 +141,13 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion, Browser b
 
     private void Restore(KeyRevisionView revision)
     {
-        _saved = false;
+        _savedRevision = null;
         _editor!.Restore(revision);
     }
 
     private void Edit(JsonText text)
     {
-        _saved = false;
+        _savedRevision = null;
         _editor!.Edit(text);
     }
 
@@ -177,7 +177,7 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion, Browser b
             var answer = await Client.PutKeyAsync(editor.Key, saved.Value, editor.ExpectedRevision, await RemainingTtlMsAsync(editor),
                 sessionId: editor.Lifetime?.SessionId);
             editor.Saved(saved, answer.Revision, time.GetUtcNow());
-            _saved = true;
+            _savedRevision = answer.Revision;
             browser.DropDrafts(DraftName);
             if (KeyName is null && Region is not null)
             {

@@ -14,6 +14,7 @@ public partial class ReplicationPage
     private const long TriggerWaitMs = 5000;
 
     private TriggerSyncResponse? _answer;
+    private DateTimeOffset _answeredAt;
     private string? _failure;
     private bool _working;
     private SystemLag? _worst;
@@ -116,6 +117,7 @@ public partial class ReplicationPage
         try
         {
             _answer = await Client.In(region).TriggerSyncAsync(new TriggerSyncRequest(WaitMs: TriggerWaitMs));
+            _answeredAt = Clock.Now;
         }
         catch (Exception exception) when (Failures.IsExpected(exception))
         {
