@@ -11,7 +11,7 @@ namespace Quorate.Node.Transport;
 /// The connection on which this node sends to one peer: a bounded queue, emptied by whoever calls <see cref="Flush"/> while the
 /// socket takes it, and a thread that connects and writes the rest. Never the thread pool: a busy one delays no heartbeat.
 /// </summary>
-internal sealed class PeerConnection
+internal sealed partial class PeerConnection
 {
     /// <summary>How often an idle connection is looked at for having been closed by the other end.</summary>
     private static readonly TimeSpan IdleProbe = TimeSpan.FromMilliseconds(250);
@@ -26,7 +26,6 @@ internal sealed class PeerConnection
     private readonly object _gate = new();
     private readonly Queue<(Message Message, int Size)> _queue = new();
     private volatile IReadOnlyList<EndPoint> _addresses;
-    private CancellationTokenSource? _dialing;
     private Socket? _socket;
     private volatile SocketOutput? _output;
     private bool _connected;
@@ -223,83 +222,6 @@ internal sealed class PeerConnection
             // One that says "not at the moment" is there, and waits for an entry of the log.
             var longest = cause is HandshakeException { Refusal: HandshakeRefusal.Unavailable } ? _options.ReconnectMax / 8 : _options.ReconnectMax;
             backoff = Backoff.Next(backoff, longest);
-        }
-    }
-
-    private Socket Dial()
-    {
-        using var dialing = new CancellationTokenSource();
-        lock (_gate)
-        {
-            _closedByUs = _stopped || _isolated;
-            if (_closedByUs)
-            {
-                throw new OperationCanceledException();
-            }
-
-            _dialing = dialing;
-        }
-
-        try
-        {
-            return Dialing.Connect(Address, _options.HandshakeTimeout, dialing.Token);
-        }
-        finally
-        {
-            lock (_gate)
-            {
-                _dialing = null;
-            }
-        }
-    }
-
-    private Stream Connect()
-    {
-        var socket = Dial();
-        lock (_gate)
-        {
-            _socket = socket;
-            if (_closedByUs)
-            {
-                socket.Dispose();
-            }
-        }
-
-        try
-        {
-            var (stream, accepted) = HandshakeDeadline.Run(socket, _options.HandshakeTimeout, () =>
-            {
-                var stream = _tls.Over(socket);
-                return (stream, Handshake.Dial(stream, ConnectionPurpose.Peer, _handlers.Card?.Invoke() ?? PeerCard.Of(_options.Node), Peer, _options.Secret));
-            });
-            socket.SendTimeout = (int)_options.SendTimeout.TotalMilliseconds;
-            lock (_gate)
-            {
-                if (_closedByUs)
-                {
-                    throw new OperationCanceledException();
-                }
-
-                _connected = true;
-                _connectedSince = _time.GetUtcNow();
-                _lastError = null;
-            }
-
-            _news.Up();
-            TransportLog.Connected(_logger, _options.Node, Peer, ShownAddress);
-            _sendsProbes = accepted.Observes;
-            _handlers.Told(accepted.Others);
-            return stream;
-        }
-        catch (Exception e)
-        {
-            socket.Dispose();
-            if (e is HandshakeException { Others.Count: > 0 } refusal)
-            {
-                _handlers.Told(refusal.Others);
-            }
-
-            throw;
         }
     }
 
