@@ -87,10 +87,19 @@ public sealed class HealedPartitionTests(ITestOutputHelper output) : IDisposable
         await using var network = await TestNetwork.CreateAsync(3);
         await File.WriteAllTextAsync(SecretFile, "the secret of the regions");
         var certificates = _directory.Sub("certs");
-        await LocalServer.RunAsync("dotnet", TestPrograms.Node, "certs", "--out", certificates, "--regions", "eu,us");
-        var source = $"http://{TestNetwork.AddressOf(1)}:{ApiPort}";
+        var address = $"{TestNetwork.AddressOf(1)}";
+        await LocalServer.RunAsync(
+            "dotnet", TestPrograms.Node, "certs", "--out", certificates, "--regions", "eu,us", "--gateways", address);
+        network.Variables["SSL_CERT_FILE"] = Path.Combine(certificates, address, "ca.crt");
+        var source = $"https://{address}:5443";
         var tokenFile = Path.Combine(DataOf(1), "admin-token");
-        StartGateway(network, 1, [.. Region(1, "eu", 2, "us"), "--urls", $"http://127.0.0.1:{ApiPort};{source}"]);
+        StartGateway(
+            network,
+            1,
+            [
+                .. Region(1, "eu", 2, "us"), "--urls", $"http://127.0.0.1:{ApiPort};{source}",
+                $"--Gateway:Tls={Path.Combine(certificates, address)}", "--FaultInjection:Enabled=false",
+            ]);
         var us = StartGateway(network, 2, [.. Region(2, "us", 1, "eu"), "--Auth:Mode=None"]);
         await Eventually.HoldsAsync(() => File.Exists(tokenFile));
         var token = (await File.ReadAllTextAsync(tokenFile)).Trim();

@@ -22,6 +22,9 @@ internal sealed class TestNetwork : IAsyncDisposable
 
     private TestNetwork(int hosts) => _hosts = hosts;
 
+    /// <summary>Environment variables for the programs that start from now on.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     private string Router => $"{_prefix}-router";
 
     /// <param name="hosts">They are numbered from 1.</param>
@@ -95,6 +98,11 @@ internal sealed class TestNetwork : IAsyncDisposable
             RedirectStandardOutput = true,
             Environment = { ["no_proxy"] = string.Join(',', Enumerable.Range(1, _hosts).Select(AddressOf)) },
         };
+        foreach (var (name, value) in Variables)
+        {
+            start.Environment[name] = value;
+        }
+
         var process = Process.Start(start)!;
         _processes.Add(process);
         _ = GatewayErrors.InspectAsync(process.StandardOutput);
