@@ -108,6 +108,25 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     /// <summary>The unparsed time in an address; null if it has none.</summary>
     internal static string? TimeIn(string address) => ObjectAddresses.Parameter(address, AtField);
 
+    /// <summary>The parameters of a range whose values <see cref="Of"/> ignores.</summary>
+    internal static IEnumerable<(string Field, string Value)> InvalidIn(string address)
+    {
+        var query = Of(address);
+        (string Field, bool IsRead)[] fields =
+        [
+            (RangeField, query.Range is not null),
+            (TimeWindow.FromField, query.Window.From is not null),
+            (TimeWindow.ToField, query.Window.To is not null),
+        ];
+        foreach (var (field, isRead) in fields)
+        {
+            if (!isRead && ObjectAddresses.Parameter(address, field) is { } value)
+            {
+                yield return (field, value);
+            }
+        }
+    }
+
     /// <summary>The series of a metric that have these labels.</summary>
     public static string Selector(string name, params (string Name, string Value)[] labels) =>
         $"{name}{{{string.Join(',', labels.Select(label => $"{label.Name}=\"{Escape(label.Value)}\""))}}}";

@@ -21,12 +21,24 @@ public sealed class PointInTimeTests : ConsoleContext
     [InlineData("/kv?" + At, "It shows the present, not")]
     [InlineData("/topology?view=charts&" + At, "It shows the present, not")]
     [InlineData("/locks?at=yesterday", "is not a time")]
+    [InlineData("/?at=garbage", "is not a time")]
     public void Page_ThatShowsThePresent_SaysSo(string address, string words)
     {
         var notice = Render<PresentNotice>(parameters => parameters.Add(each => each.Address, address));
 
         Assert.False(PastQuery.Of(address).IsPast);
         Assert.Contains(words, Find(notice, "past-unavailable").TextContent);
+    }
+
+    [Theory]
+    [InlineData("/?past=garbage", "past")]
+    [InlineData("/timeline?from=garbage&to=garbage", "from to")]
+    [InlineData("/?past=hour&from=2026-03-01T14%3A03%3A00Z&to=", "")]
+    public void Range_ThatCannotBeRead_IsNamedInANotice(string address, string fields)
+    {
+        var notices = Render<InvalidTimeNotice>(parameters => parameters.Add(each => each.Address, address));
+
+        Assert.Equal(fields, string.Join(' ', All(notices, "past-invalid").Select(each => each.GetAttribute("data-key"))));
     }
 
     [Fact]
