@@ -17,6 +17,19 @@ public class LocksPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Panel_OfADeadlockedLock_SaysSo_AndLinksToTheCycle()
+    {
+        var view = Examples.Lock("a", "worker-1", "worker-2");
+        Gateway.Rows(() => (SystemLock[])[RowExamples.Of(view) with { Deadlock = new(Examples.Now, 88) }]);
+        Gateway.Answer("GET", Routes.Lock("a"), view);
+
+        var notice = Find(Open<LocksPage>("/locks?lock=a"), "lock-deadlocked");
+
+        Assert.Contains("deadlocked", notice.TextContent);
+        Assert.Equal("/locks?view=waits&deadlock=88", notice.QuerySelector("a")!.GetAttribute("href"));
+    }
+
+    [Fact]
     public void Locks_OfAllRegions_SayWhereTheyAreAndLeadThere()
     {
         ShowRegions();

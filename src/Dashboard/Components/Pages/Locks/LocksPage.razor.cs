@@ -57,7 +57,7 @@ public partial class LocksPage
 
     private static string Holders(SystemLock row) => string.Join(", ", row.Holders);
 
-    private static string AddressOf(RecentDeadlock deadlock, string? region) => Addresses.With(
+    internal static string AddressOf(RecentDeadlock deadlock, string? region) => Addresses.With(
         Addresses.Locks, ("view", WaitsView), ("deadlock", Format.Id(deadlock.Index)), ("region", region));
 
     private void GoWaits(long? deadlock) => Navigation.Change(("deadlock", deadlock?.ToString(CultureInfo.InvariantCulture)));
