@@ -46,10 +46,10 @@ async function reconnect(how) {
   }
 }
 
-// A dropdown closes on a click outside it or on one of its links.
+// A dropdown closes on a click outside it or on one of its choices.
 function closeDropdowns(clicked) {
   for (const dropdown of document.querySelectorAll('details.dropdown[open]')) {
-    if (!dropdown.contains(clicked) || clicked.closest('a')) dropdown.open = false;
+    if (!dropdown.contains(clicked) || clicked.closest('a, .choice-button')) dropdown.open = false;
   }
 }
 
@@ -191,11 +191,13 @@ function revealInNextFrame() {
 }
 
 // The tabs and the list of systems can scroll. Each centers its current link once, so that the user can scroll away from it.
+// A link that was just clicked stays under the pointer.
 function revealCurrent() {
-  for (const link of document.querySelectorAll('[data-reveal] a[aria-current]')) {
-    const list = link.closest('[data-reveal]');
-    if (revealed.get(list) === link.href) continue;
+  for (const list of document.querySelectorAll('[data-reveal]')) {
+    const link = [...list.querySelectorAll('a[aria-current]')].at(-1);
+    if (!link || revealed.get(list) === link.href) continue;
     revealed.set(list, link.href);
+    if (link.matches('.pages :hover')) continue;
     list.scrollTo(link.offsetLeft + (link.offsetWidth - list.clientWidth) / 2,
         link.offsetTop + (link.offsetHeight - list.clientHeight) / 2);
   }

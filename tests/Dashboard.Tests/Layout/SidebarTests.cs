@@ -7,7 +7,7 @@ namespace Quorate.Dashboard.Tests.Layout;
 
 public class SidebarTests : ConsoleContext
 {
-    private const string Entries = "[data-testid=navigation] a[title]";
+    private const string Entries = "[data-testid=navigation] a[title]:not(.pages a)";
 
     private static readonly Dictionary<string, int> None = [];
 
@@ -31,7 +31,7 @@ public class SidebarTests : ConsoleContext
     [InlineData("/topology?view=members&node=n1", "Topology", null, "Topology / Members")]
     [InlineData("/locks?filter=view%3Dwaits", "Locks", null, "Locks")]
     [InlineData("/queues/detail?queue=a%2Fb&view=dead", "Queues", null, "Queues / a/b")]
-    [InlineData("/elections", "Quorate", "Elections", "Quorate / Elections")]
+    [InlineData("/elections", "Quorate", null, "Quorate / Elections")]
     [InlineData("/task-queues", "Quorate", "Task queues", "Quorate / Workflows / Task queues")]
     [InlineData("/events?view=routing", "Quorate", "Routing rules", "Quorate / Events / Routing rules")]
     [InlineData("/procedures/edit", "Quorate", null, "Quorate / Procedures / New")]
@@ -68,18 +68,26 @@ public class SidebarTests : ConsoleContext
         Assert.Equal(tabs, All(Frame(address), "nav-views").Count);
 
     [Theory]
-    [InlineData("/counters", "nav-counters")]
-    [InlineData("/workflows", "tab-first")]
-    [InlineData("/events?view=routing", "view-routing")]
-    public void Home_HasTheSameTabs_OnEveryPage(string address, string open)
+    [InlineData("/cluster", "Summary", "")]
+    [InlineData("/kv", "Keys", "")]
+    [InlineData("/counters", "Counters", "")]
+    [InlineData("/task-queues", "Workflows", "tab-first nav-definitions nav-task-queues")]
+    [InlineData("/workflows/detail?workflow=w&run=r", "Workflows", "")]
+    [InlineData("/events?view=routing", "Events", "tab-first view-statistics view-routing")]
+    public void Sidebar_ListsThePagesOfQuorate_AndTheTabsOnlyThoseOfOneLink(string address, string open, string tabs)
     {
         var layout = Frame(address);
 
         Assert.Equal(
-            ["tab-summary", "nav-kv", "nav-documents", "nav-workflows", "nav-events", "nav-ledger"],
-            Query(layout, "[data-testid=pages] .tabs a").Select(link => link.GetAttribute("data-testid")));
-        Assert.Equal(open, First(layout, "[data-testid=tab-pages] a[aria-current]").GetAttribute("data-testid"));
+            "tab-summary nav-kv nav-counters nav-documents nav-workflows nav-blobs nav-events nav-cache nav-ledger "
+            + "nav-procedures nav-elections nav-limits nav-barriers",
+            TestIds(layout, "[data-testid=navigation] .pages a"));
+        Assert.Equal([open], Titles(layout, "[data-testid=navigation] .pages a[aria-current]"));
+        Assert.Equal(tabs, TestIds(layout, "[data-testid=pages] a"));
     }
+
+    [Fact]
+    public void Sidebar_OmitsThePagesOfQuorate_WhileAnotherEntryIsOpen() => Assert.Empty(All(Frame("/queues"), "nav-kv"));
 
     [Fact]
     public void Stream_BelongsToItsSystem_AndNotToQueues()
@@ -169,6 +177,9 @@ public class SidebarTests : ConsoleContext
 
     private static IEnumerable<string> Titles(IRenderedComponent<MainLayout> layout, string selector) =>
         Query(layout, selector).Select(link => link.GetAttribute("title")!.Split(':')[0]);
+
+    private static string TestIds(IRenderedComponent<MainLayout> layout, string selector) =>
+        string.Join(' ', Query(layout, selector).Select(link => link.GetAttribute("data-testid")));
 
     private void ShowSystems(params SystemView[] systems) => Feed.Snapshot(Topics.Systems, new Page<SystemView>(systems, null));
 

@@ -16,7 +16,7 @@ public enum MenuGroup
     /// <summary>The list of systems. <see cref="SystemTabs"/> places the pages of each attached system.</summary>
     Systems,
 
-    /// <summary>Quorate's own cluster and its primitives.</summary>
+    /// <summary>Quorate's own cluster and its primitives. The sidebar lists them while one is open.</summary>
     Data,
 
     Activity,
@@ -41,7 +41,7 @@ public sealed class MenuPageAttribute(MenuGroup group, int place, string icon, s
     /// <summary>What the address says of the view; null: the page as it opens.</summary>
     public string? View { get; init; }
 
-    /// <summary>The path of the page whose tab this one shares; null: it has its own.</summary>
+    /// <summary>The path of the page whose link in the menu this one shares; null: it has its own.</summary>
     public string? Under { get; init; }
 
     /// <summary>Whether the page shows all regions when none is chosen.</summary>
@@ -84,14 +84,11 @@ public sealed record MenuPage(
 
     public string Address => Addresses.With(Path, ("view", View));
 
-    /// <summary>The address of the tab that leads to it.</summary>
+    /// <summary>The address of the link in the menu that leads to it.</summary>
     public string Tab => Under ?? Address;
 
     /// <summary>Whether the page is a part of the tab above it, and is reached by a link.</summary>
     internal bool IsLinked => Under is not null && Under == LinkedFrom;
-
-    /// <summary>Whether Quorate's home offers the page as a link beside its tabs.</summary>
-    internal bool IsMinor => Name is "blobs" or "cache" or "procedures" or "elections" or "limits" or "barriers";
 
     /// <summary>The list of rows that the page shows; null if it shows none.</summary>
     public string? Facet => SystemPlaces.FacetOf(Path);
@@ -101,7 +98,7 @@ public sealed record MenuPage(
 
     public string Name => Path[1..];
 
-    /// <summary>The id of its tab. The sidebar has <c>nav-overview</c> and <c>nav-cluster</c>.</summary>
+    /// <summary>The id of its link. The sidebar has <c>nav-overview</c> and <c>nav-cluster</c>.</summary>
     public string TestId => this switch
     {
         { Path: Addresses.Overview or Addresses.Cluster } => "tab-summary",

@@ -4,10 +4,10 @@ namespace Quorate.Dashboard.Components.Layout;
 /// <remarks>The six views, the incidents and the page of one object render their own views, so they get no tabs here.</remarks>
 public partial class MenuTabs
 {
-    private const int MaxTabs = 6;
+    private bool IsOfData => Current?.Group == MenuGroup.Data;
 
     /// <summary>A page that was opened by its address has a tab even if the menu does not offer it.</summary>
-    private List<IGrouping<string, MenuPage>> Tabs()
+    private List<MenuPage> Tabs()
     {
         if (Current is null or { Group: MenuGroup.AllSystems or MenuGroup.Incidents } || IsDetail)
         {
@@ -21,7 +21,13 @@ public partial class MenuTabs
             pages = pages.Where(page => page.Path != ViewPlaces.List);
         }
 
-        return [.. pages.GroupBy(page => page.Tab)];
+        if (IsOfData)
+        {
+            // The sidebar lists the others.
+            pages = pages.Where(page => page.Tab == Current.Tab);
+        }
+
+        return [.. pages];
     }
 
     /// <summary>The views of the events keep their pattern.</summary>

@@ -30,6 +30,13 @@ public partial class Sidebar
 
     private bool IsOpen(MenuPage page) => Current?.SharesEntryWith(page) == true;
 
+    /// <summary>
+    /// Quorate's pages, grouped by the link that they share. A page that was opened by its address is listed even if
+    /// the menu does not offer it.
+    /// </summary>
+    private IEnumerable<IGrouping<string, MenuPage>> OwnPages() =>
+        MenuPage.All.Intersect(Pages.Append(Current!)).Where(page => page.Group == MenuGroup.Data).GroupBy(page => page.Tab);
+
     private IEnumerable<(SystemView System, SystemState State)> OrderedSystems(ProblemsView? problems)
     {
         var systems = Systems.OrderBy(system => system.Name, StringComparer.OrdinalIgnoreCase)
