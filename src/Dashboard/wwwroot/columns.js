@@ -1,8 +1,15 @@
-// Keeps each table within its width. It hides minor columns from the last to the first, secondary ones first.
+// Keeps each table within its width. It first shortens long names. Then it hides minor columns from the last to the
+// first, secondary ones first.
+
+import { addTails, markNames, shortNamePx } from './names.js';
+
+const shortestNamePx = 112;
+const nameStepPx = 8;
 
 const rules = document.head.appendChild(document.createElement('style'));
 const ruled = new Set();
 const layouts = new WeakMap();
+const shortened = new WeakMap();
 const resizes = new ResizeObserver(() => requestAnimationFrame(fitTables));
 
 // As the style sheets have it.
@@ -34,32 +41,72 @@ function minorHeads(table) {
   return heads.sort((one, other) => other.matches('.secondary') - one.matches('.secondary'));
 }
 
+function overflows(box) {
+  return box.scrollWidth > box.clientWidth;
+}
+
 function fit(table) {
   const box = boxOf(table);
-  const overflows = () => box.scrollWidth > box.clientWidth;
+  const names = markNames(box);
 
   // A phone has no headers, so a list without links could not be scrolled with the keyboard.
   if (isNarrow()) box.tabIndex = 0;
 
   // A column returns only with another width or other columns, so that the table does not jump with its values.
   const layout = [table.clientWidth, ...minorHeads(table).map(idOf)].join();
-  if (layouts.get(table) !== layout) {
+  const isNew = layouts.get(table) !== layout;
+  if (isNew) {
     layouts.set(table, layout);
     resizes.observe(table);
     table.dataset.folded = '';
     table.toggleAttribute('data-tight', false);
     table.toggleAttribute('data-wraps', false);
   }
+  if (overflows(box)) makeRoom(table, box);
+
+  // A live table changes several times a second, but its names rarely do.
+  const measure = () => names.map(name => [name.textContent, name.clientWidth, name.dataset.tail]).join();
+  if (isNew || shortened.get(table) !== measure()) {
+    addTails(names);
+    shortened.set(table, measure());
+  }
+}
+
+function makeRoom(table, box) {
+  let width = shortNamePx;
+  limitNames(table, width);
   for (const head of minorHeads(table)) {
-    // Long names are shortened before any but the secondary columns are hidden.
-    if (!head.matches('.secondary') && overflows()) table.toggleAttribute('data-tight', true);
-    if (!overflows()) return;
+    if (!head.matches('.secondary') && overflows(box)) {
+      width = shortestNamePx;
+      limitNames(table, width);
+    }
+    if (!overflows(box)) break;
     fold(table, idOf(head));
   }
-  if (overflows()) table.toggleAttribute('data-tight', true);
+  if (overflows(box)) limitNames(table, shortestNamePx);
+  if (!overflows(box)) {
+    widenNames(table, box, width);
+  } else if (!box.querySelector('.pinned')) {
+    // A user who has asked for more columns than fit scrolls instead.
+    table.toggleAttribute('data-wraps', true);
+  }
+}
 
-  // A user who has asked for more columns than fit scrolls instead.
-  if (overflows() && !box.querySelector('.pinned')) table.toggleAttribute('data-wraps', true);
+// Gives the names the room that the columns leave.
+function widenNames(table, box, fitting) {
+  let tooWide = table.clientWidth / 2;
+  while (tooWide - fitting > nameStepPx) {
+    const width = Math.round((fitting + tooWide) / 2);
+    limitNames(table, width);
+    if (overflows(box)) tooWide = width;
+    else fitting = width;
+  }
+  limitNames(table, fitting);
+}
+
+function limitNames(table, width) {
+  table.toggleAttribute('data-tight', true);
+  table.style.setProperty('--name-width', `${width}px`);
 }
 
 function fold(table, id) {

@@ -8,6 +8,9 @@ namespace Quorate.Dashboard.Components.Controls;
 [CascadingTypeParameter(nameof(TRow))]
 public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
 {
+    /// <summary>As in <c>names.js</c>.</summary>
+    private const int ShortName = 20;
+
     /// <summary>Stands in the address when sorted by, and in exports. Of rows that the gateway orders it is the gateway's name for the figure.</summary>
     [Parameter, EditorRequired]
     public required string Id { get; set; }
@@ -139,7 +142,15 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
 
     private void AddContent(RenderTreeBuilder builder, TRow row)
     {
-        if (Cell is null)
+        if (Cell is null && !Table.IsFirst(this) && By(row) is string { Length: > ShortName } name && !name.Contains(' '))
+        {
+            // The browser shortens only a name that has an element of its own, as the first column's has.
+            builder.OpenElement(7, "span");
+            builder.AddAttribute(8, "class", "cut");
+            builder.AddContent(9, Resources.Format.Name(name));
+            builder.CloseElement();
+        }
+        else if (Cell is null)
         {
             builder.AddContent(5, By(row) switch
             {
