@@ -2,8 +2,8 @@
 // cuts the text, and shows its tail after the ellipsis. The text itself stays whole, for copying and for screen readers.
 
 // A name of up to this many characters is never shortened. It is about as wide as shortNamePx.
-const shortName = 20;
-export const shortNamePx = 152;
+const shortName = 18;
+export const shortNamePx = 136;
 
 const characterPx = 7.5;
 const tailShare = 0.4;

@@ -9,7 +9,7 @@ namespace Quorate.Dashboard.Components.Controls;
 public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
 {
     /// <summary>As in <c>names.js</c>.</summary>
-    private const int ShortName = 20;
+    private const int ShortName = 18;
 
     /// <summary>Stands in the address when sorted by, and in exports. Of rows that the gateway orders it is the gateway's name for the figure.</summary>
     [Parameter, EditorRequired]
