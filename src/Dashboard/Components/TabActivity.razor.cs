@@ -47,6 +47,13 @@ public sealed partial class TabActivity(BrowserTab tab, Browser browser, Current
         }
     }
 
+    /// <summary>
+    /// Completes when the circuit has processed the browser's earlier events, and the reads in progress have ended.
+    /// Called by <c>visibility.js</c>.
+    /// </summary>
+    [JSInvokable]
+    public Task WhenIdleAsync() => tab.WhenReadsEndAsync();
+
     public void Dispose()
     {
         navigation.LocationChanged -= OnMoved;

@@ -34,6 +34,9 @@ export function setConnected(value) {
 
 export function watchVisibility(reference) {
   circuit = reference;
+
+  // A browser test that does not know what a click does has no other condition to wait for.
+  globalThis.quorateIdle = () => circuit.invokeMethodAsync('WhenIdleAsync');
   document.addEventListener('visibilitychange', onVisibilityChange);
   onVisibilityChange();
 }
