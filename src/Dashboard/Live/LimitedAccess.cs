@@ -14,6 +14,9 @@ internal static class LimitedAccess
     public static bool ReadsAlerts(CurrentUser user) =>
         ReadsCluster(user) || user.Identity?.Grants.Any(grant => grant.Area == AccessAreas.Systems) == true;
 
+    /// <summary>The archive has the series of attached systems, and needs the same grants as their alerts.</summary>
+    public static bool ReadsArchive(CurrentUser user) => ReadsAlerts(user);
+
     /// <summary>Such an account receives no topic of the cluster, so its lists are as fresh as the topic of the systems.</summary>
     public static bool ReadsOnlySystems(CurrentUser user) =>
         ReadsAlerts(user) && user.Identity?.Grants.All(grant => grant.Area is AccessAreas.Systems or AccessAreas.Payloads) == true;

@@ -141,6 +141,9 @@ public sealed record MenuPage(
         { Group: MenuGroup.Incidents, View: null or "incidents" or "history" } => LimitedAccess.ReadsAlerts(user),
         { Group: MenuGroup.AllSystems, View: null } when LimitedAccess.ReadsPartOf(user, AccessAreas.Systems) => true,
         { Path: Addresses.Leaders } when LimitedAccess.ReadsPartOf(user, AccessAreas.Elections) => true,
+
+        // Sessions have no names, so a prefix does not allow their list.
+        { Area: AccessAreas.Sessions } => user.May(Permission.Read(AccessAreas.Sessions)),
         _ => LimitedAccess.ReadsPartOf(user, page.Area),
     };
 

@@ -84,6 +84,9 @@ public partial class ProblemList
     private static IEnumerable<ProblemGroupView> WithNewest(ProblemGroupView group) =>
         (group.Newest ?? []).Select(problem => problem.AsGroup()).Append(group);
 
+    /// <summary>An account with a prefix sees the problems of its objects, but may not read their incidents.</summary>
+    private string? IncidentOf(HealthProblem problem) => LimitedAccess.ReadsAlerts(User) ? Query.Incident(problem) : null;
+
     private static ProblemGroupView RowOf(OpenIncident row) => row.Incident.Group with
     {
         Key = row.Incident.Id,
