@@ -9,7 +9,7 @@ public sealed partial class EveryPageTests(Chromium browser)
     private const string Redis = "demo-redis";
     private const string Kafka = "simulated-kafka";
 
-    private static readonly Look Laptop = Look.Light with { Width = 1280, Height = 800 };
+    private static readonly Look Laptop = Look.Light with { Height = 800 };
     private static readonly string[] Serious = ["serious", "critical"];
 
     /// <summary>The addresses of these pages come from the gateway's data.</summary>

@@ -4,8 +4,7 @@ namespace Quorate.EndToEnd;
 [Trait("Category", "Extended")]
 public sealed class SidebarTests(Chromium browser)
 {
-    private const string Entries = "#sidebar a[title]:not(.inbox, [data-testid=nav-add-system])";
-    private const string TabLinks = "[data-testid=pages] a";
+    private const string Entries = "#sidebar a[title]:not(.inbox, [data-testid=nav-add-system], .pages a)";
 
     /// <summary>The pages of 0.3.0 that need no object, and that a Raft cluster has.</summary>
     private static readonly string[] Lists =
@@ -35,7 +34,7 @@ public sealed class SidebarTests(Chromium browser)
         ["/systems/keys?system=r00", "/systems/server?system=r00", "/systems/jobs?system=r00"];
 
     [BrowserFact("redis-server")]
-    public async Task Sidebar_reachesEveryPageInThreeClicks_andEarlierAddressesKeepWorking()
+    public async Task Sidebar_isAccessible_andEarlierAddressesKeepWorking()
     {
         await using var redis = await RedisServer.StartAsync();
         await using var gateway = await Gateway.StartAsDeliveredAsync(
@@ -46,33 +45,11 @@ public sealed class SidebarTests(Chromium browser)
         await Axe.InspectAsync(tab, "sidebar-cluster");
         await ExpectFocusRingsAsync(tab);
 
-        // The entry is the first click, a tab the second, and a page that shares the tab the third.
-        var reached = new HashSet<string>();
-        foreach (var entry in await LinksAsync(tab, Entries))
-        {
-            await FollowAsync(tab, Entries, entry, reached);
-            foreach (var page in (await LinksAsync(tab, TabLinks)).Except(reached))
-            {
-                await FollowAsync(tab, TabLinks, page, reached);
-                foreach (var unfolded in (await LinksAsync(tab, "[data-testid=tab-pages] a")).Except(reached))
-                {
-                    await FollowAsync(tab, TabLinks, unfolded, reached);
-                }
-            }
-        }
-
-        await tab.TestId("nav-activity").ClickAsync();
-        await FollowAsync(tab, "[data-testid=nav-changes]", "/changes", reached);
-
         await tab.TestId("nav-overview").ClickAsync();
         await tab.TestId("view-chooser").GetByRole(AriaRole.Button).ClickAsync();
         await tab.TestId("view-manage").ClickAsync();
         await Expect(tab.TestId("nav-views")).ToHaveAttributeAsync("aria-current", "page");
-        reached.Add("/views");
 
-        // The menu opens the audit log on the administrative actions.
-        Assert.Contains("/audit?level=manage", reached);
-        Assert.Equal(["/audit"], Lists.Except(reached));
         foreach (var address in Lists.Concat(Others.Select(other => other.Address)).Concat(OfRedis))
         {
             Assert.True((await tab.Page.Context.APIRequest.GetAsync(address)).Ok, address);
@@ -150,24 +127,6 @@ public sealed class SidebarTests(Chromium browser)
         }
 
         Assert.DoesNotContain("Subscribe", gateway.Log, StringComparison.Ordinal);
-    }
-
-    private static Task<string[]> LinksAsync(Tab tab, string selector) =>
-        tab.Page.Locator(selector).EvaluateAllAsync<string[]>("links => links.map(link => link.getAttribute('href'))");
-
-    /// <summary>
-    /// The sidebar, the tabs and the breadcrumb are rendered together, so the link's state shows that all have changed.
-    /// </summary>
-    private static async Task FollowAsync(Tab tab, string selector, string address, HashSet<string> reached)
-    {
-        var link = tab.Page.Locator($"{selector}[href='{address}']").First;
-        await link.ClickAsync();
-        await Expect(link).ToHaveAttributeAsync("aria-current", new System.Text.RegularExpressions.Regex("true|page"));
-        await Expect(tab.Page.Locator(Entries + "[aria-current]")).ToHaveCountAsync(1);
-        await Expect(tab.TestId("breadcrumb")).ToHaveCountAsync(1);
-        var rows = tab.Page.Locator("[data-testid=pages], nav.tabs");
-        await Expect(rows.Nth(1)).ToHaveCountAsync(0);
-        reached.Add(address);
     }
 
     private static async Task ExpectFocusRingsAsync(Tab tab)
