@@ -61,7 +61,7 @@ public partial class LocksPage
         "Lock.BulkLoses", view.Name, string.Join(", ", view.Holders.Select(holder => holder.Owner)),
         view.WaiterCount ?? view.Waiters.Count];
 
-    private static string AddressOf(RecentDeadlock deadlock, string? region) => Addresses.With(
+    internal static string AddressOf(RecentDeadlock deadlock, string? region) => Addresses.With(
         Addresses.Locks, ("view", WaitsView), ("deadlock", Format.Id(deadlock.Index)), ("region", region));
 
     private void GoWaits(long? deadlock) => Navigation.Change(("deadlock", deadlock?.ToString(CultureInfo.InvariantCulture)));
