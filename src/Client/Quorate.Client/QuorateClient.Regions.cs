@@ -71,6 +71,17 @@ public sealed partial class QuorateClient
     public Task<ResolveConflictResponse> UndoConflictAsync(string id, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<ResolveConflictResponse>(Request(HttpMethod.Post, $"{Routes.Conflict(id)}/undo", reason: reason), cancellation);
 
+    /// <summary>Undoes the last resolution, but only if the conflict has not changed since the caller read it.</summary>
+    /// <param name="rev">The <see cref="ConflictView.Rev"/> that the caller read.</param>
+    /// <exception cref="QuorateException"><c>rev_conflict</c>.</exception>
+    public Task<ResolveConflictResponse> UndoConflictAtAsync(
+        string id, string rev, string? reason = null, CancellationToken cancellation = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(rev);
+        var address = WithQuery($"{Routes.Conflict(id)}/undo", ("rev", rev));
+        return SendAsync<ResolveConflictResponse>(Request(HttpMethod.Post, address, reason: reason), cancellation);
+    }
+
     /// <summary>Settles all conflicts that a filter finds.</summary>
     /// <param name="dryRun">Only says what would be done.</param>
     public Task<ResolveConflictsResponse> ResolveConflictsAsync(

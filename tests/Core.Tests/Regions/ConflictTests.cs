@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Core.Tests.Regions;
@@ -183,6 +184,23 @@ public sealed class ConflictTests
         Assert.IsType<RegionResult.ConflictSettled>(_eu.Replica.Apply(new ConflictUndo(id, Force: true)));
         Assert.Equal("\"from us\"", _eu.Value("c", "k"));
         Assert.IsType<RegionResult.NothingToUndo>(_eu.Replica.Apply(new ConflictUndo(id)));
+    }
+
+    [Fact]
+    public void UndoAt_ConflictWasResolvedAgain_IsRefused()
+    {
+        Begin(ConflictStrategy.LastWriterWins);
+        Collide();
+        var id = _eu.OnlyConflict().Id;
+        var first = (RegionResult.ConflictSettled)_eu.Replica.Apply(new ConflictResolve(id, ConflictChoice.Region, "eu"));
+        var second = (RegionResult.ConflictSettled)_eu.Replica.Apply(new ConflictResolve(id, ConflictChoice.Region, "us"));
+        _eu.Replica.Apply(new FormatRaise(FormatTable.Newest));
+
+        Assert.IsType<RegionResult.DocumentMoved>(_eu.Replica.Apply(new ConflictUndoAt(id, first.Rev!)));
+        Assert.Equal("\"from us\"", _eu.Value("c", "k"));
+
+        Assert.IsType<RegionResult.ConflictSettled>(_eu.Replica.Apply(new ConflictUndoAt(id, second.Rev!)));
+        Assert.Equal("\"from eu\"", _eu.Value("c", "k"));
     }
 
     [Fact]

@@ -42,7 +42,20 @@ public sealed record ConflictView(
     /// The <c>rev</c> for a resolution. It changes with the document, and when a version joins. Null before log format 9.
     /// </summary>
     public string? Rev { get; init; }
+
+    /// <summary>Whether the document was written or deleted after the conflict ended. A resolution replaces that write.</summary>
+    public bool WrittenSince { get; init; }
+
+    /// <summary>What an undo would write now. Null in lists, and if there is nothing to undo.</summary>
+    public IReadOnlyList<ConflictWrite>? UndoWrites { get; init; }
+
+    /// <summary>What the strategy <c>Fork</c> would write now. Null in lists.</summary>
+    public IReadOnlyList<ConflictWrite>? ForkWrites { get; init; }
 }
+
+/// <summary>A document that a decision about a conflict would write or delete.</summary>
+/// <param name="Value">The JSON value; null for a deletion.</param>
+public sealed record ConflictWrite(string Key, JsonElement? Value, bool Deleted);
 
 /// <param name="Value">The JSON value; null for a deletion, and in lists if it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
 /// <param name="Key">The key under which this version is currently readable as a copy; null if there is no copy.</param>
@@ -130,7 +143,14 @@ public sealed record ResolveConflictResponse(string Id, string Status, string? R
 /// <param name="Max">The maximum number of conflicts to resolve: 1 to 1,000. Default 100.</param>
 /// <example>{ "collection": "orders", "strategy": "LastWriterWins", "max": 10 }</example>
 public sealed record ResolveConflictsRequest(
-    string? Collection = null, string? Prefix = null, string? Status = null, string? Strategy = null, string? Region = null, int? Max = null);
+    string? Collection = null, string? Prefix = null, string? Status = null, string? Strategy = null, string? Region = null, int? Max = null)
+{
+    /// <summary>
+    /// The <c>rev</c> of each conflict, by id, as a dry run returned it. Other conflicts are not selected, and a conflict
+    /// with another <c>rev</c> is skipped. Null: all matching conflicts are resolved.
+    /// </summary>
+    public IReadOnlyDictionary<string, string>? ExpectedRevs { get; init; }
+}
 
 /// <param name="DryRun">Whether this was a dry run, which changes nothing.</param>
 /// <param name="Matching">The number of matching conflicts, up to <c>max</c>.</param>
@@ -140,4 +160,8 @@ public sealed record ResolveConflictsResponse(bool DryRun, int Matching, int Res
 /// <param name="Becomes">The resulting value; null if the document is deleted.</param>
 /// <param name="Error">Why the conflict was skipped; null if it was not.</param>
 /// <param name="Truncated">Whether <paramref name="Becomes"/> is left out because it is larger than 4 KiB.</param>
-public sealed record ResolvedConflict(string Id, string Collection, string Key, JsonElement? Becomes, string? Winner, string? Error, bool Truncated = false);
+public sealed record ResolvedConflict(string Id, string Collection, string Key, JsonElement? Becomes, string? Winner, string? Error, bool Truncated = false)
+{
+    /// <summary>The conflict's <c>rev</c> before the resolution, for <c>expectedRevs</c>. Null if it is skipped.</summary>
+    public string? Rev { get; init; }
+}

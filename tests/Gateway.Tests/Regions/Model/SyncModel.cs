@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
@@ -181,12 +182,24 @@ internal sealed class SyncModel
         }
     }
 
+    private static void CheckPreview(ModelRegion region, CommandResult result, ConflictView? view, IReadOnlyList<ConflictWrite>? writes)
+    {
+        if (result is RegionResult.ConflictSettled)
+        {
+            Assert.NotNull(writes);
+            Assert.All(writes, write => Assert.Equal(write.Value?.GetRawText(), region.Value(view!.Collection, write.Key)));
+        }
+    }
+
     /// <summary>A client acts on what it read, possibly long ago, in another region, or for the second time.</summary>
     private void Decide(ModelRegion region, ReadConflict read)
     {
+        var preview = region.State.Regions.Conflicts.Get(read.Id) is { } known ? ConflictViews.Of(region.State, known) : null;
         if (_random.Next(4) == 0)
         {
-            Count(region.Apply(new ConflictUndo(read.Id)));
+            var undone = region.Apply(new ConflictUndo(read.Id));
+            Count(undone);
+            CheckPreview(region, undone, preview, preview?.UndoWrites);
             return;
         }
 
@@ -194,6 +207,11 @@ internal sealed class SyncModel
         var value = NewValue();
         var rev = _random.Next(2) == 0 ? read.Rev : null;
         var result = region.Apply(new ConflictResolve(read.Id, choice, Any(ModelRegion.Names), Encoding.UTF8.GetBytes(value), rev));
+        if (choice == ConflictChoice.Fork)
+        {
+            CheckPreview(region, result, preview, preview?.ForkWrites);
+        }
+
         Count(result);
         if (result is RegionResult.ConflictSettled)
         {

@@ -46,11 +46,16 @@ public sealed partial class DocumentTable
         return Settle(collection, conflict, resolve.Choice == ConflictChoice.Value ? resolve.Value : chosen!.Value, settlement, context);
     }
 
-    internal CommandResult Undo(ConflictUndo undo, in ApplyContext context)
+    internal CommandResult Undo(ConflictUndo undo, in ApplyContext context, string? expected = null)
     {
         if (Settleable(undo.Id, out var conflict, out var collection) is { } refused)
         {
             return refused;
+        }
+
+        if (expected is not null && expected != RevOf(collection, conflict.Key))
+        {
+            return new RegionResult.DocumentMoved(collection.Get(conflict.Key));
         }
 
         if (!CanUndo(conflict))
@@ -65,10 +70,10 @@ public sealed partial class DocumentTable
             return new RegionResult.DocumentMoved(collection.Get(conflict.Key));
         }
 
-        // A collection that forks by itself goes back to copies.
-        if (conflict.Last is { } decision && (decision.IsFork || (regions.Forks == ForkNames.ByVersion && collection.Strategy != ConflictStrategy.Fork)))
+        foreach (var name in CopiesToUndo(collection, conflict))
         {
-            Unfork(collection, conflict, decision.Result, context);
+            var copy = collection.Versions(name);
+            Write(collection, name, copy, Next(copy, regions.Self, value: null, context), settlement: null, context);
         }
 
         var target = Undone(KeepsUnseen(context) ? WithoutEarlierDocuments(conflict) : conflict);
@@ -103,9 +108,17 @@ public sealed partial class DocumentTable
         static (ReadOnlyMemory<byte>? Value, string? Chosen) Of(DocumentVersion version) => (version.Value, version.Region);
     }
 
-    /// <summary>Deletes the documents that a decision made of the versions, as far as they are as it made them.</summary>
-    private void Unfork(DocumentCollection collection, Conflict conflict, DocumentVersion decision, in ApplyContext context)
+    /// <summary>The documents that the last decision made of the versions, as far as they are as it made them.</summary>
+    private IEnumerable<string> CopiesToUndo(DocumentCollection collection, Conflict conflict)
     {
+        // A collection that forks by itself goes back to copies.
+        var deletesCopies = regions.Forks == ForkNames.ByVersion && collection.Strategy != ConflictStrategy.Fork;
+        if (conflict.Last is not { } last || !(last.IsFork || deletesCopies))
+        {
+            yield break;
+        }
+
+        var decision = last.Result;
         foreach (var name in NamesOf(conflict))
         {
             var before = collection.Versions(name);
@@ -115,7 +128,7 @@ public sealed partial class DocumentTable
                 && made.At > decision.At
                 && conflict.Versions.Versions.Any(made.HasSameValue))
             {
-                Write(collection, name, before, Next(before, regions.Self, value: null, context), settlement: null, context);
+                yield return name;
             }
         }
     }
@@ -279,11 +292,10 @@ public sealed partial class DocumentTable
 
     private RegionResult.ConflictSettled Fork(DocumentCollection collection, Conflict conflict, Settlement settlement, in ApplyContext context)
     {
-        DocumentVersion? kept = null;
+        var kept = KeptByFork(conflict);
         if (regions.Forks == ForkNames.ByVersion)
         {
             Separate(collection, conflict.Key, regions.Self, context);
-            kept = conflict.Versions.Versions.Where(version => !version.IsDeletion).Max(DocumentVersion.ByTime);
         }
 
         var before = collection.Versions(conflict.Key);
@@ -297,6 +309,11 @@ public sealed partial class DocumentTable
 
         return Settled(collection, conflict);
     }
+
+    /// <summary>The version that keeps the document's key.</summary>
+    private DocumentVersion? KeptByFork(Conflict conflict) => regions.Forks == ForkNames.ByVersion
+        ? conflict.Versions.Versions.Where(version => !version.IsDeletion).Max(DocumentVersion.ByTime)
+        : null;
 
     private IEnumerable<string> NamesOf(Conflict conflict) => regions.Forks == ForkNames.ByPosition
         ? ForksByPosition.NamesOf(conflict.Key)

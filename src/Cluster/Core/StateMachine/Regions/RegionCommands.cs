@@ -48,6 +48,14 @@ public sealed record ConflictUndo(string Id, bool Force = false) : RegionCommand
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Documents.Undo(this, context);
 }
 
+/// <summary>A <see cref="ConflictUndo"/> that applies only to the state that its caller has read.</summary>
+/// <param name="Expected">The conflict's revision; see <see cref="Documents.DocumentTable.RevOf"/>.</param>
+public sealed record ConflictUndoAt(string Id, string Expected) : RegionCommand
+{
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
+        state.Documents.Undo(new ConflictUndo(Id), context, Expected);
+}
+
 /// <summary>Carries out deletions that a guard holds.</summary>
 /// <param name="Max">At most so many; from 1.</param>
 public sealed record DeletionGuardRelease(string Collection, int Max) : RegionCommand

@@ -30,6 +30,11 @@ internal static class RegionFormat
                 (writer, resolve) => writer
                     .String(resolve.Id).Byte((byte)resolve.Choice).OptionalString(resolve.Region).OptionalJson(resolve.Value).OptionalString(resolve.Expected))
             .Add(152, (ref reader) => new ConflictUndo(reader.String(), reader.Bool()), (writer, undo) => writer.String(undo.Id).Bool(undo.Force))
+            .Add(
+                156,
+                (ref reader) => new ConflictUndoAt(reader.String(), reader.String()),
+                (writer, undo) => writer.String(undo.Id).String(undo.Expected),
+                since: 12)
             .Add(153, (ref reader) => new DeletionGuardRelease(reader.String(), (int)reader.VarInt()), (writer, release) => writer.String(release.Collection).VarInt(release.Max))
             .Add(154, (ref reader) => new DeletionGuardRefuse(reader.String(), (int)reader.VarInt()), (writer, refuse) => writer.String(refuse.Collection).VarInt(refuse.Max));
         results

@@ -9,14 +9,21 @@ internal static class BulkResolution
     private const string WrittenSince =
         "The document was written after the conflict ended. Resolve this conflict by itself, with its 'rev'.";
 
+    private const string ChangedSince = "The conflict has changed since the dry run.";
+
     /// <param name="Command">
     /// Applies only if the document still has the revision that was read. Null if the conflict is skipped.
     /// </param>
     /// <param name="Plan">What becomes of it.</param>
     public sealed record Step(ConflictResolve? Command, ResolvedConflict Plan);
 
+    /// <param name="revs">Limits the result to these ids; null for all.</param>
+    public static IEnumerable<Conflict> Find(ClusterState state, ConflictQuery query, IReadOnlyDictionary<string, string>? revs) =>
+        query.Find(state.Regions.Conflicts, after: null).Where(conflict => revs?.ContainsKey(conflict.Id) != false);
+
     /// <param name="choice">As <see cref="ConflictRequests.Choice"/> made it.</param>
-    public static Step PlanOf(ClusterState state, Conflict conflict, ConflictResolve choice)
+    /// <param name="expected">The revision that a dry run returned; null for any.</param>
+    public static Step PlanOf(ClusterState state, Conflict conflict, ConflictResolve choice, string? expected = null)
     {
         if (DocumentTable.HasLostItsBlobs(conflict))
         {
@@ -30,6 +37,12 @@ internal static class BulkResolution
             return new Step(null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, WrittenSince));
         }
 
+        var rev = ConflictViews.RevOf(state, conflict) ?? RevOf(state, conflict);
+        if (expected is not null && expected != rev)
+        {
+            return new Step(null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, ChangedSince));
+        }
+
         var chosen = choice.Choice switch
         {
             ConflictChoice.Latest => conflict.Versions.Latest,
@@ -38,8 +51,8 @@ internal static class BulkResolution
         };
         var (becomes, truncated) = chosen is null ? (null, false) : ConflictViews.Value(chosen, preview: true);
         return new Step(
-            choice with { Id = conflict.Id, Expected = ConflictViews.RevOf(state, conflict) ?? RevOf(state, conflict) },
-            new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, becomes, chosen?.Region, Error: null, truncated));
+            choice with { Id = conflict.Id, Expected = rev },
+            new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, becomes, chosen?.Region, Error: null, truncated) { Rev = rev });
     }
 
     /// <summary>The conflicts that a request finds, with the revisions of their documents.</summary>
@@ -49,7 +62,7 @@ internal static class BulkResolution
         try
         {
             return JsonSerializer.Deserialize<ResolveConflictsRequest>(body, ContractJson.Options) is { } request
-                ? ConflictRequests.ToQuery(request).Find(state.Regions.Conflicts, after: null).Select(conflict => $"{conflict.Id} {RevOf(state, conflict)}")
+                ? Find(state, ConflictRequests.ToQuery(request), request.ExpectedRevs).Select(conflict => $"{conflict.Id} {RevOf(state, conflict)}")
                 : [];
         }
         catch (JsonException)

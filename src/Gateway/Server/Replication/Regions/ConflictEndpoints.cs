@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Regions;
+using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Permissions;
 using Conflict = Quorate.Core.StateMachine.Regions.Conflict;
@@ -10,6 +12,9 @@ namespace Quorate.Gateway.Regions;
 /// <summary>The ledger of conflicts.</summary>
 internal static class ConflictEndpoints
 {
+    private static readonly ParameterDoc UndoRev = new(
+        RevPrecondition.Field, ParameterLocation.Query, "The conflict's `rev` as you read it. The request fails if it has a different one.");
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var conflicts = routes.MapGroup("")
@@ -22,7 +27,8 @@ internal static class ConflictEndpoints
             RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict, ApiProblems.OutboxFull);
         conflicts.MapCommand(
             HttpMethods.Post, Routes.Conflicts + "/{id}/undo", UndoConflict,
-            RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict, RegionProblems.NothingToUndo, ApiProblems.OutboxFull);
+            RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict, RegionProblems.NothingToUndo, ApiProblems.OutboxFull)
+            .WithMetadata(UndoRev);
         conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull).WithMetadata(new RevisionOf((state, _, body) => BulkResolution.Revisions(state, body)));
     }
 
@@ -48,15 +54,30 @@ internal static class ConflictEndpoints
         Settle(id.Value, ConflictRequests.ToCommand(id.Value, body.Request));
 
     /// <summary>Undoes the last resolution of a document conflict, provided that the document has not been written since.</summary>
-    private static Execute<ResolveConflictResponse> UndoConflict(SegmentName id) => Settle(id.Value, new ConflictUndo(id.Value));
+    private static Execute<ResolveConflictResponse> UndoConflict(SegmentName id, HttpRequest request)
+    {
+        if (!request.Query.TryGetValue(UndoRev.Name, out var rev))
+        {
+            return Settle(id.Value, new ConflictUndo(id.Value));
+        }
+
+        return Settle(id.Value, new ConflictUndoAt(id.Value, RevPrecondition.Require(UndoRev.Name, rev.ToString())));
+    }
 
     /// <summary>Resolves the document conflicts that match a filter. With <c>dryRun=true</c>, only reports the outcome for each.</summary>
     private static async Task<Results<Ok<ResolveConflictsResponse>, Refusal>> ResolveConflicts(
         ResolveConflictsRequest request, DryRunQuery dryRun, ClusterClient cluster, WriteHeaders headers, ResultViews results, HttpContext context, CancellationToken cancel)
     {
-        var (choice, query, max) = (ConflictRequests.Choice(request.Strategy, request.Region), ConflictRequests.ToQuery(request), ConflictRequests.MaxOf(request));
+        var choice = ConflictRequests.Choice(request.Strategy, request.Region);
+        var query = ConflictRequests.ToQuery(request);
+        var max = ConflictRequests.MaxOf(request);
+        var revs = ConflictRequests.RevsOf(request);
         var found = await cluster.ReadAsync(
-            state => query.Find(state.Regions.Conflicts, after: null).Where(May(context, AccessLevels.Write)).Take(max + 1).Select(conflict => BulkResolution.PlanOf(state, conflict, choice)).ToList(),
+            state => BulkResolution.Find(state, query, revs)
+                .Where(May(context, AccessLevels.Write))
+                .Take(max + 1)
+                .Select(conflict => BulkResolution.PlanOf(state, conflict, choice, revs?[conflict.Id]))
+                .ToList(),
             cancel);
         var steps = found.Take(max).ToList();
         var commands = steps.Select(step => step.Command).OfType<Command>().ToList();

@@ -42,6 +42,10 @@ internal static class ConflictRequests
     public static ConflictQuery ToQuery(ResolveConflictsRequest request) =>
         ConflictQuery.Of(request.Collection, request.Prefix, request.Status ?? ConflictStatuses.Open, strategy: null, request.Region);
 
+    /// <exception cref="InvalidArgumentException">A revision is not valid.</exception>
+    public static Dictionary<string, string>? RevsOf(ResolveConflictsRequest request) =>
+        request.ExpectedRevs?.ToDictionary(pair => pair.Key, pair => RevPrecondition.Require("expectedRevs", pair.Value ?? ""));
+
     /// <exception cref="InvalidArgumentException">The number is out of range.</exception>
     public static int MaxOf(ResolveConflictsRequest request) => request.Max switch
     {

@@ -16,7 +16,8 @@ internal static class ConflictViews
     {
         var collection = state.Documents.Get(conflict.Collection);
         var winner = WinnerOf(conflict);
-        return new ConflictView(
+        var canUndo = collection is not null && CanUndo(conflict, collection.Versions(conflict.Key));
+        var view = new ConflictView(
             Id: conflict.Id,
             Collection: conflict.Collection,
             Key: conflict.Key,
@@ -30,9 +31,20 @@ internal static class ConflictViews
             Current: collection?.Get(conflict.Key) is { Value.IsEmpty: false } current
                 ? DocumentViews.Of(state.Documents, collection, current, preview)
                 : null,
-            CanUndo: collection is not null && CanUndo(conflict, collection.Versions(conflict.Key)))
+            CanUndo: canUndo)
         {
             Rev = RevOf(state, conflict),
+            WrittenSince = collection is not null && DocumentTable.WasWrittenSince(conflict, collection.Versions(conflict.Key)),
+        };
+        if (preview || collection is null)
+        {
+            return view;
+        }
+
+        return view with
+        {
+            UndoWrites = canUndo ? Of(state.Documents.PreviewUndo(collection, conflict, state.Formats.Version)) : null,
+            ForkWrites = Of(state.Documents.PreviewFork(collection, conflict)),
         };
     }
 
@@ -84,6 +96,13 @@ internal static class ConflictViews
         ConflictStatus.Undone => ConflictStatuses.Undone,
         _ => throw new UnreachableException(status.ToString()),
     };
+
+    private static List<ConflictWrite> Of(OrderedDictionary<string, ReadOnlyMemory<byte>?> writes) =>
+    [
+        .. writes.Select(write => write.Value is { IsEmpty: false } value
+            ? new ConflictWrite(write.Key, JsonElement.Parse(value.Span), Deleted: false)
+            : new ConflictWrite(write.Key, null, Deleted: true)),
+    ];
 
     /// <summary>The version that is shown or was chosen; null when several live on, or the value is another.</summary>
     private static DocumentVersion? WinnerOf(Conflict conflict)

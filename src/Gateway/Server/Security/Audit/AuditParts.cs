@@ -76,6 +76,7 @@ internal static class AuditParts
         (CollectionCreate create, _) => [Routes.Collection(create.Collection)],
         (ConflictResolve resolve, _) => PathsOf(resolve.Id, change.State),
         (ConflictUndo undo, _) => PathsOf(undo.Id, change.State),
+        (ConflictUndoAt undo, _) => PathsOf(undo.Id, change.State),
         (AccessPut { Kind: AccessKind.Token } token, _) => [Routes.AccessToken(token.Name)],
         (AccessDelete { Kind: AccessKind.Token or AccessKind.Passkey }, AccessResult.Deleted { Existed: true }) => [Routes.Account(Last<AccessChanged>(change, place)!.Account!)],
         (_, CommandResult.SessionOpened) => [Routes.Session(SessionIds.Text(audited.Index)!)],
