@@ -41,6 +41,25 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
             (await admin.ListAuditAsync(operation: "testSystemConnection", resource: $"systems/{system.Name}")).Items.Count > 0);
     }
 
+    [RedisFact]
+    [Trait("Category", "Slow")]
+    public async Task SystemThatIsDown_CanBeEdited_ButNotMovedOrAdded()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        var address = $"redis://{redis.Address}";
+        await using var system = await Fronted.AddAsync(gateways, $"{address}?allow=publish");
+        var admin = gateways.Admin;
+        redis.Kill();
+
+        await admin.PutSystemAsync(system.Name, address);
+        await system.UntilAsync(view => view is { Freshness: SystemFreshness.Down, Actions: [] });
+        await admin.PutSystemAsync(system.Name, $"{address}?locks=job:");
+
+        await RefusedAsync(ErrorCodes.SystemUnavailable, admin.PutSystemAsync(system.Name, $"redis://127.0.0.1:{FreePort.Next()}"));
+        await RefusedAsync(ErrorCodes.SystemUnavailable, admin.PutSystemAsync($"{system.Name}-2", address));
+        Assert.Equal($"{address}?locks=job:", (await admin.GetSystemConnectionAsync(system.Name)).ConnectionString);
+    }
+
     [Fact]
     public async Task Precondition_ProtectsAnExistingSystem_AndALaterEdit()
     {

@@ -77,7 +77,7 @@ internal static class SystemEndpoints
     /// <summary>
     /// Adds or updates an attached system to monitor. Tests the connection, then stores the connection string, encrypted, for all gateways of the cluster.
     /// With <c>If-None-Match: *</c>, an existing system is not replaced. With <c>If-Match</c>, each <c>***</c> keeps the stored secret,
-    /// unless the hosts, the TLS options or another destination of that secret have changed.
+    /// unless the hosts, the TLS options or another destination of that secret have changed. A system that is down can be updated, unless its address changes.
     /// </summary>
     private static async Task<Execute<SystemView>> PutSystem(
         SegmentName name, PutSystemRequest request, Precondition precondition, DryRunQuery dryRun, SystemSet systems,
@@ -118,7 +118,8 @@ internal static class SystemEndpoints
             throw new RefusedRequestException(ClusterProblems.Of(new CommandResult.FormatTooNew(CapabilitiesFormat, format), cluster.Calendar)!);
         }
 
-        if (connects && tested.ReadAt is null)
+        if (connects && tested.ReadAt is null
+            && !await MayStayUnreadAsync(tested, connectionString, systems, context.RequestAborted))
         {
             throw SystemProblems.Of(tested.Gaps[0]);
         }
@@ -126,6 +127,27 @@ internal static class SystemEndpoints
         return dryRun.Value
             ? Execute.Nothing(tested)
             : Keep(name.Value, systems.Protector.Protect(connectionString), systems, tested, precondition);
+    }
+
+    /// <summary>
+    /// An outage must not prevent an edit, such as the withdrawal of an action. Other servers must pass the test, and so
+    /// must any change of the connection to a system that works.
+    /// </summary>
+    private static async Task<bool> MayStayUnreadAsync(SystemView tested, string text, SystemSet systems, CancellationToken cancel)
+    {
+        if (await systems.ReadStoredAsync(tested.Name, cancel) is not { } stored)
+        {
+            return false;
+        }
+
+        if (ConnectionText.Canonical(ConnectionText.TargetOf(text)) == ConnectionText.Canonical(ConnectionText.TargetOf(stored.Value)))
+        {
+            return true;
+        }
+
+        return tested.Freshness == SystemFreshness.Down
+            && systems.Find(tested.Name)?.View is { Freshness: SystemFreshness.Down } current
+            && current.Address == tested.Address;
     }
 
     /// <summary>Returns the system if it has an equivalent connection string.</summary>

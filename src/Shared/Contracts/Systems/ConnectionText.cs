@@ -43,6 +43,9 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
         return new ConnectionText(address, [.. options.Order(StringComparer.Ordinal)]).ToString();
     }
 
+    /// <summary>The part of a connection string that a test of the connection depends on.</summary>
+    public static string TargetOf(string text) => Parse(text).With("allow", []).With("payloads", []).With("dormant", []).ToString();
+
     public static string NameOf(string option) => option.Split('=')[0];
 
     public static string ValueOf(string option) => option.Split('=', 2).ElementAtOrDefault(1) ?? "";
@@ -72,6 +75,22 @@ internal sealed partial record ConnectionText(string Address, IReadOnlyList<stri
     {
         var found = AddressPassword().Match(Address).Groups[Secret];
         return found.Success ? this with { Address = Address[..found.Index] + password + Address[(found.Index + found.Length)..] } : this;
+    }
+
+    /// <summary>Adds, replaces or removes the password, and keeps the user. Changes nothing without a scheme.</summary>
+    /// <param name="password">Percent-encoded; empty to remove it.</param>
+    public ConnectionText SetPassword(string password)
+    {
+        if (Address.Split("://", 2) is not [var scheme, var rest])
+        {
+            return this;
+        }
+
+        var end = rest.LastIndexOf('@');
+        var user = end < 0 ? "" : rest[..end].Split(':')[0];
+        var credentials = password == "" ? user : $"{user}:{password}";
+        var separator = credentials == "" ? "" : "@";
+        return this with { Address = $"{scheme}://{credentials}{separator}{rest[(end + 1)..]}" };
     }
 
     /// <summary>The decoded values of an option that can be repeated or have several values.</summary>
