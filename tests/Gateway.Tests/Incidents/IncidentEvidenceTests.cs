@@ -21,6 +21,22 @@ public sealed class IncidentEvidenceTests : IDisposable
     }
 
     [RedisFact]
+    public async Task Incident_OfADetachedSystem_EndsWithoutARepair()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("XGROUP CREATE orders billing 0 MKSTREAM", "XADD orders 1 a b");
+        await using var gateway = await StartAsync("--Cluster:Embedded:Nodes=1");
+        await _admin.PutSystemAsync("shop", $"redis://{redis.Address}");
+        await _admin.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
+        var stuck = await OpenAsync("shop/billing/orders");
+
+        await _admin.DeleteSystemAsync("shop");
+
+        var ended = await ResolvedAsync(stuck);
+        Assert.Equal((AlertEndings.Removed, true), (ended.Incident.Ending?.Code, ended.Incident.Ending?.Detached));
+    }
+
+    [RedisFact]
     public async Task Redis_StoppedGroupOutlastsAnOperator_FullServerKeepsItsFigures_AndOneGatewayNamesItself()
     {
         await using var redis = await RedisServer.StartAsync();

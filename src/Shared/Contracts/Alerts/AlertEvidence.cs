@@ -49,6 +49,10 @@ public sealed record AlertEnding(string Code, string Message)
     /// <summary>The number of failed jobs that remained after the failures stopped; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Remaining { get; init; }
+
+    /// <summary>Whether the alert ended because its system was detached. The condition may still hold.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Detached { get; init; }
 }
 
 public static class AlertEndings

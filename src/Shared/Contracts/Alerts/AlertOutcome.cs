@@ -25,9 +25,9 @@ internal static partial class AlertOutcome
         return alert with { Problem = problem with { Message = InPastTense(problem.Message, problem) } };
     }
 
-    /// <summary>Whether an alert has ended although its condition still holds.</summary>
-    public static bool LeavesCondition(this AlertEnding? ending) =>
-        ending?.Code is AlertEndings.FailuresStopped or AlertEndings.Dormant or AlertEndings.Displaced;
+    /// <summary>Whether an alert has ended although its condition was not seen to end.</summary>
+    public static bool LeavesCondition(this AlertEnding? ending) => ending is { Detached: true }
+        or { Code: AlertEndings.FailuresStopped or AlertEndings.Dormant or AlertEndings.Displaced or AlertEndings.RuleChanged };
 
     /// <summary>One of the resolved alerts whose condition held at its last end; null without one.</summary>
     public static AlertView? Unrepaired(IEnumerable<AlertView> alerts) => alerts

@@ -77,7 +77,7 @@ internal sealed record SystemFacts(params IReadOnlyList<SystemPicture> Systems) 
         return (SystemOf(target), RowOf(target)) switch
         {
             _ when !target.IsAttached => null,
-            (null, _) => new(AlertEndings.Removed, $"{target.System} was no longer attached."),
+            (null, _) => new(AlertEndings.Removed, $"{target.System} was no longer attached.") { Detached = true },
             _ when problem.Kind == ProblemKinds.GatewayPartitioned && target.Name != Gateway() =>
                 new(AlertEndings.Unobserved, $"Gateway {target.Name} stopped reporting."),
             _ when ReadByOthers.Contains(target.System) =>
