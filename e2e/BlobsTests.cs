@@ -36,6 +36,20 @@ public sealed class BlobsTests(SharedGateway shared, Chromium browser)
     }
 
     [BrowserFact]
+    public async Task Download_thatTheGatewayRefuses_showsTheReason()
+    {
+        await _gateway.Client.PutBlobAsync("e2e/refused", new MemoryStream([1]));
+        await using var tab = await browser.OpenAsync(_gateway, "/blobs");
+        var link = tab.Page.Locator("[data-testid='blob-download'][data-key='e2e/refused']");
+
+        // The row of a deleted blob would disappear before the click.
+        await link.EvaluateAsync("link => { link.href = link.href.replace('refused', 'missing'); link.click(); }");
+
+        await Expect(tab.TestId("download-error")).ToContainTextAsync(ErrorCodes.BlobNotFound);
+        await _gateway.Client.DeleteBlobAsync("e2e/refused");
+    }
+
+    [BrowserFact]
     public async Task Upload_thatHalts_isSeenWithItsProgressAndGivenUp()
     {
         using var part = new ByteArrayContent(new byte[3 << 20]);

@@ -39,7 +39,6 @@ public sealed class DocumentsTests(SharedGateway shared, Chromium browser)
         await _gateway.Client.PutDocumentAsync("customers", "alice", JsonSerializer.SerializeToElement(new { city = "Bodø" }));
         await Expect(tab.TestId("document-theirs")).ToContainTextAsync("Bodø");
         await tab.TestId("document-keep-mine").ClickAsync();
-        await tab.TestId("document-save").ClickAsync();
 
         await Expect(tab.TestId("document-saved")).ToBeVisibleAsync();
         var document = await _gateway.Client.GetDocumentAsync("customers", "alice");

@@ -116,7 +116,6 @@ public sealed class KeyValueTests(SharedGateway shared, Chromium browser)
         Assert.Equal(30, (await _gateway.Client.GetKeyAsync("conflict/price")).Value!.Value.GetInt32());
 
         await tab.TestId("kv-keep-mine").ClickAsync();
-        await tab.TestId("kv-save").ClickAsync();
         await Expect(tab.TestId("kv-saved")).ToBeVisibleAsync();
         Assert.Equal(21, (await _gateway.Client.GetKeyAsync("conflict/price")).Value!.Value.GetInt32());
     }

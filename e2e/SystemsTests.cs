@@ -109,8 +109,8 @@ public sealed class SystemsTests(Chromium browser)
         await tab.ShootAsync("systems-disabled-light");
         await tab.TestId("job-error").GetByRole(AriaRole.Link, new() { Name = "Enable “Retry jobs”" }).ClickAsync();
 
-        await Expect(tab.TestId("system-connection"))
-            .ToHaveValueAsync($"redis://monitor:***@{redis.Address}?locks=mutex:&dormant=1d");
+        await Expect(tab.TestId("system-connection")).ToHaveValueAsync($"redis://monitor:***@{redis.Address}");
+        await Expect(tab.TestId("system-options")).ToHaveValueAsync("locks=mutex:");
         await Expect(tab.TestId("system-found")).ToContainTextAsync("Connected");
         await Expect(tab.Dialog.GetByLabel("Repair jobs")).ToBeCheckedAsync();
         await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync("locks=mutex:&dormant=1d&allow=retry-jobs,");

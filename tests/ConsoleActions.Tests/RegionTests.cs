@@ -65,6 +65,62 @@ public sealed class RegionTests(TwoRegions gateway) : ConsoleTest(gateway), ICla
     }
 
     [Fact]
+    public async Task LaterEdit_IsShownBeforeItIsReplaced_AndTheUndoShowsIt()
+    {
+        var id = await CreateConflictAsync();
+        await Api.ResolveConflictAsync(id, new(Region: "eu"));
+        await Api.PutDocumentAsync(Name, "both", Json("\"edited\""));
+        await OpenAsync($"/conflicts/detail?conflict={Uri.EscapeDataString(id)}");
+        See("conflict-current-value", "edited");
+        Click("conflict-take-us");
+        See("resolve-replaces");
+        See("resolve-current", "edited");
+
+        await Api.PutDocumentAsync(Name, "both", Json("\"again\""));
+        See("resolve-changed", "again");
+        SeeDisabled("confirm-submit");
+        Click("resolve-refresh");
+        Confirm();
+        Assert.Equal("us", (await Api.GetDocumentAsync(Name, "both")).Value?.GetString());
+
+        Click("conflict-undo");
+        See("resolve-preview", "again");
+        Confirm();
+        Assert.Equal("again", (await Api.GetDocumentAsync(Name, "both")).Value?.GetString());
+    }
+
+    [Fact]
+    public async Task BulkResolution_SkipsAConflictThatChangedAfterTheDryRun()
+    {
+        var id = await CreateConflictAsync();
+        await OpenAsync($"/conflicts?view=bulk&collection={Name}");
+        Click("bulk-try");
+        Click("bulk-resolve");
+        await Api.ResolveConflictAsync(id, new(Region: "eu"));
+        await Api.UndoConflictAsync(id);
+
+        Confirm();
+
+        See("bulk-done", "Resolved 0 of 1");
+        Assert.Equal(ConflictStatuses.Open, (await Api.GetConflictAsync(id)).Status);
+    }
+
+    [Fact]
+    public async Task PanelOfANewKey_IsLive_WithAllRegions()
+    {
+        await OpenAsync("/kv?create=true");
+        Type("kv-new-key", Name);
+        Click("kv-new-next");
+        Type("kv-editor", "1");
+        Click("kv-save");
+        See("kv-saved");
+
+        var written = await Api.PutKeyAsync(Name, Json("2"));
+
+        SeeExactly("kv-revision", $"{written.Revision}");
+    }
+
+    [Fact]
     public async Task Conflicts_AreResolvedTogether()
     {
         var id = await CreateConflictAsync();

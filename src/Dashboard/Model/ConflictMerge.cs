@@ -3,8 +3,11 @@ namespace Quorate.Dashboard.Model;
 /// <summary>A merge of the versions of a conflict: field by field from one of them, then as text that can be edited.</summary>
 public sealed class ConflictMerge
 {
-    private readonly Dictionary<string, int> _picks = new(StringComparer.Ordinal);
     private readonly int _first;
+    private Dictionary<string, int> _picks = [];
+
+    /// <summary>The picks from which the text was built.</summary>
+    private Dictionary<string, int> _used = [];
 
     private ConflictMerge(VersionDiff diff, int first)
     {
@@ -16,8 +19,11 @@ public sealed class ConflictMerge
 
     public JsonText Text { get; private set; } = new("");
 
-    /// <summary>Whether the text was typed in; picking a field writes it anew.</summary>
+    /// <summary>Whether the text was typed in.</summary>
     public bool Edited { get; private set; }
+
+    /// <summary>Whether a pick waits for the user's consent to replace the typed text.</summary>
+    public bool HasUnusedPicks => _picks.Any(pick => pick.Value != _used.GetValueOrDefault(pick.Key, _first));
 
     /// <summary>Begins with the version that is shown now. Deletions have no fields to pick.</summary>
     public static ConflictMerge Of(ConflictView conflict)
@@ -39,7 +45,23 @@ public sealed class ConflictMerge
 
     public void Pick(string path, int version) => _picks[path] = version;
 
-    public void Rebuild() => (Text, Edited) = (new JsonText(KeyEditor.Write(JsonSerializer.SerializeToElement(Diff.Merge(Picked)))), false);
+    /// <summary>Applies the picks, unless that would replace typed text.</summary>
+    public void FollowPicks()
+    {
+        if (!Edited)
+        {
+            Rebuild();
+        }
+    }
+
+    public void ForgetPicks() => _picks = new(_used);
+
+    public void Rebuild()
+    {
+        Text = new JsonText(KeyEditor.Write(JsonSerializer.SerializeToElement(Diff.Merge(Picked))));
+        Edited = false;
+        _used = new(_picks);
+    }
 
     public void Edit(JsonText text) => (Text, Edited) = (text, true);
 }

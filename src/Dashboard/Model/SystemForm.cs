@@ -2,22 +2,29 @@ namespace Quorate.Dashboard.Model;
 
 /// <summary>The fields of the dialog that adds or edits an attached system.</summary>
 /// <remarks>
-/// The options <c>allow</c>, <c>payloads</c> and <c>dormant</c> have their own controls. All other options stay in the
-/// text as they were written.
+/// The options <c>allow</c>, <c>payloads</c> and <c>dormant</c> have their own controls. The other stored options have their
+/// own field, so that a pasted address does not remove them. An option in the text takes precedence over both.
 /// </remarks>
 public sealed class SystemForm
 {
     internal const string DormantOption = "dormant";
 
     private const string DormantPreset = "1d";
+    private const string DormantOff = "off";
     private const string AllowOption = "allow";
     private const string PayloadsOption = "payloads";
 
     private readonly HashSet<string> _allowed = [];
     private string _payloads = PayloadPolicies.Granted;
-    private bool _presetsDormant = true;
+    private string? _dormant = DormantPreset;
 
     public string Text { get; set; } = "";
+
+    /// <summary>Further options, as in a connection string.</summary>
+    internal string? Options { get; set; }
+
+    /// <summary>Not encoded. Unless it is empty, it replaces the password in the text.</summary>
+    internal string? Password { get; set; }
 
     internal IReadOnlyList<OperationGroup> Groups => OperationGroups.Of(Kind);
 
@@ -25,48 +32,58 @@ public sealed class SystemForm
     internal bool CanBeDormant => Kind is "redis" or "kafka";
 
     /// <summary>The value that the option has, or that it gets when it is selected.</summary>
-    internal string DormantAfter => WrittenDormant is null or "off" ? DormantPreset : WrittenDormant;
+    internal string DormantAfter => HasDormant ? Dormant! : DormantPreset;
 
-    /// <summary>A value in the text takes precedence over the preset, and stays as it was written.</summary>
     internal bool HasDormant
     {
-        get => WrittenDormant is null ? _presetsDormant && CanBeDormant : WrittenDormant != "off";
+        get => Dormant is not (null or DormantOff);
         set
         {
-            _presetsDormant = value;
             if (value != HasDormant)
             {
-                Text = Parsed.With(DormantOption, []).ToString();
+                _dormant = value ? DormantPreset : null;
+                Rewrite(DormantOption, _ => []);
             }
         }
     }
 
-    /// <summary>An option in the text takes precedence, so that a pasted connection string is used as it is.</summary>
     public string Payloads
     {
         get => Parsed.List(PayloadsOption).LastOrDefault() ?? _payloads;
         set
         {
             _payloads = value;
-            Text = Parsed.With(PayloadsOption, []).ToString();
+            Rewrite(PayloadsOption, _ => []);
         }
     }
 
-    /// <summary>The part of the connection string that a test of the connection depends on.</summary>
-    public string Target => Parsed.With(AllowOption, []).With(PayloadsOption, []).With(DormantOption, []).ToString();
+    /// <inheritdoc cref="ConnectionText.TargetOf"/>
+    public string Target => ConnectionText.TargetOf(Parsed.ToString());
 
-    public string ConnectionString =>
-        Preset.With(AllowOption, Allowed)
-            .With(PayloadsOption, Payloads == PayloadPolicies.Open ? [] : [Payloads]).ToString();
+    public string ConnectionString => Parsed
+        .With(DormantOption, Dormant is { } dormant ? [dormant] : [])
+        .With(AllowOption, Allowed)
+        .With(PayloadsOption, Payloads == PayloadPolicies.Open ? [] : [Payloads])
+        .ToString();
 
-    private ConnectionText Parsed => ConnectionText.Parse(Text);
+    /// <summary>The three text fields as one connection string.</summary>
+    private ConnectionText Parsed
+    {
+        get
+        {
+            var typed = ConnectionText.Parse(Text ?? "");
+            var names = typed.Options.Select(ConnectionText.NameOf).ToHashSet();
+            var further = Further.Options.Where(option => !names.Contains(ConnectionText.NameOf(option)));
+            var whole = typed with { Options = [.. further, .. typed.Options] };
+            return string.IsNullOrEmpty(Password) ? whole : whole.SetPassword(Uri.EscapeDataString(Password));
+        }
+    }
 
-    private ConnectionText Preset =>
-        HasDormant && WrittenDormant is null ? Parsed.With(DormantOption, [DormantPreset]) : Parsed;
+    private ConnectionText Further => ConnectionText.Parse($"?{Options?.Trim().TrimStart('?')}");
 
-    private string? WrittenDormant => Parsed.List(DormantOption).LastOrDefault();
+    private string? Dormant => Parsed.List(DormantOption).LastOrDefault() ?? (CanBeDormant ? _dormant : null);
 
-    private string Kind => Text.Trim().Split("://")[0] switch
+    private string Kind => Parsed.Address.Split("://")[0] switch
     {
         "rediss" => "redis",
         "kafkas" => "kafka",
@@ -80,8 +97,19 @@ public sealed class SystemForm
 
     public static SystemForm Of(string connectionString)
     {
-        var form = new SystemForm { Text = connectionString, _presetsDormant = false };
-        form.Payloads = form.Parsed.List(PayloadsOption).LastOrDefault() ?? PayloadPolicies.Open;
+        var stored = ConnectionText.Parse(connectionString);
+        var form = new SystemForm
+        {
+            Text = stored.Address,
+            Options = string.Join('&', stored.Options),
+            _dormant = stored.List(DormantOption).LastOrDefault(),
+            Payloads = stored.List(PayloadsOption).LastOrDefault() ?? PayloadPolicies.Open,
+        };
+        if (form.CanBeDormant)
+        {
+            form.Rewrite(DormantOption, _ => []);
+        }
+
         form.Allow([.. form.Offered.Intersect(form.Allowed)], isAllowed: true);
         return form;
     }
@@ -117,11 +145,17 @@ public sealed class SystemForm
     internal SystemForm Merge(string before, string after)
     {
         var change = new OtherChange<ConnectionText>(Normalize(before), Normalize(after));
-        var mine = ConnectionText.Parse(ConnectionString);
+
+        // The typed password must not appear in the text.
+        var withoutPassword = With(Text);
+        withoutPassword.Password = null;
+        var mine = ConnectionText.Parse(withoutPassword.ConnectionString);
         var names = mine.Options.Concat(change.After.Options).Select(ConnectionText.NameOf).Distinct();
         var options = names.Select(name => change.Merge(Written(mine, name), text => Written(text, name)));
         var merged = new ConnectionText(change.Merge(mine.Address, text => text.Address), [.. options.Except([""])]);
-        return Of(merged.With(AllowOption, change.MergeList(Allowed, text => text.List(AllowOption))).ToString());
+        var form = Of(merged.With(AllowOption, change.MergeList(Allowed, text => text.List(AllowOption))).ToString());
+        form.Password = Password;
+        return form;
 
         static ConnectionText Normalize(string stored) => ConnectionText.Parse(Of(stored).ConnectionString);
 
@@ -133,11 +167,19 @@ public sealed class SystemForm
 
     public void Allow(IReadOnlyList<string> operations, bool isAllowed)
     {
-        Text = Parsed.With(AllowOption, [.. Parsed.List(AllowOption).Except(operations)]).ToString();
+        Rewrite(AllowOption, values => [.. values.Except(operations)]);
         _allowed.ExceptWith(operations);
         if (isAllowed)
         {
             _allowed.UnionWith(operations);
         }
+    }
+
+    /// <summary>Changes an option in both fields that can have it.</summary>
+    private void Rewrite(string name, Func<string[], string[]> change)
+    {
+        var typed = ConnectionText.Parse(Text ?? "");
+        Text = typed.With(name, change(typed.List(name))).ToString();
+        Options = string.Join('&', Further.With(name, change(Further.List(name))).Options);
     }
 }

@@ -4,6 +4,7 @@
 import { redraw, watchCharts } from './charts.js';
 import { fitTables, isNarrow } from './columns.js';
 import { connectThroughProxies, retryDelayMs } from './connection.js';
+import './downloads.js';
 import './links.js';
 import { checkSizes, onReconnected, watchTyping } from './typing.js';
 import { setConnected } from './visibility.js';

@@ -141,6 +141,9 @@ public abstract class ConsoleTest(TestGateway gateway) : IAsyncLifetime
 
     protected void SeeEnabled(string id) => Use(id, null, _ => { });
 
+    protected void SeeDisabled(string id) =>
+        Tab.Until($"for {id} to be disabled", () => All(id).Any(each => each.HasAttribute("disabled")));
+
     protected void SeeNo(string id, string? key = null) =>
         Tab.Until($"for {id} {key} to go", () => !All(id, key).Any());
 

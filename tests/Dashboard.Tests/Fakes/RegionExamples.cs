@@ -44,7 +44,11 @@ internal static class RegionExamples
         [Version("eu", eu, 3, 2, seconds: 60, false), Version("us", us, 2, 3, seconds: 50, winner: true)],
         strategy, "us", status, Examples.Now.AddSeconds(-50), settlements,
         new DocumentView("customers", "alice", Examples.Json(us), "4-x", 4, 9, Examples.Now, Examples.Now, "1.0", new Dictionary<string, long> { ["eu"] = 2, ["us"] = 3 }, us.Length, Region: "us", Conflict: id),
-        CanUndo: settlements.Length > 0);
+        CanUndo: settlements.Length > 0)
+    {
+        UndoWrites = settlements.Length > 0 ? [new("alice", Examples.Json(us), false)] : null,
+        ForkWrites = [new("alice", Examples.Json(us), false), new("alice.conflict-eu-5", Examples.Json(eu), false)],
+    };
 
     public static ConflictVersionView Version(string region, string? json, long eu, long us, int seconds, bool winner) => new(
         region, json is null ? null : Examples.Json(json), new Dictionary<string, long> { ["eu"] = eu, ["us"] = us }, "1772323200000.0", $"{eu + us}-{region}",

@@ -87,6 +87,22 @@ public class ConflictPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Merge_PickAfterTyping_AsksBeforeItReplacesTheText()
+    {
+        var page = Show(RegionExamples.Conflict());
+        Press(page, "conflict-merge");
+        Type(page, "conflict-editor", "7");
+
+        PickEu(page, "city");
+        Press(page, "replace-unsaved-cancel");
+        Assert.Equal("7", Editor(page));
+
+        PickEu(page, "city");
+        Press(page, "replace-unsaved-confirm");
+        Assert.Contains("Oslo", Editor(page));
+    }
+
+    [Fact]
     public void Fork_Preview_NamesEachVersion()
     {
         var page = Show(RegionExamples.Conflict());
@@ -111,7 +127,7 @@ public class ConflictPageTests : ConsoleContext
     [Fact]
     public void Undo_Confirmed_ShowsWhatStandsAgain()
     {
-        Gateway.Answer("POST", "/api/v1/conflicts/c1/undo", new ResolveConflictResponse("c1", "undone", "6-z"));
+        Gateway.Answer("POST", "/api/v1/conflicts/c1/undo?rev=4-x", new ResolveConflictResponse("c1", "undone", "6-z"));
         var page = Show(RegionExamples.Conflict(status: ConflictStatuses.Resolved, settlements: RegionExamples.Settlement()));
 
         Press(page, "conflict-undo");

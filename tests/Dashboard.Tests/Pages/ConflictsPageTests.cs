@@ -77,8 +77,8 @@ public class ConflictsPageTests : ConsoleContext
     {
         Gateway.Answer("POST", "/api/v1/conflicts:resolve?dryRun=true", new ResolveConflictsResponse(true, 3, 0, true,
         [
-            new("c1", "customers", "alice", Examples.Json("""{"city":"Oslo"}"""), "eu", null),
-            new("c2", "customers", "bob", null, "eu", null),
+            new("c1", "customers", "alice", Examples.Json("""{"city":"Oslo"}"""), "eu", null) { Rev = "1-a" },
+            new("c2", "customers", "bob", null, "eu", null) { Rev = "2-b" },
             new("c3", "customers", "carol", null, null, "no version of eu"),
         ]));
         Gateway.Answer("POST", "/api/v1/conflicts:resolve", new ResolveConflictsResponse(false, 3, 2, true, []));
@@ -94,9 +94,10 @@ public class ConflictsPageTests : ConsoleContext
         Press(page, "bulk-resolve");
         Submit(page, "confirm-dialog");
 
-        Eventually(page, () => Assert.Contains("Resolved 2 of 3 conflicts. More conflicts match", Find(page, "bulk-done").TextContent));
+        Eventually(page, () => Assert.Contains("Resolved 2 of 2 conflicts. More conflicts match", Find(page, "bulk-done").TextContent));
         var body = Examples.Json(Gateway.Requests.Last(request => request.Asked == "POST /api/v1/conflicts:resolve").Body!);
         Assert.Equal(("customers", "eu"), (body.GetProperty("collection").GetString(), body.GetProperty("region").GetString()));
+        Assert.Equal("""{"c1":"1-a","c2":"2-b"}""", body.GetProperty("expectedRevs").GetRawText());
         Assert.Empty(All(page, "bulk-row"));
     }
 

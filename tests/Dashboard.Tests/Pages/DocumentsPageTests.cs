@@ -70,7 +70,6 @@ public class DocumentsPageTests : ConsoleContext
 
         Gateway.Answer("PUT", "/api/v1/collections/c/docs/a", new PutDocumentResponse("c", "a", "3-c", 9, false));
         Press(page, "document-keep-mine");
-        Press(page, "document-save");
         Eventually(page, () => Assert.Equal("2-b", JsonDocument.Parse(Gateway.Requests.Last(request => request.Body is not null).Body!).RootElement.GetProperty("rev").GetString()));
     }
 

@@ -50,6 +50,22 @@ public class KeyHistoryTests : ConsoleContext
     }
 
     [Fact]
+    public void LoadIntoEditor_AsksBeforeItReplacesUnsavedText()
+    {
+        var page = OpenKey(Examples.Revision(5, Start), Examples.Revision(4, "20"));
+        Type(page, "kv-editor", "7");
+        Press(page, "kv-history-open-4");
+
+        Press(page, "kv-restore");
+        Press(page, "replace-unsaved-cancel");
+        Assert.Equal("7", Find(page, "kv-editor").GetAttribute("value"));
+
+        Press(page, "kv-restore");
+        Press(page, "replace-unsaved-confirm");
+        Assert.Equal("20", Find(page, "kv-editor").GetAttribute("value"));
+    }
+
+    [Fact]
     public void Conflict_OfObjects_IsMergedFieldByFieldAndSavedOverTheirs()
     {
         var page = OpenKey(Examples.Revision(5, Start));

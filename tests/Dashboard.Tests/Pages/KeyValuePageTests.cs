@@ -185,9 +185,8 @@ public class KeyValuePageTests : ConsoleContext
         var page = RefusedSave();
         Assert.Equal("99", Find(page, "kv-theirs").TextContent);
 
-        Press(page, "kv-keep-mine");
         Gateway.Answer("PUT", "/api/v1/kv/a", new PutKeyResponse("a", 9, Created: false));
-        Press(page, "kv-save");
+        Press(page, "kv-keep-mine");
 
         Find(page, "kv-saved");
         Assert.Equal("8", Gateway.Requests.Last(request => request.Asked.StartsWith("PUT")).Headers["If-Match"]);

@@ -105,6 +105,20 @@ public class OverviewBoardTests : ConsoleContext
     }
 
     [Fact]
+    public void Zero_BesideAnUnknownSource_IsUnknown()
+    {
+        var page = Show(Healthy with
+        {
+            Locks = new(0, 0) { Unknown = [UsIsUnknown] },
+            Queues = new(0, 0, 0, null) { Unknown = [UsIsUnknown] },
+            Conflicts = new(0, 0) { Unknown = [UsIsUnknown] },
+            Lag = new(1, 0) { Unknown = [UsIsUnknown] },
+        });
+
+        Assert.Equal(["–", "–", "–", "–"], All(page, "overview-figure").Skip(2).Select(figure => figure.TextContent));
+    }
+
+    [Fact]
     public void Notice_DoesNotHideAFailureWhoseAlertIsPending()
     {
         var page = Show(Healthy with

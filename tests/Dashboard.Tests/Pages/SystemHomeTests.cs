@@ -96,6 +96,21 @@ public class SystemHomeTests : ConsoleContext
     }
 
     [Fact]
+    public void Edit_DuringAnOutage_CanBeSaved_WithAWarning()
+    {
+        var down = Redis with { Freshness = SystemFreshness.Down, ReadAt = null };
+        Gateway.Answer("POST", $"{Path}/connection:test", down);
+        Gateway.Answer("PUT", Path, down);
+        Show(down);
+        var page = OpenHome("?enable=retry-jobs");
+
+        Find(page, "system-unverified");
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Asked == $"PUT {Path}"));
+    }
+
+    [Fact]
     public void Edit_FromTheOfferOfDormancy_SetsTheOption()
     {
         var page = OpenHome("?enable=dormant");

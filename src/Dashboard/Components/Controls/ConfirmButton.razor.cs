@@ -151,7 +151,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
     private bool IsFilledIn => !(NeedsReason && Reason is null)
         && (TypeToConfirm is null || _typed == TypeToConfirm || _typed == Format.Name(TypeToConfirm));
 
-    private bool CanSubmit => !_working && Ready && IsFilledIn;
+    private bool CanSubmit => !_working && Ready && IsFilledIn && !_errors.HasInvalidField;
 
     /// <summary>The library draws the dialog elsewhere, and leaves it there.</summary>
     public void Dispose()
@@ -167,6 +167,8 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar) : IDispo
         StateHasChanged();
         return opening;
     }
+
+    protected override void OnInitialized() => _errors.ValidityChanged = StateHasChanged;
 
     protected override void OnParametersSet()
     {

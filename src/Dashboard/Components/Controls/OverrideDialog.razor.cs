@@ -17,7 +17,7 @@ public partial class OverrideDialog(Clock clock)
     private string _match = AlertOverrideMatches.OneObject;
     private string? _subject;
 
-    // As text, because a number field would turn a typing error into "no value", which means the rule's own.
+    // As text, because a typing error must differ from "no value", which means the rule's own.
     private string? _threshold;
     private string? _seconds;
     private bool _enabled;
@@ -66,8 +66,10 @@ public partial class OverrideDialog(Clock clock)
     private bool IsDelay => IsNumber(_seconds) && NumberOf(_seconds) is null or (>= 0 and <= MaxSeconds);
 
     private PutAlertOverrideRequest Request => _enabled
-        ? new(NumberOf(_threshold), (long?)(NumberOf(_seconds) * 1000), Enabled: true)
+        ? new(NumberOf(_threshold), DelayMs, Enabled: true)
         : new(Enabled: false);
+
+    private long? DelayMs => NumberOf(_seconds) is { } seconds ? (long)Math.Round(seconds * 1000) : null;
 
     private string? SubjectHint => ProblemKindInfo.Of(_rule).About switch
     {
@@ -88,7 +90,8 @@ public partial class OverrideDialog(Clock clock)
 
     private static bool IsNumber(string? text) => string.IsNullOrWhiteSpace(text) || NumberOf(text) is not null;
 
-    private static string? TextOf(double? number) => number?.ToString("0.######", CultureInfo.InvariantCulture);
+    /// <summary>With all digits, so that a value that the user does not edit is saved unchanged.</summary>
+    private static string? TextOf(double? number) => number?.ToString(CultureInfo.InvariantCulture);
 
     private string ThresholdHint(string measure, string comparison)
     {

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>Settles many conflicts the same way: first a dry run that shows each, then the same in earnest.</summary>
@@ -10,9 +8,9 @@ public partial class BulkResolve
     private const int LargestMax = 1000;
 
     private string _how = ConflictStrategies.LastWriterWins;
-    private int _max = DefaultMax;
+    private long? _max = DefaultMax;
     private ResolveConflictsResponse? _plan;
-    private ResolveConflictsResponse? _done;
+    private string? _done;
     private ConflictFilter? _planOf;
     private bool _working;
     private string? _failure;
@@ -35,7 +33,13 @@ public partial class BulkResolve
         Empty(Filter.Collection), Empty(Filter.Prefix), Empty(Filter.Status),
         _how.StartsWith(TakePrefix, StringComparison.Ordinal) ? null : _how,
         _how.StartsWith(TakePrefix, StringComparison.Ordinal) ? _how[TakePrefix.Length..] : null,
-        _max);
+        (int?)_max);
+
+    /// <summary>Selects only the conflicts of the dry run, as they were then.</summary>
+    private ResolveConflictsRequest Planned => Request with
+    {
+        ExpectedRevs = (_plan?.Items ?? []).Where(item => item.Rev is not null).ToDictionary(item => item.Id, item => item.Rev!),
+    };
 
     protected override void OnParametersSet()
     {
@@ -54,9 +58,19 @@ public partial class BulkResolve
 
     private void Choose(string how) => (_how, _plan) = (how, null);
 
-    private void ChooseMax(string? max)
+    private string WordsForNoValue(ResolvedConflict row)
     {
-        _max = int.TryParse(max, CultureInfo.InvariantCulture, out var number) ? Math.Clamp(number, 1, LargestMax) : DefaultMax;
+        if (row.Truncated)
+        {
+            return Text["Key.Large"];
+        }
+
+        return Text[IsFork ? "Bulk.Forked" : "Resolve.Deleted"];
+    }
+
+    private void ChooseMax(long? max)
+    {
+        _max = max;
         _plan = null;
     }
 
@@ -65,7 +79,11 @@ public partial class BulkResolve
         (_working, _failure, _done) = (true, null, null);
         try
         {
-            _plan = await Client.ResolveConflictsAsync(Request, dryRun: true);
+            var request = Request;
+            var plan = await Client.ResolveConflictsAsync(request, dryRun: true);
+
+            // The user can change the choice while the dry run is in progress.
+            _plan = request == Request ? plan : null;
         }
         catch (Exception exception) when (Failures.IsExpected(exception))
         {
@@ -79,7 +97,16 @@ public partial class BulkResolve
 
     private async Task ResolveAsync(string? reason)
     {
-        _done = await Client.ResolveConflictsAsync(Request, dryRun: false, reason);
+        var planned = Able;
+        var hasMore = _plan?.More == true;
+        var resolved = (await Client.ResolveConflictsAsync(Planned, dryRun: false, reason)).Resolved;
+        string?[] sentences =
+        [
+            Text["Bulk.Done", Format.Number(resolved), Format.Number(planned)],
+            resolved < planned ? Text["Bulk.Skipped"] : null,
+            hasMore ? Text["Bulk.MoreLeft"] : null,
+        ];
+        _done = string.Join(' ', sentences.OfType<string>());
         _plan = null;
     }
 }

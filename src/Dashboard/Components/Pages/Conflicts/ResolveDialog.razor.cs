@@ -26,10 +26,30 @@ public partial class ResolveDialog
 
     private Resolution Chosen => _chosen ?? Resolution;
 
-    private string Command(string? reason) => Curl.Write(
-        "POST", $"{Routes.Conflict(Conflict.Id)}/{(Chosen.Request is null ? "undo" : "resolve")}", Chosen.Request, reason);
+    private bool HasChanged => Chosen.Rev != Resolution.Rev;
 
-    private async Task ResolveAsync(string? reason) => _status = Chosen.Request is { } request
-        ? (await Client.ResolveConflictAsync(Conflict.Id, request, reason)).Status
-        : (await Client.UndoConflictAsync(Conflict.Id, reason)) is not null ? ConflictStatuses.Undone : null;
+    private void Choose() => _chosen = Resolution;
+
+    private string Command(string? reason)
+    {
+        if (Chosen.Request is { } request)
+        {
+            return Curl.Write("POST", $"{Routes.Conflict(Conflict.Id)}/resolve", request, reason);
+        }
+
+        return Curl.Write("POST", Addresses.With($"{Routes.Conflict(Conflict.Id)}/undo", ("rev", Chosen.Rev)), reason: reason);
+    }
+
+    private async Task ResolveAsync(string? reason)
+    {
+        if (Chosen.Request is { } request)
+        {
+            _status = (await Client.ResolveConflictAsync(Conflict.Id, request, reason)).Status;
+            return;
+        }
+
+        // Before log format 9, a deleted document has no revision. The gateway then asks to finalize the upgrade.
+        await Client.UndoConflictAtAsync(Conflict.Id, Chosen.Rev ?? "0", reason);
+        _status = ConflictStatuses.Undone;
+    }
 }

@@ -56,6 +56,8 @@ public partial class DocumentPanel(Browser browser)
             if (_editor is null)
             {
                 _editor = DocumentEditor.Open(current);
+                _missing = false;
+                _failure = null;
             }
             else
             {

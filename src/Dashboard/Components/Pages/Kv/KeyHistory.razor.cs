@@ -9,6 +9,9 @@ public partial class KeyHistory
     private bool _againstNow;
     private string? _failure;
 
+    /// <summary>The revision that waits for the consent to replace unsaved text.</summary>
+    private long? _asked;
+
     [Parameter, EditorRequired]
     public required string KeyName { get; set; }
 
@@ -19,6 +22,10 @@ public partial class KeyHistory
     /// <summary>An earlier value is to stand in the editor.</summary>
     [Parameter, EditorRequired]
     public EventCallback<KeyRevisionView> OnRestore { get; set; }
+
+    /// <summary>Whether loading a revision would replace text that the user has typed.</summary>
+    [Parameter]
+    public bool HasUnsavedText { get; set; }
 
     protected override async Task OnParametersSetAsync()
     {
@@ -59,5 +66,22 @@ public partial class KeyHistory
         return before is null || before.Change != KeyChangeKinds.Put
             ? Text["Kv.Created"]
             : Text.Count("Kv.Differences", JsonDiff.Of(before.Value, revision.Value).Count);
+    }
+
+    private Task LoadAsync(KeyRevisionView revision)
+    {
+        if (!HasUnsavedText)
+        {
+            return ReplaceAsync(revision);
+        }
+
+        _asked = revision.Revision;
+        return Task.CompletedTask;
+    }
+
+    private Task ReplaceAsync(KeyRevisionView revision)
+    {
+        _asked = null;
+        return OnRestore.InvokeAsync(revision);
     }
 }

@@ -56,7 +56,8 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion, Browser b
 
     protected override async Task OnParametersSetAsync()
     {
-        if ((_editor is null && !_missing) || ReferenceEquals(_seen, Changes))
+        // A new key in another region is not the key of that name in this feed.
+        if ((_editor is null && !_missing) || Region is not null || ReferenceEquals(_seen, Changes))
         {
             return;
         }

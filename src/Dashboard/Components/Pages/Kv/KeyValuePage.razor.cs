@@ -25,10 +25,14 @@ public partial class KeyValuePage(KeyDeletion deletion)
 
     protected override Task OnLiveAsync(LiveBatch batch)
     {
-        // The feed is that of one region.
+        // The feed is that of one region, which is also the panel's unless its address names another.
+        if (Shown.Located is null)
+        {
+            _changes = KeyChanges.Of(batch);
+        }
+
         if (!Shown.IsOpen)
         {
-            _changes = Shown.Located is null ? KeyChanges.Of(batch) : _changes;
             _written = [.. batch.KeyChanges.SelectMany(change => change.Items)];
         }
 

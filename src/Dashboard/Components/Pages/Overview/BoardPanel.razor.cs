@@ -113,6 +113,12 @@ public partial class BoardPanel(OtherRegions others)
             OverviewLocks { Held: 0, Waiting: 0, Unknown: [] } => Summary(Text["Board.NoneHeld"], null),
             OverviewQueues { Queues: 0, Unknown: [] } => Summary(Text["Board.NoQueues"], null),
             OverviewConflicts { Open: 0, Automatic: 0 or null, Unknown: [] } => Summary(Text["Board.NoneOpen"], null),
+
+            // The sources that are unknown can hold anything, so a zero would be a guess.
+            OverviewLocks { Held: 0, Unknown: not [] } or OverviewConflicts { Open: 0, Unknown: not [] }
+                or OverviewLag { WorstSeconds: 0, Unknown: not [] } => Summary(Format.Unknown, null),
+            OverviewQueues { Unknown: not [] } queues when queues.Depth == queues.InactiveDepth =>
+                Summary(Format.Unknown, null, DeadLettersOf(queues), FailedJobsOf(queues)),
             OverviewLocks { Held: { } held } locks =>
                 Summary(Text["Board.Held", Format.Number(held)], null, Text["Board.Waiting", Format.Number(locks.Waiting)]),
             OverviewQueues { Depth: { } depth } queues => Summary(
@@ -120,7 +126,7 @@ public partial class BoardPanel(OtherRegions others)
                 null,
                 Text.Count("Board.InQueues", queues.Queues ?? 0),
                 queues.GrowthPerSecond is { } growth and not 0 ? (growth > 0 ? "+" : "") + Format.PerSecond(growth) : null,
-                queues.DeadLetters - queues.FailedJobs is > 0 and long dead ? Text.Count("Board.Dead", dead) : null,
+                DeadLettersOf(queues),
                 FailedJobsOf(queues)),
             OverviewConflicts { Open: { } open } conflicts => Summary(
                 Text["Board.Open", Format.Number(open)],
@@ -133,6 +139,9 @@ public partial class BoardPanel(OtherRegions others)
             _ => Summary(Format.Unknown, "none"),
         };
     }
+
+    private string? DeadLettersOf(OverviewQueues queues) =>
+        queues.DeadLetters - queues.FailedJobs is > 0 and long dead ? Text.Count("Board.Dead", dead) : null;
 
     private string? FailedJobsOf(OverviewQueues queues) => (queues.FailedJobs - queues.DormantFailedJobs, queues) switch
     {
