@@ -28,8 +28,11 @@ internal static class ConflictEndpoints
         conflicts.MapCommand(
             HttpMethods.Post, Routes.Conflicts + "/{id}/undo", UndoConflict,
             RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict, RegionProblems.NothingToUndo, ApiProblems.OutboxFull)
-            .WithMetadata(UndoRev);
-        conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull).WithMetadata(new RevisionOf((state, _, body) => BulkResolution.Revisions(state, body)));
+            .WithMetadata(UndoRev)
+            .Ignores("cas createRevision etag expectedRev fromRevision modRevision prev prevIndex reviewers startRevision version");
+        conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull)
+            .WithMetadata(new RevisionOf((state, _, body) => BulkResolution.Revisions(state, body)))
+            .Ignores("expect expected expectedRev reviewers");
     }
 
     /// <summary>Lists document conflicts between regions, newest first. Values larger than 4 KiB are omitted.</summary>
