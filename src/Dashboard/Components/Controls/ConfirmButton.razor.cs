@@ -156,7 +156,7 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar, TimeProv
 
     private bool IsReady => Ready && _bound is not { Holds: false };
 
-    private bool CanSubmit => !_working && IsReady && IsFilledIn;
+    private bool CanSubmit => !_working && IsReady && IsFilledIn && !_errors.HasInvalidField;
 
     /// <summary>The library draws the dialog elsewhere, and leaves it there.</summary>
     public void Dispose()
@@ -173,6 +173,8 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar, TimeProv
         StateHasChanged();
         return opening;
     }
+
+    protected override void OnInitialized() => _errors.ValidityChanged = StateHasChanged;
 
     protected override void OnParametersSet()
     {
