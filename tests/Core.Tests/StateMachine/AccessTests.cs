@@ -12,7 +12,7 @@ public sealed class AccessTests
     public void Account_Deleted_TakesAlongWhatItSignsInWith()
     {
         _replica.Apply(new FormatRaise(FormatTable.Newest));
-        AccessKind[] kinds = [AccessKind.Token, AccessKind.Invitation, AccessKind.Passkey, AccessKind.Password, AccessKind.Lockout];
+        AccessKind[] kinds = [AccessKind.Token, AccessKind.Passkey, AccessKind.Password, AccessKind.Lockout, AccessKind.Invitation];
         foreach (var account in (string[])["ada", "bob"])
         {
             Assert.IsType<AccessResult.NoAccount>(_replica.Apply(new AccessPut(AccessKind.Passkey, account, [account, "key"], null)));

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Access;
 
 /// <summary>What an entry of the access table is about.</summary>
@@ -61,6 +63,13 @@ public sealed record AccessPut(AccessKind Kind, string Name, IReadOnlyList<strin
         footprint.Unsupported = Kind == AccessKind.Password ? "password" : null;
         footprint.Alone().Text(Name, Footprint.MaxLabelLength, "name").Require(!(TtlMs < 0), "ttlMs")
             .Require(Values.Count(value => value.Length < ShortValueLength) <= MaxShortValues, "values");
+
+        // These search the table for what they end.
+        var searches = Kind is AccessKind.Role or AccessKind.Invitation or AccessKind.Passkey;
+        if (searches && footprint.State.Formats.Version >= FormatTable.EndsStaleAccess)
+        {
+            footprint.Work += footprint.State.Access.Size;
+        }
     }
 }
 

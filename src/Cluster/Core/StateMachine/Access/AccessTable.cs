@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Access;
 
 /// <param name="Values">See <see cref="AccessKind"/>.</param>
@@ -7,7 +9,7 @@ public sealed record AccessEntry(AccessKind Kind, string Name, IReadOnlyList<str
 /// Who there is, what each shows to be let in, and what roles may do. What a grant means is the gateways' business: they ask this table, in their own copy, for every request.
 /// </summary>
 /// <remarks>Invariant: what belongs to an account (<see cref="AccessKinds.IsOwned"/>) belongs to one that exists.</remarks>
-public sealed class AccessTable : StateTable
+public sealed partial class AccessTable : StateTable
 {
     private static readonly Comparer<(AccessKind, string)> Order = Comparer<(AccessKind Kind, string Name)>.Create(
         (left, right) => left.Kind != right.Kind ? left.Kind.CompareTo(right.Kind) : string.CompareOrdinal(left.Name, right.Name));
@@ -66,6 +68,11 @@ public sealed class AccessTable : StateTable
             return new AccessResult.NoAccount();
         }
 
+        if (context.Format >= FormatTable.EndsStaleAccess)
+        {
+            EndSupersededBy(put, context);
+        }
+
         var former = Remove(put.Kind, put.Name);
         Store(new AccessEntry(put.Kind, put.Name, put.Values, former?.CreatedAt ?? context.Time, put.TtlMs is { } ttl ? context.Lease.AddMs(ttl) : null));
         context.Events.Add(new AccessChanged(put.Kind, put.Name) { Member = Member });
@@ -85,6 +92,11 @@ public sealed class AccessTable : StateTable
         var former = Get(delete.Kind, delete.Name);
         if (former is not null)
         {
+            if (context.Format >= FormatTable.EndsStaleAccess)
+            {
+                EndReferencesTo(former, context);
+            }
+
             End(former, context);
         }
 

@@ -11,7 +11,16 @@ public sealed record FormatRaise(int Version) : Command
     {
         var wasIsolating = state.Consortium.IsolatesMembers;
         var hadChanges = state.Formats.Version >= FormatTable.KeepsUnseenWrites;
+        var keptStaleAccess = state.Formats.Version < FormatTable.EndsStaleAccess;
         var result = state.Formats.Apply(this);
+        if (keptStaleAccess && state.Formats.Version >= FormatTable.EndsStaleAccess)
+        {
+            foreach (var table in state.Consortium.Members.Select(member => member.Access).Append(state.Access))
+            {
+                table.RemoveLeftovers(context);
+            }
+        }
+
         if (!hadChanges && state.Formats.Version >= FormatTable.KeepsUnseenWrites)
         {
             state.Documents.BeginChanges(context with { Format = state.Formats.Version });
@@ -99,8 +108,14 @@ public sealed class FormatTable : StateTable
     /// </summary>
     public const int SurvivesWrongClocks = 11;
 
+    /// <summary>
+    /// From this version on, accounts lose a deleted role, an invitation or a credential ends earlier invitations, and
+    /// break-glass access ends with its account.
+    /// </summary>
+    public const int EndsStaleAccess = 12;
+
     /// <summary>The newest version that this program understands.</summary>
-    public static int Newest => Math.Max(SurvivesWrongClocks, StateFormats.Commands.Newest);
+    public static int Newest => Math.Max(EndsStaleAccess, StateFormats.Commands.Newest);
 
     /// <summary>The version that the cluster writes.</summary>
     public int Version { get; private set; } = 1;
