@@ -19,6 +19,7 @@ internal static class CommandTree
         ["procedure"] = ProcedureCommands.Create,
         ["system"] = () => SystemDataCommands.AddTo(SystemCommands.Create()),
         ["config"] = Config.ConfigCommands.Create,
+        ["invitation"] = InvitationCommands.Create,
         ["status"] = ClusterCommands.Status,
         ["doctor"] = Doctor.Create,
         ["members"] = ClusterCommands.Members,

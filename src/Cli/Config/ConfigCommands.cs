@@ -113,7 +113,8 @@ internal static class ConfigCommands
             ReportProtected(plan);
             foreach (var (id, deleted) in validator.ReferencesToDeleted())
             {
-                Call.Complain($"The {id} still names the deleted {deleted}.");
+                var consequence = id.Section == ConfigSection.Accounts ? "has lost" : "still names";
+                Call.Complain($"The {id} {consequence} the deleted {deleted}.");
             }
         }
         else if (plan.Deletions.Count > 0)

@@ -62,12 +62,6 @@ internal static partial class ConfigExport
         }
 
         var body = ConfigSchema.Sorted(gateway.Objects[id]);
-        if (id.Section == ConfigSection.Accounts)
-        {
-            // An account keeps the name of a deleted role, which grants nothing and which no gateway would accept.
-            body["roles"]!.AsArray().RemoveAll(role => !gateway.Has(new(ConfigSection.Roles, (string)role!)));
-        }
-
         var brief = Escaped(ConfigSchema.WithoutDefaults(id.Section.Schema, body, gateway.Defaults.GetValueOrDefault(id)));
         if (secret is not null)
         {

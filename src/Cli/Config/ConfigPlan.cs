@@ -163,19 +163,8 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
         return null;
     }
 
-    private JsonObject? CurrentOf(ObjectId id)
-    {
-        var current = gateway.Objects.TryGetValue(id, out var stored) ? ConfigSchema.Sorted(stored) : null;
-        if (id.Section == Accounts)
-        {
-            // A deleted role grants nothing, unless the file creates it again.
-            current?["roles"]!.AsArray().RemoveAll(name => !WillExist(new(Roles, (string)name!)));
-        }
-
-        return current;
-
-        bool WillExist(ObjectId role) => gateway.Has(role) || file.Objects.ContainsKey(role);
-    }
+    private JsonObject? CurrentOf(ObjectId id) =>
+        gateway.Objects.TryGetValue(id, out var stored) ? ConfigSchema.Sorted(stored) : null;
 
     /// <summary>The gateway never returns a secret, but a dry run reports whether a request has the stored one.</summary>
     private async Task<bool> SecretDiffersAsync(ObjectId id, JsonObject current, bool connects)

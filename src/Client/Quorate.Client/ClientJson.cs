@@ -48,6 +48,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(TaskQueueView)), JsonSerializable(typeof(Page<TaskQueueView>)), JsonSerializable(typeof(JsonElement))]
 [JsonSerializable(typeof(Page<AccountView>)), JsonSerializable(typeof(Page<AlertChannelView>)), JsonSerializable(typeof(Page<AlertRuleView>))]
 [JsonSerializable(typeof(Page<AlertView>)), JsonSerializable(typeof(Page<ApprovalView>)), JsonSerializable(typeof(Page<AuditEntry>)), JsonSerializable(typeof(Page<BarrierView>))]
+[JsonSerializable(typeof(Page<EndedApproval>))]
 [JsonSerializable(typeof(Page<BlobView>)), JsonSerializable(typeof(Page<BusEventView>)), JsonSerializable(typeof(Page<ClientView>)), JsonSerializable(typeof(Page<CollectionView>))]
 [JsonSerializable(typeof(Page<ConflictView>)), JsonSerializable(typeof(Page<CounterView>)), JsonSerializable(typeof(Page<DeletionGuardView>))]
 [JsonSerializable(typeof(Page<DocumentView>)), JsonSerializable(typeof(Page<ElectionView>)), JsonSerializable(typeof(Page<EventView>)), JsonSerializable(typeof(Page<KeyFolderView>))]

@@ -37,10 +37,17 @@ public sealed partial class QuorateClient
     public Task<IssueTokenResponse> IssueTokenAsync(string account, string purpose = "", TimeSpan? timeToLive = null, CancellationToken cancellation = default) =>
         PostAsync<IssueTokenResponse>($"{Routes.Account(account)}/tokens", new IssueTokenRequest(purpose, (long?)timeToLive?.TotalMilliseconds), cancellation);
 
-    /// <summary>Lets a person choose how he signs in to an account, with a link that is good once.</summary>
+    /// <summary>Lets a person choose how he signs in to an account, with a link that is good once. Earlier invitations end.</summary>
     /// <exception cref="QuorateException"><c>account_not_found</c>.</exception>
     public Task<InviteResponse> InviteAsync(string account, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<InviteResponse>(Request(HttpMethod.Post, $"{Routes.Account(account)}/invitations", reason: reason), cancellation);
+
+    /// <summary>Revokes an invitation, so that its link no longer works.</summary>
+    /// <param name="id">From <see cref="InviteResponse.Id"/> or <see cref="AccountView.InvitationId"/>.</param>
+    public Task<DeletedResponse> RevokeInvitationAsync(
+        string id, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(
+            Request(HttpMethod.Delete, Routes.AccessInvitation(id), reason: reason), cancellation);
 
     /// <summary>Ends a passkey at once, with the connections that were opened with it.</summary>
     public Task<DeletedResponse> DeletePasskeyAsync(string id, string? reason = null, CancellationToken cancellation = default) =>
@@ -60,6 +67,7 @@ public sealed partial class QuorateClient
     public Task<RoleView> PutRoleAsync(string name, IReadOnlyList<AccessGrant> grants, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<RoleView>(Request(HttpMethod.Put, Routes.Role(name), new PutRoleRequest(grants), reason), cancellation);
 
+    /// <summary>Deletes a role, and removes it from its accounts.</summary>
     public Task<DeletedResponse> DeleteRoleAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.Role(name), reason: reason), cancellation);
 }

@@ -5,6 +5,10 @@ public sealed partial class QuorateClient
     /// <summary>Lists requests that wait for somebody else to agree: one's own, and those that one may agree to.</summary>
     public Task<Page<ApprovalView>> ListApprovalsAsync(CancellationToken cancellation = default) => GetAsync<Page<ApprovalView>>(Routes.Approvals, cancellation);
 
+    /// <summary>Lists the caller's recent requests that were used, rejected or have expired, newest first.</summary>
+    public Task<Page<EndedApproval>> ListEndedApprovalsAsync(CancellationToken cancellation = default) =>
+        GetAsync<Page<EndedApproval>>(Routes.EndedApprovals, cancellation);
+
     /// <summary>Agrees to a request of somebody else, who can then send it again.</summary>
     /// <exception cref="QuorateException"><c>approval_not_found</c>, <c>forbidden</c>.</exception>
     public Task<ApproveResponse> ApproveAsync(long id, string? reason = null, CancellationToken cancellation = default) =>

@@ -56,7 +56,7 @@ internal static class ClusterServices
 
     private static ClusterClient Connect(IServiceProvider provider, ClusterOptions cluster, string region)
     {
-        var observer = provider.GetService<IMirrorObserver>();
+        var observers = provider.GetServices<IMirrorObserver>().ToList();
         var client = cluster switch
         {
             { Consortium: not null } => provider.GetRequiredService<IConsortium>().Cluster,
@@ -69,9 +69,9 @@ internal static class ClusterServices
                     provider.GetRequiredService<ILoggerFactory>())),
         };
         client.Deadlines = provider.GetRequiredService<Deadlines>();
-        observer?.Observe(region, client);
+        observers.ForEach(observer => observer.Observe(region, client));
 
-        // The links come last, so that the observer receives the whole replay.
+        // The links come last, so that the observers receive the whole replay.
         if (cluster is { Consortium: null, Log: null })
         {
             foreach (var link in provider.GetRequiredService<IReadOnlyList<INodeLink>>())
@@ -94,7 +94,10 @@ internal static class ClusterServices
         foreach (var region in regions.Served.Skip(1))
         {
             region.Cluster.Deadlines = regions.First.Cluster.Deadlines;
-            provider.GetService<IMirrorObserver>()?.Observe(region.Id, region.Cluster);
+            foreach (var observer in provider.GetServices<IMirrorObserver>())
+            {
+                observer.Observe(region.Id, region.Cluster);
+            }
         }
 
         return regions;

@@ -62,6 +62,38 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
         await AskAsync(() => _anna.ForceReleaseLockAsync("passed"));
     }
 
+    [Fact]
+    public async Task Requester_LearnsHowEachRequestEnded()
+    {
+        await _anna.AcquireLockAsync("ended", new AcquireLockRequest("worker", TtlMs: 300_000));
+        var rejected = await AskAsync(() => _anna.ForceReleaseLockAsync("ended"));
+        await _ben.RejectAsync(rejected.Id, "still working");
+        var used = await AskAsync(() => _anna.ForceReleaseLockAsync("ended"));
+        await _ben.ApproveAsync(used.Id);
+        await _anna.ForceReleaseLockAsync("ended");
+
+        var ended = (await _anna.ListEndedApprovalsAsync()).Items.ToDictionary(each => each.Id);
+
+        Assert.True(ended[rejected.Id] is
+            { Outcome: ApprovalOutcomes.Rejected, DecidedBy: ["ben"], RejectionReason: "still working" });
+        Assert.True(ended[used.Id] is { Outcome: ApprovalOutcomes.Used, DecidedBy: ["ben"] });
+        Assert.DoesNotContain((await _ben.ListEndedApprovalsAsync()).Items, each => ended.ContainsKey(each.Id));
+    }
+
+    [Fact]
+    public async Task Approval_IsNotInheritedByALaterAccountOfTheSameName()
+    {
+        var former = await gateways.SomebodyAsync("namesake", "operator");
+        await former.AcquireLockAsync("inherited", new AcquireLockRequest("worker", TtlMs: 300_000));
+        await RefusedAsync(QuorateException.ApprovalNeeded, former.ForceReleaseLockAsync("inherited"));
+        await _ben.ApproveAsync((await former.ListApprovalsAsync()).Items.Single(each => each.Account == "namesake").Id);
+
+        await gateways.Admin.DeleteAccountAsync("namesake");
+        var later = await gateways.SomebodyAsync("namesake", "operator");
+
+        await RefusedAsync(QuorateException.ApprovalNeeded, later.ForceReleaseLockAsync("inherited"));
+    }
+
     /// <summary>The state still has it, as it does when the cluster stood still meanwhile.</summary>
     [Fact]
     [Trait("Category", "Slow")]

@@ -131,6 +131,57 @@ public sealed class TrailTests(GuardedFixture gateways)
         Assert.Single(Acts(), entry => entry is { Account: "second", OperationId: "approveRequest" });
     }
 
+    [Theory]
+    [InlineData(Routes.Transactions, "then", "erased-in-a-transaction")]
+    [InlineData(Routes.Batch, "operations", "erased-in-a-batch")]
+    public async Task Deletion_AmongOtherOperations_IsNamed_AndFoundInWords(string route, string list, string key)
+    {
+        await Api.PutAsync(Routes.Key(key), """{"value":1}""");
+
+        (await Api.PostAsync(
+            route, $$"""{"{{list}}":[{"op":"put","key":"stays","value":1},{"op":"delete","key":"{{key}}"}]}""")).Ok();
+
+        var entry = (await TrailAsync($"kv/{key}", 2))[0];
+        Assert.Equal([$"kv/{key}"], entry.Deleted);
+        foreach (var words in (string[])["delete key", $"Deleted key {key}"])
+        {
+            Assert.Contains((await gateways.Admin.ListAuditAsync(search: words)).Items, each => each.Id == entry.Id);
+        }
+    }
+
+    [Fact]
+    public async Task Requests_ThatWaitedOrChangedNothing_AreNotRecordedAsDone()
+    {
+        await gateways.Admin.AcquireLockAsync("contended", new AcquireLockRequest("first", TtlMs: 300_000));
+        await Api.PostAsync($"{Routes.Lock("contended")}/acquire", """{"owner":"second","waitMs":20}""");
+        await Api.PostAsync($"{Routes.Barrier("alone")}/enter", """{"party":"a","parties":2,"waitMs":20}""");
+        await gateways.Admin.RevokeTokenAsync("never-issued");
+
+        Assert.Equal(["waited to acquire lock", "acquired lock"], await SentencesAsync("locks/contended", 2));
+        Assert.Equal(["waited to enter barrier"], await SentencesAsync("barriers/alone", 1));
+        Assert.Equal(["tried to revoke token"], await SentencesAsync("access/tokens/never-issued", 1));
+
+        async Task<IEnumerable<string>> SentencesAsync(string resource, int count) =>
+            (await TrailAsync(resource, count)).Select(entry => OperationWords.Past(entry.OperationId, entry.Result));
+    }
+
+    [Fact]
+    public async Task SelfApproval_IsRecordedOnce()
+    {
+        var asker = await gateways.SomebodyAsync("self-approver", "operator");
+        await asker.AcquireLockAsync("own", new AcquireLockRequest("worker", TtlMs: 300_000));
+        await GuardedFixture.RefusedAsync(Client.QuorateException.ApprovalNeeded, asker.ForceReleaseLockAsync("own"));
+        var id = (await asker.ListApprovalsAsync()).Items.Single(approval => approval.Account == "self-approver").Id;
+
+        await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, asker.ApproveAsync(id));
+
+        // Denials enter the log in order, so a second record would precede this one.
+        await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, asker.DeleteRoleAsync("after-self-approval"));
+        await TrailAsync("access/roles/after-self-approval", 1);
+        Assert.Equal(ErrorCodes.Forbidden, (await TrailAsync($"approvals/{id}", 1))[0].Result);
+        await gateways.Admin.RejectAsync(id);
+    }
+
     private IEnumerable<AuditEntry> Acts() => gateways.Plain.Service<AuditRecorder>().Logs[0].Before(long.MaxValue, null, []);
 
     /// <summary>Newest first, once there are so many.</summary>

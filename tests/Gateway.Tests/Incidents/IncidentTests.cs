@@ -29,6 +29,28 @@ public sealed class IncidentTests : IDisposable
     }
 
     [Fact]
+    public async Task Timeline_HasASilenceFromBeforeTheIncident_AlsoAfterItsEnd()
+    {
+        await using var cluster = await ClusterFixture.StartAsync(
+            _time.Register, "--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1");
+        var admin = Client(cluster);
+        var silence = await admin.SilenceAsync(new(ProblemKinds.DeadLetters, 3_600_000), "planned");
+        await admin.SilenceAsync(new(ProblemKinds.DeadLetters, 3_600_000, "another-queue"));
+        await AddDeadLetterAsync(cluster, "mail");
+        var store = cluster.Service<IncidentStore>();
+        await _time.UntilAsync(() => store.All.Any(stored => stored.Incident.Silences is not null));
+
+        await admin.DeleteSilenceAsync(silence.Id);
+
+        var id = store.All.Single(stored => stored.Incident.Silences is not null).Incident.Id;
+        var entries = (await admin.GetIncidentTimelineAsync(id)).Entries
+            .Where(entry => entry.Event.Topic == "system.incident.silence").ToList();
+        Assert.Equal(["incident.silenced", "incident.silence_deleted"], entries.Select(entry => entry.Event.Code));
+        Assert.All(entries, entry => Assert.True(entry is { Actor: "admin", Relation: IncidentRelations.Incident }));
+        Assert.Contains("planned", entries[0].Event.Message);
+    }
+
+    [Fact]
     public async Task EachQueue_HasAnIncident_ThatChannelsLinkTo_RespectsGrants_AndSurvivesARestart()
     {
         string[] kinds = ["webhook", "grouped-webhook", "chat", "teams", "alertmanager"];

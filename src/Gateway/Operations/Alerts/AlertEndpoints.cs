@@ -148,7 +148,7 @@ internal static class AlertEndpoints
     /// </summary>
     private static Execute<SilenceView> Silence(
         SilenceRequest request, AlertLedger ledger, ActiveRules rules, IIncidentLookup incidents, TimeProvider time,
-        HttpContext context)
+        Region region, HttpContext context)
     {
         Durations.Require("forMs", request.ForMs, 1000, 30 * DayMs);
         Names.RequireText("subject", request.Subject ?? "", 4 * Names.MaxBytes);
@@ -166,18 +166,34 @@ internal static class AlertEndpoints
             Reason: ReasonHeader.Read(context.Request.Headers))
         {
             IncidentId = incident?.Id,
+            CreatedAt = time.GetUtcNow(),
         };
         var severities = incident?.Alerts.Where(alert => alert.ResolvedAt is null && AlertSilences.Matches(silence, alert))
             .Select(alert => alert.Problem.Severity).DefaultIfEmpty(rule!.Severity);
         silence = silence with { Severity = severities?.MinBy(ProblemGrouping.Order) };
-        return SetSilence(ledger, silence.Id, silence, isLocal => silence with { Unreplicated = isLocal });
+        return SetSilence(ledger, silence.Id, silence, isLocal =>
+        {
+            incidents.NoteSilence(region.Id, silence);
+            return silence with { Unreplicated = isLocal };
+        });
     }
 
     /// <summary>Deletes a silence, so that notifications for its alerts resume. Without a quorum, the deletion is replicated later.</summary>
-    private static Execute<DeletedResponse> DeleteSilence(SegmentName id, AlertLedger ledger)
+    private static Execute<DeletedResponse> DeleteSilence(
+        SegmentName id, AlertLedger ledger, AlertSilences silences, IIncidentLookup incidents, Region region,
+        HttpContext context)
     {
         var existed = ledger.ReadSilences().ContainsKey(id.Value);
-        return SetSilence(ledger, id.Value, null, _ => new DeletedResponse(id.Value, existed));
+        var active = silences.Active().FirstOrDefault(silence => silence.Id == id.Value);
+        return SetSilence(ledger, id.Value, null, _ =>
+        {
+            if (active is not null)
+            {
+                incidents.NoteSilence(region.Id, active, deletedBy: NameOf(context));
+            }
+
+            return new DeletedResponse(id.Value, existed);
+        });
     }
 
     /// <param name="silence">Null deletes the silence.</param>

@@ -39,9 +39,18 @@ internal static class ChannelEndpoints
             ApiProblems.RevisionMismatch);
     }
 
-    /// <summary>Lists the alert notification channels, with the result of this gateway's last delivery to each.</summary>
-    private static Ok<Page<AlertChannelView>> ListAlertChannels(ChannelRouting routing, TimeProvider time) =>
-        TypedResults.Ok(new Page<AlertChannelView>([.. routing.Refresh(time.GetUtcNow()).All.Select(channel => channel.View)], null));
+    /// <summary>
+    /// Lists the alert notification channels, with the result of this gateway's last delivery to each. Omits a channel
+    /// that is limited to a saved view which the caller cannot list.
+    /// </summary>
+    private static Ok<Page<AlertChannelView>> ListAlertChannels(
+        ChannelRouting routing, SavedViewStore views, TimeProvider time, HttpContext context)
+    {
+        var hidden = views.Definitions.Where(view => !ViewAccess.Sees(context.Rights(), view)).ToList();
+        var channels = routing.Refresh(time.GetUtcNow()).All.Select(channel => channel.View)
+            .Where(channel => !hidden.Exists(view => view.Name == channel.View));
+        return TypedResults.Ok(new Page<AlertChannelView>([.. channels], null));
+    }
 
     /// <summary>Sends a test notification to an alert channel. If delivery fails, the response contains the error.</summary>
     private static async Task<Results<Ok<AlertChannelView>, ProblemResult>> TestAlertChannel(SegmentName name, ChannelStore store, HttpContext context) =>

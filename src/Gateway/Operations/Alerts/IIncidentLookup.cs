@@ -15,6 +15,10 @@ internal interface IIncidentLookup
     /// <summary>Acknowledges an alert's incident, once no other alert of it needs an acknowledgement.</summary>
     void Acknowledge(AlertView acknowledged, string? reason);
 
+    /// <summary>Records a silence in the open incidents to which it applies.</summary>
+    /// <param name="deletedBy">The account that has just ended the silence; null if it is active.</param>
+    void NoteSilence(string region, SilenceView silence, string? deletedBy = null);
+
     void Note(string incidentId, IncidentDelivery delivery);
 
     /// <summary>Records a message to a channel that receives every transition.</summary>

@@ -58,7 +58,7 @@ internal static class HistoryEndpoints
         history.MapOperation(HttpMethods.Get, Routes.SeriesExport, ExportSeries, Reading).Exports().NeedsClusterOrSystems();
         history.MapOperation(HttpMethods.Get, Routes.Changes, ListChanges, Reading);
         history.MapOperation(HttpMethods.Get, Routes.Annotations, ListAnnotations, Reading).NeedsClusterOrSystems();
-        history.MapOperation(HttpMethods.Post, Routes.Annotations, Annotate, ApiProblems.InvalidArgument, ApiProblems.Overloaded).NeedsPartOf(AccessAreas.Events).WithMetadata(new ChangesBesideTheLog());
+        history.MapOperation(HttpMethods.Post, Routes.Annotations, Annotate, ApiProblems.InvalidArgument, ApiProblems.Overloaded).Needs(AccessAreas.Events).WithMetadata(new ChangesBesideTheLog());
         history.MapOperation(HttpMethods.Get, Routes.Past, GetPast, [.. Reading, NotArchived])
             .WithMetadata(new ParameterDoc("at", ParameterLocation.Query, "The point in time to view, such as 2026-05-01T12:30:00Z. Default: now."));
         history.MapOperation(HttpMethods.Get, Routes.ArchiveExport, ExportArchive, Reading).Exports()
@@ -113,7 +113,7 @@ internal static class HistoryEndpoints
         return (own > cluster ? own : cluster) + WrongClock.MaxSkew;
     }
 
-    /// <summary>Adds an annotation to all charts, for example to mark a deployment.</summary>
+    /// <summary>Adds an annotation to all charts, for example to mark a deployment. Needs a grant without a prefix.</summary>
     private static Ok<EventView> Annotate(AnnotateRequest request, ChangeFeed feed, TimelineStore timeline, TimeProvider time, HttpContext context)
     {
         var (text, now) = (request.Text ?? "", time.GetUtcNow());

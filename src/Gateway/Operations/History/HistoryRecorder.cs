@@ -63,7 +63,7 @@ internal sealed class HistoryRecorder(
     /// <summary>The timeline has the cluster's own events already. It lacks repairs.</summary>
     private void AddToTimeline(string regionId, EventView change)
     {
-        var isRepair = AuditedAction.Of(change) is { Error: null, Operation: "actOnSystem" or "forceReleaseLock" };
+        var isRepair = AuditedAction.Of(change) is { TookEffect: true, Operation: "actOnSystem" or "forceReleaseLock" };
         if (regionId == region.Id && isRepair)
         {
             feed.Report(change);

@@ -1,7 +1,9 @@
 using System.Text;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Audit;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
@@ -16,7 +18,7 @@ namespace Quorate.Gateway.Incidents;
 /// </summary>
 internal sealed class ActivityRecorder(
     Region region, SystemSet systems, IncidentStore incidents, ResultViews results, ArchiveIntake archive,
-    MonitoringFaults faults, TimeProvider time) : BackgroundService
+    AlertSilences silences, MonitoringFaults faults, TimeProvider time) : BackgroundService
 {
     /// <summary>The relation of the first entry of a minute that exceeded the allowance. A timeline that finds it reports that it is truncated.</summary>
     public const string Omitted = "omitted";
@@ -91,6 +93,12 @@ internal sealed class ActivityRecorder(
     {
         _systems = systems.Others.DistinctBy(picture => picture.View.Name).ToDictionary(picture => picture.View.Name, Compare);
         RecordLocks();
+
+        // A silence can be older than the incident to which it applies.
+        foreach (var silence in silences.Active())
+        {
+            incidents.NoteSilence(region.Id, silence);
+        }
     }
 
     /// <summary>
@@ -144,7 +152,7 @@ internal sealed class ActivityRecorder(
                 && (IsOneOf(who.Span, KeyWrites) ? _keyWrites : IsOneOf(who.Span, Actions) ? _actions : null) is { } allowance
                 && allowance.Admit(change.Times[i].UnixMs, who.Span, resource.Span, isRepeatable: allowance == _actions) is { } relation)
             {
-                var (context, result) = (command.Context, results.WordOf(command.Result, change.State.Calendar));
+                var (context, result) = (command.Context, results.AuditWordOf(command.Result, change.State.Calendar));
                 var actor = AuditContexts.ActorOf(command.Member, context.Account);
                 var entry = IncidentEntries.OfAction(Times.Of(change.Times[i]), region.Id, actor, context.Operation, context.Resource, result, command.Reason);
                 long? count = command.Result switch

@@ -80,7 +80,7 @@ internal static class EntryMerging
     /// when the request ends, and its path ends in the verb of the event's topic.
     /// </summary>
     private static bool Caused(EventView action, EventView change) => change.Kind is "node" or "region"
-        ? (action.At - change.At).Duration() <= Skew && AuditedAction.Of(action) is { Error: null }
+        ? (action.At - change.At).Duration() <= Skew && AuditedAction.Of(action) is { TookEffect: true }
             && change.Topic.Split('.')[^1].StartsWith(action.Subject!.Split('/')[^1], StringComparison.Ordinal)
         : action.Region == change.Region && action.At == change.At && change.Topic != LockActivity.Topic;
 }

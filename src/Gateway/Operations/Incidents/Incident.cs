@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 using Quorate.Gateway.Health;
 
 namespace Quorate.Gateway.Incidents;
@@ -34,6 +35,10 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
 
     /// <summary>Oldest first.</summary>
     public IReadOnlyList<IncidentDelivery> Deliveries { get; init; } = [];
+
+    /// <summary>Oldest first; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<IncidentSilence>? Silences { get; init; }
 
     public bool Truncated { get; init; }
 
@@ -73,6 +78,7 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
         && incident.Deliveries?.All(each => each is { Channel: not null, State: not null, Severity: not null }) == true
         && incident.Alerts.SelectMany(alert => alert.Repairs ?? [])
             .All(repair => repair is { Event: { Topic: not null, Message: not null } })
+        && (incident.Silences ?? []).All(each => each is { Silence: { Id: not null, Rule: not null, By: not null } })
         && incident.Acknowledgements.All(each => each is { By: not null })
         && incident.Notes.All(note => note is { Id: not null, By: not null, Text: not null })
         && incident.Peaks.All(peak => peak is { Group: not null });
@@ -212,6 +218,7 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
             Deliveries = [.. Deliveries.Union(other.Deliveries).OrderBy(each => each.At)
                 .ThenBy(each => $"{each.Channel} {each.State} {each.Severity} {each.Key}", StringComparer.Ordinal)
                 .TakeLast(MaxDeliveries)],
+            Silences = IncidentSilence.Merge(Silences, other.Silences),
             Truncated = Truncated || other.Truncated || alerts.Count > MaxAlerts,
         };
     }

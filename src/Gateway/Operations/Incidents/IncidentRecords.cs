@@ -58,8 +58,7 @@ internal sealed class IncidentRecords(
         var silences =
             from region in regions
             from silence in region.Silences.Active()
-            where silence.IncidentId is null || incident.Ids().Contains(silence.IncidentId)
-            where details.Alerts.Any(alert => alert.Problem.Region == region.Id && AlertSilences.Matches(silence, alert))
+            where IncidentSilence.Applies(silence, region.Id, incident, details.Alerts)
             orderby silence.Until
             select readsReasons ? silence : silence with { Reason = null };
         var covering = regions.ToDictionary(region => region.Id, region => region.Silences.Covering());

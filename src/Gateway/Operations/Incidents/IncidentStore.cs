@@ -109,6 +109,21 @@ internal sealed partial class IncidentStore : IIncidentLookup, IDisposable
         }
     }
 
+    public void NoteSilence(string region, SilenceView silence, string? deletedBy = null)
+    {
+        DateTimeOffset? deletedAt = deletedBy is null ? null : _time.GetUtcNow();
+        var copy = new IncidentSilence(silence with { Unreplicated = false }, deletedAt, deletedBy);
+        foreach (var incident in _all.Select(stored => stored.Incident))
+        {
+            var isNew = IncidentSilence.Applies(silence, region, incident, incident.Firing())
+                && !IncidentSilence.Merge(incident.Silences, [copy])!.SequenceEqual(incident.Silences ?? []);
+            if (isNew)
+            {
+                Merge(incident with { Silences = [copy] });
+            }
+        }
+    }
+
     public void Acknowledge(AlertView acknowledged, string? reason)
     {
         if (_index.Of(acknowledged) is { } incident)
@@ -194,6 +209,7 @@ internal sealed partial class IncidentStore : IIncidentLookup, IDisposable
         && before.Nodes.SequenceEqual(after.Nodes)
         && before.Acknowledgements.SequenceEqual(after.Acknowledgements)
         && before.Notes.SequenceEqual(after.Notes)
+        && (before.Silences ?? []).SequenceEqual(after.Silences ?? [])
         && before.Deliveries.SequenceEqual(after.Deliveries)
         && before.Alerts.Select(EventsOf).SequenceEqual(after.Alerts.Select(EventsOf));
 

@@ -63,7 +63,7 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         return new IncidentTimeline(
             from,
             to,
-            [.. entries.Concat(OwnEntries(incident, details, rights)).OrderBy(entry => (entry.Event.At, entry.Actor is null))],
+            [.. entries.Concat(OwnEntries(incident, details, rights, now)).OrderBy(entry => (entry.Event.At, entry.Actor is null))],
             truncated || found.Contains(true) || distinct[true].Count() > MaxKeyWrites || distinct[false].Count() > MaxNearby
                 || merged[true].Count() > MaxNearby,
             HidesActions: !withActions,
@@ -143,7 +143,8 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         IEnumerable<IncidentEntry> entries, Func<IncidentEntry, string?> groupOf, Func<IncidentEntry, TimeSpan> distanceOf) =>
         entries.OrderBy(distanceOf).GroupBy(groupOf).SelectMany(group => group.Index()).OrderBy(each => each.Index).Select(each => each.Item);
 
-    private static IEnumerable<IncidentEntry> OwnEntries(Incident incident, IncidentDetails details, Rights rights)
+    private static IEnumerable<IncidentEntry> OwnEntries(
+        Incident incident, IncidentDetails details, Rights rights, DateTimeOffset now)
     {
         var view = details.Incident;
         var alerts = incident.Occurrences().IntersectBy(details.Alerts.Select(alert => alert.Id), alert => alert.Id).SelectMany(IncidentEntries.Of);
@@ -153,7 +154,11 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
                 .ToEvent(each.At, "", ProblemSeverities.Info, null, each.By)));
         var notes = details.Notes.Select(note => ByAccount(
             IncidentEntryKinds.Note, new(0, note.At, "", ProblemSeverities.Info, null, note.Text, note.By)));
-        return alerts.Concat(acknowledgements).Concat(notes)
+
+        // The reason of a silence can name any object, and only readers of the cluster may list silences.
+        var silences = IncidentSilence.EventsOf(incident, details, rights.Reads(AccessAreas.Cluster, null), now)
+            .Select(item => ByAccount("silence", item) with { Kind = IncidentEntryKinds.Event });
+        return alerts.Concat(acknowledgements).Concat(notes).Concat(silences)
             .Select(entry => entry with { Relation = IncidentRelations.Incident, IsRelated = true });
 
         IncidentEntry ByAccount(string kind, EventView item) =>

@@ -61,7 +61,8 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
     public IEnumerable<IncidentEntry> RecentSuccesses(DateTimeOffset from, DateTimeOffset to)
     {
         var recent = ReadRecent(from, to, withActions: true).Where(entry => entry.Event.At >= from && entry.Event.At <= to);
-        return EntryMerging.Merge(recent).Where(entry => entry.Result is { } result && !OperationWords.IsError(result));
+        return EntryMerging.Merge(recent).Where(entry =>
+            entry.Result is { } result && OperationWords.EffectOf(entry.OperationId ?? "", result) == AuditEffect.Done);
     }
 
     public async Task<(List<RecordRow> Rows, bool Truncated, string? Failure)> ReadArchiveAsync(

@@ -45,9 +45,13 @@ internal static class SavedViewEndpoints
             InUse, ApiProblems.RevisionMismatch);
     }
 
-    /// <summary>Lists the saved views by name. Omits the systems and prefixes that the caller may not read. Works without a quorum.</summary>
+    /// <summary>
+    /// Lists the saved views by name. Omits the systems and prefixes that the caller may not read, and a view of which
+    /// the caller may read no system or no prefix. Works without a quorum.
+    /// </summary>
     private static Ok<Page<SavedView>> ListSavedViews(SavedViewStore views, ChannelStore channels, HttpContext context) => TypedResults.Ok(new Page<SavedView>(
-        [.. views.Definitions.Select(view => Describe(view, channels, context.Rights()))
+        [.. views.Definitions.Where(view => ViewAccess.Sees(context.Rights(), view))
+            .Select(view => Describe(view, channels, context.Rights()))
             .OrderBy(view => view.Name, StringComparer.Ordinal)],
         null));
 
@@ -55,7 +59,12 @@ internal static class SavedViewEndpoints
     private static Ok<SavedView> GetSavedView(
         SegmentName name, SavedViewStore views, ChannelStore channels, HttpContext context)
     {
-        var view = Array.Find(views.Definitions, each => each.Name == name.Value) ?? views.Get(name.Value).Definition;
+        var view = Array.Find(views.Definitions, each => each.Name == name.Value);
+        if (view is null || !ViewAccess.Sees(context.Rights(), view))
+        {
+            throw SavedViewStore.Missing(name.Value);
+        }
+
         return TypedResults.Ok(Describe(view, channels, context.Rights()));
     }
 
@@ -80,10 +89,10 @@ internal static class SavedViewEndpoints
         // A view stays editable after one of its regions or systems has been removed.
         var regions = context.RequestServices.GetRequiredService<RegionSet>().Options.All;
         var members = await context.RequestServices.GetRequiredService<StateEvaluator>().ReadAsync(SystemFacets.Members, isWatched: false);
-        var systems = members.Systems.Select(system => system.Name).Append(SystemView.Own).Where(system => MayRead(rights, system));
+        var systems = members.Systems.Select(system => system.Name).Append(SystemView.Own).Where(system => ViewAccess.MayRead(rights, system));
         RequireNone("regions", view.Regions.Except(regions).Except(existing?.Regions ?? []), $"is not one of {string.Join(", ", regions)}");
         RequireNone("systems", view.Systems.Except(systems).Except(existing?.Systems ?? []), "is not a system that your account may read");
-        RequireNone("prefixes", view.Prefixes.Where(prefix => !MayReadPartOf(rights, prefix)), "matches no name that your account may read");
+        RequireNone("prefixes", view.Prefixes.Where(prefix => !ViewAccess.MayReadPartOf(rights, prefix)), "matches no name that your account may read");
         if (existing is null && views.All.Count >= MaxViews)
         {
             throw new RefusedRequestException(
@@ -130,8 +139,8 @@ internal static class SavedViewEndpoints
 
     private static SavedView Describe(SavedView view, ChannelStore channels, Rights rights)
     {
-        var systems = view.Systems.Where(system => MayRead(rights, system)).ToList();
-        var prefixes = view.Prefixes.Where(prefix => MayReadPartOf(rights, prefix)).ToList();
+        var systems = view.Systems.Where(system => ViewAccess.MayRead(rights, system)).ToList();
+        var prefixes = view.Prefixes.Where(prefix => ViewAccess.MayReadPartOf(rights, prefix)).ToList();
         return new(view.Name, view.Regions, systems, prefixes)
         {
             Revision = view.Revision,
@@ -142,14 +151,6 @@ internal static class SavedViewEndpoints
 
     private static List<string> ChannelsOf(string view, ChannelStore channels) =>
         [.. channels.Refresh().All.Where(channel => channel.View.View == view).Select(channel => channel.View.Name)];
-
-    private static bool MayRead(Rights rights, string system) => system == SystemView.Own || rights.ReadsPartOf(system);
-
-    private static bool MayReadPartOf(Rights rights, string prefix) => AccessAreas.All.Any(
-        area => new AccessGrant(AccessAreas.Data, AccessLevels.Read).Covers(area, AccessLevels.Read) && area != AccessAreas.Sessions
-            && rights.PartsOf(area, AccessLevels.Read, prefix).Count > 0)
-        || rights.View.Grants.Select(SystemRights.ObjectPrefixOf).OfType<string>()
-            .Any(granted => granted.StartsWith(prefix, StringComparison.Ordinal) || prefix.StartsWith(granted, StringComparison.Ordinal));
 
     private static List<string> Entries(string field, IReadOnlyList<string>? given)
     {

@@ -58,7 +58,10 @@ internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedVie
     public ViewScope? Find(string name) => All.GetValueOrDefault(name);
 
     /// <exception cref="RefusedRequestException">There is no such view.</exception>
-    public ViewScope Get(string name) => Find(name) ?? throw new RefusedRequestException(new ProblemResult(NotFound, $"There is no saved view '{name}'."));
+    public ViewScope Get(string name) => Find(name) ?? throw Missing(name);
+
+    public static RefusedRequestException Missing(string name) =>
+        new(new ProblemResult(NotFound, $"There is no saved view '{name}'."));
 
     private static SavedView[] WithRevisions(Dictionary<string, Shared<SavedView>> stored) =>
         [.. stored.Values.Select(view => view.Value with { Revision = view.Revision })];

@@ -10,6 +10,7 @@ public static partial class Routes
     public const string Accounts = Access + "/accounts";
     public const string Roles = Access + "/roles";
     public const string AccessTokens = Access + "/tokens";
+    public const string AccessInvitations = Access + "/invitations";
     public const string Passkeys = Access + "/passkeys";
     public const string BreakGlass = Access + "/break-glass";
 
@@ -45,6 +46,8 @@ public static partial class Routes
     public static string Role(string name) => $"{Roles}/{Segment(name)}";
 
     public static string AccessToken(string id) => $"{AccessTokens}/{Segment(id)}";
+
+    public static string AccessInvitation(string id) => $"{AccessInvitations}/{Segment(id)}";
 }
 
 /// <summary>Why somebody was not let in: what the page of <see cref="Routes.SignIn"/> says for <c>?wrong=</c>.</summary>
@@ -62,7 +65,7 @@ public static class SignInProblems
     /// <summary>Too many passwords are being looked at.</summary>
     public const string Busy = "busy";
 
-    /// <summary>The invitation was used, or is too old.</summary>
+    /// <summary>The invitation was used, replaced or revoked, or has expired.</summary>
     public const string Invitation = "invitation";
 
     /// <summary>The new password can be guessed.</summary>
@@ -233,6 +236,10 @@ public sealed record AccountView(
     /// <summary>The value for <c>If-Match</c> in a change or a deletion. It covers the roles.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }
+
+    /// <summary>The public identifier of the pending invitation. Absent if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? InvitationId { get; init; }
 }
 
 /// <param name="Id">The passkey's public identifier. The secret stays on the owner's device.</param>
@@ -242,7 +249,12 @@ public sealed record PasskeyView(string Id, string Label, DateTimeOffset Created
 /// <param name="Path">
 /// The invitation path; append it to the console's URL. The first person to open it sets up a passkey or password for the account. Returned only once.
 /// </param>
-public sealed record InviteResponse(string Path, DateTimeOffset ExpiresAt);
+public sealed record InviteResponse(string Path, DateTimeOffset ExpiresAt)
+{
+    /// <summary>The invitation's public identifier, with which it can be revoked.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Id { get; init; }
+}
 
 /// <param name="Roles">Names of existing roles.</param>
 /// <example>{ "roles": ["viewer"] }</example>

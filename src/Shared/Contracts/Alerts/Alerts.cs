@@ -276,6 +276,10 @@ public sealed record AlertPreview(int Series, int Matching, double? Value, int F
 /// <param name="Subject">The silenced subject; null for all subjects of the rule.</param>
 public sealed record SilenceView(string Id, string Rule, string? Subject, DateTimeOffset Until, string By, string? Reason)
 {
+    /// <summary>When the silence was created. Absent if a release before 0.10.0 created it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CreatedAt { get; init; }
+
     /// <summary>True while only this gateway knows the silence. It is replicated when the cluster has a quorum.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Unreplicated { get; init; }

@@ -5,6 +5,7 @@ namespace Quorate.Contracts;
 public static partial class Routes
 {
     public const string Approvals = "/api/v1/approvals";
+    public const string EndedApprovals = Approvals + "/ended";
 
     public static string Approve(long id) => $"{Approvals}/{id}/approve";
 
@@ -35,6 +36,31 @@ public sealed record ApprovalView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PayloadsHidden { get; init; }
 }
+
+/// <summary>How a request for approval has ended.</summary>
+public static class ApprovalOutcomes
+{
+    /// <summary>The request was approved, and the requester has resent it.</summary>
+    public const string Used = "used";
+
+    public const string Rejected = "rejected";
+
+    /// <summary>The request was not approved and resent in time.</summary>
+    public const string Expired = "expired";
+}
+
+/// <summary>A request for approval that is no longer open.</summary>
+/// <param name="Request">The HTTP method and path.</param>
+/// <param name="Outcome">One of <see cref="ApprovalOutcomes"/>.</param>
+/// <param name="DecidedBy">The accounts that approved a used request, or the account that rejected it.</param>
+/// <param name="RejectionReason">The reason that was given with the rejection; null if there is none.</param>
+public sealed record EndedApproval(
+    long Id,
+    string Request,
+    string Outcome,
+    DateTimeOffset EndedAt,
+    IReadOnlyList<string> DecidedBy,
+    string? RejectionReason);
 
 /// <param name="Missing">The number of approvals still required. At 0, the requester can resend the request.</param>
 public sealed record ApproveResponse(long Id, int Missing);

@@ -57,6 +57,12 @@ public sealed record AuditEntry(
     /// <summary>The member that signed the entry. The account is that member's own claim. Present only in Byzantine mode.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Member { get; init; }
+
+    /// <summary>
+    /// Those <c>parts</c> that a transaction, batch, proposal or procedure has deleted. Absent if there are none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Deleted { get; init; }
 }
 
 /// <summary>How far back the audit log reaches, regardless of the filters.</summary>

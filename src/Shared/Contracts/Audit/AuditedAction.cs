@@ -15,6 +15,9 @@ internal sealed record AuditedAction(string Operation, string Resource, string R
     /// <summary>Null if the action succeeded.</summary>
     public string? Error => OperationWords.IsError(Result) ? Result : null;
 
+    /// <summary>False also for a request that only waited, requested approval or changed nothing.</summary>
+    public bool TookEffect => OperationWords.EffectOf(Operation, Result) == AuditEffect.Done;
+
     /// <summary>The operation, or the action on an attached system that it executed.</summary>
     public string Name => Target.SystemAction ?? Operation;
 

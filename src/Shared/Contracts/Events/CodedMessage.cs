@@ -11,6 +11,8 @@ public sealed partial record CodedMessage(string Code, IReadOnlyDictionary<strin
     /// <summary>The arguments that append a sentence to any message. Each has a template of its name.</summary>
     private static readonly string[] Appended = ["measuredAt", "measuredWhen", "reason"];
 
+    private static readonly string[] TimeFormats = ["yyyy-MM-dd HH:mm:ss 'UTC'", "yyyy-MM-dd HH:mm:ss'Z'"];
+
     /// <summary>Creates a message without the arguments that are null.</summary>
     internal static CodedMessage Of(string code, params (string Name, object? Value)[] arguments) => new(
         code, arguments.Where(each => each.Value is not null).ToDictionary(each => each.Name, each => FormattableString.Invariant($"{each.Value}")));
@@ -31,7 +33,23 @@ public sealed partial record CodedMessage(string Code, IReadOnlyDictionary<strin
             return this;
         }
 
-        return With("measuredAt", at.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture));
+        return With("measuredAt", TimeArgument(at));
+    }
+
+    internal static string TimeArgument(DateTimeOffset at) =>
+        at.UtcDateTime.ToString(TimeFormats[0], CultureInfo.InvariantCulture);
+
+    /// <summary>Rewrites the arguments that are times, for a reader in another time zone.</summary>
+    internal CodedMessage WithTimes(Func<DateTimeOffset, string> write)
+    {
+        return this with { Arguments = Arguments.ToDictionary(each => each.Key, each => Rewrite(each.Value)) };
+
+        string Rewrite(string value)
+        {
+            var isTime = DateTimeOffset.TryParseExact(
+                value, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at);
+            return isTime ? write(at) : value;
+        }
     }
 
     /// <summary>The text for the API. A message that does not fit its template is reported as its code and arguments.</summary>

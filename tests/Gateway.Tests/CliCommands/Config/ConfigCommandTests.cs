@@ -117,7 +117,7 @@ public sealed class ConfigCommandTests
         (await source.RunAsync(secrets + "quorate config diff -", exported.Output)).Succeeded();
 
         (await source.ConfigAsync("apply --prune", "systems:\nroles:")).Failed(
-            0, "The view shop still names the deleted system cache.", "The account 007 still names the deleted role no.");
+            0, "The view shop still names the deleted system cache.", "The account 007 has lost the deleted role no.");
         (await source.Cluster.QuorateAsync("config export")).Failed(0, "The view shop names the system cache, which was removed.");
     }
 

@@ -17,7 +17,14 @@ internal abstract class Execution(
     {
         var target = context.RequestServices.GetRequiredService<ClusterClient>();
         var result = await execute(target, await WriteHeaders.ReadAsync(context), context);
-        var answered = answer(result, target.Calendar) ?? context.RequestServices.GetRequiredService<ResultViews>().ProblemOf(result, target.Calendar);
+        var answered = answer(result, target.Calendar);
+        if (answered is null)
+        {
+            // The audit must know which refusals the log has already recorded.
+            context.Items[typeof(CommandResult)] = result;
+            answered = context.RequestServices.GetRequiredService<ResultViews>().ProblemOf(result, target.Calendar);
+        }
+
         await answered.ExecuteAsync(context);
     }
 }

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Gateway.Permissions;
 
@@ -150,7 +151,23 @@ internal sealed class AccessDirectory : IDisposable
     }
 
     /// <returns>The invitation's id, and whom it is for; null when it is not valid, or was used.</returns>
-    public (string Id, string Account)? FindInvited(string? code) => Find(code, Invitation, AccessKind.Invitation) is { } known ? (known.Caller.Proof, known.Caller.Account) : null;
+    public (string Id, string Account)? FindInvited(string? code)
+    {
+        if (Find(code, Invitation, AccessKind.Invitation) is not { Caller: var invited })
+        {
+            return null;
+        }
+
+        var isPending = _cluster.Peek(state => PendingInvitation(state, invited.Account)?.Name == invited.Proof);
+        return isPending ? (invited.Proof, invited.Account) : null;
+    }
+
+    /// <summary>The one invitation of an account that can be used. An older log format can store others too.</summary>
+    public static AccessEntry? PendingInvitation(ClusterState state, string account) => state.Access
+        .OwnedBy(account, AccessKind.Invitation)
+        .Where(invitation => state.Formats.Version >= FormatTable.EndsStaleAccess
+            || !state.Access.IsSuperseded(invitation, state.Time))
+        .MinBy(invitation => invitation.CreatedAt);
 
     /// <summary>Somebody who has just signed in with his passkey or password.</summary>
     /// <param name="name">That of its entry in the state.</param>
@@ -184,7 +201,7 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>What somebody may do now who does not ask himself; null when only his provider could say.</summary>
     /// <param name="person">See <see cref="Caller.Person"/>.</param>
     public Rights? RightsOf(string person) => person.Contains('/', StringComparison.Ordinal) ? null : _cluster.Peek(state =>
-        state.Access.Get(AccessKind.Account, Uri.UnescapeDataString(person)) is { } account ? Rights.Of(account.Name, account.Values, state.Access) : Rights.None);
+        state.Access.Get(AccessKind.Account, Uri.UnescapeDataString(person)) is { } account ? Rights.Of(account, state.Access) : Rights.None);
 
     /// <summary>Explains for the log why a token was not found. A token's id is not secret.</summary>
     public string WhyInvalid(string token)
@@ -265,7 +282,7 @@ internal sealed class AccessDirectory : IDisposable
 
         Known? Read(AccessTable table) =>
             table.Get(kind, name) is { Values: [var account, var secret, ..] values } && table.Get(AccessKind.Account, account) is { } entry
-                ? all[(kind, name)] = new Known(secret, CallerOf(new SignedIn(account, ProofOf(kind, name, secret), Until: EndOf(values)), Rights.Of(account, entry.Values, table)))
+                ? all[(kind, name)] = new Known(secret, CallerOf(new SignedIn(account, ProofOf(kind, name, secret), Until: EndOf(values)), Rights.Of(entry, table)))
                 : null;
     }
 

@@ -41,10 +41,20 @@ internal static class AccessProblems
 
     /// <param name="name">What it is about; null: all of the area.</param>
     public static ProblemResult Forbidden(string area, string level, string? name) => new ProblemResult(
-        NotAllowed, $"This requires permission to {level} "
-            + $"{(AccessGrant.IsEverything(area, name) ? "everything" : name is null ? $"all {area}" : $"'{name}' in {area}")}. "
-            + $"Ask an administrator for a role that grants it.")
+        NotAllowed, $"This requires permission to {level} {ScopeOf(area, name)}. "
+            + "Ask an administrator for a role that grants it.")
         .With("area", area).With("level", level);
+
+    /// <summary>The names of areas are not all plural nouns, so they are quoted.</summary>
+    private static string ScopeOf(string area, string? name)
+    {
+        if (AccessGrant.IsEverything(area, name))
+        {
+            return "everything";
+        }
+
+        return string.IsNullOrEmpty(name) ? $"the entire area '{area}'" : $"'{name}' in the area '{area}'";
+    }
 }
 
 internal static class RightsExtensions

@@ -32,6 +32,10 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
     public static Rights Of(string account, IReadOnlyList<string> roles, AccessTable table) =>
         new(account, roles, [.. roles.SelectMany(role => RoleOf(role, table)?.Grants ?? []).Distinct()]);
 
+    /// <summary>Those of a stored account. An older log format can have left it the name of a deleted role.</summary>
+    public static Rights Of(AccessEntry account, AccessTable table) =>
+        Of(account.Name, [.. account.Values.Where(role => RoleOf(role, table) is not null)], table);
+
     /// <summary>A stored role takes precedence, because a later version can add a built-in role of its name.</summary>
     public static RoleView? RoleOf(string name, AccessTable table)
     {

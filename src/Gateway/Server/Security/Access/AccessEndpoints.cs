@@ -46,6 +46,7 @@ internal static class AccessEndpoints
             .WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/tokens", IssueToken, AccountNotFound).WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/invitations", Invite, AccountNotFound).WithMetadata(AccountRevision);
+        access.MapCommand(HttpMethods.Delete, Routes.AccessInvitations + "/{id}", RevokeInvitation);
         access.MapCommand(HttpMethods.Delete, Routes.AccessTokens + "/{id}", RevokeToken);
         access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}/password", DeletePassword).NeedsAccount();
         access.MapCommand(HttpMethods.Delete, Routes.Passkeys + "/{id}", DeletePasskey).NeedsAccount();
@@ -118,7 +119,7 @@ internal static class AccessEndpoints
             return precondition.DryRun(put, cluster, account with { Revision = null });
         }
 
-        return precondition.Write(put, (AccessResult.Written _) => cluster.Peek(state =>
+        return Write(put, precondition, (AccessResult.Written _) => cluster.Peek(state =>
             Read(state.Access.Get(AccessKind.Account, name.Value) ?? new AccessEntry(AccessKind.Account, name.Value, roles, state.Time, null), state).View(state.Calendar, context)));
     }
 
@@ -141,15 +142,22 @@ internal static class AccessEndpoints
 
     /// <summary>
     /// Creates an invitation link with which a user sets up a passkey or password for an account. The link is returned only in this response, can be used once,
-    /// and expires after 3 days.
+    /// and expires after 3 days. It ends the account's earlier invitations, and ends when the account gets a passkey or
+    /// password.
     /// </summary>
     private static Execute<InviteResponse> Invite(SegmentName name, AccessDirectory directory, ClusterClient cluster, HttpContext context)
     {
         Names.RequireText("name", name.Value, MaxPersonBytes);
         RequireOwnAccount(name, cluster, context);
         var (code, command) = directory.Invite(name.Value, (long)InvitationLasts.TotalMilliseconds);
-        return Execute.Command(command, (AccessResult.Written _) => new InviteResponse(Routes.Invitation(code), AccessDirectory.EndOf(command.Values)!.Value));
+        var end = AccessDirectory.EndOf(command.Values)!.Value;
+        var response = new InviteResponse(Routes.Invitation(code), end) { Id = command.Name };
+        return Write(command, Precondition.None, (AccessResult.Written _) => response);
     }
+
+    /// <summary>Revokes an invitation, so that its link no longer works.</summary>
+    private static Execute<DeletedResponse> RevokeInvitation(SegmentName id, ClusterClient cluster, HttpContext context) =>
+        Revoke(AccessKind.Invitation, id, cluster, context);
 
     /// <summary>Revokes a passkey immediately and closes the connections opened with it. Any user may revoke their own passkeys.</summary>
     private static Execute<DeletedResponse> DeletePasskey(SegmentName id, ClusterClient cluster, HttpContext context)
@@ -166,10 +174,14 @@ internal static class AccessEndpoints
     }
 
     /// <summary>Revokes an access token immediately and closes the connections opened with it.</summary>
-    private static Execute<DeletedResponse> RevokeToken(SegmentName id, ClusterClient cluster, HttpContext context)
+    private static Execute<DeletedResponse> RevokeToken(SegmentName id, ClusterClient cluster, HttpContext context) =>
+        Revoke(AccessKind.Token, id, cluster, context);
+
+    private static Execute<DeletedResponse> Revoke(
+        AccessKind kind, SegmentName id, ClusterClient cluster, HttpContext context)
     {
-        RequireOwn(context, cluster.Peek(state => state.Access.Get(AccessKind.Token, id.Value)?.Values[0]) is { } account ? OfAccount(cluster, account) : []);
-        return Delete(AccessKind.Token, id, Precondition.None);
+        RequireOwn(context, cluster.Peek(state => state.Access.Get(kind, id.Value)?.Values[0]) is { } account ? OfAccount(cluster, account) : []);
+        return Delete(kind, id, Precondition.None);
     }
 
     /// <summary>Lists roles and the permissions that they grant.</summary>
@@ -208,10 +220,10 @@ internal static class AccessEndpoints
         }
 
         var revision = DefinitionRevision.Of(new AccessEntry(put.Kind, put.Name, put.Values, default, null));
-        return precondition.Write(put, (AccessResult.Written _) => role with { Revision = revision });
+        return Write(put, precondition, (AccessResult.Written _) => role with { Revision = revision });
     }
 
-    /// <summary>Deletes a role. Accounts that had it keep the permissions of their other roles.</summary>
+    /// <summary>Deletes a role, and removes it from its accounts. They keep their other roles.</summary>
     private static Execute<DeletedResponse> DeleteRole(
         SegmentName name, Precondition precondition, ClusterClient cluster, HttpContext context)
     {
@@ -220,14 +232,24 @@ internal static class AccessEndpoints
     }
 
     private static Execute<DeletedResponse> Delete(AccessKind kind, SegmentName name, Precondition precondition) =>
-        precondition.Write(
+        Write(
             new AccessDelete(kind, name.Value),
+            precondition,
             (AccessResult.Deleted deleted) => new DeletedResponse(name.Value, deleted.Existed));
+
+    private static Execute<T> Write<TResult, T>(Command command, Precondition precondition, Func<TResult, T> view)
+        where TResult : CommandResult
+        where T : class => Execute.By(
+            (cluster, headers, context) => AccessLeftovers.RemoveAroundAsync(
+                command, cluster, () => precondition.ExecuteAsync(command, cluster, headers, context),
+                context.RequestAborted),
+            (TResult done, LeaseCalendar _) => view(done));
 
     private static Account Read(AccessEntry account, ClusterState state) => new(
         account,
-        Rights.Of(account.Name, account.Values, state.Access),
-        [.. ((AccessKind[])[AccessKind.Token, AccessKind.Passkey, AccessKind.Password, AccessKind.Invitation]).SelectMany(kind => state.Access.OwnedBy(account.Name, kind))]);
+        Rights.Of(account, state.Access),
+        [.. ((AccessKind[])[AccessKind.Token, AccessKind.Passkey, AccessKind.Password]).SelectMany(kind => state.Access.OwnedBy(account.Name, kind))],
+        AccessDirectory.PendingInvitation(state, account.Name));
 
     private static AccessTokenView ViewOf(AccessEntry token, LeaseCalendar calendar) => new(
         token.Name, token.Values[0], token.Values.ElementAtOrDefault(2) ?? "", Times.Of(token.CreatedAt), EndOf(token, calendar));
@@ -291,19 +313,20 @@ internal static class AccessEndpoints
         Names.RequireText($"{field}.prefix", grant.Prefix, Names.MaxBytes);
     }
 
-    private sealed record Account(AccessEntry Entry, Rights Rights, List<AccessEntry> Owned)
+    private sealed record Account(AccessEntry Entry, Rights Rights, List<AccessEntry> Owned, AccessEntry? Invitation)
     {
         public AccountView View(LeaseCalendar calendar, HttpContext context) => new(
             Entry.Name,
-            Entry.Values,
+            Rights.View.Roles,
             PayloadAccess.InEffect(context, Rights.View.Grants),
             Times.Of(Entry.CreatedAt),
             [.. Of(AccessKind.Token).Select(token => ViewOf(token, calendar))],
             [.. Of(AccessKind.Passkey).Select(UserStore.ViewOf)],
             Of(AccessKind.Password).Any(),
-            Of(AccessKind.Invitation).Max(invitation => EndOf(invitation, calendar)))
+            Invitation is null ? null : EndOf(Invitation, calendar))
         {
             Revision = DefinitionRevision.Of(Entry),
+            InvitationId = Invitation?.Name,
         };
 
         private IEnumerable<AccessEntry> Of(AccessKind kind) => Owned.Where(entry => entry.Kind == kind);

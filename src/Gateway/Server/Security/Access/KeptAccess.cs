@@ -26,6 +26,7 @@ internal sealed partial class KeptAccess(AccessDirectory directory, UserStore us
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         directory.Changed += _changed.Beat;
+        directory.Changed += users.EvictDeleted;
         try
         {
             if (File.Exists(_file) && JsonSerializer.Deserialize<Copy>(await File.ReadAllBytesAsync(_file, cancellationToken), Json) is { } copy)
@@ -45,6 +46,7 @@ internal sealed partial class KeptAccess(AccessDirectory directory, UserStore us
     public override Task StopAsync(CancellationToken cancellationToken)
     {
         directory.Changed -= _changed.Beat;
+        directory.Changed -= users.EvictDeleted;
         return base.StopAsync(cancellationToken);
     }
 

@@ -50,18 +50,25 @@ internal sealed class UserStore(ClusterClient cluster, AccessDirectory directory
         var options = new WriteOptions(Audit: user.Audit);
         try
         {
-            if (user.Invitation is { } invitation
-                && await cluster.ExecuteAsync(new AccessDelete(AccessKind.Invitation, invitation), options, cancellationToken) is not AccessResult.Deleted { Existed: true })
+            if (user.Invitation is { } invitation)
             {
-                return Failed(SignInProblems.Invitation);
+                var spent = await WriteAsync(new AccessDelete(AccessKind.Invitation, invitation));
+                if (spent is not AccessResult.Deleted { Existed: true })
+                {
+                    return Failed(SignInProblems.Invitation);
+                }
             }
 
-            return await cluster.ExecuteAsync(change, options, cancellationToken) is AccessResult.Written or AccessResult.Deleted ? IdentityResult.Success : Failed(SignInProblems.NotKept);
+            return await WriteAsync(change) is AccessResult.Written or AccessResult.Deleted ? IdentityResult.Success : Failed(SignInProblems.NotKept);
         }
         catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException)
         {
             return Failed(SignInProblems.NotKept);
         }
+
+        Task<CommandResult> WriteAsync(Command command) => AccessLeftovers.RemoveAroundAsync(
+            command, cluster, async () => await cluster.ExecuteAsync(command, options, cancellationToken),
+            cancellationToken);
     }
 
     public Task SetPasswordHashAsync(User user, string? passwordHash, CancellationToken cancellationToken)
@@ -102,9 +109,15 @@ internal sealed class UserStore(ClusterClient cluster, AccessDirectory directory
 
     public Task<int> IncrementAccessFailedCountAsync(User user, CancellationToken cancellationToken)
     {
+        EvictDeleted();
+        return Task.FromResult(_failures.AddOrUpdate(user.Name, 1, (_, count) => count + 1));
+    }
+
+    /// <summary>A later account of the same name must not inherit failed attempts or a lockout.</summary>
+    public void EvictDeleted()
+    {
         _failures.RemoveWhere(each => IsDeleted(each.Key));
         _lockedUntil.RemoveWhere(each => IsDeleted(each.Key));
-        return Task.FromResult(_failures.AddOrUpdate(user.Name, 1, (_, count) => count + 1));
 
         bool IsDeleted(string account) =>
             directory.Peek(table => !directory.IsEmpty && table.Get(AccessKind.Account, account) is null);

@@ -14,6 +14,7 @@ internal static class ApprovalEndpoints
             .WithTag("Approvals", "The two-person rule: requests that another account must approve before they are executed.")
             .NeedsAccount().CatchesUp();
         approvals.MapQuery("", ListApprovals);
+        approvals.MapQuery("/ended", ListEndedApprovals);
         approvals.MapCommand(HttpMethods.Post, "/{id}/approve", ApproveRequest, ApprovalProblems.NotFound);
         approvals.MapCommand(HttpMethods.Post, "/{id}/reject", RejectRequest, ApprovalProblems.NotFound);
     }
@@ -41,6 +42,14 @@ internal static class ApprovalEndpoints
     private static Query<Page<ApprovalView>> ListApprovals(ApprovalRules rules, HttpContext context) => Query.Of(
         state => state.Approvals.All().Where(approval => !rules.IsOver(approval) && (approval.Account == context.Caller()?.Person || IsFor(context, approval))).ToList(),
         (found, _) => new Page<ApprovalView>([.. found.Select(approval => ViewFor(context, approval))], null));
+
+    /// <summary>
+    /// Lists the caller's requests that were used, rejected or expired within the last 24 hours, newest first. A gateway
+    /// reports those that ended while it was running.
+    /// </summary>
+    private static Query<Page<EndedApproval>> ListEndedApprovals(
+        EndedApprovals ended, ClusterClient cluster, HttpContext context) =>
+        Query.Of(state => new Page<EndedApproval>(ended.Of(cluster, state, context.Caller()?.Person), null));
 
     /// <summary>Approves another account's request, which that account can then resend. The approver must have permission to make the same request.</summary>
     private static Execute<ApproveResponse> ApproveRequest(NumberSegment id, ApprovalRules rules, ClusterClient cluster, HttpContext context) =>

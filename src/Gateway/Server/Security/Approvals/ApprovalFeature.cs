@@ -39,6 +39,8 @@ internal static class ApprovalFeature
     public static WebApplicationBuilder AddApprovals(this WebApplicationBuilder builder)
     {
         builder.Services.AddSingleton<ApprovalRules>().AddRoutes(ApprovalEndpoints.Map).AddResults(ApprovalEndpoints.ProblemOf, ApprovalEndpoints.OutcomeOf);
+        builder.Services.AddSingleton<EndedApprovals>()
+            .AddSingleton<IMirrorObserver>(provider => provider.GetRequiredService<EndedApprovals>());
         builder.Services.AddRoutes(ProposalEndpoints.Map).AddResults(ProposalEndpoints.ProblemOf, ProposalEndpoints.OutcomeOf);
         return builder;
     }

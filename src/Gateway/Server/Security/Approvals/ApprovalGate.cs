@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Quorate.Core.Codec;
+using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Permissions;
 
@@ -71,7 +72,10 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
             context.Features.Set<IRequestBodyPipeFeature>(new RequestBodyPipeFeature(context));
         }
 
-        var (fingerprint, token) = cluster.Peek(state => (FingerprintOf(request, body, revision?.Read(state, name, held.Body)), revision?.Token?.Invoke(state, name)));
+        // A later account of the same name must not inherit the approval.
+        var createdAt = context.RequestServices.GetRequiredService<AccessDirectory>()
+            .Peek(table => table.Get(AccessKind.Account, Uri.UnescapeDataString(caller.Person))?.CreatedAt.UnixMs);
+        var (fingerprint, token) = cluster.Peek(state => (FingerprintOf(request, body, revision?.Read(state, name, held.Body), createdAt), revision?.Token?.Invoke(state, name)));
         var asked = cluster.Peek(state => state.Approvals.Find(caller.Person, fingerprint));
         if (asked is not null && rules.IsOver(asked))
         {
@@ -112,8 +116,8 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
             .FirstOrDefault(earlier => JsonValues.Equal(Encoding.UTF8.GetBytes(earlier), body));
     }
 
-    private static string FingerprintOf(HttpRequest request, byte[] body, object? revision) => Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object?[]>(
-        [request.Method, request.Path + request.QueryString, Array.ConvertAll(Conditions, header => request.Headers[header].ToString()), body, revision], ContractJson.Options)));
+    private static string FingerprintOf(HttpRequest request, byte[] body, object? revision, long? accountCreatedAt) => Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object?[]>(
+        [request.Method, request.Path + request.QueryString, Array.ConvertAll(Conditions, header => request.Headers[header].ToString()), body, revision, accountCreatedAt], ContractJson.Options)));
 
     /// <summary>Reads the body, and leaves it to be read again.</summary>
     /// <exception cref="InvalidArgumentException">It is too large to be looked at by people.</exception>

@@ -13,6 +13,9 @@ internal readonly record struct Seen(string Cluster, long Index, string? Region,
     /// <summary>See <see cref="AuditParts.Of"/>.</summary>
     public IReadOnlyList<string>? Parts { get; init; }
 
+    /// <summary>See <see cref="AuditParts.DeletedBy"/>.</summary>
+    public IReadOnlyList<string>? Deleted { get; init; }
+
     /// <summary>Whether another member of a Byzantine cluster signed it.</summary>
     public bool IsForeign { get; init; }
 
@@ -111,7 +114,18 @@ internal sealed class AuditFollower : IDisposable
                 {
                     IsForeign = heard.Member != change.State.LocalMember,
                 };
-                Pass(heard is CommandAudited ? seen with { Parts = AuditParts.Of(change, i), PreviousRevision = AuditParts.PreviousRevisionOf(change, i), Authorizes = AuditParts.Authorizes(change, i) } : seen);
+                if (heard is CommandAudited)
+                {
+                    seen = seen with
+                    {
+                        Parts = AuditParts.Of(change, i),
+                        Deleted = AuditParts.DeletedBy(change, i),
+                        PreviousRevision = AuditParts.PreviousRevisionOf(change, i),
+                        Authorizes = AuditParts.Authorizes(change, i),
+                    };
+                }
+
+                Pass(seen);
             }
         }
 

@@ -37,6 +37,27 @@ internal static class AuditParts
             ? Array.ConvertAll(paths.Distinct().ToArray(), AuditContexts.ResourceOf)
             : null;
 
+    /// <summary>The parts that a command with several operations has deleted; null if there are none.</summary>
+    /// <param name="place">As in <see cref="Of"/>.</param>
+    public static IReadOnlyList<string>? DeletedBy(in MirrorChange change, int place)
+    {
+        var audited = (CommandAudited)change.Events[place];
+        var paths = (audited.Command, audited.Result) switch
+        {
+            (Batch batch, CommandResult.Batched done) => DeletedAmong(batch.Commands, done.Results),
+            (Transaction transaction, CommandResult.TransactionDone done) =>
+                DeletedAmong(done.Succeeded ? transaction.Then : transaction.Else, done.Results),
+
+            // These results lack those of their operations.
+            (ProcedureCommit, _) or (_, ApprovalResult.Stands) => Caused<StateEvent.KvChanged>(change, place)
+                .Where(key => key.Change == KvChange.Deleted && key.Revision == audited.Index)
+                .Select(key => Routes.Key(key.Key)),
+            _ => null,
+        };
+        var deleted = paths?.Select(AuditContexts.ResourceOf).Distinct().ToList();
+        return deleted is { Count: > 0 } ? deleted : null;
+    }
+
     /// <summary>The revision that the key had which the command wrote or deleted; null: it had none, or the command is about something else.</summary>
     /// <param name="place">As in <see cref="Of"/>.</param>
     public static long? PreviousRevisionOf(in MirrorChange change, int place) =>
@@ -77,7 +98,8 @@ internal static class AuditParts
         (ConflictResolve resolve, _) => PathsOf(resolve.Id, change.State),
         (ConflictUndo undo, _) => PathsOf(undo.Id, change.State),
         (AccessPut { Kind: AccessKind.Token } token, _) => [Routes.AccessToken(token.Name)],
-        (AccessDelete { Kind: AccessKind.Token or AccessKind.Passkey }, AccessResult.Deleted { Existed: true }) => [Routes.Account(Last<AccessChanged>(change, place)!.Account!)],
+        (AccessDelete { Kind: AccessKind.Token or AccessKind.Passkey or AccessKind.Invitation }, AccessResult.Deleted { Existed: true }) =>
+            [Routes.Account(Last<AccessChanged>(change, place)!.Account!)],
         (_, CommandResult.SessionOpened) => [Routes.Session(SessionIds.Text(audited.Index)!)],
         (RunStart or TaskReport, WorkflowResult.Accepted accepted) => [Routes.Run(accepted.Workflow, accepted.Run)],
         (_, WorkflowResult.Taken taken) => [Routes.Run(taken.Workflow, taken.Run)],
@@ -116,6 +138,31 @@ internal static class AuditParts
         ((transfer as LedgerTransfer)?.To ?? state.Ledger.GetTransfer(transfer.Id)?.To) is { } to
             ? [Routes.LedgerTransfer(transfer.Id), Routes.LedgerAccount(transfer.From), Routes.LedgerAccount(to)]
             : [Routes.LedgerTransfer(transfer.Id), Routes.LedgerAccount(transfer.From)];
+
+    private static IEnumerable<string> DeletedAmong(
+        IReadOnlyList<Command> parts, IReadOnlyList<CommandResult> results) =>
+        parts.Zip(results).Where(part => IsDeletion(part.Second)).Select(part => PathOf(part.First)).OfType<string>();
+
+    private static bool IsDeletion(CommandResult result) =>
+        result is CommandResult.KvDeleted or CommandResult.CacheDeleted or CounterResult.Deleted or DocumentResult.Deleted
+        && !AuditResults.ChangedNothing(result);
+
+    /// <summary>The events between the previous audit event and this one.</summary>
+    private static List<T> Caused<T>(in MirrorChange change, int place)
+        where T : StateEvent
+    {
+        var events = new List<T>();
+        for (var i = place - 1; i >= 0 && change.Events[i] is not AuditEvent; i--)
+        {
+            if (change.Events[i] is T found)
+            {
+                events.Add(found);
+            }
+        }
+
+        events.Reverse();
+        return events;
+    }
 
     private static T? Last<T>(in MirrorChange change, int place)
         where T : StateEvent

@@ -37,7 +37,8 @@ internal sealed record AuditQuery(
         new ParameterDoc(ResultField, ParameterLocation.Query, "Returns only entries with this result, such as `forbidden`."),
         new ParameterDoc(LevelField, ParameterLocation.Query, $"{ClosedSet.Describe(Levels)}: returns only actions that required this access level."),
         new ParameterDoc(SearchField, ParameterLocation.Query,
-            "Returns only entries whose account, action, resource, parts, reason or address contains this string (case-insensitive)."),
+            "Returns only entries whose account, action, resource, parts, result, reason or address contains this string "
+            + "(case-insensitive). An action also matches in words, as in `delete key` or `delete key orders/1`."),
         .. QueryFilters.TimeDocs,
     ];
 
@@ -54,8 +55,23 @@ internal sealed record AuditQuery(
         && (Resource is null || (entry.Parts ?? []).Append(entry.Resource).Any(IsAtResource))
         && (Result is null || entry.Result == Result)
         && (Level is null || entry.Level == Level)
-        && (Search is null || Array.Exists([entry.Account, entry.OperationId, entry.Resource, entry.Reason, entry.Address, .. entry.Parts ?? []], HasSearch))
+        && (Search is null || SearchedTexts(entry).Any(HasSearch))
         && !(entry.At < From) && !(entry.At >= To);
+
+    /// <summary>The stored members, and the words in which the console shows them.</summary>
+    private static IEnumerable<string?> SearchedTexts(AuditEntry entry) =>
+    [
+        entry.Account, entry.OperationId, entry.Resource, entry.Reason, entry.Address, entry.Result,
+        .. entry.Parts ?? [],
+        OperationWords.OfResult(entry.Result),
+        .. Phrases(entry.OperationId, entry.Result, entry.Resource),
+        .. (entry.Deleted ?? []).SelectMany(path => Phrases(OperationWords.DeletionOf(path), AuditReporter.Done, path)),
+    ];
+
+    private static IEnumerable<string> Phrases(string operation, string result, string resource) =>
+        from action in new[] { OperationWords.Of(operation), OperationWords.Past(operation, result) }
+        from target in new[] { resource, ActionTarget.Of(resource).Label }
+        select $"{action} {target}";
 
     /// <summary>A part can end with a query, which names the jobs or entries that an action selected.</summary>
     private bool IsAtResource(string path) =>

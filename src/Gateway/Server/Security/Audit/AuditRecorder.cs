@@ -197,7 +197,7 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     private void Add(in Seen seen, CommandAudited command)
     {
-        var (result, (who, resource)) = (WordOf(command.Result, seen.Calendar), AuditContext.Split(command.Encoded));
+        var (result, (who, resource)) = (_results.AuditWordOf(command.Result, seen.Calendar), AuditContext.Split(command.Encoded));
         var isPlain = !seen.Authorizes && command.Reason is null && seen.Parts is null;
         if (isPlain && _waiting.Lines[Writes].TryAddAlike(_last + 1, seen, who.Span, resource.Span, result))
         {
@@ -308,19 +308,12 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <summary>Those that were too many to be told apart have no result.</summary>
     private static bool IsRefusal(AuditEntry entry) => entry.Result is ErrorCodes.Unauthorized or ErrorCodes.Forbidden or ErrorCodes.Overloaded or "";
 
-    /// <summary>Of several operations it also says whether they went as they were meant.</summary>
-    private string WordOf(CommandResult result, LeaseCalendar calendar) => result switch
-    {
-        CommandResult.TransactionDone { Succeeded: false } => "compare_failed",
-        CommandResult.Batched batched when _results.HasRefusal(batched.Results, calendar) => "batch_with_refusals",
-        _ => _results.WordOf(result, calendar),
-    };
-
     private AuditEntry EntryOf(in Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count) => new(
         ++_last, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, seen.Parts, result, seen.Index, seen.Region, reason, context.Address,
         context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count, seen.PreviousRevision)
     {
         Member = seen.Event?.Member,
+        Deleted = seen.Deleted,
     };
 
     /// <param name="Part">Its place among those that one entry of the log tells of.</param>

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
+using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
@@ -89,7 +90,8 @@ internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
     {
         if (status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
         {
-            return true;
+            // A vote that the state machine refused has its entry in the log.
+            return context.Items[typeof(CommandResult)] is not ApprovalResult.NoVote;
         }
 
         return context.Caller() is not null && status != StatusCodes.Status400BadRequest && !context.Response.Headers.ContainsKey(Headers.Approval)

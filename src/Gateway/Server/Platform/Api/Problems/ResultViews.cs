@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Consortium.ClusterLinks;
+using Quorate.Core.StateMachine.Queues;
 
 namespace Quorate.Gateway.Api.Problems;
 
@@ -45,7 +46,8 @@ internal sealed class ResultViews(IEnumerable<FeatureResults> features)
 
     private (string Word, bool IsRefusal) KindOf(CommandResult result, LeaseCalendar calendar) => result is CommandResult.TransactionRefused refused
         ? KindOf(refused.Refusal, calendar)
-        : result is ConsortiumResult or StakeResult or ClusterLinkResult ? Find(_features, result, calendar) // Their words depend on more than their types.
+        : result is ConsortiumResult or StakeResult or ClusterLinkResult or QueueResult.Settled or QueueResult.Extended
+            ? Find(_features, result, calendar) // Their words depend on more than their types.
         : _kinds.GetOrAdd(result.GetType(), static (_, of) => Find(of._features, of.result, of.calendar), (_features, result, calendar));
 
     private static (string, bool) Find(FeatureResults[] features, CommandResult result, LeaseCalendar calendar)
