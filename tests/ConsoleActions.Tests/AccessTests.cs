@@ -64,6 +64,11 @@ public sealed class AccessTests(OneNode gateway) : ConsoleTest(gateway), IClassF
         See("token-issued", $"The invitation link for {Name}");
         Assert.NotNull((await Api.GetAccountAsync(Name)).InvitedUntil);
 
+        Act("invitation-revoke");
+        SeeNo("account-invitation");
+        SeeNo("token-issued");
+        Assert.Null((await Api.GetAccountAsync(Name)).InvitedUntil);
+
         Act("account-delete");
         SeeNo("account-panel");
         SeeNo("account-row", Name);

@@ -12,8 +12,41 @@ internal static class AuditWords
     public static string Of(string operationId, Text text) => Translate(operationId, text) ?? OperationWords.Of(operationId);
 
     public static string Past(string operationId, string result, Text text) => Translate(operationId, text) is { } words
-        ? text.Translation("Operation", OperationWords.IsError(result) ? "Tried" : "Done", words)!
+        ? text.Translation("Operation", $"{OperationWords.EffectOf(operationId, result)}", words)!
         : OperationWords.Past(operationId, result);
+
+    /// <summary>What an entry did to one object. A deletion within a transaction is worded as that deletion.</summary>
+    public static string Past(AuditEntry entry, string resource, Text text)
+    {
+        if (entry.Deleted?.Contains(resource) == true)
+        {
+            return Past(OperationWords.DeletionOf(resource), "done", text);
+        }
+
+        var words = Past(entry.OperationId, entry.Result, text);
+        var hasFailed = OperationWords.EffectOf(entry.OperationId, entry.Result) == AuditEffect.Tried;
+        return hasFailed ? $"{words} ({ResultOf(entry.Result, text)})" : words;
+    }
+
+    /// <summary>The operation of an entry, and the deletions within it: <c>run transaction: delete key</c>.</summary>
+    public static string ActionOf(AuditEntry entry, Text text)
+    {
+        var operation = Of(entry.OperationId, text);
+        if (entry.Deleted is null)
+        {
+            return operation;
+        }
+
+        var deletions = entry.Deleted.Select(OperationWords.DeletionOf).Distinct().Select(each => Of(each, text));
+        return $"{operation}: {string.Join(", ", deletions)}";
+    }
+
+    /// <summary>The paths that an entry is about. Those that it deleted come first, then its own, then the other parts.</summary>
+    public static List<string> PathsOf(AuditEntry entry) =>
+        [.. (entry.Deleted ?? []).Append(entry.Resource).Union(entry.Parts ?? []).Where(path => path.Length > 0)];
+
+    public static string ResultOf(string result, Text text) =>
+        text.Word("AuditResult", result).Replace('_', ' ');
 
     /// <summary>What was done to which object, without the error and the reason.</summary>
     public static string Sentence(this Text text, AuditedAction action)

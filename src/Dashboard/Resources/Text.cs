@@ -5,7 +5,8 @@ using System.Resources;
 namespace Quorate.Dashboard.Resources;
 
 /// <summary>The words of one circuit, in its own language; independent of the process's and the thread's culture.</summary>
-public sealed class Text(TimeProvider? time = null)
+/// <param name="clock">Gives the times within messages the user's time zone. Without it, they stay in UTC.</param>
+public sealed class Text(TimeProvider? time = null, Clock? clock = null)
 {
     public const string English = "en";
     public const string Chinese = "zh";
@@ -169,6 +170,11 @@ public sealed class Text(TimeProvider? time = null)
             var problem = new HealthProblem(kind, "", given.GetValueOrDefault("subject"), default, value, given.GetValueOrDefault("detail"), english, "");
             bool? isAtLeast = bool.TryParse(given.GetValueOrDefault("isAtLeast"), out var stated) ? stated : null;
             message = message.With("problem", Of(problem with { Cause = given.GetValueOrDefault("cause"), IsAtLeast = isAtLeast }));
+        }
+
+        if (clock is not null)
+        {
+            message = message?.WithTimes(clock.Second);
         }
 
         return message?.Render(

@@ -33,6 +33,10 @@ public class EventTimeTests
 
         Assert.EndsWith(" Measured at 2026-03-01 12:01:00 UTC.", new Text().Details(item));
         Assert.EndsWith(" 测量于 2026-03-01 12:01:00 UTC。", new Text { Language = Text.Chinese }.Details(item));
+
+        var clock = new Quorate.Dashboard.Hosting.Clock(TimeProvider.System);
+        clock.UseZone("Asia/Shanghai");
+        Assert.EndsWith(" Measured at 2026-03-01 20:01:00.", new Text(clock: clock).Details(item));
     }
 
     [Fact]

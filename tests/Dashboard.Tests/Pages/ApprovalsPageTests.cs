@@ -18,12 +18,16 @@ public class ApprovalsPageTests : ConsoleContext
     private static readonly ProposalView Proposal = new(
         9, "limit", ProposalStatuses.Pending, "bob", null, Examples.Json(Change), null, ["me"], 1, [], [], Examples.Now, Examples.Now, null, ["me"]);
 
+    private static readonly EndedApproval Rejected =
+        new(5, "DELETE /api/v1/locks/l", ApprovalOutcomes.Rejected, Examples.Now, ["ben"], "still working");
+
     private ProposalView[] _proposals = [Proposal];
 
     public ApprovalsPageTests()
     {
         Gateway.List(Routes.Approvals, () => (ApprovalView[])[Request]);
         Gateway.List(Routes.Proposals, () => _proposals);
+        Gateway.List(Routes.EndedApprovals, () => (EndedApproval[])[Rejected]);
     }
 
     [Fact]
@@ -36,6 +40,7 @@ public class ApprovalsPageTests : ConsoleContext
         Press(page, "approval-approve");
         Eventually(page, () => Assert.Equal(["roles[0]|\"viewer\"|\"admin\""], All(page, "value-diff-row").Select(Cells)));
         Assert.Contains("""{"roles":["admin"]}""", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("new here", Find(page, "approval-reason").TextContent);
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Asked == $"POST {Routes.Approve(7)}"));
@@ -69,6 +74,19 @@ public class ApprovalsPageTests : ConsoleContext
         Feed.Snapshot(Topics.Proposals, new ProposalsPayload([], []));
 
         Eventually(badge, () => Assert.Equal("1", Find(badge, "badge").TextContent));
+    }
+
+    [Fact]
+    public void Rejection_IsShownInTheInbox_AndInTheRequestersDialog()
+    {
+        const string Outcome = "Rejected by ben, and not executed. Reason: still working";
+        var page = Open<ApprovalsPage>("/approvals");
+        var notice = Render<Quorate.Dashboard.Components.Controls.Failure>(parameters => parameters
+            .Add(each => each.Words, "Another user must grant approval 5 by 12:00 UTC. (approval_needed)")
+            .Add(each => each.TestId, "notice"));
+
+        Eventually(page, () => Assert.Contains(Outcome, Line(Find(page, "ended-approval-row")).TextContent));
+        Eventually(notice, () => Assert.Contains(Outcome, Find(notice, "notice").TextContent));
     }
 
     private static string Cells(AngleSharp.Dom.IElement row) => string.Join('|', row.Children.Select(cell => cell.TextContent));

@@ -26,6 +26,24 @@ public class AuditPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Deletion_InATransaction_IsNamedInTheRow_ThePanelAndTheTrail()
+    {
+        var entry = Forced with
+        {
+            OperationId = "runTransaction", Resource = "txn", Parts = ["kv/a", "kv/b"], Deleted = ["kv/b"],
+        };
+        Gateway.List(Routes.Audit, () => (AuditEntry[])[entry]);
+
+        var page = Open<AuditPage>("/audit?entry=7");
+        var trail = Render<AuditTrail>(parameters => parameters.Add(each => each.Of, Routes.Key("b")));
+
+        Eventually(page, () => Assert.Matches(
+            @"(?s)run transaction: delete key.*kv/b", Line(Find(page, "audit-row")).TextContent));
+        Eventually(page, () => Assert.Matches(@"kv/b\s+deleted", All(page, "audit-path")[0].TextContent));
+        Eventually(trail, () => Assert.Contains("anna deleted key", Find(trail, "audit-trail").TextContent));
+    }
+
+    [Fact]
     public void CorruptRecords_AreANotice()
     {
         var entries = new Page<AuditEntry>([Forced], null) { Gaps = [new(Forced.At, Forced.At)] };

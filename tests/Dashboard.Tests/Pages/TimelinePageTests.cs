@@ -41,6 +41,20 @@ public class TimelinePageTests : ConsoleContext
             All(all, "timeline-chip").Select(chip => Uri.UnescapeDataString(chip.GetAttribute("href")!).Replace("jobs/", "jobs%2F")));
     }
 
+    [Theory]
+    [InlineData("find=ann", "search=ann")]
+    [InlineData("kind=session", "kind=session")]
+    [InlineData("who=ann", "who=ann")]
+    public void Headline_OfAFilteredPage_IsAboutTheMatchesOnly(string filter, string query)
+    {
+        Answer($"?{query}", Expired);
+
+        var page = Open<TimelinePage>($"/timeline?{filter}");
+
+        Eventually(
+            page, () => Assert.Equal("No warnings or errors match the filters", Find(page, "timeline-title").TextContent));
+    }
+
     [Fact]
     public void CorruptEntries_AreANotice_AndAreHatchedInTheHistogram()
     {

@@ -53,10 +53,27 @@ public partial class TimelinePage(TimeProvider time, OtherRegions others)
         .. Who is { } who ? [("who", Text["Timeline.Person", who])] : Array.Empty<(string, string)>(),
     ];
 
-    /// <summary>The answer in one sentence.</summary>
-    private string Headline => RegionTimeline.Stretches(_read.Values) is not [var first, ..] ? Text["Timeline.Title"]
-        : _read.Values.Sum(region => region.Found.Worries) is > 0 and var worries ? Text.Count("Timeline.Headline", worries, Clock.Minute(first.At))
-        : Text["Timeline.Quiet", Clock.Minute(first.At)];
+    /// <summary>The answer in one sentence. It claims nothing about entries that the page has not read.</summary>
+    private string Headline
+    {
+        get
+        {
+            var worries = _read.Values.Sum(region => region.Found.Worries);
+            if (RegionTimeline.Stretches(_read.Values) is not [var first, ..] || (worries == 0 && _failure is not null))
+            {
+                return Text["Timeline.Title"];
+            }
+
+            var isFiltered = new[] { Find, Kind, Object, Who }.Any(filter => !string.IsNullOrEmpty(filter));
+            if (isFiltered || TimeWindow.Of(Navigation.Uri).To is not null)
+            {
+                return worries > 0 ? Text.Count("Timeline.Matching", worries) : Text["Timeline.NoneMatching"];
+            }
+
+            var since = Clock.Minute(first.At);
+            return worries > 0 ? Text.Count("Timeline.Headline", worries, since) : Text["Timeline.Quiet", since];
+        }
+    }
 
     [Inject]
     private Ticker Ticker { get; set; } = default!;
