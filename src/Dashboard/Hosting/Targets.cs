@@ -133,6 +133,12 @@ internal static class Targets
             revision: null,
             new { Voters = List(change.After.Voters), change.After.FaultTolerance, change.Warnings }));
 
+    /// <summary>The state that an approved request would replace. The gateway checks it when the request is sent again.</summary>
+    public static Definition Approval(QuorateClient client, ApprovalView approval) => Of<PlannedChange[]>(
+        client, Uri.UnescapeDataString(approval.Request), shown: null,
+        async () => await PlannedChanges.OfAsync(client, approval) is { } change ? [change] : [],
+        changes => State(revision: null, new { Current = changes.FirstOrDefault()?.Before }));
+
     private static JsonElement? Small(JsonElement? value, int size) => size <= MaxShownBytes ? value : null;
 
     private static LockView? Held(LockView? view) => view is { Holders.Count: > 0 } ? view : null;

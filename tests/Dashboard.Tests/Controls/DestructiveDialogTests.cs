@@ -11,7 +11,7 @@ public partial class DestructiveDialogTests
 
     /// <summary>These need several nodes, regions or members, so the tests of those areas change their targets.</summary>
     private static readonly string[] TestedWithTheirArea =
-        ["DeletionGuardNotice", "MemberFaults", "NodeFaultButton", "RemoveMemberDialog", "bulk-resolve"];
+        ["DeletionGuardNotice", "MemberFaults", "NodeFaultButton", "RemoveMemberDialog"];
 
     private static readonly Dialog[] Dialogs =
     [

@@ -16,7 +16,8 @@ internal static class LedgerAccountEndpoints
         named.MapCommand(
             HttpMethods.Delete, "", DeleteLedgerAccount, LedgerProblems.AccountInUse,
             ApiProblems.RevisionMismatch)
-            .Needs(AccessAreas.Ledger, AccessLevels.Manage);
+            .Needs(AccessAreas.Ledger, AccessLevels.Manage)
+            .WithMetadata(RevisionOf.TargetOf(name => new LedgerAccountDelete(name)));
         named.MapQuery("/statement", GetLedgerStatement, LedgerProblems.AccountNotFound);
         named.MapQuery("/pending", ListPendingTransfers, LedgerProblems.AccountNotFound);
         named.MapQuery("/spend", GetLedgerSpend, LedgerProblems.AccountNotFound);

@@ -37,7 +37,8 @@ internal static class WorkflowEndpoints
         workflow.MapQuery("", GetWorkflow, notFound);
         workflow.MapCommand(HttpMethods.Put, "", PutWorkflow, ApiProblems.RevisionMismatch);
         workflow.MapCommand(HttpMethods.Delete, "", DeleteWorkflow, notFound, ApiProblems.RevisionMismatch)
-            .Needs(AccessAreas.Workflows, AccessLevels.Manage);
+            .Needs(AccessAreas.Workflows, AccessLevels.Manage)
+            .WithMetadata(RevisionOf.TargetOf(name => new WorkflowDelete(name)));
         workflow.MapCommand(HttpMethods.Post, "/runs", StartRun, notFound, conflict);
 
         var run = workflow.MapGroup("/runs/{id}");

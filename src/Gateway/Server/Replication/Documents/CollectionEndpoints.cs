@@ -26,7 +26,8 @@ internal static class CollectionEndpoints
         collections.MapCommand(
             HttpMethods.Delete, "/{collection}", DropCollection,
             ApiProblems.OutboxFull, DocumentProblems.CollectionNotFound, ApiProblems.ReadOnly,
-            ApiProblems.RevisionMismatch).Needs(AccessAreas.Documents, AccessLevels.Manage);
+            ApiProblems.RevisionMismatch).Needs(AccessAreas.Documents, AccessLevels.Manage)
+            .WithMetadata(RevisionOf.TargetOf(name => new CollectionDrop(name)));
     }
 
     /// <summary>Lists document collections, ordered by name. System collections are included only if the prefix begins with <c>_</c>.</summary>
