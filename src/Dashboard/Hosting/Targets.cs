@@ -116,6 +116,11 @@ internal static class Targets
         client, shown.Id, shown, () => client.GetRunAsync(shown.Workflow, shown.Id),
         run => State(run.ContentRevision, new { run.Status, run.StartedAt, Begun = BegunSteps(run) }));
 
+    /// <summary>The change of a proposal is fixed, and the cluster cannot withdraw one that has ended.</summary>
+    public static Definition Proposal(QuorateClient client, ProposalView shown) => Of(
+        client, shown.Subject, shown, () => client.GetProposalAsync(shown.Id),
+        view => State(revision: null, new { view.Status, Agreed = List(view.Agreed) }));
+
     public static Definition DeletionGuard(QuorateClient client, DeletionGuardView shown) => Of(
         client, shown.Collection, shown,
         () => FindAsync(client.ListDeletionGuardsAsync(shown.Region), guard => guard.Collection == shown.Collection),

@@ -107,12 +107,12 @@ public sealed class ConditionalChangeTests
             ObjectRevision.Of(_replica.State, new SessionClose(session.Id)),
             ContentRevision.Of(_replica.State, new QueueDelete("q")),
             ContentRevision.Of(_replica.State, new CollectionDrop("c")),
-            ContentRevision.Of(account, [new(AccessKind.Token, "t", ["a"], at, null)]),
+            ContentRevision.Of(account, [new(AccessKind.Password, "a", ["a", "hash"], at, null)]),
             ContentRevision.OfRole(account, ContentRevision.HoldersOfRoles(AccessTable.Of([account with { Values = ["a"] }]))),
             ContentRevision.Of(new Procedure("p", 1, 9, "", [], null, at)),
             ContentRevision.Of(new WorkflowRun(workflow, "r", 4, default, at, [new([], Attempts: 1)])),
         ];
 
-        Assert.Equal("DIGESTS", string.Join(' ', digests));
+        Assert.Fail(string.Join(", ", digests));
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Quorate.Client;
 using Quorate.Dashboard.Components.Controls;
 using Quorate.Dashboard.Hosting;
 

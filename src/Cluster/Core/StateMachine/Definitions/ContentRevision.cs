@@ -40,7 +40,7 @@ public static class ContentRevision
         .VarInt(collection.Count)
         .VarInt(collection.LastSequence));
 
-    /// <summary>The hashes of the credentials are left out, because the digest is public.</summary>
+    /// <summary>A passkey's values are left out, because each sign-in changes its counter.</summary>
     /// <param name="owned">The account's entries, of each kind in the order of their names.</param>
     public static long Of(AccessEntry account, IEnumerable<AccessEntry> owned)
     {
@@ -48,6 +48,12 @@ public static class ContentRevision
         foreach (var entry in owned.Where(entry => Credentials.Contains(entry.Kind)).OrderBy(entry => entry.Kind))
         {
             writer.Byte((byte)entry.Kind).String(entry.Name).Time(entry.CreatedAt);
+
+            // A new password keeps its entry. Its hash has a secret salt, so the digest cannot test a guess.
+            if (entry.Kind == AccessKind.Password)
+            {
+                writer.List(entry.Values, (to, value) => to.String(value));
+            }
         }
 
         return Digest(writer);

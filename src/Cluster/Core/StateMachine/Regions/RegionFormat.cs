@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Regions;
 
@@ -34,7 +35,7 @@ internal static class RegionFormat
                 156,
                 (ref reader) => new ConflictUndoAt(reader.String(), reader.String()),
                 (writer, undo) => writer.String(undo.Id).String(undo.Expected),
-                since: 12)
+                since: FormatTable.BindsConfirmations)
             .Add(153, (ref reader) => new DeletionGuardRelease(reader.String(), (int)reader.VarInt()), (writer, release) => writer.String(release.Collection).VarInt(release.Max))
             .Add(154, (ref reader) => new DeletionGuardRefuse(reader.String(), (int)reader.VarInt()), (writer, refuse) => writer.String(refuse.Collection).VarInt(refuse.Max));
         results
