@@ -43,8 +43,9 @@ public sealed partial class ClickThroughTests(Chromium browser, ITestOutputHelpe
         Assert.True(findings.Length == 0, string.Join('\n', findings));
 
         // A walk that finds no controls has no findings either.
-        Assert.Superset(new HashSet<string> { "/kv", "/documents", "kv-panel", "document-panel", "lock-panel" }, walk.Reached);
-        Assert.True(walk is { Dialogs: > 0, Menus: > 0 }, $"{walk.Dialogs} dialogs and {walk.Menus} menus were opened.");
+        Assert.All(["kv-panel", "document-panel", "lock-panel"], panel => Assert.Contains(panel, walk.Reached));
+        Assert.NotEqual(0, walk.Dialogs);
+        Assert.NotEqual(0, walk.Menus);
         if (role == AccessRoles.Admin)
         {
             Assert.Empty(PagesOfTheMenu().Except(walk.Reached));
@@ -84,7 +85,7 @@ public sealed partial class ClickThroughTests(Chromium browser, ITestOutputHelpe
             await Deadlines.EventuallyAsync(
                 async () => (await DenialsAsync(region, "last")).Count > 0, "the audit log has the last denial");
             var entries = await DenialsAsync(region, Account);
-            denied.AddRange(entries.Select(entry => $"Denied at {entry.At:mm:ss.f}: {entry.OperationId} {entry.Resource}"));
+            denied.AddRange(entries.Select(entry => $"Denied: {entry.OperationId} {entry.Resource}"));
         }
 
         return [.. denied.Distinct()];

@@ -11,7 +11,7 @@ internal sealed class ConsoleWalk(Tab tab, Gateway gateway, Action<string> log)
 {
     private const string Entry = "entry ";
 
-    /// <summary>Each round waits for the circuit and for several frames, so a slow machine needs no more of them.</summary>
+    /// <summary>Each round waits for the circuit, so a slow machine needs no more of them.</summary>
     private const int MaxRounds = 20;
 
     /// <summary>A live page can remove or disable a control just before its click, so a click is tried again.</summary>
@@ -89,7 +89,7 @@ internal sealed class ConsoleWalk(Tab tab, Gateway gateway, Action<string> log)
         if (_screen.Panel is { } panel && _screen.Faults.Length == 0)
         {
             _step = $"closing {panel} on {_screen.Address}";
-            await tab.TestId("panel-close").ClickAsync();
+            await ClickAsync("close");
             await SettleAsync();
         }
     }
@@ -237,7 +237,8 @@ internal sealed class ConsoleWalk(Tab tab, Gateway gateway, Action<string> log)
     private void ReadGatewayLog()
     {
         var written = gateway.Log;
-        var errors = written[_logLength..].Split('\n').Where(line => line.Contains(" fail: ") || line.Contains(" crit: "));
+        var errors = written[_logLength..].Split('\n')
+            .Where(line => line.Contains(" fail: ") || line.Contains(" crit: "));
         _logLength = written.Length;
         foreach (var error in errors)
         {

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Quorate.EndToEnd.ClickThrough;
 
 [Collection(OwnGatewayCollection.Name)]
@@ -24,7 +26,7 @@ public sealed class LongNameTests(Chromium browser)
             await tab.ExpectLiveRowsAsync();
 
             var name = tab.Page.Locator("main [data-tail]").Filter(new() { HasText = LongNames.Of(kind) });
-            await Expect(name).ToHaveAttributeAsync("data-tail", new System.Text.RegularExpressions.Regex($"{kind[^4..]}$"));
+            await Expect(name).ToHaveAttributeAsync("data-tail", new Regex($"{kind[^4..]}$"));
             await Expect(name).ToHaveAttributeAsync("title", LongNames.Of(kind));
             foreach (var column in columns)
             {

@@ -8,11 +8,11 @@ internal static class LongNames
 {
     public const string Prefix = "demo/";
 
+    private const string Stem = Prefix + "billing/europe-west/reconciliation/invoices-of-the-last-quarter/nightly";
     private const long AnHourMs = 3_600_000;
 
     /// <summary>Names that differ only at their end.</summary>
-    public static string Of(string end) =>
-        $"{Prefix}billing/europe-west/reconciliation/invoices-of-the-last-quarter/nightly"[..(69 - end.Length)] + $"-{end}";
+    public static string Of(string end) => Stem[..(69 - end.Length)] + $"-{end}";
 
     public static async Task CreateAsync(QuorateClient client)
     {

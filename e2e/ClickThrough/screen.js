@@ -2,7 +2,8 @@
 
 (() => {
   const all = (selector, scope = document) => [...scope.querySelectorAll(selector)];
-  const isShown = element => element.checkVisibility({ visibilityProperty: true }) && element.getClientRects().length > 0;
+  const isShown = element => element.checkVisibility({ visibilityProperty: true })
+    && element.getClientRects().length > 0;
   const nextFrame = () => new Promise(requestAnimationFrame);
   const withoutNumbers = text => text.trim().replace(/\d+/g, '#');
 
@@ -163,7 +164,7 @@
 
   globalThis.walk = {
     settle: () => settle().then(() => JSON.stringify(read())),
-    find: id => controls().get(id),
+    find: id => id === 'close' ? document.querySelector('[data-testid=panel-close]') : controls().get(id),
     findOpener: id => controls().has(id) ? openerOf(controls().get(id)) : null,
   };
 

@@ -142,7 +142,8 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
 
     private void AddContent(RenderTreeBuilder builder, TRow row)
     {
-        if (Cell is null && !Table.IsFirst(this) && By(row) is string { Length: > ShortName } name && !name.Contains(' '))
+        var isPlain = Cell is null && !Table.IsFirst(this);
+        if (isPlain && By(row) is string { Length: > ShortName } name && !name.Contains(' '))
         {
             // The browser shortens only a name that has an element of its own, as the first column's has.
             builder.OpenElement(7, "span");

@@ -35,7 +35,8 @@ public partial class Sidebar
     /// the menu does not offer it.
     /// </summary>
     private IEnumerable<IGrouping<string, MenuPage>> OwnPages() =>
-        MenuPage.All.Intersect(Pages.Append(Current!)).Where(page => page.Group == MenuGroup.Data).GroupBy(page => page.Tab);
+        MenuPage.All.Intersect(Pages.Append(Current!)).Where(page => page.Group == MenuGroup.Data)
+            .GroupBy(page => page.Tab);
 
     private IEnumerable<(SystemView System, SystemState State)> OrderedSystems(ProblemsView? problems)
     {

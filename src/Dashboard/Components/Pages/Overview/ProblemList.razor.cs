@@ -85,7 +85,8 @@ public partial class ProblemList
         (group.Newest ?? []).Select(problem => problem.AsGroup()).Append(group);
 
     /// <summary>An account with a prefix sees the problems of its objects, but may not read their incidents.</summary>
-    private string? IncidentOf(HealthProblem problem) => LimitedAccess.ReadsAlerts(User) ? Query.Incident(problem) : null;
+    private string? IncidentOf(HealthProblem problem) =>
+        LimitedAccess.ReadsAlerts(User) ? Query.Incident(problem) : null;
 
     private static ProblemGroupView RowOf(OpenIncident row) => row.Incident.Group with
     {
