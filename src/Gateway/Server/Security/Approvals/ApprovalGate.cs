@@ -72,12 +72,9 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
             context.Features.Set<IRequestBodyPipeFeature>(new RequestBodyPipeFeature(context));
         }
 
-        // A later account of the same name must not inherit the approval.
-        var createdAt = context.RequestServices.GetRequiredService<AccessDirectory>()
-            .Peek(table => table.Get(AccessKind.Account, Uri.UnescapeDataString(caller.Person))?.CreatedAt.UnixMs);
-        var (fingerprint, token) = cluster.Peek(state => (FingerprintOf(request, body, revision?.Read(state, name, held.Body), createdAt), revision?.Token?.Invoke(state, name)));
+        var (fingerprint, token) = cluster.Peek(state => (FingerprintOf(request, body, revision?.Read(state, name, held.Body)), revision?.Token?.Invoke(state, name)));
         var asked = cluster.Peek(state => state.Approvals.Find(caller.Person, fingerprint));
-        if (asked is not null && rules.IsOver(asked))
+        if (asked is not null && (rules.IsOver(asked) || IsOfEarlierAccount(asked, context)))
         {
             // A no makes room for the new one.
             await cluster.ExecuteAsync(new ApprovalVote(asked.Id, asked.Voters.FirstOrDefault(asked.MayVote) ?? "", Agrees: false), WriteOptions.None, context.RequestAborted);
@@ -107,6 +104,20 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
         await TypedResults.Accepted(Routes.Approvals, ApprovalEndpoints.ViewOf(approval)).ExecuteAsync(context);
     }
 
+    /// <summary>A later account of the same name must not inherit an approval.</summary>
+    private static bool IsOfEarlierAccount(Approval asked, HttpContext context)
+    {
+        var account = context.RequestServices.GetRequiredService<AccessDirectory>()
+            .Peek(table => table.Get(AccessKind.Account, Uri.UnescapeDataString(asked.Account)));
+        if (account is null || account.CreatedAt <= asked.CreatedAt)
+        {
+            return false;
+        }
+
+        // An account that a wrong clock has dated in the future could otherwise never use an approval.
+        return Times.Of(account.CreatedAt) <= Times.Of(asked.CreatedAt) + ApprovalRules.Patience;
+    }
+
     /// <summary>The body of this person's open approval for the same request, if it has the same JSON value.</summary>
     private static string? EarlierBody(ClusterClient cluster, string person, ApprovedRequest held)
     {
@@ -116,8 +127,8 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
             .FirstOrDefault(earlier => JsonValues.Equal(Encoding.UTF8.GetBytes(earlier), body));
     }
 
-    private static string FingerprintOf(HttpRequest request, byte[] body, object? revision, long? accountCreatedAt) => Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object?[]>(
-        [request.Method, request.Path + request.QueryString, Array.ConvertAll(Conditions, header => request.Headers[header].ToString()), body, revision, accountCreatedAt], ContractJson.Options)));
+    private static string FingerprintOf(HttpRequest request, byte[] body, object? revision) => Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object?[]>(
+        [request.Method, request.Path + request.QueryString, Array.ConvertAll(Conditions, header => request.Headers[header].ToString()), body, revision], ContractJson.Options)));
 
     /// <summary>Reads the body, and leaves it to be read again.</summary>
     /// <exception cref="InvalidArgumentException">It is too large to be looked at by people.</exception>
