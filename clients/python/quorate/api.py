@@ -164,6 +164,8 @@ class CollectionView(TypedDict):
     readOnly: bool
     #: The value for `If-Match` in a change or a deletion. It does not cover the documents.
     revision: NotRequired[int | None]
+    #: The value for `If-Match` in a deletion that must fail if a document has changed since.
+    contentRevision: NotRequired[int | None]
 
 
 class ConflictVersionView(TypedDict):
@@ -227,6 +229,13 @@ class DocumentView(TypedDict):
     conflict: str | None
 
 
+class ConflictWrite(TypedDict):
+    key: str
+    #: The JSON value; null for a deletion.
+    value: Any
+    deleted: bool
+
+
 class ConflictView(TypedDict):
     #: The item's region, in a list across all regions; otherwise absent.
     region: NotRequired[str | None]
@@ -252,6 +261,12 @@ class ConflictView(TypedDict):
     canUndo: bool
     #: The `rev` for a resolution. It changes with the document, and when a version joins. Null before log format 9.
     rev: str | None
+    #: Whether the document was written or deleted after the conflict ended. A resolution replaces that write.
+    writtenSince: bool
+    #: What an undo would write now. Null in lists, and if there is nothing to undo.
+    undoWrites: list[ConflictWrite] | None
+    #: What the strategy `Fork` would write now. Null in lists.
+    forkWrites: list[ConflictWrite] | None
 
 
 class ConsumeRecordsRequest(TypedDict):
@@ -998,6 +1013,8 @@ class RunView(TypedDict):
     #: Whether the run can be resumed: it is stuck, or it failed and no step was compensated.
     canResume: bool
     steps: list[StepView]
+    #: The value for `If-Match` in a cancellation that must fail if the status has changed or another step has begun.
+    contentRevision: NotRequired[int | None]
 
 
 class SetSystemValueRequest(TypedDict):

@@ -138,6 +138,8 @@ export interface CollectionView {
   readOnly: boolean;
   /** The value for `If-Match` in a change or a deletion. It does not cover the documents. */
   revision?: number | null;
+  /** The value for `If-Match` in a deletion that must fail if a document has changed since. */
+  contentRevision?: number | null;
 }
 
 export interface ConflictVersionView {
@@ -201,6 +203,13 @@ export interface DocumentView {
   conflict: string | null;
 }
 
+export interface ConflictWrite {
+  key: string;
+  /** The JSON value; null for a deletion. */
+  value: unknown;
+  deleted: boolean;
+}
+
 export interface ConflictView {
   /** The item's region, in a list across all regions; otherwise absent. */
   region?: string | null;
@@ -226,6 +235,12 @@ export interface ConflictView {
   canUndo: boolean;
   /** The `rev` for a resolution. It changes with the document, and when a version joins. Null before log format 9. */
   rev: string | null;
+  /** Whether the document was written or deleted after the conflict ended. A resolution replaces that write. */
+  writtenSince: boolean;
+  /** What an undo would write now. Null in lists, and if there is nothing to undo. */
+  undoWrites: Array<ConflictWrite> | null;
+  /** What the strategy `Fork` would write now. Null in lists. */
+  forkWrites: Array<ConflictWrite> | null;
 }
 
 export interface ConsumeRecordsRequest {
@@ -968,6 +983,8 @@ export interface RunView {
   /** Whether the run can be resumed: it is stuck, or it failed and no step was compensated. */
   canResume: boolean;
   steps: Array<StepView>;
+  /** The value for `If-Match` in a cancellation that must fail if the status has changed or another step has begun. */
+  contentRevision?: number | null;
 }
 
 export interface SetSystemValueRequest {

@@ -113,6 +113,12 @@ public sealed class ConditionalChangeTests
             ContentRevision.Of(new WorkflowRun(workflow, "r", 4, default, at, [new([], Attempts: 1)])),
         ];
 
-        Assert.Fail(string.Join(", ", digests));
+        Assert.Equal(
+            [
+                1563548332660424, 1183364385269073, 4274538799926116, 1183364385269073, 807576955093174,
+                4422120109137865, 673236731670779, 1849065714473817, 1766989105713629, 3814534908733480,
+                761700688413502, 768994061591178,
+            ],
+            digests);
     }
 }
