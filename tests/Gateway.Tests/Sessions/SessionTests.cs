@@ -19,7 +19,8 @@ public sealed class SessionTests(ClusterFixture cluster)
         Assert.InRange((opened["expiresAt"].GetDateTimeOffset() - opened["createdAt"].GetDateTimeOffset()).TotalSeconds, 29.9, 30.1);
         var location = opened.Headers.Location!.ToString();
         Assert.Equal(Routes.Session(Id(opened)), location);
-        Assert.Equal(opened.Text, (await cluster.Api.GetAsync(location)).Ok().Text);
+        var read = (await cluster.Api.GetAsync(location)).Ok();
+        Assert.StartsWith(opened.Text.TrimEnd('}') + ",\"holdings\":", read.Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -40,8 +40,8 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","needs":["a"]}]}""", "steps[1].needs", "mean 'after'")]
     [InlineData("POST queues/q/purge", """{"state":"ready","ids":[1]}""", "ids", Unsupported)]
     [InlineData("POST queues/q/purge", """{"state":"ready","olderThanMs":5}""", "olderThanMs", Unsupported)]
-    [InlineData("POST queues/q/purge?dryRun=true", """{"state":"ready"}""", "dryRun", Unsupported)]
-    [InlineData("POST queues/q/purge?dry-run", """{"state":"ready"}""", "dry-run", Unsupported)]
+    [InlineData("DELETE queues/q?dryRun=true", null, "dryRun", Unsupported)]
+    [InlineData("POST queues/q/purge?dry-run", """{"state":"ready"}""", "dry-run", "mean 'dryRun'")]
     [InlineData("POST queues/q/purge?max=1", """{"state":"ready"}""", "max", "mean the body member 'max'")]
     [InlineData("POST conflicts:resolve", """{"strategy":"Fork","dryRun":true}""", "dryRun", "mean the query parameter 'dryRun'")]
     [InlineData("PUT queues/q", """{"maxAttempts":3}""", "maxAttempts", "mean 'maxDeliveries'")]
@@ -88,7 +88,7 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
         (await SendAsync("POST queues/*/messages", """{"messages":[{"body":1},{"body":2}]}""")).Ok();
 
         (await SendAsync("POST queues/*/purge", """{"state":"ready","ids":[1]}""")).Ok(HttpStatusCode.BadRequest);
-        (await SendAsync("POST queues/*/purge?dryRun=true", """{"state":"ready"}""")).Ok(HttpStatusCode.BadRequest);
+        (await SendAsync("POST queues/*/purge?dry-run", """{"state":"ready"}""")).Ok(HttpStatusCode.BadRequest);
 
         Assert.Equal(2, (await SendAsync("GET queues/*", null)).Ok()["ready"].GetInt32());
     }

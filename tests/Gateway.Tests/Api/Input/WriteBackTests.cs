@@ -14,7 +14,10 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     private const string Grants = """[{"area":"keys","level":"read","prefix":"a/"}]""";
 
     private static readonly string[] ChangedByAnyWrite =
-        ["revision", "version", "rev", "generation", "sequence", "hlc", "clock", "createdAt", "modifiedAt", "updatedAt", "writtenAt", "expiresInMs", "layer"];
+    [
+        "revision", "contentRevision", "version", "rev", "generation", "sequence", "hlc", "clock", "createdAt",
+        "modifiedAt", "updatedAt", "writtenAt", "expiresInMs", "layer",
+    ];
 
     private readonly string _name = $"back{Guid.NewGuid():N}";
     private ApiClient _api = cluster.Api;

@@ -96,6 +96,8 @@ public sealed class InputVerdictTests(ClusterFixture cluster)
 
     private static string[] ExceptionsAt(InputPlace place) => place switch
     {
+        // Ignoring a preview or its bound would affect messages that the caller did not mean.
+        { Operation: "purgeQueue" or "redriveQueue" or "requeueMessages" } => ["asOf", "check", "checks", "validate"],
         { Operation: not ("actOnSystem" or "previewSystemAction") } => [],
         { Template: InputPlace.Query } => [.. ActionFilters, .. MisplacedActionMembers],
         _ => ActionFilters,

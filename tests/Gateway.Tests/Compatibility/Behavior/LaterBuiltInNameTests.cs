@@ -49,7 +49,7 @@ public sealed class LaterBuiltInNameTests(ClusterFixture cluster)
         const string Path = "/api/v1/access/roles/metrics";
         await cluster.Cluster.ExecuteAsync(new AccessPut(AccessKind.Role, "metrics", [], null), WriteOptions.None, default);
 
-        Assert.Matches("""^{"name":"metrics","grants":\[],"builtIn":false,"revision":\d+}$""", await ListedAsync());
+        Assert.Matches("""^{"name":"metrics","grants":\[],"builtIn":false,"revision":\d+,""", await ListedAsync());
         (await cluster.Api.PutAsync(Path, """{"grants":[{"area":"keys","level":"read"}]}""")).Ok();
         (await cluster.Api.DeleteAsync(Path)).Ok();
 
