@@ -148,9 +148,9 @@ public sealed class OperatorToolsTests(SignInGateway shared, Chromium browser) :
         await tab.TestId("counter-set").ClickAsync();
         await tab.TestId("counter-value").FillAsync("5");
         await Client.AddToCounterAsync("seats", 1);
-        await tab.TestId("confirm-submit").ClickAsync();
-        await Expect(tab.TestId("confirm-error")).ToContainTextAsync("9,007,199,254,740,994");
+        await Expect(tab.TestId("confirm-conflict")).ToContainTextAsync("9007199254740994");
         await CheckAsync(tab, "counter");
+        await tab.TestId("confirm-accept").ClickAsync();
         await tab.ConfirmAsync();
         Assert.Equal(5, (await Client.GetCounterAsync("seats")).Value);
 

@@ -20,6 +20,11 @@ public sealed record Definition(
     /// <summary>Whether a later read cannot change what the dialog does.</summary>
     internal bool IsReadOnce { get; init; }
 
+    /// <summary>
+    /// Whether ordinary traffic can change it faster than a user can confirm. See <see cref="TargetGuard.FollowsTraffic"/>.
+    /// </summary>
+    internal bool CanBeBusy { get; init; }
+
     /// <summary>The region, if the dialog lets the user choose it.</summary>
     internal string? ChosenRegion { get; init; }
 }
@@ -44,6 +49,9 @@ public sealed record DefinitionState(long? Revision, JsonElement Fields)
         get => field ?? Tag ?? Fields.GetRawText();
         init;
     }
+
+    /// <summary>A revision that traffic does not change, but that a new object of the same name does.</summary>
+    internal long? RevisionWithoutTraffic { get; init; }
 
     internal T As<T>() => (T)Stored;
 }
@@ -81,7 +89,10 @@ internal static class Definitions
 
     public static Definition Counter(QuorateClient client, string name, CounterView? shown) => Of(
         client, name, shown, () => client.GetCounterAsync(name),
-        counter => State(counter.Revision, new { counter.Value }));
+        counter => State(counter.Revision, new { counter.Value })) with
+    {
+        CanBeBusy = true,
+    };
 
     public static Definition Rule(QuorateClient client, string name, AlertRuleView? shown) => Of(
         client, name, shown, () => FindAsync(client.ListAlertRulesAsync(), rule => rule.Name == name),

@@ -35,7 +35,8 @@ internal static class Targets
 
     public static Definition Collection(QuorateClient client, string name) => Of(
         client, name, shown: null, () => client.GetCollectionAsync(name),
-        view => State(view.ContentRevision, new { view.Documents, view.Bytes, view.ConflictStrategy, view.CreatedAt }));
+        view => State(view.ContentRevision, new { view.Documents, view.Bytes, view.ConflictStrategy, view.CreatedAt })
+            with { RevisionWithoutTraffic = view.Revision }).Busy();
 
     public static Definition Blob(QuorateClient client, BlobView shown) => Of(
         client, shown.Id, shown,
@@ -65,13 +66,14 @@ internal static class Targets
 
     public static Definition Session(QuorateClient client, SessionView session) => Of(
         client, session.Name ?? session.Id, shown: null, async () => (await client.GetSessionAsync(session.Id)).Holdings!,
-        held => State(held.Revision, new { held.Locks, held.Keys, held.Candidacies }));
+        held => State(held.Revision, new { held.Locks, held.Keys, held.Candidacies })).Busy();
 
     public static Definition Queue(QuorateClient client, string name) => Of(
         client, name, shown: null, () => client.GetQueueAsync(name),
         view => State(
             view.ContentRevision,
-            new { view.Ready, view.Delayed, view.InFlight, view.Dead, view.Counters.Enqueued, view.Configuration }));
+            new { view.Ready, view.Delayed, view.InFlight, view.Dead, view.Counters.Enqueued, view.Configuration })
+            with { RevisionWithoutTraffic = view.Revision }).Busy();
 
     /// <summary>
     /// The messages that a dry run has counted. Later messages do not change the target, because the request leaves
@@ -142,7 +144,12 @@ internal static class Targets
     public static Definition Approval(QuorateClient client, ApprovalView approval) => Of<PlannedChange[]>(
         client, Uri.UnescapeDataString(approval.Request), shown: null,
         async () => await PlannedChanges.OfAsync(client, approval) is { } change ? [change] : [],
-        changes => State(revision: null, new { Current = changes.FirstOrDefault()?.Before }));
+        changes => State(revision: null, new { Current = changes.FirstOrDefault()?.Before })) with
+    {
+        CanBeBusy = approval.Request.StartsWith($"DELETE {Routes.Queues}/", StringComparison.Ordinal),
+    };
+
+    private static Definition Busy(this Definition target) => target with { CanBeBusy = true };
 
     private static JsonElement? Small(JsonElement? value, int size) => size <= MaxShownBytes ? value : null;
 
@@ -155,4 +162,8 @@ internal static class Targets
 }
 
 /// <summary>The result of the dry run of a purge, a redrive or a requeue.</summary>
-internal sealed record CountedMessages(long Count, string? AsOf);
+internal sealed record CountedMessages(long Count, string? AsOf)
+{
+    /// <summary>Whether the messages are those of an earlier request for approval.</summary>
+    public bool IsEarlier { get; init; }
+}

@@ -109,7 +109,8 @@ public partial class ConfirmButton
             await OnFacts.InvokeAsync(first);
         }
 
-        if (recorded is null || before != (guard.Changed?.Identity, guard.IsGone, _readFailure))
+        if (recorded is null || !ReferenceEquals(recorded, guard.Recorded)
+            || before != (guard.Changed?.Identity, guard.IsGone, _readFailure))
         {
             StateHasChanged();
         }
@@ -123,6 +124,12 @@ public partial class ConfirmButton
             _failure = null;
             await OnFacts.InvokeAsync(guard.Recorded);
         }
+    }
+
+    private void FollowTraffic(bool follows)
+    {
+        _bound?.SetFollowsTraffic(follows);
+        _failure = null;
     }
 
     private void StopWatching()

@@ -212,9 +212,9 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar, TimeProv
 
     private string EquivalentCommand()
     {
-        if (Target is { HasRevision: true })
+        if (Target is not null)
         {
-            return Curl.IfMatch(Command(Reason), _bound?.Recorded?.Tag);
+            return Curl.IfMatch(Command(Reason), _bound?.Tag);
         }
 
         return Curl.IfMatch(Command(Reason), _guard.Revision?.ToString(CultureInfo.InvariantCulture));

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>
@@ -12,6 +14,7 @@ internal sealed class TargetGuard
 {
     private Definition _target;
     private int _reads;
+    private bool _hasAccepted;
 
     public TargetGuard(Definition target)
     {
@@ -28,6 +31,29 @@ internal sealed class TargetGuard
     public DefinitionState? Changed { get; private set; }
 
     public bool IsGone { get; private set; }
+
+    /// <summary>Whether the object has changed again after the user accepted a change.</summary>
+    public bool IsBusy { get; private set; }
+
+    /// <summary>
+    /// Whether the user has chosen to act on a busy object whatever its traffic has changed. The request then carries
+    /// only <see cref="DefinitionState.RevisionWithoutTraffic"/>.
+    /// </summary>
+    public bool FollowsTraffic { get; private set; }
+
+    /// <summary>The value of <c>If-Match</c>; null if there is none.</summary>
+    public string? Tag
+    {
+        get
+        {
+            if (!_target.HasRevision)
+            {
+                return null;
+            }
+
+            return FollowsTraffic ? Recorded?.RevisionWithoutTraffic?.ToString(CultureInfo.InvariantCulture) : Recorded?.Tag;
+        }
+    }
 
     public bool Holds => Recorded is not null && Changed is null && !IsGone;
 
@@ -56,12 +82,21 @@ internal sealed class TargetGuard
         IsGone = current is null;
         Recorded ??= current;
         Changed = current?.Identity == Recorded?.Identity ? null : current;
+        IsBusy |= _target.CanBeBusy && _hasAccepted && Changed is not null;
+        AcceptTraffic();
     }
 
     public void Accept()
     {
         Recorded = Changed ?? Recorded;
         Changed = null;
+        _hasAccepted = true;
+    }
+
+    public void SetFollowsTraffic(bool follows)
+    {
+        FollowsTraffic = follows && IsBusy;
+        AcceptTraffic();
     }
 
     /// <param name="write">Its client sends the recorded revision.</param>
@@ -70,11 +105,11 @@ internal sealed class TargetGuard
     {
         var confirmed = Recorded!;
         var client = _target.Client;
-        if (confirmed.Tag is { } tag && _target.HasRevision)
+        if (Tag is { } tag)
         {
             client = client.IfMatch(tag);
         }
-        else if (NeedsReads)
+        else if (NeedsReads && !FollowsTraffic)
         {
             await ReadAsync();
             RequireUnchanged(confirmed, text);
@@ -89,6 +124,14 @@ internal sealed class TargetGuard
             await Failures.OfAsync(ReadAsync, text);
             RequireUnchanged(confirmed, text);
             throw;
+        }
+    }
+
+    private void AcceptTraffic()
+    {
+        if (FollowsTraffic && Changed?.RevisionWithoutTraffic == Recorded?.RevisionWithoutTraffic)
+        {
+            Accept();
         }
     }
 
