@@ -57,6 +57,14 @@ internal static class PlannedChanges
     /// <returns>Null if the request has neither a body nor a target whose state can be shown.</returns>
     public static async Task<PlannedChange?> OfAsync(QuorateClient client, ApprovalView approval)
     {
+        if (PurgeOf(approval) is { } purge)
+        {
+            var planned = new PlannedChange("purge.queue", purge.Queue, CurrentValue.NotApplicable, null, null);
+            return await CompareAsync(
+                planned, client.PreviewPurgeAsync(purge.Queue, purge.Request),
+                found => planned with { After = Json(new { purge.Request.State, Messages = found.Purged }) });
+        }
+
         var (method, path) = approval.Request.Split(' ', 2) is [var verb, var target] ? (verb, target.Split('?')[0]) : ("", "");
         JsonElement? body = new JsonText(approval.Body) is { Error: null } json ? json.Value : null;
         var segments = path.Split('/').Select(Uri.UnescapeDataString).SkipWhile(segment => segment != "v1").Skip(1).ToArray();
@@ -80,6 +88,26 @@ internal static class PlannedChanges
         async Task<RoleView?> RoleAsync(string name) => (await client.ListRolesAsync()).Items.FirstOrDefault(role => role.Name == name);
     }
 
+    /// <returns>Null unless the request is a purge with a valid body.</returns>
+    public static RequestedPurge? PurgeOf(ApprovalView approval)
+    {
+        var segments = approval.Request.Split('?')[0].Split('/');
+        if (segments is not ["POST ", .., "v1", "queues", var queue, "purge"])
+        {
+            return null;
+        }
+
+        try
+        {
+            var request = JsonSerializer.Deserialize<PurgeRequest>(approval.Body, ContractJson.Options);
+            return request is null ? null : new RequestedPurge(Uri.UnescapeDataString(queue), request);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     private static async Task<PlannedChange> CompareAsync<T>(PlannedChange change, Task<T> read, Func<T, PlannedChange> withCurrent)
     {
         try
@@ -99,3 +127,5 @@ internal static class PlannedChanges
 
     private static string TextOf(JsonElement part, string name) => Member(part, name) is { ValueKind: JsonValueKind.String } text ? text.GetString()! : "";
 }
+
+internal sealed record RequestedPurge(string Queue, PurgeRequest Request);

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>Asks how many messages to redrive, requeue or purge, and does it.</summary>
-public partial class MessageActDialog
+public partial class MessageActDialog(CurrentUser user)
 {
     /// <summary>What one request can move or, when a number is given, purge.</summary>
     private const int MaxOfOneRequest = 100_000;
@@ -63,14 +63,37 @@ public partial class MessageActDialog
     {
         if (Act == MessageAct.Purge)
         {
-            var purge = await Client.PreviewPurgeAsync(Name, new(State));
-            return new CountedMessages(purge.Purged, purge.AsOf);
+            // An approval is for one request, so the dialog takes that request up again.
+            var requested = await RequestedPurgeAsync();
+            var purge = await Client.PreviewPurgeAsync(Name, new(State) { AsOf = requested?.AsOf });
+            if (requested?.Max is { } max)
+            {
+                SetMax(Format.Id(max));
+            }
+
+            return new CountedMessages(purge.Purged, requested?.AsOf ?? purge.AsOf) { IsEarlier = requested is not null };
         }
 
         var move = Act == MessageAct.Redrive
             ? await Client.PreviewRedriveAsync(Name, new(Ids))
             : await Client.PreviewRequeueAsync(Name, new(State, Ids));
         return new CountedMessages(move.Moved, move.AsOf);
+    }
+
+    /// <summary>The user's purge of these messages that awaits approval, or is approved; null if there is none.</summary>
+    private async Task<PurgeRequest?> RequestedPurgeAsync()
+    {
+        if (user.Identity?.Account is not { } account)
+        {
+            return null;
+        }
+
+        var approvals = await Client.ListApprovalsAsync();
+        return approvals.Items
+            .Where(approval => approval.Account == account)
+            .Select(PlannedChanges.PurgeOf)
+            .LastOrDefault(purge => purge?.Queue == Name && purge.Request.State == State && purge.Request.AsOf is not null)
+            ?.Request;
     }
 
     private async Task DoAsync(string? reason) => _affected = Request switch
