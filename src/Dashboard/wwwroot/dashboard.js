@@ -73,7 +73,9 @@ function onKeyDown(event) {
     buttons[buttons.length - 1]?.click();
   } else if (event.key === 'Escape' && !event.isComposing && !document.querySelector('.mud-popover-open')) {
     // The library listens for this key only one round trip after the dialog's paint.
-    event.target.closest('.mud-dialog')?.querySelector('[data-escape]')?.click();
+    // A button that is disabled while it has the focus leaves the focus on the page.
+    const dialog = event.target.closest('.mud-dialog') ?? [...document.querySelectorAll('.mud-dialog')].at(-1);
+    dialog?.querySelector('[data-escape]')?.click();
   }
 }
 

@@ -31,7 +31,7 @@ internal sealed class EndedApprovals(ApprovalRules rules, TimeProvider time) : I
         var since = time.GetUtcNow() - Retention;
         return
         [
-            .. _histories[cluster].Ended.Concat(overdue)
+            .. _histories.GetOrAdd(cluster, _ => new History()).Ended.Concat(overdue)
                 .Where(each => each.Account == person && each.View.EndedAt > since)
                 .Select(each => each.View)
                 .OrderByDescending(view => view.EndedAt),
