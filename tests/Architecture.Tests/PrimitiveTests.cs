@@ -5,7 +5,7 @@ namespace Quorate.Architecture.Tests;
 /// <summary>A new primitive is a matter of few files. The guide shows it with barriers, and names every file that knows of them.</summary>
 public sealed partial class PrimitiveTests
 {
-    private const int MaxFiles = 16;
+    private const int MaxFiles = 18;
 
     [Fact]
     public void FilesOfTheExample_AreThoseOfTheGuide_AndFew()

@@ -38,7 +38,7 @@ public class BarriersPageTests : ConsoleContext
     [InlineData("barrier-delete", "DELETE", "/api/v1/barriers/start")]
     public void Act_Confirmed_IsDoneWithTheReason(string button, string method, string path)
     {
-        Answer(Start);
+        Answer(Start with { Revision = 7 });
         Gateway.Answer(method, path, new BreakBarrierResponse("start", 2));
         var page = Open<BarriersPage>("/barriers");
         Press(page, button);

@@ -233,7 +233,7 @@ public class KeyValuePageTests : ConsoleContext
     }
 
     [Fact]
-    public void Delete_SeveralPicked_SaysWhatBecomesOfEachAndLeavesTheOneThatFailed()
+    public void Delete_SeveralPicked_SaysWhatBecomesOfEachAndLeavesThoseThatFailed()
     {
         Gateway.Refuse("DELETE", "/api/v1/kv/a", FakeGateway.Problem(412, ErrorCodes.RevisionMismatch));
         Gateway.Refuse("DELETE", "/api/v1/kv/b", FakeGateway.Problem(404, ErrorCodes.KeyNotFound));
@@ -241,6 +241,7 @@ public class KeyValuePageTests : ConsoleContext
         var page = Show("/kv", Examples.Key("a"), Examples.Key("b"), Examples.Key("c"));
         foreach (var key in new[] { "a", "b", "c" })
         {
+            Gateway.Answer("GET", Routes.Key(key), Examples.Key(key));
             Act(page, "pick", box => box.Change(true), box => box.GetAttribute("data-key") == key);
         }
 
@@ -252,12 +253,13 @@ public class KeyValuePageTests : ConsoleContext
 
         Eventually(page, () => Assert.NotEmpty(Find(page, "confirm-error").TextContent));
         Assert.Equal(["DELETE /api/v1/kv/a", "DELETE /api/v1/kv/b", "DELETE /api/v1/kv/c"], Gateway.Requests.Select(request => request.Asked).Where(asked => asked.StartsWith("DELETE")));
-        Assert.Contains("1 row selected", Find(page, "picked").TextContent);
+        Assert.Contains("2 rows selected", Find(page, "picked").TextContent);
     }
 
     [Fact]
     public void Keys_DeletedTogether_ComeBackWholeUnlessWrittenAnew()
     {
+        Gateway.Answer("GET", "/api/v1/kv/a", Examples.Key("a"));
         Gateway.Answer("GET", "/api/v1/kv/large", Examples.Key("large", "4711"));
         var page = Show("/kv", Examples.Key("a"), Examples.Key("large") with { Value = null, Truncated = true });
         var notices = Render<MudBlazor.MudSnackbarProvider>();

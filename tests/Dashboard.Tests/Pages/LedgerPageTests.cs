@@ -84,7 +84,11 @@ public class LedgerPageTests : ConsoleContext
     [Fact]
     public void Meter_ShowsItsTotals_AndIsDeletedInItsRegion()
     {
-        var meter = new LedgerMeterView("acme/", "team", "revenue", 2, [AccessAreas.Keys], 512, 1024) { Region = "us" };
+        var meter = new LedgerMeterView("acme/", "team", "revenue", 2, [AccessAreas.Keys], 512, 1024)
+        {
+            Region = "us",
+            Revision = 7,
+        };
         var path = Routes.LedgerMeter("acme/") + "?region=us";
         Gateway.List(Routes.LedgerMeters, () => (LedgerMeterView[])[meter]);
         Gateway.Answer("DELETE", path, new DeletedResponse("acme/", Existed: true));

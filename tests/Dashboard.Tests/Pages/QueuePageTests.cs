@@ -126,9 +126,11 @@ public class QueuePageTests : ConsoleContext
     public void Redrive_OneMessage_SendsItsIdAndAsksForNoName()
     {
         Messages("dead", Examples.Message(9, "1"));
+        Gateway.Answer("POST", "/api/v1/queues/orders/redrive?dryRun=true", new MoveResponse(1, 0));
         Gateway.Answer("POST", "/api/v1/queues/orders/redrive", new MoveResponse(1, 0));
         var page = Show("/queues/detail?queue=orders&view=dead&message=9", Examples.Queue("orders", dead: 1));
         Press(page, "queue-redrive-one");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
 
         Submit(page, "confirm-dialog");
 
@@ -140,6 +142,7 @@ public class QueuePageTests : ConsoleContext
     public void Purge_SomeAfterTypingTheName_SendsHowManyWithTheReason()
     {
         Messages("ready", Examples.Message(1, "1"));
+        Gateway.Answer("POST", "/api/v1/queues/orders/purge?dryRun=true", new PurgeResponse(20, 0));
         Gateway.Answer("POST", "/api/v1/queues/orders/purge", new PurgeResponse(5, 15));
         var page = Show("/queues/detail?queue=orders", Examples.Queue("orders", ready: 20));
         Press(page, "queue-purge");
@@ -149,6 +152,7 @@ public class QueuePageTests : ConsoleContext
 
         Type(page, "confirm-input", "orders");
         Type(page, "confirm-reason", "test data");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Empty(All(page, "confirm-dialog")));
@@ -159,9 +163,11 @@ public class QueuePageTests : ConsoleContext
     public void Purge_MoreThanOneRequestTakes_CannotBeSent()
     {
         Messages("ready");
+        Gateway.Answer("POST", "/api/v1/queues/orders/purge?dryRun=true", new PurgeResponse(20, 0));
         var page = Show("/queues/detail?queue=orders", Examples.Queue("orders", ready: 20));
         Press(page, "queue-purge");
         Type(page, "confirm-input", "orders");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
 
         Type(page, "queue-act-count", "100001");
 

@@ -79,10 +79,12 @@ public class ReplicationPageTests : ConsoleContext
     public void Remove_Confirmed_NamesTheFollower()
     {
         Gateway.Answer("DELETE", "/_api/cluster/sync/followers/f1", new FollowerStanding("f1", 1, 1, 1, false));
-        var page = Show(Examples.Follower("f1", FollowerStates.Disconnected, lag: 9));
+        var follower = Examples.Follower("f1", FollowerStates.Disconnected, lag: 9);
+        Gateway.Answer("GET", Routes.SyncStatus, Examples.Lag(follower).Status);
+        var page = Show(follower);
 
         Press(page, "follower-remove");
-        Assert.Contains("9", Find(page, "confirm-consequences").TextContent);
+        Eventually(page, () => Assert.Contains("9", Find(page, "confirm-consequences").TextContent));
         Type(page, "confirm-input", "f1");
         Type(page, "confirm-reason", "gone for good");
         Submit(page, "confirm-dialog");

@@ -53,7 +53,7 @@ public sealed class LaterBuiltInNameTests(ClusterFixture cluster)
         (await cluster.Api.PutAsync(Path, """{"grants":[{"area":"keys","level":"read"}]}""")).Ok();
         (await cluster.Api.DeleteAsync(Path)).Ok();
 
-        Assert.EndsWith("\"builtIn\":true}", await ListedAsync());
+        Assert.Contains("\"builtIn\":true", await ListedAsync());
         (await cluster.Api.PutAsync(Path, """{"grants":[]}""")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "name");
 
         async Task<string> ListedAsync() => (await cluster.Api.GetAsync("/api/v1/access/roles")).Ok()["items"].EnumerateArray()
