@@ -56,7 +56,7 @@ public sealed class QueuesTests(SharedGateway shared, Chromium browser)
         await tab.GoAsync("/queues/detail?queue=parcels/lost&view=dead");
         await tab.TestId("queue-purge").ClickAsync();
         await tab.TestId("queue-act-count").FillAsync("1");
-        await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync("""{"state":"dead","max":1}""");
+        await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync("""{"state":"dead","max":1,"asOf":""");
         await tab.ConfirmAsync(type: "parcels/lost");
         await Expect(tab.TestId("confirm-result")).ToHaveTextAsync("Purged 1 message of parcels/lost.");
         await Expect(tab.TestId("queue-dead")).ToHaveTextAsync("1");

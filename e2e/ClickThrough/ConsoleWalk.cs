@@ -151,7 +151,14 @@ internal sealed class ConsoleWalk(Tab tab, Gateway gateway, Action<string> log)
         {
             // The click may have arrived although its time was up. What it has opened covers the control.
             await SettleAsync();
-            return _screen.IsCovered ? null : error.Message;
+            if (_screen.IsCovered && !control.StartsWith(Entry))
+            {
+                return null;
+            }
+
+            // The page before an entry of the sidebar can open a dialog late, if its address asks for one.
+            await DismissAsync();
+            return error.Message;
         }
     }
 

@@ -20,7 +20,7 @@
   const kinds = [
     ['button', 'button:enabled, summary, .mud-select-input:not(input), .pick input'],
     ['row', 'a.row[href]'],
-    ['tab', '.tabs a[href], .choices a[href]'],
+    ['tab', '.tabs a[href], .choices a[href], p.acts a[href]'],
     ['link', 'a[href]'],
   ];
 
@@ -85,7 +85,14 @@
     return pathname === location.pathname || pathname.lastIndexOf('/') > 0;
   }
 
-  function controls() {
+  // Finding the controls is the walk's largest cost in the browser, so it is repeated only after a change.
+  let known = null;
+  const forget = () => { known = null; };
+  new MutationObserver(forget).observe(document, { subtree: true, childList: true, attributes: true });
+  addEventListener('toggle', forget, true);
+  const controls = () => known ??= findControls();
+
+  function findControls() {
     const scope = document.querySelector('.side-panel') ?? document.querySelector('.column');
     const found = new Map();
     const add = (id, element) => found.set(id, found.get(id) ?? element);
@@ -151,6 +158,7 @@
   }
 
   function read() {
+    forget();
     return {
       address: location.href,
       hasFailed: hasFailed(),

@@ -22,7 +22,7 @@ public sealed class BusyObjectTests(OneNode gateway) : ConsoleTest(gateway), ICl
     public async Task Queue_ThatKeepsReceiving_IsDeleted_UnlessItsSettingsChange()
     {
         await Api.PutQueueAsync(Name, new());
-        await OpenAsync($"/queues/detail?queue={Name}");
+        await OpenAsync($"/queues/detail?queue={Name}&view=configuration");
         Click("queue-delete");
         await IncludeTrafficAsync(SendAsync);
 

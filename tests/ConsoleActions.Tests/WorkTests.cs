@@ -80,6 +80,25 @@ public sealed class WorkTests(OneNode gateway) : ConsoleTest(gateway), IClassFix
     }
 
     [Fact]
+    public async Task Workflow_ThatAnotherUserStoresMeanwhile_IsReplacedOnlyAfterAWarning()
+    {
+        await OpenAsync("/definitions");
+        Click("workflow-create");
+        Type("definition-name", Name);
+        Type("definition-text", """{"steps":[{"name":"mine"}]}""");
+        Click("definition-save");
+        SeeReady();
+        await Api.PutWorkflowAsync(Name, new([new("theirs")]));
+
+        Submit();
+
+        See("confirm-error", "Version 1");
+        Assert.Equal("theirs", Assert.Single((await Api.GetWorkflowAsync(Name)).Steps).Name);
+        Confirm();
+        See("workflow-panel", "mine");
+    }
+
+    [Fact]
     public async Task Workflow_IsDefined_AndDeleted()
     {
         await OpenAsync("/definitions");

@@ -21,7 +21,7 @@ public sealed record Definition(
     internal bool IsReadOnce { get; init; }
 
     /// <summary>
-    /// Whether ordinary traffic can change it faster than a user can confirm. See <see cref="TargetGuard.FollowsTraffic"/>.
+    /// Whether ordinary traffic can change it faster than a user can confirm. The user may then include it.
     /// </summary>
     internal bool CanBeBusy { get; init; }
 

@@ -16,7 +16,9 @@ public class PushedComponentTests : ConsoleContext
     {
         Live.Start();
         Feed.Snapshot(Topics.Systems, new Page<SystemView>([Events], null));
-        Assert.True(SpinWait.SpinUntil(() => Live.Store.Systems.Count == 1, Patience));
+
+        // The store has the snapshot before its listeners are notified. That notification must not reach the probe.
+        Assert.True(SpinWait.SpinUntil(() => Live.Store.Systems.Count == 1 && Feed.IsDrained && Live.IsIdle, Patience));
         var probe = Open<Probe>("/");
         Eventually(probe, () => Assert.Equal(1, probe.Instance.Reads));
 

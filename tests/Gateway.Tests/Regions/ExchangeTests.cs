@@ -92,6 +92,10 @@ public sealed class ExchangeTests(RegionsFixture regions) : IDisposable
         Assert.Equal(ErrorCodes.RevConflict, outdated.Code);
         var undone = await Client.UndoConflictAtAsync(seen[0].Id, resolved.Rev!);
         await Eventually.HoldsAsync(async () => await RevAsync("us", "a") == undone.Rev);
+
+        await Client.ResolveConflictAsync(seen[0].Id, new ResolveConflictRequest(Region: "eu"));
+        var undoneAgain = await Client.UndoConflictAsync(seen[0].Id);
+        Assert.Equal(undoneAgain.Rev, await RevAsync("eu", "a"));
     }
 
     [Fact]
