@@ -82,7 +82,8 @@ internal static class LedgerCommands
         var lowBalance = call.Get(LowBalance) ?? (isIssuer || dropsLowBalance ? null : existing?.LowBalance);
         PrintAccount(call, existing is { Issuer: true } && isIssuer && lowBalance is null
             ? existing
-            : await call.Client.PutLedgerAccountAsync(call.Get(Account), isIssuer, lowBalance, call.Reason, call.Stop));
+            : await call.Client.Replacing()
+                .PutLedgerAccountAsync(call.Get(Account), isIssuer, lowBalance, call.Reason, call.Stop));
         call.ReportKept((LowBalance, lowBalance));
         if (isIssuer && !call.Has(Issuer))
         {
@@ -156,7 +157,7 @@ internal static class LedgerCommands
     {
         var existing = await call.Client.GetLedgerMeterAsync(call.Get(Metered), call.Stop).OrNullAsync();
         var request = new PutLedgerMeterRequest(
-            call.Get(From), call.Get(Payee) ?? existing?.To, call.Get(Price) ?? existing?.PricePerByte, call.Has(Areas) ? call.Get(Areas) : existing?.Areas);
+            call.Get(From), call.Get(Payee), call.Get(Price), call.Has(Areas) ? call.Get(Areas) : null);
         var meter = await call.Client.PutLedgerMeterAsync(call.Get(Metered), request, call.Reason, call.Stop);
         PrintMeters(call, meter, [meter]);
         call.ReportKept((Price, existing?.PricePerByte), (Areas, string.Join(' ', existing?.Areas ?? [])));

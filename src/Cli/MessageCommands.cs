@@ -32,13 +32,10 @@ internal static class MessageCommands
     public static Command Events() =>
         new("events", "Reads the event bus.") { new Command("tail", "Prints events as they are published.") { Pattern, Count }.Runs(TailAsync) };
 
-    /// <summary>The API replaces all settings and takes no precondition, so this writes only when there is something to change.</summary>
     private static async Task CreateAsync(Call call)
     {
-        var name = call.Get(Name);
-        var existing = (await call.Client.GetQueueAsync(name, call.Stop).OrNullAsync())?.Configuration;
-        var wanted = (existing ?? new()) with { MaxDeliveries = call.Get(MaxDeliveries) ?? existing?.MaxDeliveries };
-        call.Print(wanted == existing ? new(name, Created: false, wanted) : await call.Client.PutQueueAsync(name, wanted, call.Reason, call.Stop), "Ready.");
+        var settings = new QueueConfiguration(call.Get(MaxDeliveries));
+        call.Print(await call.Client.PutQueueAsync(call.Get(Name), settings, call.Reason, call.Stop), "Ready.");
     }
 
     private static async Task SendAsync(Call call)

@@ -49,8 +49,8 @@ internal static class WorkflowCommands
             throw new ExitException(Exit.Usage, """The definition must be one JSON object, such as {"steps":[{"name":"charge"}]}.""");
         }
 
-        // 'show -o json' prints these members, which strict handling would reject.
-        var members = definition.EnumerateObject().Where(member => member.Name is not ("name" or "version" or "revision"));
+        // 'show -o json' prints these members, which strict handling would reject. Its 'revision' is a condition.
+        var members = definition.EnumerateObject().Where(member => member.Name is not ("name" or "version"));
         var request = JsonElement.Parse($"{{{string.Join(',', members)}}}");
         var stored = await call.ClientIf(IfDefinition)
             .PutWrittenWorkflowAsync(call.Get(Name), request, call.Get(DryRun), call.Reason, call.Stop);

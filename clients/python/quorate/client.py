@@ -55,7 +55,7 @@ class Quorate(Documents, Blobs, Locks, Workflows):
         return cast(api.DeleteKeyResponse, self.request("DELETE", f"kv/{segment(key)}", headers=headers))
 
     def put_queue(self, queue: str, settings: api.QueueConfiguration | None = None) -> None:
-        """Creates a queue, or changes how it behaves; what is left out has its default."""
+        """Creates a queue, or changes its settings. An omitted setting stays, and None resets one."""
         self.request("PUT", f"queues/{segment(queue)}", settings or {})
 
     def enqueue(self, queue: str, messages: list[api.NewQueueMessage], *, headers: Mapping[str, str] | None = None) -> api.EnqueueResponse:
@@ -63,7 +63,7 @@ class Quorate(Documents, Blobs, Locks, Workflows):
         return cast(api.EnqueueResponse, self.request("POST", f"queues/{segment(queue)}/messages", api.EnqueueRequest(messages=messages), headers=headers))
 
     def put_ledger_account(self, name: str, settings: api.PutLedgerAccountRequest | None = None) -> api.LedgerAccountView:
-        """Creates an account with balance 0, or replaces the settings of an existing one."""
+        """Creates an account with balance 0, or changes its settings. An omitted setting stays, and None resets one."""
         return cast(api.LedgerAccountView, self.request("PUT", f"ledger/accounts/{segment(name)}", settings or {}))
 
     def get_ledger_account(self, name: str) -> api.LedgerAccountView:

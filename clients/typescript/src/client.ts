@@ -54,12 +54,12 @@ export class Quorate extends Workflows {
     return this.request("DELETE", `kv/${segment(key)}`, undefined, options);
   }
 
-  /** Creates a queue, or changes how it behaves; what is left out has its default. */
+  /** Creates a queue, or changes its settings. An omitted setting stays, and null resets one. */
   async putQueue(queue: string, settings: api.QueueConfiguration = {}, options?: RequestOptions): Promise<void> {
     await this.request("PUT", `queues/${segment(queue)}`, settings, options);
   }
 
-  /** Creates an account with balance 0, or replaces the settings of an existing one. */
+  /** Creates an account with balance 0, or changes its settings. An omitted setting stays, and null resets one. */
   async putLedgerAccount(name: string, settings: api.PutLedgerAccountRequest = {}, options?: RequestOptions): Promise<api.LedgerAccountView> {
     return this.request("PUT", `ledger/accounts/${segment(name)}`, settings, options);
   }

@@ -98,6 +98,10 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
             // An omitted threshold or delay has no default that could differ from the stored one.
             var removed = before.Where(field => !after.ContainsKey(field.Key));
             fields.AddRange(removed.Select(field => new FieldChange(field.Key, ConfigChange.ElementOf(field.Value), null)));
+            foreach (var field in removed)
+            {
+                body[field.Key] = null;
+            }
         }
 
         if (secretField is not null && !fields.Exists(field => field.Field == secretField)
@@ -105,18 +109,6 @@ internal sealed partial class ConfigPlan(Call call, ConfigFile file, GatewayConf
         {
             fields.Add(
                 new(secretField, ConfigChange.ElementOf(before![secretField]), Shown(secretField)) { SecretDiffers = true });
-        }
-
-        if (defaults is not null && JsonNode.DeepEquals(body["expression"], defaults["expression"]))
-        {
-            // The rule then follows the expression of later versions.
-            body.Remove("expression");
-        }
-
-        if ((bool?)body["keepsGrace"] == false)
-        {
-            // An earlier gateway would warn of the unknown member.
-            body.Remove("keepsGrace");
         }
 
         if (before is null || fields.Count > 0)

@@ -15,11 +15,11 @@ public sealed partial class QuorateClient
 
     public Task<Page<AlertRuleView>> ListAlertRulesAsync(CancellationToken cancellation = default) => GetAsync<Page<AlertRuleView>>(Routes.AlertRules, cancellation);
 
-    /// <summary>Sets every member of a custom or built-in rule. <see cref="UpdateAlertRuleAsync"/> changes only some.</summary>
+    /// <summary>Creates a rule, or changes the members of one that are not null.</summary>
     public Task<AlertRuleView> PutAlertRuleAsync(string name, PutAlertRuleRequest rule, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<AlertRuleView>(Request(HttpMethod.Put, Routes.AlertRule(name), rule, reason), cancellation);
 
-    /// <summary>Changes the members of a rule that are not null. A change of both severity and advice resets the other members to their defaults.</summary>
+    /// <summary>Changes the members of a rule that are not null.</summary>
     public Task<AlertRuleView> UpdateAlertRuleAsync(
         string name, UpdateAlertRuleRequest change, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<AlertRuleView>(Request(HttpMethod.Put, Routes.AlertRule(name), change, reason), cancellation);
@@ -46,7 +46,7 @@ public sealed partial class QuorateClient
     public Task<AlertOverrideChange> PutAlertOverrideAsync(
         string rule, string match, string subject, PutAlertOverrideRequest request, bool dryRun = false,
         string? reason = null, CancellationToken cancellation = default) => SendAsync<AlertOverrideChange>(
-        Request(HttpMethod.Put, DryRun(Routes.AlertOverride(rule, match, subject), dryRun), request, reason), cancellation);
+        PutSettings(DryRun(Routes.AlertOverride(rule, match, subject), dryRun), request, reason), cancellation);
 
     /// <summary>Deletes an override. The next most specific override, or else the rule, then applies.</summary>
     public Task<DeletedResponse> DeleteAlertOverrideAsync(

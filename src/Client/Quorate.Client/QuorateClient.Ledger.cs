@@ -14,13 +14,13 @@ public sealed partial class QuorateClient
     public Task<LedgerAccountView> GetLedgerAccountAsync(string name, CancellationToken cancellation = default) =>
         GetAsync<LedgerAccountView>(Routes.LedgerAccount(name), cancellation);
 
-    /// <summary>Creates an account with balance 0, or replaces the settings of an existing one.</summary>
+    /// <summary>Creates an account with balance 0, or changes the settings that are not null.</summary>
     /// <param name="issuer">Lets the balance go negative. Needs <c>manage</c>.</param>
-    /// <param name="lowBalance">Raises an alert while less than this is available; 0: never. Null: at 10% of the highest balance.</param>
+    /// <param name="lowBalance">Raises an alert while less than this is available; 0: never. Default: at 10% of the highest balance.</param>
     public Task<LedgerAccountView> PutLedgerAccountAsync(
-        string name, bool issuer = false, long? lowBalance = null, string? reason = null, CancellationToken cancellation = default) =>
+        string name, bool? issuer = null, long? lowBalance = null, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<LedgerAccountView>(
-            Request(HttpMethod.Put, Routes.LedgerAccount(name), new PutLedgerAccountRequest(issuer, lowBalance), reason), cancellation);
+            PutSettings(Routes.LedgerAccount(name), new PutLedgerAccountRequest(issuer, lowBalance), reason), cancellation);
 
     /// <exception cref="QuorateException"><c>ledger_account_in_use</c>.</exception>
     public Task<DeletedResponse> DeleteLedgerAccountAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
@@ -77,7 +77,7 @@ public sealed partial class QuorateClient
     /// <summary>Charges the bytes that are written under a prefix to an account.</summary>
     public Task<LedgerMeterView> PutLedgerMeterAsync(
         string prefix, PutLedgerMeterRequest meter, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<LedgerMeterView>(Request(HttpMethod.Put, Routes.LedgerMeter(prefix), meter, reason), cancellation);
+        SendAsync<LedgerMeterView>(PutSettings(Routes.LedgerMeter(prefix), meter, reason), cancellation);
 
     public Task<DeletedResponse> DeleteLedgerMeterAsync(string prefix, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.LedgerMeter(prefix), reason: reason), cancellation);

@@ -31,7 +31,7 @@ public sealed partial class QuorateClient
     public Task<PutProcedureResponse> PutProcedureAsync(
         string name, PutProcedureRequest procedure, long? ifVersion = null, string? reason = null, CancellationToken cancellation = default)
     {
-        var request = Request(HttpMethod.Put, Routes.Procedure(name), procedure, reason);
+        var request = PutSettings(Routes.Procedure(name), procedure, reason);
         AddIfMatch(request, ifVersion);
         return SendAsync<PutProcedureResponse>(request, cancellation);
     }

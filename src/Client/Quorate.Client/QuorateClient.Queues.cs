@@ -16,10 +16,10 @@ public sealed partial class QuorateClient
     public Task<QueueHistory> GetQueueHistoryAsync(string name, CancellationToken cancellation = default) =>
         GetAsync<QueueHistory>($"{Routes.Queue(name)}/history", cancellation);
 
-    /// <summary>Creates a queue, or changes how it behaves.</summary>
+    /// <summary>Creates a queue, or changes the settings that are not null. See <see cref="Replacing"/>.</summary>
     public Task<PutQueueResponse> PutQueueAsync(
         string name, QueueConfiguration configuration, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<PutQueueResponse>(Request(HttpMethod.Put, Routes.Queue(name), configuration, reason), cancellation);
+        SendAsync<PutQueueResponse>(PutSettings(Routes.Queue(name), configuration, reason), cancellation);
 
     public Task<DeleteQueueResponse> DeleteQueueAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<DeleteQueueResponse>(Request(HttpMethod.Delete, Routes.Queue(name), reason: reason), cancellation);

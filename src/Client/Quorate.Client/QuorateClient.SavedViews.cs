@@ -10,9 +10,9 @@ public sealed partial class QuorateClient
     public Task<SavedView> GetSavedViewAsync(string name, CancellationToken cancellation = default) =>
         GetAsync<SavedView>(Routes.SavedView(name), cancellation);
 
-    /// <summary>Creates or replaces a saved view.</summary>
+    /// <summary>Creates a saved view, or changes the lists that are not null.</summary>
     public Task<SavedView> PutSavedViewAsync(string name, PutSavedViewRequest view, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<SavedView>(Request(HttpMethod.Put, Routes.SavedView(name), view, reason), cancellation);
+        SendAsync<SavedView>(PutSettings(Routes.SavedView(name), view, reason), cancellation);
 
     /// <summary>Deletes a saved view.</summary>
     /// <exception cref="QuorateException"><c>view_in_use</c>: a notification channel is limited to the view.</exception>

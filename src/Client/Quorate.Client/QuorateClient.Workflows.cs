@@ -14,7 +14,7 @@ public sealed partial class QuorateClient
 
     /// <summary>Defines a workflow for the runs that start from now on. The same definition again changes nothing, so every start of an application may call it.</summary>
     public Task<WorkflowView> PutWorkflowAsync(string name, WorkflowDefinition definition, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<WorkflowView>(Request(HttpMethod.Put, Routes.Workflow(name), definition, reason), cancellation);
+        SendAsync<WorkflowView>(PutSettings(Routes.Workflow(name), definition, reason), cancellation);
 
     /// <summary>Sends a definition as a user wrote it, so that the gateway rejects misspelled members.</summary>
     /// <param name="dryRun">Only validates. The result has the currently stored version, or 0 if there is none.</param>

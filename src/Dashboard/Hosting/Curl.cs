@@ -14,6 +14,9 @@ public sealed class Curl(NavigationManager navigation, IOptions<DashboardOptions
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
+    private static readonly JsonSerializerOptions SettingsJson =
+        new(BodyJson) { DefaultIgnoreCondition = JsonIgnoreCondition.Never };
+
     private string? _region;
 
     /// <summary>Commands for another region; null: for the one that is shown.</summary>
@@ -55,7 +58,9 @@ public sealed class Curl(NavigationManager navigation, IOptions<DashboardOptions
         command.Append(Because(reason));
         if (body is not null)
         {
-            command.Append(" -H ").Append(Quote("Content-Type: application/json")).Append(" -d ").Append(Quote(body as string ?? JsonSerializer.Serialize(body, BodyJson)));
+            // Null resets a setting, as an empty field of a form does.
+            var json = body as string ?? JsonSerializer.Serialize(body, body is IDefinitionSettings ? SettingsJson : BodyJson);
+            command.Append(" -H ").Append(Quote("Content-Type: application/json")).Append(" -d ").Append(Quote(json));
         }
 
         return command.ToString();

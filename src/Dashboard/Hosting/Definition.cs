@@ -79,12 +79,12 @@ internal static class Definitions
         client, name, shown, () => client.GetLimitAsync(name),
         limit => State(limit.Revision, new { limit.Permits, limit.WindowMs }));
 
-    /// <summary>The account's revision also changes with each transfer, so the settings are compared instead.</summary>
+    /// <summary>The account's revision also changes with each transfer, so an edit compares the settings.</summary>
     public static Definition LedgerAccount(QuorateClient client, string name, LedgerAccountView? shown) => Of(
         client, name, shown, () => client.GetLedgerAccountAsync(name),
         account => State(revision: null, new { account.Issuer, account.LowBalance })) with
     {
-        HasRevision = false,
+        HasRevision = shown is null,
     };
 
     public static Definition Counter(QuorateClient client, string name, CounterView? shown) => Of(

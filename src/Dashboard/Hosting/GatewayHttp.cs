@@ -22,6 +22,7 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
             DefaultRequestHeaders = { { "Prefer", "handling=strict" } },
         },
         options.Value.AccessToken(circuit))
+        .Replacing() // An empty field of a form resets its setting.
         .WithErrorHandler(_ => { }); // A page's stream that reconnects is not an event for the gateway's log.
 
     public void Dispose() => _handler.Dispose();

@@ -74,8 +74,12 @@ public sealed partial class ClusterState
     }
 
     /// <summary>A write and the proposal of that write are one request, so they share an idempotency key or a sequence number.</summary>
-    private Command RequestOf(Command command) =>
-        Consortium.IsolatesMembers && command is MotionPropose propose ? CommandCodec.TryDecodeBody(propose.Change) ?? command : command;
+    private Command RequestOf(Command command) => command switch
+    {
+        MotionPropose propose when Consortium.IsolatesMembers => CommandCodec.TryDecodeBody(propose.Change) ?? command,
+        Definitions.ConditionalChange { IsMerge: true } merge => merge.Change,
+        _ => command,
+    };
 
     /// <summary>The result to remember for a retry. The end of a pending motion replaces it.</summary>
     private CommandResult BindToMotion(Command command, CommandResult result) =>

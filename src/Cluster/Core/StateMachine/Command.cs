@@ -33,6 +33,9 @@ public abstract record Command
     /// <summary>What it changes, when it may stand in a transaction; null: it may not.</summary>
     internal virtual IEnumerable<Claim>? Claims => null;
 
+    /// <summary>Whether the command requires a revision of a key or a cached value.</summary>
+    internal virtual bool ExpectsRevision => false;
+
     /// <summary>The command as it stands in a batch, whose answers come together: it does not wait.</summary>
     internal virtual Command WithoutWaiting => this;
 

@@ -31,6 +31,7 @@ internal static class ChannelEndpoints
             .AcceptsBack(typeof(HealthProblem));
         stored.MapCommand(HttpMethods.Put, Routes.AlertChannels + "/{name}", PutAlertChannel,
                 ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
+            .KeepsOmitted(ChannelStore.Stored, cluster: services => services.GetRequiredService<ChannelStore>().Cluster)
             .Ignores(DryRunQuery.FormerlyIgnored)
             .Ignores(FormerlyIgnored)
             .WithMetadata(new HasSecrets())

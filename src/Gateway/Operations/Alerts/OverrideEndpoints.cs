@@ -18,12 +18,13 @@ internal static class OverrideEndpoints
     {
         managed.MapCommand(HttpMethods.Put, Path, PutAlertOverride,
                 AlertNotFound, ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
+            .KeepsOmitted(Stored)
             .AcceptsBack(typeof(AlertOverrideView));
         managed.MapCommand(HttpMethods.Delete, Path, DeleteAlertOverride, ApiProblems.RevisionMismatch);
     }
 
     /// <summary>
-    /// Creates or replaces an override of a built-in rule: another threshold, another delay, or off. With the match
+    /// Creates or changes an override of a built-in rule: another threshold, another delay, or off. With the match
     /// <c>object</c>, the subject is that of an alert, or a consumer group without its topic. With <c>prefix</c>, it is
     /// the beginning of such subjects. The response lists the alerts that the override ends.
     /// </summary>
@@ -76,6 +77,17 @@ internal static class OverrideEndpoints
         var existed = RuleOverrides.Stored.Find(cluster, key) is not null;
         var response = new DeletedResponse(subject.Value, existed);
         return precondition.Write(PutOf(name, match, subject, null), (CommandResult.Done _) => response);
+    }
+
+    private static StoredDefinition Stored(ClusterClient cluster, Func<string, string> segment)
+    {
+        var key = RuleOverrides.KeyOf(segment("name"), segment("match"), segment("subject"));
+        if (RuleOverrides.Stored.Find(cluster, key) is not { Value: var value } stored)
+        {
+            return StoredDefinition.None;
+        }
+
+        return new(stored.Revision, new PutAlertOverrideRequest(value.Threshold, value.ForMs, value.Enabled));
     }
 
     private static GatewayRecordPut PutOf(SegmentName name, SegmentName match, SegmentName subject, AlertOverrideView? value) =>

@@ -34,6 +34,8 @@ internal static class RuleEndpoints
         var managed = rules.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false).CatchesUp();
         managed.MapCommand(HttpMethods.Put, Routes.AlertRules + "/{name}", PutAlertRule,
                 ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
+            .KeepsOmitted((cluster, segment) =>
+                new(RuleBook.Written.Find(cluster, segment("name"))?.Revision ?? 0, Settings: null))
             .Ignores(DryRunQuery.FormerlyIgnored, "keepMs")
             .Rejects("overrides")
             .AcceptsBack(typeof(HealthProblem));
@@ -100,8 +102,8 @@ internal static class RuleEndpoints
     }
 
     /// <summary>
-    /// Creates, replaces or changes an alert rule. A request with both severity and advice replaces the rule. Any other request changes only the members that
-    /// it names. A rule with a metric or label that does not exist is rejected.
+    /// Creates an alert rule, or changes the members that are given. A rule with a metric or label that does not exist
+    /// is rejected.
     /// </summary>
     private static Execute<AlertRuleView> PutAlertRule(
         SegmentName name, UpdateAlertRuleRequest request, Precondition precondition, DryRunQuery dryRun,
@@ -117,16 +119,16 @@ internal static class RuleEndpoints
             WarningHeader.Add(context.Response, ReplacesBuiltIn);
         }
 
-        // Released clients always send severity and advice, and expect the defaults for the other members.
-        var basis = request is { Severity: not null, Advice: not null } ? builtIn : current;
-        var written = new PutAlertRuleRequest(
-            request.Severity ?? basis?.Severity ?? "",
-            request.Advice ?? basis?.Advice ?? "",
-            request.ForMs ?? (long?)basis?.After.TotalMilliseconds ?? 0,
-            request.Expression ?? (basis?.Expression == builtIn?.Expression ? null : basis?.Expression),
-            request.Enabled ?? basis?.Enabled ?? true)
+        var expression = request.Expression ?? current?.Expression;
+        var written = new WrittenRule(
+            request.Severity ?? current?.Severity ?? "",
+            request.Advice ?? current?.Advice ?? "",
+            request.ForMs ?? (long?)current?.After.TotalMilliseconds ?? 0,
+            // Without an expression of its own, a built-in rule follows that of later versions.
+            expression == builtIn?.Expression ? null : expression,
+            request.Enabled ?? current?.Enabled ?? true)
         {
-            KeepsGrace = request.KeepsGrace ?? basis?.KeepsGrace ?? false,
+            KeepsGrace = request.KeepsGrace ?? current?.KeepsGrace ?? false,
         };
         Require("keepsGrace", builtIn is not null || !written.KeepsGrace, "applies only to a built-in rule");
         Names.RequireText("advice", written.Advice, Names.MaxBytes);

@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Health;
 /// <summary>The rules in force: those built in, as somebody tuned them, and those that somebody wrote.</summary>
 internal static class RuleBook
 {
-    public static readonly SharedRecords<PutAlertRuleRequest> Written = new(RecordBudget.Rules);
+    public static readonly SharedRecords<WrittenRule> Written = new(RecordBudget.Rules);
 
     /// <summary>
     /// The built-in rules of 0.1.0. Any other name was free in some release, so a custom rule can have it. Never add a name.
@@ -42,7 +42,7 @@ internal static class RuleBook
     /// <returns>
     /// Null when its expression cannot be read, or measures something else than the built-in rule that it changes.
     /// </returns>
-    public static HealthRule? Of(string name, PutAlertRuleRequest written)
+    public static HealthRule? Of(string name, WrittenRule written)
     {
         var rule = (BuiltInOf(name, written.Expression), Threshold.Parse(written.Expression)) switch
         {

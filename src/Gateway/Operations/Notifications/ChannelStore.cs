@@ -32,6 +32,9 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
 
     public ClusterClient Cluster => regions.First.Cluster;
 
+    public static StoredDefinition Stored(ClusterClient cluster, Func<string, string> segment) =>
+        new(Records.Find(cluster, segment("name"))?.Revision ?? 0, Settings: null);
+
     public static GatewayRecordPut Delete(string name) => Records.Put(name, null);
 
     public GatewayRecordPut Put(AlertChannelView view, string address) =>

@@ -40,6 +40,7 @@ internal static class SavedViewEndpoints
         var managed = views.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false);
         managed.MapCommand(HttpMethods.Put, Routes.SavedViews + "/{name}", PutSavedView,
                 ApiProblems.LimitReached, ApiProblems.RevisionMismatch)
+            .KeepsOmitted(SavedViewStore.Stored, cluster: services => services.GetRequiredService<SavedViewStore>().Cluster)
             .Ignores(DryRunQuery.FormerlyIgnored);
         managed.MapCommand(HttpMethods.Delete, Routes.SavedViews + "/{name}", DeleteSavedView,
             InUse, ApiProblems.RevisionMismatch);

@@ -53,6 +53,16 @@ internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedVie
     }
 
     /// <param name="view">Null deletes it.</param>
+    public static StoredDefinition Stored(ClusterClient cluster, Func<string, string> segment)
+    {
+        if (Records.Find(cluster, segment("name")) is not { Value: var view } stored)
+        {
+            return StoredDefinition.None;
+        }
+
+        return new(stored.Revision, new PutSavedViewRequest(view.Regions, view.Systems, view.Prefixes));
+    }
+
     public static GatewayRecordPut Put(string name, SavedView? view) => Records.Put(name, view);
 
     public ViewScope? Find(string name) => All.GetValueOrDefault(name);

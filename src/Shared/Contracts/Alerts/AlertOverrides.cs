@@ -73,7 +73,8 @@ public sealed record AlertOverrideView(string Rule, string Match, string Subject
 /// <param name="ForMs">Milliseconds for which the condition must hold before the alert fires: 0 to 86,400,000.</param>
 /// <param name="Enabled">False turns the rule off for these objects. Default: true.</param>
 /// <example>{ "forMs": 180000 }</example>
-public sealed record PutAlertOverrideRequest(double? Threshold = null, long? ForMs = null, bool? Enabled = null);
+public sealed record PutAlertOverrideRequest(double? Threshold = null, long? ForMs = null, bool? Enabled = null)
+    : IDefinitionSettings;
 
 /// <summary>An override, and its effect on the alerts that fire now and that the caller may read.</summary>
 /// <param name="Ends">The problems of the first 20 alerts that the override ends.</param>

@@ -228,14 +228,15 @@ public static class AlertRuleStatuses
 /// </param>
 /// <param name="Enabled">Whether the rule is evaluated.</param>
 /// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
-public sealed record PutAlertRuleRequest(string Severity, string Advice, long ForMs = 0, string? Expression = null, bool Enabled = true)
+public sealed record PutAlertRuleRequest(
+    string Severity, string Advice, long? ForMs = null, string? Expression = null, bool? Enabled = null)
 {
     /// <inheritdoc cref="UpdateAlertRuleRequest.KeepsGrace"/>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool KeepsGrace { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? KeepsGrace { get; init; }
 }
 
-/// <summary>Changes the given members of a rule. With both <c>severity</c> and <c>advice</c>, it creates or replaces the rule.</summary>
+/// <summary>Changes the given members of a rule. A new rule needs an expression, a severity and advice.</summary>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 /// <param name="Advice">The recommended action when the alert fires. 1 to 512 bytes.</param>
 /// <param name="ForMs">Milliseconds for which the condition must hold before the alert fires: 0 to 86,400,000. Default for a new rule: 0.</param>
@@ -250,7 +251,7 @@ public sealed record UpdateAlertRuleRequest(
 {
     /// <summary>
     /// Whether a built-in rule with a relaxed threshold still waits during routine work, so that the change cannot cause
-    /// more alerts. Default for a new or replaced rule: false.
+    /// more alerts. Default for a new rule: false.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? KeepsGrace { get; init; }

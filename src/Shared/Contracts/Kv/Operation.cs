@@ -65,6 +65,13 @@ public abstract record Operation
     public sealed record Put([property: Name] string Key, JsonElement Value, long? TtlMs = null, long? IfRevision = null, string? SessionId = null)
         : Operation(OperationNames.Put)
     {
+        /// <summary>
+        /// The revision of an object that is sent back. It is a condition: if the object has changed, a batch skips the
+        /// operation, and a transaction fails.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? Revision { get; init; }
+
         /// <summary>When the key expires, as a read returned it. At most 365 days from now. <c>ttlMs</c> overrides it.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public DateTimeOffset? ExpiresAt { get; init; }
@@ -75,7 +82,12 @@ public abstract record Operation
     }
 
     /// <param name="IfRevision">The revision that the key must have. Batches only.</param>
-    public sealed record Delete([property: Name] string Key, long? IfRevision = null) : Operation(OperationNames.Delete);
+    public sealed record Delete([property: Name] string Key, long? IfRevision = null) : Operation(OperationNames.Delete)
+    {
+        /// <inheritdoc cref="Put.Revision"/>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? Revision { get; init; }
+    }
 
     public sealed record Get([property: Name] string Key) : Operation(OperationNames.Get);
 
@@ -93,6 +105,10 @@ public abstract record Operation
     /// <param name="TtlMs">Milliseconds until the key expires, 1 to 31,536,000,000; null: never.</param>
     public sealed record PutCached([property: Name] string Cache, JsonElement Value, long? TtlMs = null) : Operation(OperationNames.Put)
     {
+        /// <inheritdoc cref="Put.Revision"/>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? Revision { get; init; }
+
         /// <summary>When the key expires, as a read returned it. At most 365 days from now. <c>ttlMs</c> overrides it.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public DateTimeOffset? ExpiresAt { get; init; }
@@ -103,7 +119,12 @@ public abstract record Operation
     }
 
     /// <param name="Cache">A cache key, used instead of <c>key</c>.</param>
-    public sealed record DeleteCached([property: Name] string Cache) : Operation(OperationNames.Delete);
+    public sealed record DeleteCached([property: Name] string Cache) : Operation(OperationNames.Delete)
+    {
+        /// <inheritdoc cref="Put.Revision"/>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? Revision { get; init; }
+    }
 
     /// <param name="Counter">The counter's name. A counter that does not exist has value 0.</param>
     /// <param name="Delta">The amount to add. May be negative; 0 only reads the counter.</param>
@@ -111,13 +132,23 @@ public abstract record Operation
     /// <param name="Max">The maximum allowed result.</param>
     /// <param name="IfValue">The value that the counter must currently have. Null: no condition.</param>
     /// <param name="IfRevision">The revision that the counter must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
-    public sealed record Add([property: Name] string Counter, long Delta, long? Min = null, long? Max = null, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Add);
+    public sealed record Add([property: Name] string Counter, long Delta, long? Min = null, long? Max = null, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Add)
+    {
+        /// <inheritdoc cref="Put.Revision"/>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? Revision { get; init; }
+    }
 
     /// <param name="Counter">The counter's name.</param>
     /// <param name="Value">The new value, a 64-bit integer.</param>
     /// <param name="IfValue">The value that the counter must currently have. Null: no condition.</param>
     /// <param name="IfRevision">The revision that the counter must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
-    public sealed record Set([property: Name] string Counter, long Value, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Set);
+    public sealed record Set([property: Name] string Counter, long Value, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Set)
+    {
+        /// <inheritdoc cref="Put.Revision"/>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? Revision { get; init; }
+    }
 
     /// <param name="Messages">1 to 1,000 messages, enqueued atomically.</param>
     public sealed record Enqueue([property: Name] string Queue, IReadOnlyList<NewQueueMessage> Messages) : Operation(OperationNames.Enqueue);

@@ -67,7 +67,7 @@ public sealed record LedgerAccountView(
 /// Raises an alert while less than this amount is available; 0 disables the alert. Default: the alert is raised at 10% of the account's highest balance.
 /// </param>
 /// <example>{ "lowBalance": 100 }</example>
-public sealed record PutLedgerAccountRequest(bool? Issuer = null, long? LowBalance = null);
+public sealed record PutLedgerAccountRequest(bool? Issuer = null, long? LowBalance = null) : IDefinitionSettings;
 
 /// <summary>A change of an account's balance, or a pending transfer that ended without one.</summary>
 /// <param name="Kind">One of <c>transfer</c>, <c>metering</c>. A metering line is the net sum of the charges between two transfers.</param>
@@ -117,4 +117,5 @@ public sealed record LedgerMeterView(
 /// <param name="Areas">Any of <c>keys</c>, <c>queues</c>, <c>documents</c> and <c>events</c>. Default: all four.</param>
 /// <example>{ "account": "tenants/acme", "to": "revenue", "pricePerByte": 1 }</example>
 public sealed record PutLedgerMeterRequest(
-    [property: Name] string Account, [property: Name] string? To = null, long? PricePerByte = null, IReadOnlyList<string>? Areas = null);
+    [property: Name] string Account, [property: Name] string? To = null, long? PricePerByte = null, IReadOnlyList<string>? Areas = null)
+    : IDefinitionSettings;

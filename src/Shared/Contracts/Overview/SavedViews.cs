@@ -32,7 +32,8 @@ public sealed record SavedView(string Name, IReadOnlyList<string> Regions, IRead
 /// <param name="Prefixes">Literal, case-sensitive name prefixes of 1 to 128 bytes.</param>
 /// <example>{ "systems": ["quorate"], "prefixes": ["orders/"] }</example>
 public sealed record PutSavedViewRequest(
-    IReadOnlyList<string>? Regions = null, IReadOnlyList<string>? Systems = null, IReadOnlyList<string>? Prefixes = null);
+    IReadOnlyList<string>? Regions = null, IReadOnlyList<string>? Systems = null, IReadOnlyList<string>? Prefixes = null)
+    : IDefinitionSettings;
 
 /// <summary>The saved view that was requested for an overview.</summary>
 /// <param name="IsMissing">Whether the view does not exist. The live topic then sends the overview without it.</param>

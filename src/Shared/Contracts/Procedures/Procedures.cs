@@ -21,7 +21,8 @@ public static partial class AccessAreas
 /// Up to 32 permissions that calls run with instead of the caller's. The author must hold them. Default: none; calls run with the caller's permissions.
 /// </param>
 /// <example>{ "source": "function run(tx, args) { const n = (tx.get(args.key) ?? 0) + 1; tx.put(args.key, n); return n; }" }</example>
-public sealed record PutProcedureRequest(string Source, IReadOnlyList<AccessGrant>? Grants = null);
+public sealed record PutProcedureRequest(string Source, IReadOnlyList<AccessGrant>? Grants = null)
+    : IDefinitionSettings;
 
 /// <param name="Version">The current version, starting at 1.</param>
 /// <param name="Revision">The log index that stored the version.</param>

@@ -9,7 +9,7 @@ public static partial class Routes
     public static string Queue(string name) => $"{Queues}/{Segment(name)}";
 }
 
-/// <summary>A queue's settings. Omitted settings take their defaults.</summary>
+/// <summary>A queue's settings. In a request, an omitted setting stays, and null resets one.</summary>
 /// <param name="MaxDeliveries">The number of unacknowledged deliveries after which a message becomes a dead letter: 1 to 1,000,000. Default 5.</param>
 /// <param name="VisibilityMs">
 /// Milliseconds for which a delivered message is hidden from other consumers, unless the dequeue request overrides it: 1 to 86,400,000. Default 30,000.
@@ -30,7 +30,7 @@ public sealed record QueueConfiguration(
     long? MaxLength = null,
     long? MaxBytes = null,
     string? Overflow = null,
-    long? DedupWindowMs = null);
+    long? DedupWindowMs = null) : IDefinitionSettings;
 
 /// <summary>A queue's settings. They can be top-level members, or members of <c>configuration</c> as in responses.</summary>
 /// <param name="MaxDeliveries">Overrides <c>configuration.maxDeliveries</c>.</param>

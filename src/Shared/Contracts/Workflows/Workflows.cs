@@ -71,7 +71,8 @@ public sealed record StepDefinition(
 /// <param name="TimeoutMs">The time limit of a whole run in milliseconds: 100 ms to 366 days. Default: none.</param>
 /// <param name="KeepMs">Milliseconds for which a finished run is retained and its id stays reserved: 1,000 ms to 366 days. Default 1 day.</param>
 /// <example>{ "steps": [{ "name": "reserve", "compensation": "orders" }, { "name": "charge", "after": ["reserve"], "maxAttempts": 5 }] }</example>
-public sealed record WorkflowDefinition(IReadOnlyList<StepDefinition> Steps, long? TimeoutMs = null, long? KeepMs = null);
+public sealed record WorkflowDefinition(IReadOnlyList<StepDefinition> Steps, long? TimeoutMs = null, long? KeepMs = null)
+    : IDefinitionSettings;
 
 /// <param name="Version">The version of the definition, starting at 1.</param>
 /// <param name="Steps">The steps with defaults applied, in dependency order.</param>

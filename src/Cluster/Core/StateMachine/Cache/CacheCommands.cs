@@ -8,9 +8,23 @@ public abstract record CacheCommand(string Key) : Command
     /// <summary>As in <see cref="KvPut.Expected"/>.</summary>
     public long? Expected { get; init; }
 
-    internal override IEnumerable<Claim>? Claims => Expected is null ? [new("cached key", Key)] : null;
+    internal override IEnumerable<Claim> Claims => [new("cached key", Key)];
 
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Cache.Apply(this, context);
+    internal override bool ExpectsRevision => Expected is not null;
+
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
+        Refusal(state, context) ?? state.Cache.Apply(this, context);
+
+    internal override CommandResult? Refusal(ClusterState state, in ApplyContext context)
+    {
+        var revision = state.Cache.Get(Key)?.Revision;
+        if (Kv.KvTable.AsExpected(revision ?? 0, Expected))
+        {
+            return null;
+        }
+
+        return new CommandResult.CacheMismatch(revision);
+    }
 
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Cache, Key);
 }

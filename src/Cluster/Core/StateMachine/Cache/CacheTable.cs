@@ -98,7 +98,6 @@ public sealed class CacheTable : StateTable
 
     internal CommandResult Apply(CacheCommand command, in ApplyContext context) => command switch
     {
-        _ when Get(command.Key)?.Revision is var revision && !KvTable.AsExpected(revision ?? 0, command.Expected) => new CommandResult.CacheMismatch(revision),
         CachePut put => Put(put, context),
         CacheDelete delete => Delete(delete, context),
         _ => throw new UnreachableException(command.GetType().Name),

@@ -15,9 +15,18 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
     public const int FirstFormat = 10;
 
     private const byte CommandTag = 251;
+    private const byte MergeTag = 253;
     private const byte ResultTag = 251;
+    private const byte OutdatedTag = 253;
 
-    internal override int Since => ObjectRevision.Covers(Change) ? FormatTable.BindsConfirmations : FirstFormat;
+    /// <summary>
+    /// Whether the gateway has set the condition, because it completed the change with stored settings. The condition is
+    /// then no part of the caller's request: a retry may have another, and its failure is not remembered.
+    /// </summary>
+    public bool IsMerge { get; init; }
+
+    internal override int Since =>
+        IsMerge || ObjectRevision.Covers(Change) ? FormatTable.BindsConfirmations : FirstFormat;
 
     /// <summary>The command without its condition, for code that describes or classifies it.</summary>
     public static Command Unwrap(Command command)
@@ -56,7 +65,7 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
             return null;
         }
 
-        return new RevisionDiffers(current);
+        return new RevisionDiffers(current) { IsOfMerge = IsMerge };
     }
 
     /// <summary>Whether the cluster's log format can check this condition.</summary>
@@ -74,10 +83,21 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
     internal static void DeclareFormat(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
         commands.Add(CommandTag, Read, Write, since: FirstFormat);
+        commands.Add(
+            MergeTag,
+            (ref reader) => Read(ref reader) with { IsMerge = true },
+            Write,
+            when: conditional => conditional.IsMerge,
+            since: FormatTable.KeepsConcurrentEdits);
         results.Add(
             ResultTag,
             (ref reader) => new RevisionDiffers(reader.VarInt()),
             (writer, differs) => writer.VarInt(differs.Current));
+        results.Add(
+            OutdatedTag,
+            (ref reader) => new RevisionDiffers(reader.VarInt()) { IsOfMerge = true },
+            (writer, differs) => writer.VarInt(differs.Current),
+            when: differs => differs.IsOfMerge);
     }
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
@@ -95,7 +115,7 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
         var expected = reader.VarInt();
 
         // The tag is checked first, so that nested commands cannot exhaust the stack.
-        if (reader.Peek() == CommandTag)
+        if (reader.Peek() is CommandTag or MergeTag)
         {
             throw new FormatException("a conditional change contains another");
         }
@@ -112,4 +132,10 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
 
 /// <summary>The object does not have the expected revision. Nothing was changed.</summary>
 /// <param name="Current">0 if it does not exist.</param>
-public sealed record RevisionDiffers(long Current) : CommandResult;
+public sealed record RevisionDiffers(long Current) : CommandResult
+{
+    /// <summary>See <see cref="ConditionalChange.IsMerge"/>.</summary>
+    public bool IsOfMerge { get; init; }
+
+    internal override bool IsTransient => IsOfMerge;
+}

@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Workflows;
@@ -26,6 +27,7 @@ public static class ContentRevision
             Of(account, Credentials.SelectMany(kind => state.Access.OwnedBy(account.Name, kind))),
         AccessDelete { Kind: AccessKind.Role } delete when state.Access.Get(AccessKind.Role, delete.Name) is { } role =>
             OfRole(role, HoldersOfRoles(state.Access)),
+        LedgerAccountPut put when state.Ledger.Get(put.Name) is { } settings => Of(settings),
         ProcedureDelete delete when state.Procedures.Get(delete.Name) is { } procedure => Of(procedure),
         RunCommand change when state.Workflows.GetRun(change.Workflow, change.Id) is { } run => Of(run),
         _ => null,
@@ -34,6 +36,10 @@ public static class ContentRevision
     /// <summary>Only a new message changes it. Consumers merely reduce the loss.</summary>
     public static long Of(MessageQueue queue) =>
         Digest(new ByteWriter().VarInt(DefinitionRevision.Of(queue)).VarInt(queue.Counters.Enqueued));
+
+    /// <summary>Only the settings change it. The account's revision changes with each transfer.</summary>
+    public static long Of(LedgerAccount account) =>
+        Digest(new ByteWriter().Bool(account.IsIssuer).OptionalInt64(account.LowBalance));
 
     public static long Of(DocumentCollection collection) => Digest(new ByteWriter()
         .VarInt(DefinitionRevision.Of(collection))

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Barriers;
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Procedures;
@@ -19,8 +20,8 @@ public static class ObjectRevision
 {
     public static bool Covers(Command command) => command
         is LockForceRelease or BarrierBreak or SessionClose or FollowerLeave
-        or LedgerAccountDelete or LedgerMeterPut or LedgerMeterDelete
-        or ProcedureDelete or WorkflowDefine or WorkflowDelete or RunCancel or RunResume or RunDelete
+        or LedgerAccountPut or LedgerAccountDelete or LedgerMeterPut or LedgerMeterDelete or GatewayRecordPut
+        or ProcedureDefine or ProcedureDelete or WorkflowDefine or WorkflowDelete or RunCancel or RunResume or RunDelete
         or DeletionGuardRelease or DeletionGuardRefuse
         or AccessDelete { Kind: AccessKind.Password };
 
@@ -31,9 +32,12 @@ public static class ObjectRevision
         BarrierBreak barrier => Of(state.Barriers.Get(barrier.Name)),
         SessionClose close => SessionHoldings.Of(state, close.Session)?.Revision ?? 0,
         FollowerLeave leave => Of(state.Sync.GetFollower(leave.Id)),
+        GatewayRecordPut put => state.GatewayRecords.Get(put.Name)?.Revision ?? 0,
+        LedgerAccountPut put => state.Ledger.Get(put.Name)?.Revision ?? 0,
         LedgerAccountDelete delete => state.Ledger.Get(delete.Name)?.Revision ?? 0,
         LedgerMeterPut put => Of(state.Ledger.GetMeter(put.Prefix)),
         LedgerMeterDelete delete => Of(state.Ledger.GetMeter(delete.Prefix)),
+        ProcedureDefine define => state.Procedures.Get(define.Name)?.Version ?? 0,
         ProcedureDelete delete => state.Procedures.Get(delete.Name)?.Version ?? 0,
         WorkflowDefine define => Of(state.Workflows.Get(define.Workflow.Name)),
         WorkflowDelete delete => Of(state.Workflows.Get(delete.Name)),

@@ -120,6 +120,12 @@ public sealed class FormatTable : StateTable
     /// </summary>
     public const int EndsStaleAccess = 12;
 
+    /// <summary>
+    /// From this version on, an operation of a transaction can have a condition, and a definition can be merged with
+    /// its stored settings.
+    /// </summary>
+    public const int KeepsConcurrentEdits = 12;
+
     /// <summary>The newest version that this program understands.</summary>
     public static int Newest => Math.Max(EndsStaleAccess, StateFormats.Commands.Newest);
 

@@ -16,7 +16,12 @@ public sealed record KvPut(string Key, long? TtlMs, long? Expected, ReadOnlyMemo
 
     internal override bool HasLongAnswer => Expected is not null;
 
-    internal override IEnumerable<Claim>? Claims => Expected is null ? [new("key", Key)] : null;
+    internal override IEnumerable<Claim> Claims => [new("key", Key)];
+
+    internal override bool ExpectsRevision => Expected is not null;
+
+    internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) =>
+        state.Kv.Mismatch(Key, Expected);
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Kv.Apply(this, context);
 
@@ -36,11 +41,14 @@ public sealed record KvPutInSession(KvPut Put, long Session) : Command
 
     internal override IEnumerable<Claim>? Claims => Put.Claims;
 
+    internal override bool ExpectsRevision => Put.ExpectsRevision;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => Refusal(state, context) ?? state.Kv.Apply(Put, context, Session);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Kv.Growth(Put);
 
-    internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) => state.Sessions.Missing(Session);
+    internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) =>
+        state.Sessions.Missing(Session) ?? Put.Refusal(state, context);
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) =>
         answer is CommandResult.KvWritten ? state.Sessions.Missing(Session) ?? answer : answer;
@@ -53,7 +61,12 @@ public sealed record KvDelete(string Key, long? Expected) : Command
 {
     internal override bool HasLongAnswer => Expected is not null;
 
-    internal override IEnumerable<Claim>? Claims => Expected is null ? [new("key", Key)] : null;
+    internal override IEnumerable<Claim> Claims => [new("key", Key)];
+
+    internal override bool ExpectsRevision => Expected is not null;
+
+    internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) =>
+        state.Kv.Mismatch(Key, Expected);
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Kv.Apply(this, context);
 

@@ -166,6 +166,17 @@ public sealed partial class KvTable : StateTable
         }
     }
 
+    /// <summary>The result of a write whose condition does not hold; otherwise null.</summary>
+    internal CommandResult? Mismatch(string key, long? expected)
+    {
+        if (expected is null || AsExpected(_items.Find(key), expected))
+        {
+            return null;
+        }
+
+        return new CommandResult.KvMismatch(Get(key));
+    }
+
     /// <summary>By how much a write would let the table grow; nothing where it is refused anyway.</summary>
     internal long Growth(KvPut put) =>
         _items.Find(put.Key) is var at && AsExpected(at, put.Expected) ? SizeOf(put.Key, put.Value) - SizeOf(at) : 0;

@@ -15,10 +15,10 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
 
     internal override bool HasLongAnswer => true;
 
-    /// <summary>
-    /// Whether a command may stand in a transaction: nothing that waits, nothing about sessions and nodes. Preconditions of keys would be
-    /// a second way to say what conditions say.
-    /// </summary>
+    /// <summary>Whether an operation has a condition, whose failure refuses the whole transaction.</summary>
+    internal override bool ExpectsRevision => Then.Concat(Else).Any(command => command.ExpectsRevision);
+
+    /// <summary>Whether a command may be an operation. Commands that wait, or concern sessions or nodes, may not.</summary>
     public static bool Allows(Command command) => command.Claims is not null;
 
     /// <summary>

@@ -11,6 +11,7 @@ internal static class TransactionFormat
 
     private const byte BatchTag = 40;
     private const byte TransactionTag = 90;
+    private const byte ConditionalTag = 254;
     private const byte BatchedTag = 42;
     private const byte DoneTag = 90;
     private const byte RefusedTag = 91;
@@ -51,7 +52,13 @@ internal static class TransactionFormat
     {
         commands
             .Add(BatchTag, (ref reader) => new Batch(ReadBatch(ref reader)), (writer, batch) => writer.List(batch.Commands, commands.Write))
-            .Add(TransactionTag, ReadTransaction, Write);
+            .Add(TransactionTag, ReadTransaction, Write)
+            .Add(
+                ConditionalTag,
+                (ref reader) => ReadTransaction(ref reader, takesConditions: true),
+                Write,
+                when: transaction => transaction.ExpectsRevision,
+                since: Formats.FormatTable.KeepsConcurrentEdits);
         results
             .Add(BatchedTag, (ref reader) => new CommandResult.Batched(reader.List(ReadResult)), (writer, batched) => writer.List(batched.Results, results.Write))
             .Add(
@@ -73,22 +80,28 @@ internal static class TransactionFormat
     public static void Write(ByteWriter writer, Transaction transaction) =>
         writer.List(transaction.Compare, Conditions.Write).List(transaction.Then, WriteCommand).List(transaction.Else, WriteCommand);
 
-    public static Transaction ReadTransaction(ref ByteReader reader)
+    public static Transaction ReadTransaction(ref ByteReader reader) =>
+        ReadTransaction(ref reader, takesConditions: false);
+
+    private static Transaction ReadTransaction(ref ByteReader reader, bool takesConditions)
     {
-        var transaction = new Transaction(reader.List(Conditions.Read), ReadBranch(ref reader), ReadBranch(ref reader));
+        var transaction = new Transaction(
+            reader.List(Conditions.Read),
+            ReadBranch(ref reader, takesConditions),
+            ReadBranch(ref reader, takesConditions));
         var count = transaction.Compare.Count + transaction.Then.Count + transaction.Else.Count;
         return count <= Transaction.MaxOperations
             ? transaction
             : throw new FormatException($"a transaction of {count} conditions and operations is not of this version");
     }
 
-    private static Command[] ReadBranch(ref ByteReader reader)
+    private static Command[] ReadBranch(ref ByteReader reader, bool takesConditions)
     {
         var commands = reader.List(ReadCommand);
         var claims = new TransactionClaims();
         foreach (var command in commands)
         {
-            if (!Transaction.Allows(command))
+            if (!Transaction.Allows(command) || (command.ExpectsRevision && !takesConditions))
             {
                 throw new FormatException($"{command.GetType().Name} does not belong in a transaction");
             }
@@ -106,7 +119,7 @@ internal static class TransactionFormat
 
     /// <summary>Checked before it is read: a batch in a batch in a batch must not exhaust the stack.</summary>
     public static Command ReadCommand(ref ByteReader reader) =>
-        reader.Peek() is BatchTag or TransactionTag or ProcedureCommitTag
+        reader.Peek() is BatchTag or TransactionTag or ConditionalTag or ProcedureCommitTag
         ? throw new FormatException("a command that is made of commands holds another such")
         : StateFormats.Commands.Read(ref reader);
 

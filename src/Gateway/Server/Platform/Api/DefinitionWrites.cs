@@ -45,12 +45,12 @@ internal static class DefinitionWrites
     {
         if (command is GatewayRecordPut put)
         {
-            return await PutAsync(put, precondition.Expected, cluster, headers, context);
+            return await PutAsync(put, precondition, cluster, headers, context);
         }
 
         if (precondition.Expected is not { } expected)
         {
-            return await cluster.ExecuteAsync(command, headers, context);
+            return await precondition.MergeAsync(command, cluster, headers, context);
         }
 
         var conditional = new ConditionalChange(expected, command);
@@ -66,6 +66,22 @@ internal static class DefinitionWrites
         // Until an upgrade is finalized, the log cannot compare. Refusing the write would disable the console's
         // dialogs.
         return differs ?? await cluster.ExecuteAsync(command, headers, context);
+    }
+
+    /// <summary>Sends a command that has no condition of the caller's, or that contains it.</summary>
+    /// <exception cref="OutdatedMergeException">The command would revert a concurrent change.</exception>
+    public static async Task<CommandResult> MergeAsync(
+        this Precondition precondition, Command command, ClusterClient cluster, WriteHeaders headers,
+        HttpContext context)
+    {
+        if (precondition is not { Expected: null, MergedFrom: { } revision } || !cluster.Peek(ComparesMerges))
+        {
+            return await cluster.ExecuteAsync(command, headers, context);
+        }
+
+        var merge = new ConditionalChange(revision, command) { IsMerge = true };
+        var result = await cluster.ExecuteAsync(merge, headers, context);
+        return result is RevisionDiffers { IsOfMerge: true } ? throw new OutdatedMergeException() : result;
     }
 
     /// <summary>The revision that a write has produced; null if another write has already replaced it.</summary>
@@ -95,20 +111,16 @@ internal static class DefinitionWrites
             "current", new CurrentRevision(null, current));
     }
 
-    private static long RevisionOf(ClusterState state, Command command)
-    {
-        if (command is GatewayRecordPut put)
-        {
-            return state.GatewayRecords.Get(put.Name)?.Revision ?? 0;
-        }
+    private static long RevisionOf(ClusterState state, Command command) => ConditionalChange.RevisionOf(state, command);
 
-        return ConditionalChange.RevisionOf(state, command);
-    }
+    private static bool ComparesMerges(ClusterState state) => state.Formats.Version >= FormatTable.KeepsConcurrentEdits;
 
     /// <summary>A gateway record can be compared in every log format.</summary>
     private static async Task<CommandResult> PutAsync(
-        GatewayRecordPut put, long? expected, ClusterClient cluster, WriteHeaders headers, HttpContext context)
+        GatewayRecordPut put, Precondition precondition, ClusterClient cluster, WriteHeaders headers,
+        HttpContext context)
     {
+        var expected = precondition.Expected;
         if (expected == KvTable.AnyRevision)
         {
             expected = await cluster.ReadAsync(state => RevisionOf(state, put), context.RequestAborted);
@@ -123,7 +135,8 @@ internal static class DefinitionWrites
             return new GatewayRecordRefused(IsFull: true);
         }
 
-        var result = await cluster.ExecuteAsync(put with { Expected = expected ?? put.Expected }, headers, context);
+        var result = await precondition.MergeAsync(
+            put with { Expected = expected ?? put.Expected }, cluster, headers, context);
         if (result is GatewayRecordRefused { IsFull: false })
         {
             return new RevisionDiffers(cluster.Peek(state => RevisionOf(state, put)));

@@ -60,12 +60,18 @@ internal sealed class OptionalBody : IHttpRequestBodyDetectionFeature
             return;
         }
 
+        Replace(context, EmptyObject);
+    }
+
+    /// <summary>Gives the request another JSON body.</summary>
+    public static void Replace(HttpContext context, byte[] json)
+    {
         var request = context.Request;
-        request.Body = new MemoryStream(EmptyObject, writable: false);
+        request.Body = new MemoryStream(json, writable: false);
         request.ContentType = Json;
-        request.ContentLength = EmptyObject.Length;
+        request.ContentLength = json.Length;
         context.Features.Set<IRequestBodyPipeFeature>(new RequestBodyPipeFeature(context));
-        context.Features.Set<IHttpRequestBodyDetectionFeature>(this);
+        context.Features.Set<IHttpRequestBodyDetectionFeature>(new OptionalBody());
     }
 
     private sealed record HiddenType(string Value);

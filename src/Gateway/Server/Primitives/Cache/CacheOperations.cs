@@ -17,7 +17,7 @@ internal sealed class CacheOperations(ClusterClient cluster) : IOperations
             throw operation.Invalid("cache", "cannot be combined with 'key' or 'collection'."),
         _ when operation.Has("ifRevision") => throw operation.Invalid("ifRevision", "applies only to a key or a counter."),
         OperationNames.Put => Put(operation),
-        _ => new CacheDelete(operation.Name("cache")),
+        _ => new CacheDelete(operation.Name("cache")) { Expected = operation.Revision() },
     };
 
     public OperationResult? ViewOf(OperationResult about, CommandResult result, LeaseCalendar calendar) => result switch
@@ -30,7 +30,11 @@ internal sealed class CacheOperations(ClusterClient cluster) : IOperations
     private CachePut Put(OperationBody operation)
     {
         var (key, expiry) = (operation.Name("cache"), ExpiryMembers.Resolve(operation, cluster));
-        return new CachePut(key, expiry.TtlMs, Value(operation)) { ExpiresAtMs = expiry.AtMs };
+        return new CachePut(key, expiry.TtlMs, Value(operation))
+        {
+            Expected = operation.Revision(),
+            ExpiresAtMs = expiry.AtMs,
+        };
     }
 
     private static byte[] Value(OperationBody operation) => operation.RequireJson("value") is { Length: <= CacheTable.MaxValueBytes } value

@@ -22,7 +22,8 @@ internal static class EventEndpoints
             .AcceptsBack(typeof(BusEventView));
         events.MapQuery(Routes.EventStatistics, GetEventStatistics).NeedsPartOf(AccessAreas.Events);
         events.MapQuery(Routes.EventRouting, GetEventRouting).NeedsPartOf(AccessAreas.Events);
-        events.MapCommand(HttpMethods.Put, Routes.EventRouting, PutEventRouting, ApiProblems.RevisionMismatch).NeedsPartOf(AccessAreas.Events, AccessLevels.Manage);
+        events.MapCommand(HttpMethods.Put, Routes.EventRouting, PutEventRouting, ApiProblems.RevisionMismatch).NeedsPartOf(AccessAreas.Events, AccessLevels.Manage)
+            .WithMetadata(new RevisionMember("version"));
     }
 
     /// <summary>

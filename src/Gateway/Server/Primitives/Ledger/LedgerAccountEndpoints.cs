@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Gateway.Permissions;
 
@@ -12,7 +13,12 @@ internal static class LedgerAccountEndpoints
 
         var named = ledger.MapGroup(Routes.LedgerAccounts + "/{name}");
         named.MapQuery("", GetLedgerAccount, LedgerProblems.AccountNotFound);
-        named.MapCommand(HttpMethods.Put, "", PutLedgerAccount, LedgerProblems.AccountInUse);
+        named.MapCommand(HttpMethods.Put, "", PutLedgerAccount, LedgerProblems.AccountInUse, ApiProblems.RevisionMismatch)
+            .KeepsOmitted(
+                "name",
+                (state, name) => state.Ledger.Get(name),
+                stored => new(
+                    ContentRevision.Of(stored), new PutLedgerAccountRequest(stored.IsIssuer, stored.LowBalance)));
         named.MapCommand(
             HttpMethods.Delete, "", DeleteLedgerAccount, LedgerProblems.AccountInUse,
             ApiProblems.RevisionMismatch)
@@ -45,8 +51,13 @@ internal static class LedgerAccountEndpoints
     private static Query<LedgerAccountView> GetLedgerAccount(SegmentName name, TimeProvider time, HttpContext context) =>
         Query.Of(state => state.Ledger.Get(name.Value), (account, _) => ViewOf(account, time, context), Missing(name));
 
-    /// <summary>Creates a ledger account with balance 0, or replaces the settings of an existing one. It never changes a balance.</summary>
-    private static Execute<LedgerAccountView> PutLedgerAccount(SegmentName name, PutLedgerAccountRequest? request, TimeProvider time, HttpContext context)
+    /// <summary>
+    /// Creates a ledger account with balance 0, or changes its settings. An omitted setting stays, and null resets one.
+    /// It never changes a balance.
+    /// </summary>
+    private static Execute<LedgerAccountView> PutLedgerAccount(
+        SegmentName name, PutLedgerAccountRequest? request, Precondition precondition, TimeProvider time,
+        HttpContext context)
     {
         var (isIssuer, lowBalance, rights) = (request?.Issuer ?? false, request?.LowBalance, context.Rights());
         if (isIssuer)
@@ -70,7 +81,8 @@ internal static class LedgerAccountEndpoints
                 }
 
                 // Without 'manage', the command cannot demote an account that has become an issuer since the read.
-                return await cluster.ExecuteAsync(new LedgerAccountPut(name.Value, manages ? isIssuer : null, lowBalance), headers, context);
+                var put = new LedgerAccountPut(name.Value, manages ? isIssuer : null, lowBalance);
+                return await precondition.ExecuteAsync(put, cluster, headers, context);
             },
             (LedgerResult.AccountWritten written, LeaseCalendar _) => ViewOf(written.Account, time, context));
     }

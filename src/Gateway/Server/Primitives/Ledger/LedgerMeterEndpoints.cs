@@ -21,7 +21,7 @@ internal static class LedgerMeterEndpoints
         var managed = ledger.MapGroup(Routes.LedgerMeters + "/{prefix}").Needs(AccessAreas.Ledger, AccessLevels.Manage, byName: false);
         managed.MapCommand(
             HttpMethods.Put, "", PutLedgerMeter, LedgerProblems.AccountNotFound,
-            ApiProblems.RevisionMismatch);
+            ApiProblems.RevisionMismatch).KeepsOmitted("prefix", (state, name) => state.Ledger.GetMeter(name), Stored);
         managed.MapCommand(HttpMethods.Delete, "", DeleteLedgerMeter, ApiProblems.RevisionMismatch);
     }
 
@@ -73,6 +73,10 @@ internal static class LedgerMeterEndpoints
         precondition.Write(
             new LedgerMeterDelete(prefix.Value),
             (LedgerResult.Deleted deleted) => new DeletedResponse(prefix.Value, deleted.Existed));
+
+    private static StoredDefinition Stored(LedgerMeter meter) => new(
+        ObjectRevision.Of(meter),
+        new PutLedgerMeterRequest(meter.Account, meter.To, meter.PricePerByte, ViewOf(meter).Areas));
 
     private static LedgerMeterView ViewOf(LedgerMeter meter) => new(
         meter.Prefix, meter.Account, meter.To, meter.PricePerByte,

@@ -31,7 +31,10 @@ internal static class LimitEndpoints
 
         var named = limits.MapGroup("/{name}");
         named.MapQuery("", GetLimit, LimitNotFound);
-        named.MapCommand(HttpMethods.Put, "", PutLimit, ApiProblems.RevisionMismatch);
+        named.MapCommand(HttpMethods.Put, "", PutLimit, ApiProblems.RevisionMismatch).KeepsOmitted(
+            "name",
+            (state, name) => state.Limits.Get(name),
+            limit => new(DefinitionRevision.Of(limit), new PutLimitRequest(limit.Permits, limit.WindowMs)));
         named.MapCommand(HttpMethods.Delete, "", DeleteLimit, LimitNotFound, ApiProblems.RevisionMismatch);
         named.MapOperation(
             HttpMethods.Post, "/acquire", AcquirePermits,

@@ -39,10 +39,13 @@ internal static class ProcedureEndpoints
         named.MapQuery("", GetProcedure, notFound).AnswersWithETag();
         named.MapQuery("/versions", ListProcedureVersions, notFound);
         named.MapQuery("/versions/{version}", GetProcedureVersion, notFound);
+        var version = new RevisionMember("version", Other: "revision");
         named.MapCommand(HttpMethods.Put, "", PutProcedure, ProcedureProblems.Invalid, ApiProblems.RevisionMismatch)
-            .Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current).AnswersWithETag();
+            .Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current, version).AnswersWithETag()
+            .KeepsOmitted("name", (state, name) => state.Procedures.Get(name), stored => new(
+                stored.Version, new PutProcedureRequest(stored.Source, ProcedureGrants.ViewOf(stored))));
         named.MapCommand(HttpMethods.Delete, "", DeleteProcedure, notFound, ApiProblems.RevisionMismatch)
-            .Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current);
+            .Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current, version);
         named.MapCommand(HttpMethods.Post, "/call", CallProcedure, [.. ofRuns, ProcedureProblems.Unconfirmed]).WithMetadata(current);
         named.MapOperation(
             HttpMethods.Post,
@@ -91,9 +94,12 @@ internal static class ProcedureEndpoints
         var (source, grants) = (RequireSource(request.Source), ProcedureGrants.Require(request.Grants, context.Rights()));
         await runtime.ValidateAsync(source, context.RequestAborted);
 
-        return Execute.Command(
-            new ProcedureDefine(name.Value, source, grants, runtime.Commits.AuthorOf(context.Caller()?.Account), precondition.Expected),
-            (ProcedureResult.Defined defined) => new PutProcedureResponse(name.Value, defined.Version, defined.Revision, defined.Changed),
+        var author = runtime.Commits.AuthorOf(context.Caller()?.Account);
+        var define = new ProcedureDefine(name.Value, source, grants, author, precondition.Expected);
+        return Execute.By(
+            (cluster, headers, _) => precondition.MergeAsync(define, cluster, headers, context),
+            (ProcedureResult.Defined defined, LeaseCalendar _) =>
+                new PutProcedureResponse(name.Value, defined.Version, defined.Revision, defined.Changed),
             defined => ETag(defined.Version));
     }
 

@@ -22,7 +22,11 @@ internal static class QueueEndpoints
 
         var named = queues.MapGroup("/{name}").AcceptsBack(typeof(DeliveredMessage), typeof(QueueMessageView));
         named.MapQuery("", GetQueue, QueueProblems.QueueNotFound);
-        named.MapCommand(HttpMethods.Put, "", PutQueue, ApiProblems.RevisionMismatch);
+        named.MapCommand(HttpMethods.Put, "", PutQueue, ApiProblems.RevisionMismatch).KeepsOmitted(
+            "name",
+            (state, name) => state.Queues.Get(name),
+            queue => new(DefinitionRevision.Of(queue), QueueViews.Of(queue.Settings)),
+            nested: "configuration");
         named.MapCommand(HttpMethods.Delete, "", DeleteQueue, QueueProblems.QueueNotFound, ApiProblems.RevisionMismatch)
             .Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
         named.MapQuery("/history", GetQueueHistory, QueueProblems.QueueNotFound);
@@ -42,17 +46,13 @@ internal static class QueueEndpoints
     private static Query<QueueHistory> GetQueueHistory(SegmentName name, QueueSampler sampler) => Query.Of(
         state => state.Queues.Get(name.Value), (_, _) => new QueueHistory(name.Value, sampler.History(name.Value)), new QueueResult.NotFound());
 
-    /// <summary>Creates a queue or replaces its configuration. Settings omitted from the body are reset to their defaults.</summary>
+    /// <summary>Creates a queue or changes its settings. An omitted setting stays, and null resets one.</summary>
     private static Execute<PutQueueResponse> PutQueue(
         SegmentName name, PutQueueRequest? request, Precondition precondition, ClusterClient cluster)
     {
         var settings = QueueRequests.ToSettings(new QueueConfiguration(
-            request?.MaxDeliveries ?? request?.Configuration?.MaxDeliveries,
-            request?.VisibilityMs ?? request?.Configuration?.VisibilityMs,
-            request?.MaxLength ?? request?.Configuration?.MaxLength,
-            request?.MaxBytes ?? request?.Configuration?.MaxBytes,
-            request?.Overflow ?? request?.Configuration?.Overflow,
-            request?.DedupWindowMs ?? request?.Configuration?.DedupWindowMs));
+            request?.MaxDeliveries, request?.VisibilityMs, request?.MaxLength, request?.MaxBytes, request?.Overflow,
+            request?.DedupWindowMs));
         return precondition.Write(new QueueConfigure(name.Value, settings), (QueueResult.Configured configured) =>
             new PutQueueResponse(name.Value, configured.Created, QueueViews.Of(settings))
             {

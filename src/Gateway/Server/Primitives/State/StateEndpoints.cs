@@ -21,7 +21,8 @@ internal static class StateEndpoints
             .WithTag("Shared state", "Versioned values that processes share and update with compare-and-swap.")
             .Needs(AccessAreas.Keys, within: Prefix);
         state.MapQuery("", GetState, KvProblems.KeyNotFound).AnswersWithETag();
-        state.MapCommand(HttpMethods.Put, "", PutState, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag();
+        state.MapCommand(HttpMethods.Put, "", PutState, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag()
+            .WithMetadata(new RevisionMember("version"));
     }
 
     /// <summary>Returns the shared state value of a topic. Its version is also sent as the ETag.</summary>
@@ -32,7 +33,8 @@ internal static class StateEndpoints
         item => KeyResult.ETag(item.Revision));
 
     /// <summary>Writes the shared state value of a topic, optionally only if it has an expected version (compare-and-swap).</summary>
-    private static Execute<PutStateResponse> PutState(SegmentName topic, PutStateRequest request, Precondition precondition)
+    private static Execute<PutStateResponse> PutState(
+        SegmentName topic, PutStateRequest request, Precondition precondition, HttpContext context)
     {
         if (request.Value.ValueKind == JsonValueKind.Undefined)
         {
@@ -44,7 +46,7 @@ internal static class StateEndpoints
             throw new InvalidArgumentException("ifVersion", "The version must not be negative.");
         }
 
-        if (request.IfVersion is not null && precondition.Expected is not null)
+        if (request.IfVersion is not null && Precondition.HasHeader(context.Request))
         {
             throw new InvalidArgumentException("ifVersion", "'ifVersion' and a precondition in the headers cannot be combined.");
         }

@@ -191,9 +191,14 @@ internal sealed class OperationBody(string array, HttpContext context, Rights ri
     /// <exception cref="InvalidArgumentException">It is out of range.</exception>
     public long? Duration(string member, long min, long max) => Integer(member) is { } ms ? Durations.Require(Field(member), ms, min, max) : null;
 
-    /// <summary>The revision that is expected; null when none is.</summary>
+    /// <summary>The expected revision: <c>ifRevision</c>, or else that of an object that is sent back.</summary>
     /// <exception cref="InvalidArgumentException">It is negative.</exception>
-    public long? Revision() => Integer("ifRevision") is var revision && revision < 0 ? throw Invalid("ifRevision", "must not be negative.") : revision;
+    public long? Revision()
+    {
+        var member = Has("ifRevision") ? "ifRevision" : "revision";
+        var revision = Integer(member);
+        return revision < 0 ? throw Invalid(member, "must not be negative.") : revision;
+    }
 
     /// <exception cref="InvalidArgumentException">There is no fencing token, or it cannot be one.</exception>
     public long Token() => Integer("fencingToken") switch

@@ -35,7 +35,11 @@ internal static class WorkflowEndpoints
 
         var workflow = all.MapGroup(Routes.Workflows + "/{name}");
         workflow.MapQuery("", GetWorkflow, notFound);
-        workflow.MapCommand(HttpMethods.Put, "", PutWorkflow, ApiProblems.RevisionMismatch);
+        workflow.MapCommand(HttpMethods.Put, "", PutWorkflow, ApiProblems.RevisionMismatch)
+            .WithMetadata(new RevisionMember("revision", Other: "version"))
+            .KeepsOmitted("name", (state, name) => state.Workflows.Get(name), stored => new(
+                ObjectRevision.Of(stored),
+                new WorkflowDefinition(WorkflowViews.Of(stored).Steps, stored.TimeoutMs, stored.KeepMs)));
         workflow.MapCommand(HttpMethods.Delete, "", DeleteWorkflow, notFound, ApiProblems.RevisionMismatch)
             .Needs(AccessAreas.Workflows, AccessLevels.Manage)
             .WithMetadata(RevisionOf.TargetOf(name => new WorkflowDelete(name)));

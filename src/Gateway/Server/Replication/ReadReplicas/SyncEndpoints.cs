@@ -18,7 +18,10 @@ internal static class SyncEndpoints
         sync.MapOperation(HttpMethods.Post, "/trigger", TriggerSync, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, SyncProblems.FollowerNotFound).Needs(AccessAreas.Cluster)
             .WithMetadata(new ChangesBesideTheLog());
         sync.MapCommand(HttpMethods.Put, "/retention", SetSyncRetention, ApiProblems.RevisionMismatch)
-            .Needs(AccessAreas.Cluster, AccessLevels.Manage);
+            .Needs(AccessAreas.Cluster, AccessLevels.Manage)
+            .KeepsOmitted((cluster, _) => cluster.Peek(state => new StoredDefinition(
+                DefinitionRevision.Of(state.Sync.Retention),
+                new SyncRetentionView(state.Sync.Retention.MaxEntries, state.Sync.Retention.MaxBytes))));
         sync.MapCommand(
             HttpMethods.Delete, "/followers/{id}", RemoveFollower, SyncProblems.FollowerNotFound,
             ApiProblems.RevisionMismatch)

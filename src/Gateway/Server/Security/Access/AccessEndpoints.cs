@@ -40,6 +40,7 @@ internal static class AccessEndpoints
         access.MapQuery(Routes.Accounts, ListAccounts);
         access.MapQuery(Routes.Accounts + "/{name}", GetAccount, AccountNotFound);
         access.MapCommand(HttpMethods.Put, Routes.Accounts + "/{name}", PutAccount, Mismatch)
+            .KeepsOmitted(StoredAccess.Account)
             .WithMetadata(AccountRevision)
             .Ignores(DryRunQuery.FormerlyIgnored);
         access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}", DeleteAccount, Mismatch)
@@ -53,6 +54,7 @@ internal static class AccessEndpoints
         access.MapCommand(HttpMethods.Delete, Routes.Passkeys + "/{id}", DeletePasskey).NeedsAccount();
         access.MapQuery(Routes.Roles, ListRoles);
         access.MapCommand(HttpMethods.Put, Routes.Roles + "/{name}", PutRole, Mismatch).WithMetadata(RoleRevision)
+            .KeepsOmitted(StoredAccess.Role)
             .Ignores(DryRunQuery.FormerlyIgnored);
         access.MapCommand(HttpMethods.Delete, Routes.Roles + "/{name}", DeleteRole, Mismatch)
             .WithMetadata(RoleRevision);

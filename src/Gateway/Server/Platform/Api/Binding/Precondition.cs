@@ -14,30 +14,40 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
 
     public static readonly Precondition None = new(Expected: null);
 
+    /// <summary>
+    /// The revision of the definition from which <see cref="OmittedSettings"/> has completed the request.
+    /// </summary>
+    public long? MergedFrom { get; private init; }
+
     /// <exception cref="InvalidArgumentException">A header is not valid; the field is its name.</exception>
     public static ValueTask<Precondition?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
-        var ifMatch = context.Request.Headers.IfMatch;
-        var ifNoneMatch = context.Request.Headers.IfNoneMatch;
-        if (ifMatch.Count == 0 && ifNoneMatch.Count == 0)
+        var expected = ReadHeaders(context.Request.Headers);
+
+        // A header takes precedence, so that a retry can name a newer revision than the object that it sends.
+        if (expected is null or KvTable.AnyRevision)
+        {
+            expected = RevisionMember.ValueIn(context) ?? expected;
+        }
+
+        var mergedFrom = OmittedSettings.RevisionIn(context);
+        if (expected is null && mergedFrom is null)
         {
             return ValueTask.FromResult<Precondition?>(None);
         }
 
-        if (ifMatch.Count > 0 && ifNoneMatch.Count > 0)
-        {
-            throw new InvalidArgumentException(HeaderNames.IfNoneMatch, "If-Match and If-None-Match cannot be combined.");
-        }
-
-        var expected = ifMatch.Count > 0 ? ReadIfMatch(ifMatch.ToString()) : ReadIfNoneMatch(ifNoneMatch.ToString());
-        return ValueTask.FromResult<Precondition?>(new Precondition(expected));
+        return ValueTask.FromResult<Precondition?>(new Precondition(expected) { MergedFrom = mergedFrom });
     }
+
+    public static bool HasHeader(HttpRequest request) =>
+        request.Headers.IfMatch.Count > 0 || request.Headers.IfNoneMatch.Count > 0;
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
         yield return new ParameterDoc(
             HeaderNames.IfMatch, ParameterLocation.Header,
-            "The revision that the object must have, such as 12 or \"12\". 0: it must not exist. `*`: it must exist.");
+            "The revision that the object must have, such as 12 or \"12\". 0: it must not exist. `*`: it must exist. "
+            + "Without this header, the revision of an object that is sent back in the body is the condition.");
         yield return new ParameterDoc(
             HeaderNames.IfNoneMatch, ParameterLocation.Header,
             "`*`: the object must not exist. No other value is supported.");
@@ -52,6 +62,23 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
             : throw new InvalidArgumentException(
                 isMatch ? HeaderNames.IfMatch : HeaderNames.IfNoneMatch, "This operation does not support preconditions. Nothing was changed.");
     };
+
+    private static long? ReadHeaders(IHeaderDictionary headers)
+    {
+        var ifMatch = headers.IfMatch;
+        var ifNoneMatch = headers.IfNoneMatch;
+        if (ifMatch.Count > 0 && ifNoneMatch.Count > 0)
+        {
+            throw new InvalidArgumentException(HeaderNames.IfNoneMatch, "If-Match and If-None-Match cannot be combined.");
+        }
+
+        if (ifMatch.Count > 0)
+        {
+            return ReadIfMatch(ifMatch.ToString());
+        }
+
+        return ifNoneMatch.Count > 0 ? ReadIfNoneMatch(ifNoneMatch.ToString()) : null;
+    }
 
     private static long ReadIfMatch(string text)
     {

@@ -32,6 +32,7 @@ internal sealed class InputCheck : IJsonBodyCheck
     private readonly Lazy<ObjectSchema> _body;
     private readonly Lazy<DeclaredInput> _declared;
     private readonly Type? _type;
+    private readonly RevisionMember? _revision;
     private readonly bool _isLenient;
     private readonly Action<HttpContext, InputPart, IReadOnlyList<string>> _report;
 
@@ -47,6 +48,7 @@ internal sealed class InputCheck : IJsonBodyCheck
         _type = metadata.OfType<IAcceptsMetadata>().LastOrDefault(body => body.ContentTypes.Contains(Answer.Json))?.RequestType;
         _isLenient = operation == "" || LenientOperations.All.Contains(operation)
             || metadata.OfType<IExcludeFromDescriptionMetadata>().Any();
+        _revision = RevisionMember.Of(endpoint);
         _parameters = [.. docs[ParameterLocation.Query]];
         var headers = docs[ParameterLocation.Header].Intersect(WriteHeaderNames);
         if (LenientOperations.WithLaterPrecondition.Contains(operation))
@@ -136,6 +138,7 @@ internal sealed class InputCheck : IJsonBodyCheck
 
     public void Check(HttpContext context, JsonElement body)
     {
+        _revision?.Read(context, body);
         if (IgnoredIn(body, _isLenient, context) is { } ignored)
         {
             _report(context, InputPart.Body, ignored);
@@ -203,6 +206,7 @@ internal sealed class InputCheck : IJsonBodyCheck
     {
         List<UnknownMember>? unknown = null;
         _body.Value.FindUnknown(body, ref unknown);
+        unknown?.RemoveAll(member => member.Parent.Length == 0 && _revision?.IsNamed(member.Name) == true);
         if (unknown is null)
         {
             return null;

@@ -142,7 +142,7 @@ internal sealed class ObjectSchema
         }
     }
 
-    private static string Decode(JsonProperty property)
+    public static string Decode(JsonProperty property)
     {
         try
         {
