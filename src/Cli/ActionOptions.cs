@@ -13,12 +13,17 @@ internal static class ActionOptions
     /// <summary>It can be a secret, or longer than an argument may be.</summary>
     private const string ReadFromInput = "value";
 
+    private const string Strict = "strict";
+
     /// <summary>By the member's JSON name. The command itself sets the omitted members.</summary>
     private static readonly Dictionary<string, Option> ByMember = typeof(SystemActionRequest).GetProperties()
         .Where(member => member.Name is not (nameof(SystemActionRequest.Preview) or nameof(SystemActionRequest.ReportsCount)))
         .ToDictionary(JsonNameOf, Create);
 
-    public static IEnumerable<Option> All => ByMember.Values;
+    private static readonly Option<bool> Raw = Flag<bool>(
+        "--raw", "For publish, replay. Write messages that do not fit the topic's subjects, as --strict false does.");
+
+    public static IEnumerable<Option> All => ByMember.Values.Append(Raw);
 
     /// <summary>Such as <c>claim-entries PENDING-ENTRIES --group --to (--ids | --count) [--consumer]</c>.</summary>
     public static string UsageOf(ActionInfo action)
@@ -42,6 +47,16 @@ internal static class ActionOptions
         foreach (var member in given)
         {
             body[member] = ValueOf(call, ByMember[member]);
+        }
+
+        if (call.Resets(Raw, ByMember[Strict]))
+        {
+            if (!action.Members.Contains(Strict))
+            {
+                throw new ExitException(Exit.Usage, $"{action.Name} does not accept --raw. Usage: {UsageOf(action)}");
+            }
+
+            body[Strict] = false;
         }
 
         if (body[ReadFromInput]?.ToString() == "-")

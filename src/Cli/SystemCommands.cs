@@ -21,6 +21,8 @@ internal static class SystemCommands
     private static readonly Option<bool> Strict = Flag<bool>(
         "--strict",
         "Write nothing unless all records fit the topic's subjects. The input is one batch of up to 1,000 records.");
+    private static readonly Option<bool> Raw = Flag<bool>(
+        "--raw", "Write records that do not fit the topic's subjects, with a warning.");
     private static readonly SchemaOptions ValueSchema = new("--", "value");
     private static readonly SchemaOptions KeySchema = new("--key-", "key");
     private static readonly Option<string> Group = new("--group") { Description = "The consumer group.", Required = true };
@@ -58,7 +60,7 @@ internal static class SystemCommands
     {
         var command = new Command("produce", "Writes records, and prints their positions.")
         {
-            Name, Topic, Value, Key, NewHeaders, Partition, Base64, Lines, Tombstone, Strict,
+            Name, Topic, Value, Key, NewHeaders, Partition, Base64, Lines, Tombstone, Strict, Raw,
         };
         ValueSchema.AddTo(command);
         KeySchema.AddTo(command);
@@ -82,6 +84,7 @@ internal static class SystemCommands
         var headers = Array.ConvertAll(call.Get(NewHeaders) ?? [], header => header.Split('=', 2) is [[_, ..] name, var text]
             ? new RawRecordHeader(name, Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(text)))
             : throw new ExitException(Exit.Usage, $"--header must be name=value, but is '{header}'."));
+        var isRaw = call.Resets(Raw, Strict) || (call.Has(Strict) && !call.Get(Strict));
         var isSingle = call.Get(Tombstone) || call.Get(Value) is not (null or "-");
         IEnumerable<string?> values = isSingle ? new[] { call.Get(Value) } : InputRecords(call);
         if (call.Get(Strict))
@@ -99,8 +102,9 @@ internal static class SystemCommands
             while (await Task.Run(each.MoveNext).WaitAsync(call.Stop))
             {
                 var record = RecordOf(call, each.Current) with { RawHeaders = headers };
-                var response = await call.Client.ProduceRecordsAsync(
-                    call.Get(Name), call.Get(Topic), [record], null, call.Reason, call.Stop);
+                var request = new ProduceRequest([record]) { Strict = isRaw ? false : null };
+                var response = await call.Client.ProduceBatchAsync(
+                    call.Get(Name), call.Get(Topic), request, null, call.Reason, call.Stop);
                 if (response.Warning is { } warning && warning != lastWarning)
                 {
                     Call.Complain(warning.Replace("'records[0]", $"'records[{written}]", StringComparison.Ordinal));
@@ -135,8 +139,13 @@ internal static class SystemCommands
             return;
         }
 
-        var response = await call.Client.ProduceBatchAsync(
-            call.Get(Name), call.Get(Topic), new(records) { Strict = true }, null, call.Reason, call.Stop);
+        var response = await call.Client.ProduceRecordsAsync(
+            call.Get(Name), call.Get(Topic), records, null, call.Reason, call.Stop);
+        if (response.Warning is { } warning)
+        {
+            Call.Complain(warning);
+        }
+
         foreach (var (i, result) in response.Results.Index())
         {
             if (result.Position is { } position)
@@ -202,8 +211,10 @@ internal static class SystemCommands
             Value = call.Get(WantedValue),
         };
         (start, var undecoded) = (start with { Newest = call.Get(Newest), Until = call.Get(Until), To = call.Get(To) }, 0L);
+        var hasOmissions = false;
         await foreach (var message in call.Client.TailRecordsAsync(call.Get(Name), call.Get(Topic), start, call.Stop))
         {
+            hasOmissions |= message.Missed.Count > 0 || message.Progress is { Undecoded: > 0 } or { Unreached: not null };
             if (message.Progress.Undecoded > undecoded)
             {
                 undecoded = message.Progress.Undecoded;
@@ -214,6 +225,11 @@ internal static class SystemCommands
             {
                 return;
             }
+        }
+
+        if (hasOmissions)
+        {
+            throw new ExitException(Exit.Failed, "The result is incomplete, for the reasons above.");
         }
     }
 

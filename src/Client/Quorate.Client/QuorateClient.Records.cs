@@ -6,14 +6,18 @@ public sealed partial class QuorateClient
 {
     /// <summary>Writes records to a topic of an attached system. Check <see cref="ProduceResponse.Failed"/>: each record succeeds or fails by itself.</summary>
     /// <param name="idempotencyKey">A later call with the same key and records sends only the records that were certainly not written.</param>
-    /// <exception cref="QuorateException"><c>action_not_allowed</c> without <c>allow=produce</c>; <c>not_found</c> if the topic does not exist.</exception>
+    /// <exception cref="QuorateException">
+    /// <c>action_not_allowed</c> without <c>allow=produce</c>; <c>not_found</c> if the topic does not exist;
+    /// <c>invalid_argument</c> if a record does not fit the topic's schema.
+    /// </exception>
     public Task<ProduceResponse> ProduceRecordsAsync(
         string system, string topic, IReadOnlyList<NewRecord> records, string? idempotencyKey = null, string? reason = null,
         CancellationToken cancellation = default) =>
         ProduceBatchAsync(system, topic, new(records), idempotencyKey, reason, cancellation);
 
-    /// <summary>As <see cref="ProduceRecordsAsync"/>, with the option <see cref="ProduceRequest.Strict"/>.</summary>
-    /// <exception cref="QuorateException"><c>invalid_argument</c> if a strict batch fails the check.</exception>
+    /// <summary>
+    /// As <see cref="ProduceRecordsAsync"/>. For a raw write, set <see cref="ProduceRequest.Strict"/> to false.
+    /// </summary>
     public Task<ProduceResponse> ProduceBatchAsync(
         string system, string topic, ProduceRequest batch, string? idempotencyKey = null, string? reason = null,
         CancellationToken cancellation = default)

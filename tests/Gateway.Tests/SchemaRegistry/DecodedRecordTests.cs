@@ -57,6 +57,7 @@ public sealed class DecodedRecordTests(RecordGateways gateways) : RecordTestBase
             using var shell = new Shell(Gateways.First);
             var printed = await shell.RunAsync($"quorate system tail {Decoded} {Topic} --until end --field id=4711");
             Assert.StartsWith("0:0\t200\t{\"id\":4711,\"customer\":{\"id\":7,", printed.Output);
+            Assert.Contains("The result is incomplete", printed.Errors);
         }
         finally
         {

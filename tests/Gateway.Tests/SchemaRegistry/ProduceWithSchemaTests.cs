@@ -18,10 +18,10 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
     public Task EveryShownRecord_IsProducedAgainWithTheSameMeaning() => WithRegistryAsync(async registry =>
     {
         var samples = (await EncodedRecords.RegisterAsync(registry)).Records;
-        await First.ProduceRecordsAsync(Name, Topic, [.. samples.Select(AsBytes)]);
+        await First.ProduceBatchAsync(Name, Topic, new([.. samples.Select(AsBytes)]) { Strict = false });
         var shown = await ReadAsync(0, samples.Count);
 
-        var body = JsonSerializer.Serialize(new { records = shown.Select(AsShown) }, ContractJson.Options);
+        var body = JsonSerializer.Serialize(new { records = shown.Select(AsShown), strict = false }, ContractJson.Options);
         var response = await Api.PostAsync(Routes.OfSystem(Name, "records", Topic), body);
 
         Assert.Equal(HttpStatusCode.OK, response.Status);
@@ -45,7 +45,7 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
 
         var outcome = await shell.RunAsync($$"""
             {{produce}} '{"id":1}' --schema --key '"k"' --key-schema-id 4
-            {{produce}} '[2]' --subject other --schema-version 1
+            {{produce}} '[2]' --subject other --schema-version 1 --raw
             """);
 
         Assert.Equal("0:0\n0:1\n", outcome.Succeeded());
@@ -60,17 +60,23 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
     });
 
     [LinuxFact(Needs.Shell)]
-    public Task CommandLine_WarnsAboutAnyLine_OrRejectsItsWholeInput() => WithRegistryAsync(async registry =>
+    public Task CommandLine_StopsAtAnInvalidRecord_UnlessTheWriteIsRaw() => WithRegistryAsync(async registry =>
     {
         registry.Register($"{Topic}-value", 1, 5, """{"maximum":5}""", "JSON");
         using var shell = new Shell(Gateways.First);
         var produce = $"quorate system produce {Name} {Topic} --partition 0 --schema";
 
         (await shell.RunAsync($"seq 5 6 | {produce} --strict")).Failed(64, "'records[1].value' violates");
-        var outcome = await shell.RunAsync($"seq 2 | {produce} --strict; seq 5 6 | {produce}");
+        var outcome = await shell.RunAsync($"seq 2 | {produce} --strict; seq 5 6 | {produce} --raw");
 
         Assert.Equal("0:0\n0:1\n0:2\n0:3\n", outcome.Succeeded());
         Assert.Contains("'records[1].value' violates", outcome.Errors);
+        (await shell.RunAsync($"seq 6 7 | {produce}")).Failed(64, "records written: 0");
+        var publish = $"quorate system act {Name} publish {Topic} --value 6 --partition 0 --yes --reason r";
+        (await shell.RunAsync(publish)).Failed(64, "has no schema id");
+        Assert.Equal(4, End(0));
+        (await shell.RunAsync($"{publish} --raw")).Succeeded();
+        Assert.Equal(5, End(0));
     });
 
     [Fact]
@@ -200,7 +206,8 @@ public sealed class ProduceWithSchemaTests(RecordGateways gateways) : RecordTest
     private async Task WithRegistryAsync(Func<StubSchemaRegistry, Task> test)
     {
         using var registry = new StubSchemaRegistry();
-        await First.PutSystemAsync(Name, $"kafka://{Gateways.Kafka.Hosts}?allow=produce,tail&registry={registry.Url}");
+        await First.PutSystemAsync(
+            Name, $"kafka://{Gateways.Kafka.Hosts}?allow=produce,publish,tail&registry={registry.Url}");
         try
         {
             await test(registry);

@@ -46,7 +46,7 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     [InlineData("PROTOBUF",
         "message M { optional string a = 1; optional string ssn = 2 [(confluent.field_meta).tags = 'PII']; }",
         "{'a':'b'}", "{'ssn':'secret'}", "encrypt")]
-    public async Task Fault_Warns_OrRejectsAStrictBatch_AndIsFoundInAReplay(
+    public async Task Fault_RejectsABatch_OrWarnsInARawWrite_AndIsFoundInAReplay(
         string type, string schema, string valid, string invalid, string finding)
     {
         Register(schema, type);
@@ -55,7 +55,8 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
 
         Assert.Contains(finding, await RejectedAsync(Encoded(valid), record));
         Assert.Equal("0:0", (await ProduceAsync(strict: true, Encoded(valid))).Results[0].Position);
-        Assert.Contains(finding, (await gateways.Admin.ProduceRecordsAsync(_system.Name, source, [record])).Warning);
+        var raw = await gateways.Admin.ProduceBatchAsync(_system.Name, source, new([record]) { Strict = false });
+        Assert.Contains(finding, raw.Warning);
 
         var listed = Assert.Single(await FindingsAsync(SystemActions.Replay, source, new(To: _topic)));
         Assert.Contains(finding, listed);
@@ -343,8 +344,9 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
     private Task<SubjectVersion> SubjectAsync() =>
         gateways.Admin.GetTopicSubjectAsync(_system.Name, _topic, $"{_topic}-value");
 
+    /// <param name="strict">True is the default, so the request then omits the member.</param>
     private Task<ProduceResponse> ProduceAsync(bool strict, params NewRecord[] records) =>
-        gateways.Admin.ProduceBatchAsync(_system.Name, _topic, new(records) { Strict = strict });
+        gateways.Admin.ProduceBatchAsync(_system.Name, _topic, new(records) { Strict = strict ? null : false });
 
     private async Task<string> RejectedAsync(params NewRecord[] records)
     {
@@ -353,11 +355,12 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
         return error.Message;
     }
 
-    /// <summary>Applies one preview twice. Only the strict action is rejected.</summary>
+    /// <summary>Applies one preview twice. Only the raw write is accepted.</summary>
     private async Task<IReadOnlyList<string>> FindingsAsync(string action, string target, SystemActionRequest request)
     {
-        var preview = await gateways.Admin.PreviewSystemActionAsync(_system.Name, action, target, request);
-        var error = await Assert.ThrowsAsync<QuorateException>(() => ApplyAsync(strict: true));
+        var raw = request with { Strict = false };
+        var preview = await gateways.Admin.PreviewSystemActionAsync(_system.Name, action, target, raw);
+        var error = await Assert.ThrowsAsync<QuorateException>(() => ApplyAsync(strict: null));
         Assert.Equal(ErrorCodes.InvalidArgument, error.Code);
         Assert.Equal(preview.Consequences, (await ApplyAsync(strict: false)).Consequences);
         if (action != SystemActions.Replay)
@@ -368,7 +371,7 @@ public sealed class RecordCheckTests(GuardedFixture gateways) : IAsyncLifetime
         Assert.StartsWith("The replay copies", preview.Consequences![0]);
         return [.. preview.Consequences.Skip(1)];
 
-        Task<SystemPreview> ApplyAsync(bool strict) => gateways.Admin.ActOnSystemAsync(
+        Task<SystemPreview> ApplyAsync(bool? strict) => gateways.Admin.ActOnSystemAsync(
             _system.Name, action, target, request with { Preview = preview.Id, Strict = strict }, "a test");
     }
 }

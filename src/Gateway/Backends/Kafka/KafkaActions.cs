@@ -87,7 +87,7 @@ internal sealed class KafkaActions(
         var message = new KafkaMessage(request.Key is null ? null : Encoding.UTF8.GetBytes(request.Key), Encoding.UTF8.GetBytes(request.Value!), []);
         (await checks.RequireDestinationAsync(topic, request.Partition)).Require(message, "The message");
         var produce = new ProduceMessage(new(topic, request.Partition ?? Partition.Any), message);
-        var check = new RecordCheck(lookups, topic, request.Strict == true);
+        var check = new RecordCheck(lookups, topic, request.Strict != false);
         await check.AddSentAsync(new(Partition.Any, message.Key, message.Value, message.Headers), prefix: "");
         return check.AddTo(
             new([new(topic, null, request.Value)], () => kafka.AskAsync("Produce", produce, ProduceMessage.Timeout)));

@@ -29,7 +29,7 @@ internal sealed class KafkaReplay(
         List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
         var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic), skipped), new List<Slice>());
         await checks.RequireCommitAsync(Group, topic);
-        var check = new RecordCheck(lookups, to, request.Strict == true);
+        var check = new RecordCheck(lookups, to, request.Strict != false);
         if (RecordFilter.Of(request.Filter) is { } filter)
         {
             var unreplayed = starts.Select(each => new Slice(each.Key, each.Value, source.Ranges[each.Key].Stable))

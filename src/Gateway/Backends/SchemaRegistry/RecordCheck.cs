@@ -17,6 +17,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
     private TopicMessages? _messages;
     private TimeSpan _timeLeft = lookups?.Deadlines.Of(JsonRecordSchema.MaxCheckTime) ?? default;
     private bool _hasChecked;
+    private bool _needsFreshSample;
 
     public RecordFindings Findings { get; } = new();
 
@@ -55,7 +56,10 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         {
             foreach (var part in parts.Where(part => part.Data is not null))
             {
-                await CheckAsync(part, fault => report(part.Name, fault));
+                foreach (var fault in await FindFaultsAsync(part))
+                {
+                    report(part.Name, fault);
+                }
             }
 
             _hasChecked = true;
@@ -67,6 +71,27 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         }
     }
 
+    /// <summary>
+    /// A steady producer must not wait for a sample of its topic every second. Data is therefore accepted on an older
+    /// sample, but is rejected only on a fresh one.
+    /// </summary>
+    private async Task<List<RecordFault>> FindFaultsAsync(Part part)
+    {
+        List<RecordFault> faults = [];
+        await CheckAsync(part, faults.Add);
+        if (faults is [] || !isStrict || _messages is null || _needsFreshSample)
+        {
+            return faults;
+        }
+
+        _needsFreshSample = true;
+        _messages = null;
+        _schemas.Clear();
+        return await FindFaultsAsync(part);
+    }
+
+    private Task<TopicMessages> SampleAsync() => lookups!.MessagesAsync(topic, isStrict, mayBeOld: !_needsFreshSample);
+
     private async Task CheckAsync(Part part, Action<RecordFault> report)
     {
         _subjects ??= await lookups!.SubjectsAsync(topic, isStrict);
@@ -74,7 +99,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
         if (!part.IsKey && subjects.Exists(each => each.Name != $"{topic}-value"))
         {
             // A subject with the names of the topic and a record can also be that of the keys.
-            _messages ??= await lookups!.MessagesAsync(topic, isStrict);
+            _messages ??= await SampleAsync();
             var ofKeys = _messages.Of(keys: true).Select(type => $"{topic}-{type}").ToList();
             subjects.RemoveAll(each => ofKeys.Contains(each.Name));
         }
@@ -156,7 +181,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
             return true;
         }
 
-        _messages ??= await lookups.MessagesAsync(topic, isStrict);
+        _messages ??= await SampleAsync();
         return _messages.Repeat(part.IsKey, id);
     }
 
@@ -185,7 +210,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
     /// <summary>A subject that is named after a record has no link to its topics. Only their records show it.</summary>
     private async Task<bool> HasEncodedRecordsAsync(Part part)
     {
-        _messages ??= await lookups!.MessagesAsync(topic, isStrict);
+        _messages ??= await SampleAsync();
         if (_messages.Failure is { } why)
         {
             Findings.Note = $"No subject of '{topic}' applies to the {part.Name}, so it was not checked fully. {why}";
@@ -236,7 +261,7 @@ internal sealed class RecordCheck(TopicLookups? lookups, string topic, bool isSt
     private async Task CheckMessageAsync(
         ProtoSchema file, string message, Part part, bool hasSubject, Action<RecordFault> report)
     {
-        _messages ??= await lookups!.MessagesAsync(topic, isStrict);
+        _messages ??= await SampleAsync();
         var types = hasSubject ? [.. _messages.Of(part.IsKey)] : _messages.AllTypes(part.IsKey);
         var used = types.Intersect(file.Messages).ToList();
         var isUnnamed = part.Choice is { Message: null }

@@ -61,7 +61,8 @@ internal sealed class RecordFindings
         {
             var sentences = Sentences();
             var kind = HasFaults ? ApiProblems.InvalidArgument : SystemFailure.Kind;
-            var detail = $"{string.Join(' ', sentences)} Nothing was sent, because the request is strict.";
+            var detail = $"{string.Join(' ', sentences)} Nothing was sent. "
+                + "To send the data anyway, set 'strict' to false, or pass --raw to the CLI.";
             var problem = new ProblemResult(kind, detail) { Field = _firstField };
             throw new RefusedRequestException(problem.With(ProduceRequest.FindingsMember, sentences));
         }

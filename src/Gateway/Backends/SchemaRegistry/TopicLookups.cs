@@ -43,12 +43,19 @@ internal sealed class TopicLookups(
         return ShareAsync((names, id), isStrict, () => FindVersionAsync(subjects, id));
     }
 
-    public async Task<TopicMessages> MessagesAsync(string topic, bool isStrict)
+    /// <param name="mayBeOld">Whether a strict request accepts a sample as old as other requests do.</param>
+    public async Task<TopicMessages> MessagesAsync(string topic, bool isStrict, bool mayBeOld = false)
     {
         try
         {
-            var maxAge = isStrict ? MaxStrictAge : MaxSampleAge;
+            var maxAge = isStrict && !mayBeOld ? MaxStrictAge : MaxSampleAge;
             var found = await ShareAsync(topic, isStrict, () => ReadMessagesAsync(topic), maxAge);
+            if (isStrict && mayBeOld && found.Failure is not null)
+            {
+                // Records pass without a sample, so one failed read must not count for long.
+                found = await ShareAsync(topic, isStrict, () => ReadMessagesAsync(topic), MaxAge);
+            }
+
             if (found is { IsEmpty: true, Failure: null })
             {
                 // The topic is about to receive its first record.

@@ -47,7 +47,7 @@ internal static class RecordProducer
             records = await EncodeAsync(schemas, request.Records, records);
         }
 
-        var isStrict = request.Strict == true;
+        var isStrict = request.Strict != false;
         var check = new RecordCheck(topics.Lookups, topic, isStrict);
         foreach (var (i, record) in records.Index())
         {

@@ -180,8 +180,9 @@ public sealed record SystemActionRequest(
     public DateTimeOffset? FailedSince { get; init; }
 
     /// <summary>
-    /// For <c>publish</c> and <c>replay</c>: if true, the request fails unless every message passes the check against
-    /// the target topic's subjects. By default, the findings are listed in <c>consequences</c>.
+    /// For <c>publish</c> and <c>replay</c>: by default, the request fails unless every message passes the check
+    /// against the target topic's subjects. False asks for a raw write, which lists the findings in
+    /// <c>consequences</c>.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), ActionMember(Setting)]
     public bool? Strict { get; init; }

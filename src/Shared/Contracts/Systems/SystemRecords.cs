@@ -66,8 +66,8 @@ public sealed record ProduceRequest(IReadOnlyList<NewRecord> Records)
     internal const string FindingsMember = "findings";
 
     /// <summary>
-    /// If true, nothing is sent unless every record passes the check against the topic's subjects in the Schema
-    /// Registry. By default, the records are sent, and the response has a warning.
+    /// By default, nothing is sent unless every record passes the check against the topic's subjects in the Schema
+    /// Registry. False asks for a raw write: the records are sent, and <c>warning</c> has the findings.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Strict { get; init; }
