@@ -35,6 +35,26 @@ public sealed class EtcdLogTests : EngineContract
         Assert.Collection(await engine.PrepareAsync(default), first => Assert.Contains("--quota-backend-bytes", first), second => Assert.Contains("--unsafe-no-fsync", second));
     }
 
+    [EtcdFact]
+    public async Task History_OfACrowdedEtcd_IsCompactedOnlyOnRequest_AndIsOtherwiseReported()
+    {
+        using var plain = new EtcdEngine(ConnectionString.Parse($"etcd://{_etcd.Hosts}")) { CrowdedBytes = 1 };
+        using var told = new EtcdEngine(ConnectionString.Parse($"etcd://{_etcd.Hosts}?compact=true")) { CrowdedBytes = 1 };
+        await _etcd.SayAsync("put foreign first");
+        var revision = await plain.Commands.AppendAsync([1], default);
+        await _etcd.SayAsync("put foreign second");
+        var read = $"get foreign --rev={revision}";
+
+        await plain.Commands.TrimAsync(await plain.Commands.AppendAsync([2], default), default);
+        Assert.Contains("first", await _etcd.SayAsync(read));
+        Assert.Contains("--auto-compaction-retention", (await plain.CheckAsync(default)).Growth);
+
+        await told.Commands.TrimAsync(await told.Commands.AppendAsync([3], default), default);
+        var gone = await Assert.ThrowsAsync<InvalidOperationException>(() => _etcd.SayAsync(read));
+        Assert.Contains("compacted", gone.Message);
+        Assert.Null((await told.CheckAsync(default)).Growth);
+    }
+
     protected override ILogEngine Open() => new EtcdEngine(ConnectionString.Parse($"etcd://{_credentials}{_etcd.Hosts}?compact=true"));
 
     protected override async Task DisturbAsync(Func<Task> progress)

@@ -14,7 +14,7 @@ public sealed class EtcdEngine : ILogEngine
     {
         (_address, _etcd) = (address, new EtcdConnection(address));
         var prefix = PrefixOf(address);
-        _commands = new EtcdLog(_etcd, $"{prefix}/log/", address["compact"] is null ? null : address.Has("compact"));
+        _commands = new EtcdLog(_etcd, $"{prefix}/log/", address.Has("compact"));
         Snapshots = new EtcdLog(_etcd, $"{prefix}/snapshots/", compacts: false);
     }
 
@@ -26,6 +26,9 @@ public sealed class EtcdEngine : ILogEngine
     public ICommandLog Commands => _commands;
 
     public ICommandLog Snapshots { get; }
+
+    /// <summary>Half of the default for <c>--quota-backend-bytes</c>, at which every user of the etcd stops writing.</summary>
+    internal long CrowdedBytes { get; init; } = 1L << 30;
 
     public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancel) => _address.Has("unsafe") ? [] :
     [
@@ -48,12 +51,34 @@ public sealed class EtcdEngine : ILogEngine
             Array.Exists(voters, each => each.IsStatusDenied) ? EtcdMember.StatusDenied : null,
             _commands.IsCompactionDenied ? EtcdLog.CompactionDenied : null,
         ];
-        return new(copies, (voters.Length / 2) + 1) { Limitations = [.. limitations.OfType<string>()] };
+        return new(copies, (voters.Length / 2) + 1)
+        {
+            Limitations = [.. limitations.OfType<string>()],
+            Growth = GrowthAt(voters.Max(each => each.Status?.DbSizeInUse) ?? 0),
+        };
     }
 
     public string Describe(Exception error) => error is RpcException { Status: var status } ? status.DebugException?.Message ?? status.Detail : error.Message;
 
     public void Dispose() => _etcd.Dispose();
+
+    /// <remarks>The text has no current size, because each change of it is logged.</remarks>
+    private string? GrowthAt(long bytes)
+    {
+        if (bytes <= CrowdedBytes || _commands.CompactsHistory)
+        {
+            return null;
+        }
+
+        var size = $"etcd's database exceeds {CrowdedBytes >> 20} MiB, and etcd rejects all writes at its quota.";
+        if (_commands.IsCompactionDenied)
+        {
+            return $"{size} {EtcdLog.CompactionDenied}";
+        }
+
+        return $"{size} Run etcd with --auto-compaction-retention, or add compact=true to Cluster:Log "
+            + "if no other application needs its history.";
+    }
 
     private async Task<bool> ServesKubernetesAsync(CancellationToken cancel)
     {

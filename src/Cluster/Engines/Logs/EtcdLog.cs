@@ -8,8 +8,8 @@ using Quorate.Engines.Connections;
 namespace Quorate.Engines.Logs;
 
 /// <summary>A log in etcd: a key for each record, in the order of the revisions that created them. Writers share no key, so that none waits for another.</summary>
-/// <param name="compacts">Whether trimming also compacts the history, which is that of all keys of this etcd; null: once nobody else has done so for too long.</param>
-internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool? compacts) : ICommandLog
+/// <param name="compacts">Whether trimming also compacts the history, which is that of all keys of this etcd.</param>
+internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool compacts) : ICommandLog
 {
     public const string CompactionDenied =
         "etcd denies the Compact request, which needs the root role in some versions. Run etcd with --auto-compaction-retention, or its history grows.";
@@ -17,11 +17,11 @@ internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool? compacts
     /// <summary>Half of etcd's default for <c>--max-txn-ops</c>.</summary>
     private const int PerTransaction = 64;
 
-    /// <summary>Half of the default for <c>--quota-backend-bytes</c>, at which every user of the etcd has to stop writing.</summary>
-    private const long CrowdedBytes = 1L << 30;
-
     /// <summary>Whether etcd denied the last attempt to compact its history.</summary>
     public bool IsCompactionDenied { get; private set; }
+
+    /// <summary>Whether this gateway keeps etcd's history from growing.</summary>
+    public bool CompactsHistory => compacts && !IsCompactionDenied;
 
     public async Task<long> AppendAsync(byte[] record, CancellationToken cancel) => (await etcd.AskAsync(
         (channel, call) => new KV.KVClient(channel).PutAsync(new() { Key = ByteString.CopyFromUtf8($"{prefix}{Guid.CreateVersion7():N}"), Value = UnsafeByteOperations.UnsafeWrap(record) }, call),
@@ -65,7 +65,7 @@ internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool? compacts
 
         try
         {
-            if (compacts ?? await IsCrowdedAsync(cancel))
+            if (compacts)
             {
                 await etcd.AskAsync((channel, call) => new KV.KVClient(channel).CompactAsync(new() { Revision = before }, call), cancel);
                 IsCompactionDenied = false;
@@ -79,17 +79,10 @@ internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool? compacts
         {
             // The records were deleted. Their history is a reason to alert only when it threatens etcd's quota.
             IsCompactionDenied = true;
-            if (await IsCrowdedAsync(cancel))
-            {
-                throw new IOException(CompactionDenied, error);
-            }
         }
     }
 
     private static LogRecord RecordOf(KeyValue key) => new(key.CreateRevision, key.Value.Memory);
-
-    private async Task<bool> IsCrowdedAsync(CancellationToken cancel) =>
-        (await etcd.MembersAsync(cancel)).Any(member => member.Status?.DbSizeInUse > CrowdedBytes);
 
     private async Task<(List<KeyValue> Keys, long Revision)> ListAsync(CancellationToken cancel)
     {

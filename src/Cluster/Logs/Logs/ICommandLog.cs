@@ -52,6 +52,9 @@ public sealed record LogHealth(IReadOnlyList<LogCopy> Copies, int Needed)
 {
     /// <summary>One sentence for each feature that is unavailable because the backend denies a request.</summary>
     public IReadOnlyList<string> Limitations { get; init; } = [];
+
+    /// <summary>Why the backend is filling up although the log is trimmed; null if it is not.</summary>
+    public string? Growth { get; init; }
 }
 
 /// <summary>A broker or member that keeps the log.</summary>

@@ -125,7 +125,7 @@ public sealed record Topology(
 /// The 99th percentile of the time from appending a record to reading it back, over the last 10 seconds; null if none was read back.
 /// </param>
 /// <param name="Failure">The last error; null while appended records are being read back.</param>
-/// <param name="SnapshotFailure">The error that prevented trimming the log; null if there was none.</param>
+/// <param name="SnapshotFailure">Why the log, or its history in etcd, is not trimmed; null if it is.</param>
 /// <param name="Gateways">The gateways that currently write to the log.</param>
 public sealed record EngineView(
     string Address, int Needed, double? RoundTripP99Ms, string? Failure, string? SnapshotFailure, IReadOnlyList<EngineGateway> Gateways)

@@ -36,7 +36,8 @@ internal static class EngineTopology
             UnmeasuredLinks = links is [] ? null : links,
             Regions = [new RegionNodes(own.Region, [.. nodes.Select(node => node.Id)])],
             Partitions = [new PartitionView(0, leader)],
-            Engine = new EngineView(link.Address, health.Needed, link.RoundTrip.Figures().P99?.TotalMilliseconds, link.Failure, link.SnapshotFailure,
+            Engine = new EngineView(link.Address, health.Needed, link.RoundTrip.Figures().P99?.TotalMilliseconds, link.Failure,
+                link.SnapshotFailure ?? health.Growth,
             [
                 .. from writer in link.Writers
                    let last = writer.Last
