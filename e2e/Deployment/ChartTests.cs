@@ -12,7 +12,7 @@ public sealed class ChartTests
     {
         await LocalServer.RunAsync("helm", "lint", "--strict", Chart.Folder);
         var chart = await Chart.RenderAsync("nodes.replicas=5");
-        var nodes = chart.One<V1StatefulSet>().Spec;
+        var nodes = chart.Nodes().Spec;
         var (labels, node) = (nodes.Template.Metadata.Labels, nodes.Template.Spec.Containers.Single());
         var headless = chart.OfType<V1Service>().Single(service => service.Name() == nodes.ServiceName).Spec;
         var budget = chart.OfType<V1PodDisruptionBudget>().Single(each => each.Name() == nodes.ServiceName).Spec;
@@ -24,6 +24,20 @@ public sealed class ChartTests
         Assert.Equal(5, node.Args.Single(argument => argument.StartsWith("--peers")).Split(',').Length);
         Assert.Equal($"quorate/node:{typeof(Routes).Assembly.GetName().Version!.ToString(3)}", node.Image);
         Assert.DoesNotContain(node.VolumeMounts, mount => mount.Name == "authority");
+    }
+
+    [HelmFact]
+    public async Task Gateways_keepTheirDataOnVolumes_alsoWithTheValuesOfAnEarlierChart()
+    {
+        var chart = await Chart.RenderAsync("gateways.storage=null,gateways.storageClass=null,nodes.storageClass=fast");
+        var gateways = chart.Gateways().Spec;
+        var claim = gateways.VolumeClaimTemplates.Single();
+        var container = gateways.Template.Spec.Containers.Single();
+
+        Assert.Contains("--data=/data/gateway", container.Args);
+        Assert.Equal(claim.Name(), container.VolumeMounts.Single(mount => mount.MountPath == "/data").Name);
+        Assert.DoesNotContain(gateways.Template.Spec.Volumes, volume => volume.Name == claim.Name());
+        Assert.Equal(("5Gi", "fast"), ($"{claim.Spec.Resources.Requests["storage"]}", claim.Spec.StorageClassName));
     }
 
     [HelmFact]
@@ -83,7 +97,7 @@ public sealed class ChartTests
                 + $"{part}.extraVolumes[0].name=ca,{part}.extraVolumes[0].secret.secretName={part},"
                 + $"{part}.extraVolumeMounts[0].name=ca,{part}.extraVolumeMounts[0].mountPath=/{part}"),
         ]);
-        var (nodes, gateways, account) = (chart.One<V1StatefulSet>(), chart.One<V1Deployment>(), chart.One<V1ServiceAccount>());
+        var (nodes, gateways, account) = (chart.Nodes(), chart.Gateways(), chart.One<V1ServiceAccount>());
 
         Check("nodes", nodes.Metadata, nodes.Spec.Template);
         Check("gateways", gateways.Metadata, gateways.Spec.Template);
@@ -112,13 +126,13 @@ public sealed class ChartTests
             $"image.registry=registry.example.org,image.repository=tools,image.tag=t,image.node.digest={digest},image.cli.repository=own/cli");
         V1PodTemplateSpec[] pods =
         [
-            chart.One<V1StatefulSet>().Spec.Template, chart.One<V1Deployment>().Spec.Template,
+            chart.Nodes().Spec.Template, chart.Gateways().Spec.Template,
             chart.One<V1CronJob>().Spec.JobTemplate.Spec.Template, .. chart.OfType<V1Job>().Select(hook => hook.Spec.Template),
         ];
         var containers = pods.SelectMany(pod => pod.Spec.Containers.Concat(pod.Spec.InitContainers ?? [])).ToList();
 
         Assert.Equal(["nodes", "all", "all", "all", "all"], pods.Select(pod => pod.Metadata.Labels["team"]));
-        Assert.DoesNotContain("team", chart.One<V1StatefulSet>().Spec.Selector.MatchLabels.Keys);
+        Assert.DoesNotContain("team", chart.Nodes().Spec.Selector.MatchLabels.Keys);
         Assert.All(pods, pod => Assert.True(pod.Spec.SecurityContext is { RunAsUser: null, FsGroup: 7, RunAsNonRoot: true }));
         Assert.All(containers, each => Assert.True(each.SecurityContext is { ReadOnlyRootFilesystem: false, AllowPrivilegeEscalation: false }));
         Assert.Equal(
@@ -130,7 +144,7 @@ public sealed class ChartTests
     public async Task Settings_overrideTheChartsDefaults_andEarlierImagesGetOnlyWhatTheyKnow()
     {
         var chart = await Chart.RenderAsync("image.tag=0.4.0,gateways.settings.auth:signInLink=true");
-        var gateway = chart.One<V1Deployment>().Spec.Template.Spec.Containers.Single();
+        var gateway = chart.Gateways().Spec.Template.Spec.Containers.Single();
 
         Assert.Equal(["HOME=/tmp", "auth__signInLink=true"], gateway.Env.Select(variable => $"{variable.Name}={variable.Value}"));
         Assert.Equal(["lead", "lead"], chart.OfType<V1Job>().Select(hook => hook.Spec.Template.Spec.Containers.Single().Args[0]));
@@ -168,7 +182,7 @@ public sealed class ChartTests
         var withOrigin = await Chart.RenderAsync("gateways.origins[0]=https://old.example.org");
         Assert.Contains("AllowedOrigins=https://old.example.org,", ArgumentsOf(withOrigin), StringComparison.Ordinal);
 
-        static string ArgumentsOf(List<object> chart) => string.Join(' ', chart.One<V1Deployment>().Spec.Template.Spec.Containers[0].Args);
+        static string ArgumentsOf(List<object> chart) => string.Join(' ', chart.Gateways().Spec.Template.Spec.Containers[0].Args);
     }
 
     [HelmFact]
@@ -190,7 +204,7 @@ public sealed class ChartTests
         var chart = await Chart.RenderAsync(
             "backup.enabled=true,backup.secret=token,backup.s3=s3://bucket,backup.serviceAccount=role",
             "gateways.settings.Auth:Groups:/platform/on call=admin,gateways.settings.Environment:Name=production");
-        var gateway = chart.One<V1Deployment>().Spec.Template.Spec.Containers.Single();
+        var gateway = chart.Gateways().Spec.Template.Spec.Containers.Single();
 
         Assert.Equal("role", chart.One<V1CronJob>().Spec.JobTemplate.Spec.Template.Spec.ServiceAccountName);
         Assert.Contains("--Auth:Groups:/platform/on call=admin", gateway.Args);
@@ -213,9 +227,9 @@ public sealed class ChartTests
     public async Task Pods_asProcesses_areReadyWithAQuorumOnly_andTheHookMovesTheLeaderToTheFirst()
     {
         var (chart, ports) = (await Chart.RenderAsync(), new ConcurrentDictionary<(string, int), int>());
-        var node = chart.One<V1StatefulSet>().Spec.Template;
+        var node = chart.Nodes().Spec.Template;
         await using LocalPod first = Pod("quorate-0", node), second = Pod("quorate-1", node), third = Pod("quorate-2", node),
-            gateway = Pod("gateway", chart.One<V1Deployment>().Spec.Template), hook = Pod("hook", chart.OfType<V1Job>().Single(job => job.Name() == "quorate-leader-last").Spec.Template);
+            gateway = Pod("gateway", chart.Gateways().Spec.Template), hook = Pod("hook", chart.OfType<V1Job>().Single(job => job.Name() == "quorate-leader-last").Spec.Template);
 
         await Task.WhenAll(first.StartAsync(), gateway.StartAsync());
         await LivesUnreadyAsync("waiting for peers");

@@ -42,7 +42,7 @@ public sealed class ConsoleRecipeTests
             Secret("quorate-trust", "ca.crt", await File.ReadAllTextAsync(certificate)),
         ];
         var ports = new ConcurrentDictionary<(string, int), int>();
-        var (node, gateway) = (chart.One<V1StatefulSet>().Spec.Template, chart.One<V1Deployment>().Spec.Template);
+        var (node, gateway) = (chart.Nodes().Spec.Template, chart.Gateways().Spec.Template);
         await using LocalPod n0 = Pod("quorate-0", node), n1 = Pod("quorate-1", node), n2 = Pod("quorate-2", node),
             first = Pod("first", gateway), second = Pod("second", gateway);
         await Task.WhenAll(n0.StartAsync(), n1.StartAsync(), n2.StartAsync(), first.StartAsync());

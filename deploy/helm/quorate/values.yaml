@@ -64,6 +64,10 @@ gateways:
   settings: {}
   # A secret with more of them, such as ConnectionStrings__Archive, or Systems__jobs=redis://redis:6379?dormant=1d.
   settingsSecret: ""
+  # The volume of each gateway, for its audit log and history. It must exceed Audit:MaxBytes plus Archive:MaxBytes plus Archive:BufferBytes.
+  storage: 5Gi
+  # Empty: the class that the nodes had when these volumes were created.
+  storageClass: ""
   # A gateway holds a copy of the state: give it as much memory as a node.
   resources:
     requests: { cpu: 250m, memory: 1Gi }
@@ -71,7 +75,7 @@ gateways:
   nodeSelector: {}
   tolerations: []
   priorityClassName: ""
-  # Annotations of the Deployment, and of its pods.
+  # Annotations of the StatefulSet, and of its pods.
   annotations: {}
   podAnnotations: {}
   # More volumes and their mounts, such as the files for ca=, cert= and key= in a connection string.

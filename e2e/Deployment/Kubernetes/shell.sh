@@ -20,8 +20,8 @@ port_of() { cat "$cluster/ports/$1:$2"; }
 # `exec` can only read a file of a ready gateway, and `port-forward` prints the address instead of forwarding to it.
 kubectl() {
   case " $* " in
-    *" exec deploy/"*" -- cat "*) cat "$cluster/pods/$(ready_gateway)${*: -1}" ;;
-    *" port-forward deploy/"*) echo "https://localhost:$(port_of "$(ready_gateway)" 8443)" ;;
+    *" exec "*"-gateway"*" -- cat "*) cat "$cluster/pods/$(ready_gateway)${*: -1}" ;;
+    *" port-forward "*"-gateway"*) echo "https://localhost:$(port_of "$(ready_gateway)" 8443)" ;;
     *) command kubectl "$@" ;;
   esac
 }
@@ -50,7 +50,8 @@ has_voters() { [ "$(quorate status | grep -cE '(leader|follower) +healthy')" = "
 
 settled() { # number of voters
   kubectl rollout status statefulset/quorate --timeout=3m >/dev/null
-  kubectl rollout status deployment/quorate-gateway --timeout=3m >/dev/null
+  # Earlier charts have a Deployment.
+  kubectl rollout status statefulset,deployment -l app.kubernetes.io/component=gateway --timeout=3m >/dev/null
   eventually has_voters "$1"
 }
 

@@ -36,6 +36,7 @@ What the chart reads from the installed release. `lookup` finds nothing under `h
 {{/* JSON: the values that a rollback must not change. */}}
 {{- define "quorate.fixedValues" -}}
 {{- $values := dict "nodes.storage" .Values.nodes.storage "nodes.storageClass" (.Values.nodes.storageClass | default "") }}
+{{- range $key, $value := include "quorate.gatewayVolume" . | fromJson }}{{ $_ := set $values (print "gateways." $key) $value }}{{ end }}
 {{- set $values "existingSecret" (include "quorate.secret" .) | toJson }}
 {{- end }}
 
@@ -67,16 +68,16 @@ and images would reinstall that credential. Fails while such revisions exist.
 {{/* Fails unless all pods of nodes and gateways run the current template. Takes the root and the value that needs this. */}}
 {{- define "quorate.requireRollout" -}}
 {{- $root := first . }}
-{{- $name := include "quorate.name" $root }}
-{{- range $kind, $workload := dict "StatefulSet" $name "Deployment" (print $name "-gateway") }}
-{{- $live := lookup "apps/v1" $kind $root.Release.Namespace $workload }}
+{{- range $workload := list (include "quorate.name" $root) (include "quorate.gateways" $root) }}
+{{- $live := lookup "apps/v1" "StatefulSet" $root.Release.Namespace $workload }}
+{{- if not $live }}{{ fail (printf "%s: the StatefulSet %s does not exist. First upgrade without %s" (last $) $workload (last $)) }}{{ end }}
 {{- $wanted := dig "spec" "replicas" -1 $live | int }}
 {{- $isDone := eq (dig "status" "observedGeneration" 0 $live | int) (dig "metadata" "generation" -1 $live | int) }}
 {{- range list "replicas" "updatedReplicas" "readyReplicas" }}
 {{- $isDone = and $isDone (eq (dig "status" . 0 $live | int) $wanted) }}
 {{- end }}
 {{- if not $isDone }}
-{{- fail (printf "%s: the previous rollout has not finished. Wait for it: kubectl -n %s rollout status %s/%s" (last $) $root.Release.Namespace (lower $kind) $workload) }}
+{{- fail (printf "%s: the previous rollout has not finished. Wait for it: kubectl -n %s rollout status statefulset/%s" (last $) $root.Release.Namespace $workload) }}
 {{- end }}
 {{- end }}
 {{- end }}

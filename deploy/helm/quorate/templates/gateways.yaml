@@ -1,10 +1,11 @@
 {{- $name := include "quorate.name" . }}
 {{- include "quorate.checkVolumes" (list . "gateways") }}
+{{- $volume := include "quorate.gatewayVolume" . | fromJson }}
 {{- $labels := include "quorate.labels" (list . "gateway") -}}
 apiVersion: apps/v1
-kind: Deployment
+kind: StatefulSet
 metadata:
-  name: {{ $name }}-gateway
+  name: {{ include "quorate.gateways" . }}
   labels: {{ $labels }}
   {{- with .Values.gateways.annotations }}
   annotations: {{ toJson . }}
@@ -13,94 +14,22 @@ spec:
   {{- with .Values.gateways.replicas }}
   replicas: {{ . }}
   {{- end }}
-  strategy: { rollingUpdate: { maxUnavailable: 0 } }
+  serviceName: {{ $name }}
+  # A gateway that is down must not keep the others from starting. Updates still go one by one.
+  podManagementPolicy: Parallel
   selector:
     matchLabels: {{ $labels }}
   template:
-    metadata:
-      labels: {{ include "quorate.podLabels" (list . "gateway" .Values.gateways) }}
-      {{- include "quorate.podAnnotations" (list . .Values.gateways) | nindent 6 }}
-    spec:
-      {{- with include "quorate.serviceAccount" . }}
-      serviceAccountName: {{ quote . }}
-      {{- end }}
-      {{- include "quorate.pod" (list . .Values.gateways) | nindent 6 }}
-      topologySpreadConstraints:
-        - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: {{ $labels }} } }
-      {{- include "quorate.certificate" (list . "--gateways=gateway" .Values.gateways) | nindent 6 }}
-      containers:
-        - name: gateway
-          {{- include "quorate.container" (list . "gateway" .Values.gateways) | nindent 10 }}
-          args:
-            - --urls=https://0.0.0.0:8443
-            - --members={{ include "quorate.peers" . }}
-            - --data=/data/gateway
-            - --Cluster:Tls=/tls/gateway
-            - --Cluster:SecretFile=/secret/secret
-            - --Gateway:Tls=/https
-            - --Gateway:AllowedOrigins={{ include "quorate.origins" . }}
-            {{- with .Values.gateways.publicUrl }}
-            {{- range keys ($.Values.gateways.settings | default dict) }}
-            {{- if has (replace "__" ":" . | lower) (list "alerts:consoleurl" "gateway:pathbase") }}
-            {{- fail (printf "gateways.settings: remove %s, because gateways.publicUrl sets it" .) }}
-            {{- end }}
-            {{- end }}
-            - --Alerts:ConsoleUrl={{ trimSuffix "/" . }}
-            {{- end }}
-            {{- with include "quorate.pathBase" . }}
-            - --Gateway:PathBase={{ . }}
-            {{- end }}
-            {{- /* Older Kubernetes versions restrict the names of variables. Other keys, such as a group /platform/ops, become arguments. */}}
-            {{- $variable := "^[A-Za-z_][A-Za-z0-9_.:-]*$" }}
-            {{- range $key, $value := .Values.gateways.settings }}
-            {{- if contains "=" $key }}{{ fail (printf "gateways.settings: the key %q cannot contain '='" $key) }}{{ end }}
-            {{- if not (regexMatch $variable $key) }}
-            - {{ printf "--%s=%s" (replace "__" ":" $key) (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
-            {{- end }}
-            {{- end }}
-          env:
-            - { name: HOME, value: /tmp }
-            {{- /* Many people can read a pod's log, and a pod's token must end with the pod. gateways.settings can override both. */}}
-            {{- $defaults := dict "Auth__SignInLink" "false" }}
-            {{- if not (include "quorate.hasEarlierImages" .) }}{{ $_ := set $defaults "Auth__AdminTokenTtl" "15m" }}{{ end }}
-            {{- $given := keys (.Values.gateways.settings | default dict) | join "," | replace ":" "__" | lower | splitList "," }}
-            {{- range $key, $value := $defaults }}
-            {{- if not (has (lower $key) $given) }}
-            - { name: {{ $key }}, value: {{ quote $value }} }
-            {{- end }}
-            {{- end }}
-            {{- range $key, $value := .Values.gateways.settings }}
-            {{- if regexMatch $variable $key }}
-            - { name: {{ replace ":" "__" $key | quote }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }} }
-            {{- end }}
-            {{- end }}
-          {{- with .Values.gateways.settingsSecret }}
-          envFrom: [{ secretRef: { name: {{ quote . }} } }]
-          {{- end }}
-          ports: [{ name: https, containerPort: 8443 }]
-          livenessProbe: { httpGet: { path: /healthz/live, port: https, scheme: HTTPS }, timeoutSeconds: 5, failureThreshold: 9 }
-          # Unlike /healthz/ready, this keeps the pod in the service without a quorum, when the console is needed most.
-          readinessProbe: { httpGet: { path: /healthz/serving, port: https, scheme: HTTPS }, timeoutSeconds: 5, periodSeconds: 3 }
-          # It goes on serving until the service has stopped sending callers here.
-          lifecycle: { preStop: { exec: { command: [sleep, "5"] } } }
-          resources: {{ toJson .Values.gateways.resources }}
-          volumeMounts:
-            {{- include "quorate.mounts" . | nindent 12 }}
-            - { name: data, mountPath: /data }
-            - { name: https, mountPath: /https }
-            {{- range .Values.gateways.extraVolumeMounts }}
-            - {{ toJson . }}
-            {{- end }}
-      volumes:
-        {{- include "quorate.volumes" . | nindent 8 }}
-        {{- range .Values.gateways.extraVolumes }}
-        - {{ toJson . }}
+    {{- include "quorate.gatewayPod" . | nindent 4 }}
+  # The audit log and the history.
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: {{ $volume.storage }} } }
+        {{- with $volume.storageClass }}
+        storageClassName: {{ quote . }}
         {{- end }}
-        - { name: data, emptyDir: {} }
-        - name: https
-          secret:
-            secretName: {{ include "quorate.secret" . }}
-            items: [{ key: tls.crt, path: tls.crt }, { key: tls.key, path: tls.key }, { key: ca.crt, path: ca.crt }]
 ---
 apiVersion: v1
 kind: Service

@@ -28,14 +28,18 @@
 {{- fail (printf "restarting a node would lose the quorum, because these pods are not ready: %s. Repair them first, or set nodes.updateStrategy=OnDelete." (join ", " $down)) }}
 {{- end }}
 {{- end }}
-{{- range dig "spec" "volumeClaimTemplates" list (lookup "apps/v1" "StatefulSet" $namespace $name) }}
+{{- $wanted := include "quorate.fixedValues" . | fromJson }}
+{{- range $part, $workload := dict "nodes" $name "gateways" (include "quorate.gateways" .) }}
+{{- range dig "spec" "volumeClaimTemplates" list (lookup "apps/v1" "StatefulSet" $namespace $workload) }}
+{{- $key := print $part ".storage" }}
 {{- $size := .spec.resources.requests.storage }}
 {{- $class := .spec.storageClassName | default "" }}
 {{- /* The API server writes 1024Mi as 1Gi. The recorded value has the user's spelling. */}}
-{{- $isSameSize := has $.Values.nodes.storage (list $size (get $installed.state "nodes.storage")) }}
-{{- if or (not $isSameSize) (ne $class ($.Values.nodes.storageClass | default "")) }}
-{{- $how := printf "Enlarge the volumes, then run `kubectl -n %s delete statefulset %s --cascade=orphan`, and repeat this command. See docs/operations/kubernetes.md." $namespace $name }}
-{{- fail (printf "nodes.storage and nodes.storageClass are %s and %q, and a StatefulSet cannot change them. %s" $size $class $how) }}
+{{- $isSameSize := has (get $wanted $key) (list $size (get $installed.state $key)) }}
+{{- if or (not $isSameSize) (ne $class (get $wanted (print $key "Class"))) }}
+{{- $how := printf "Enlarge the volumes, then run `kubectl -n %s delete statefulset %s --cascade=orphan`, and repeat this command. See docs/operations/kubernetes.md." $namespace $workload }}
+{{- fail (printf "%s and %sClass are %s and %q, and a StatefulSet cannot change them. %s" $key $key $size $class $how) }}
+{{- end }}
 {{- end }}
 {{- end }}
 # What later upgrades and the pre-rollback hook need to know about this revision.
@@ -45,7 +49,7 @@ metadata:
   name: {{ $name }}-state
   labels: {{ include "quorate.labels" (list . "state") }}
 data:
-  {{- include "quorate.fixedValues" . | fromJson | toYaml | nindent 2 }}
+  {{- toYaml $wanted | nindent 2 }}
   nodes.replicas: {{ int .Values.nodes.replicas | quote }}
   podChecksum: {{ include "quorate.nodeChecksum" . | quote }}
   {{- if not (include "quorate.hasEarlierImages" .) }}
