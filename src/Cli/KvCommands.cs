@@ -70,7 +70,7 @@ internal static class KvCommands
             }
 
             var payload = message.Payload.Deserialize(ClientJson.Of<KvWatchPayload>())!;
-            foreach (var key in message.Kind == LiveKinds.Snapshot && payload.Total > payload.Items.Count ? await KeysAsync(call) : payload.Items)
+            foreach (var key in payload.Items)
             {
                 call.PrintRow(key, key.Revision, "is", key.Key, Shown(key));
             }

@@ -9,7 +9,7 @@ from urllib.parse import quote
 from . import api
 from .blobs import Blobs
 from .clock import monotonic
-from .connection import OutageLog, QuorateError, log, segment
+from .connection import OutageLog, QuorateError, log, segment, with_query
 from .contenders import BlockedLoopError, Contender, contend
 from .deferred import finish_work, is_deferred_function, is_deferred_result
 from .documents import Documents
@@ -22,6 +22,7 @@ from .values import check_value
 from .waiting import interruptible
 from .workflows import Workflows
 
+KEYS_PER_PAGE = 1000
 NOT_ASYNC = "The handler must not be async or a generator: its messages would be acked before it has run."
 
 
@@ -34,7 +35,7 @@ class _WatchFields(NamedTuple):
 
 
 class WatchEvent(_WatchFields):
-    """A snapshot's `items`, of `total`, replace all that was known; any other event has `changes`."""
+    """A snapshot's `items` replace all that was known; any other event has `changes`."""
 
     #: Identifies the version and its cluster. It is not a field, because programs unpack the five fields.
     position: str = ""
@@ -173,6 +174,7 @@ class Quorate(Documents, Blobs, Locks, Workflows):
     def watch(self, prefix: str, *, after: int | str | None = None) -> Iterator[WatchEvent]:
         """The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`."""
         position = None if after is None else str(after)
+        newer: dict[str, int] = {}  # The listed keys that were ahead of their snapshot. They must not go back in time.
         message: api.LiveMessage
         for message in self._stream(f"kv:watch?prefix={quote(prefix)}", lambda: resume_headers(position)):
             if message["kind"] == "missed":  # A snapshot follows.
@@ -180,10 +182,31 @@ class Quorate(Documents, Blobs, Locks, Workflows):
             cluster = message.get("cluster")
             position = str(message["version"]) if cluster is None else f"{message['version']}@{cluster}"
             payload: api.KvWatchPayload = message["payload"]
-            event = WatchEvent(message["kind"] == "snapshot", message["version"], payload["items"], payload["total"], payload["changes"])
+            is_snapshot = message["kind"] == "snapshot"
+            items = payload["items"]
+            if is_snapshot:
+                if payload["total"] > len(items):
+                    items = items + self._keys_beyond(items, prefix, message["version"])
+                newer = {item["key"]: item["revision"] for item in items if item["revision"] > message["version"]}
+            changes = [change for change in payload["changes"] if change["revision"] > newer.get(change["key"], 0)]
+            event = WatchEvent(is_snapshot, message["version"], items, len(items), changes)
             event.position = position
             if event.snapshot or event.changes:
                 yield event
+
+    def _keys_beyond(self, first_page: list[api.KeyView], prefix: str, version: int) -> list[api.KeyView]:
+        """The rest of a snapshot. A key that was created after its version arrives as a change instead."""
+        report = OutageLog(f"Watching {prefix!r}")
+        sent = {item["key"] for item in first_page}
+        rest: list[api.KeyView] = []
+        cursor = None
+        while True:
+            path = with_query("kv", prefix=prefix, limit=KEYS_PER_PAGE, cursor=cursor)
+            page = self._get(report, path, timeout=self._timeout, retry=math.inf)
+            rest += [item for item in page["items"] if item["key"] not in sent and item["createRevision"] <= version]
+            cursor = page["nextCursor"]
+            if cursor is None:
+                return rest
 
 
 def resume_headers(position: str | None) -> dict[str, str]:

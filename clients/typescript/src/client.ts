@@ -7,11 +7,13 @@ import { hold, holdIfGranted } from "./lease.js";
 import type { Grant, LeaseOptions } from "./locks.js";
 import { fenceOf, identity, isCausedBy, TTL_MS } from "./loops.js";
 import { checkOptions } from "./options.js";
-import { segment } from "./paths.js";
+import { segment, withQuery } from "./paths.js";
 import { reporter } from "./reporting.js";
 import { acquiring, settleAll, settleBeforeRelease } from "./unawaited.js";
 import { textOf } from "./values.js";
 import { Workflows } from "./workflows.js";
+
+const KEYS_PER_PAGE = 1_000;
 
 export interface Term extends Grant {
   /** Headers for writes that may happen only while the term lasts. */
@@ -38,6 +40,11 @@ export interface ConsumeOptions {
 export interface WatchEvent extends api.KvWatchPayload, Pick<api.LiveMessage, "version"> {
   /** Whether `items` replaces all that was known; otherwise there are `changes`. */
   snapshot: boolean;
+}
+
+interface KeyPage {
+  items: api.KeyView[];
+  nextCursor: string | null;
 }
 
 export class Quorate extends Workflows {
@@ -171,9 +178,40 @@ export class Quorate extends Workflows {
   /** The keys with a prefix, then every change of them. `after` is the `position` of an event to resume from, or only its `version`. */
   async *watch(prefix: string, options: LoopOptions & { after?: number | string } = {}): AsyncGenerator<WatchEvent & { position: string }> {
     checkOptions(options);
+    let newer = new Map<string, number>(); // The listed keys that were ahead of their snapshot. They must not go back in time.
     for await (const message of this.stream(`kv:watch?prefix=${encodeURIComponent(textOf(prefix, "prefix"))}`, options.after, options)) {
-      const event = { ...(message.payload as api.KvWatchPayload), version: message.version, position: positionOf(message), snapshot: message.kind === "snapshot" };
-      if (event.snapshot || event.changes.length > 0) yield event;
+      const { version } = message;
+      const payload = message.payload as api.KvWatchPayload;
+      const snapshot = message.kind === "snapshot";
+      let { items } = payload;
+      if (snapshot) {
+        if (payload.total > items.length) items = items.concat(await this.#keysBeyond(items, prefix, version, options));
+        if (options.signal?.aborted) return;
+        newer = new Map(items.filter(item => item.revision > version).map(item => [item.key, item.revision]));
+      }
+      const changes = payload.changes.filter(change => change.revision > (newer.get(change.key) ?? 0));
+      if (!snapshot && changes.length === 0) continue;
+      yield { items, total: items.length, changes, version, position: positionOf(message), snapshot };
     }
+  }
+
+  /** The rest of a snapshot. A key that was created after its version arrives as a change instead. */
+  async #keysBeyond(firstPage: api.KeyView[], prefix: string, version: number, options: LoopOptions) {
+    const { signal, onError = this.onError } = options;
+    const report = reporter(`Watching '${prefix}'`, onError);
+    const sent = new Set(firstPage.map(item => item.key));
+    const rest: api.KeyView[] = [];
+    let cursor: string | null = null;
+    try {
+      do {
+        const path = withQuery("kv", { prefix, limit: KEYS_PER_PAGE, cursor });
+        const page: KeyPage = await this.sendInLoop(report, "GET", path, undefined, { signal, retryMs: Infinity });
+        rest.push(...page.items.filter(item => !sent.has(item.key) && item.createRevision <= version));
+        cursor = page.nextCursor;
+      } while (cursor !== null);
+    } catch (error) {
+      if (!signal?.aborted) throw error; // A stopped watch ends without an error.
+    }
+    return rest;
   }
 }

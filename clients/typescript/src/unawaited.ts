@@ -7,7 +7,7 @@ import { isThenable, tagOf } from "./values.js";
 /** A returned promise may be waiting for the release, so the wait for it has a limit. */
 const LONGEST_HOLD_MS = 30_000;
 
-/** A search of a large result would block the renewals. The members of this many objects are examined. */
+/** A search of a large result would block the renewals. It pauses after the members of this many objects. */
 const MOST_OBJECTS = 10_000;
 
 /** The names that each call of `lock`, `lockAll` or `leader` acquires. */
@@ -49,6 +49,8 @@ export async function settleAll(
 ): Promise<void> {
   const pending: Promise<void>[] = [];
   const values = [result];
+  const unexamined: object[] = [];
+  let examined = 0;
   for (const value of values) {
     if (typeof value !== "object" || value === null || seen.has(value)) continue;
     seen.add(value);
@@ -57,9 +59,17 @@ export async function settleAll(
       pending.push(Promise.resolve(value).then(inner => settleAll(inner, onFailure, search, seen)).catch(onFailure));
     } else if (search.isDiscarded && (isGenerator(value) || tagOf(value) === "Iterator Helper")) {
       onFailure(new TypeError("The result has a lazy iterator, whose work has not run. Iterate over it in the handler."));
-    } else if (seen.size <= MOST_OBJECTS) {
+    } else if (examined < MOST_OBJECTS) {
+      examined++;
       for (const member of contentOf(value, search)) values.push(member);
+    } else if (!search.entersInstances) { // Instances can lead to all objects of the program.
+      unexamined.push(value);
     }
+  }
+  for (let start = 0; start < unexamined.length; start += MOST_OBJECTS) {
+    await pause(0);
+    const members = unexamined.slice(start, start + MOST_OBJECTS).flatMap(value => [...contentOf(value, search)]);
+    pending.push(settleAll(members, onFailure, search, seen).catch(onFailure));
   }
   await Promise.all(pending);
 }

@@ -66,6 +66,21 @@ it("a worker reports the rejection of a promise inside an instance", async () =>
   equal(errors.at(-1).message, "late");
 });
 
+it("a failure at the end of a large result fails the delivery", async () => {
+  const [name, stop] = [randomUUID(), new AbortController()];
+  await client.putQueue(name, { maxDeliveries: 1 });
+  await client.enqueue(name, [{ body: 1 }]);
+  const handle = () => {
+    stop.abort();
+    const work = Promise.reject(new Error("last"));
+    work.catch(() => {});
+    return [...Array.from({ length: 20_000 }, () => ({})), { work }];
+  };
+  const errors = [];
+  await client.consume(name, handle, { signal: stop.signal, finishOnStop: true, onError: error => errors.push(error) });
+  equal(errors.at(-1)?.message, "last");
+});
+
 it("work under a lock may return a generator as its result", async () => {
   function* rows() {
     yield 1;

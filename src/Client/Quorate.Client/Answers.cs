@@ -22,16 +22,29 @@ public static class Answers
 
     /// <summary>The items of all pages of a list.</summary>
     /// <param name="read">Reads the page at a cursor; null: the first.</param>
+    /// <exception cref="QuorateException">In a list of all regions, one did not respond.</exception>
     public static async Task<IReadOnlyList<T>> AllAsync<T>(Func<string?, Task<Page<T>>> read)
     {
-        var page = await read(null);
+        var page = RequireAllRegions(await read(null));
         var items = page.Items.ToList();
         while (page.NextCursor is { } next)
         {
-            page = await read(next);
+            page = RequireAllRegions(await read(next));
             items.AddRange(page.Items);
         }
 
         return items;
+    }
+
+    internal static Page<T> RequireAllRegions<T>(Page<T> page)
+    {
+        if (page.Missing is not [var missing, ..])
+        {
+            return page;
+        }
+
+        var detail = $"The list lacks the items of the region '{missing.Region}'. {missing.Detail}";
+        throw new QuorateException(
+            QuorateException.ProblemOf(503, "A region did not respond", detail, ErrorCodes.RegionUnavailable));
     }
 }

@@ -13,7 +13,10 @@ public sealed partial class QuorateClient
 
     /// <summary>Events that are kept, oldest first.</summary>
     /// <param name="pattern">Of topics; null: all.</param>
-    /// <param name="after">Only events with a higher id.</param>
+    /// <param name="after">
+    /// Only events with a higher id, such as the <see cref="Page{T}.Position"/> of an earlier page.
+    /// </param>
+    /// <exception cref="QuorateException"><c>position_expired</c> if some of them are no longer retained.</exception>
     public Task<Page<BusEventView>> ListEventsAsync(
         string? pattern = null, long? after = null, int? limit = null, string? cursor = null, CancellationToken cancellation = default) =>
         GetAsync<Page<BusEventView>>(

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Web;
 
 namespace Quorate.Client;
 
@@ -9,12 +10,32 @@ public sealed partial class QuorateClient
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(20);
 
     /// <summary>Follows a route of server-sent events, such as <see cref="Routes.WatchKeys"/>: a snapshot, then changes. Once it has begun it outlasts outages, and goes on where it was.</summary>
-    public IAsyncEnumerable<LiveMessage> WatchAsync(string route, CancellationToken cancellation = default) => ReadEventsAsync<LiveMessage, LiveMessage?>(
-        null,
-        (last, message) => message.Kind == LiveKinds.Missed ? last : message,
-        last => WithQuery(route, ("after", Text(last?.Version))),
-        cancellation,
-        last => last?.Cluster);
+    /// <remarks>A snapshot of keys has all keys with the prefix.</remarks>
+    public async IAsyncEnumerable<LiveMessage> WatchAsync(
+        string route, [EnumeratorCancellation] CancellationToken cancellation = default)
+    {
+        var snapshots = new KeySnapshots();
+        var messages = ReadEventsAsync<LiveMessage, LiveMessage?>(
+            null,
+            (last, message) => message.Kind == LiveKinds.Missed ? last : message,
+            last => WithQuery(route, ("after", Text(last?.Version))),
+            cancellation,
+            last => last?.Cluster);
+        await foreach (var message in messages)
+        {
+            yield return await snapshots.CompleteAsync(message, ListPageAsync);
+        }
+
+        Task<Page<KeyView>> ListPageAsync(string prefix, string? cursor)
+        {
+            var region = HttpUtility.ParseQueryString(route.Split('?', 2)[^1])["region"];
+            var client = region is null ? this : In(region);
+            return Outages.OutlastAsync(
+                cancel => client.ListKeysAsync(prefix, Answers.PageSize, cursor, cancellation: cancel),
+                cancellation,
+                ReporterFor($"Watching {route}").Report);
+        }
+    }
 
     /// <summary>Reads server-sent events, and reconnects at the position after the last one.</summary>
     private async IAsyncEnumerable<T> ReadEventsAsync<T, TPosition>(

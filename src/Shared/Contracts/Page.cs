@@ -17,11 +17,18 @@ public sealed record Page<T>(IReadOnlyList<T> Items, string? NextCursor, long? T
     public AuditEnd? End { get; init; }
 
     /// <summary>
-    /// In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the
-    /// other filters. They can reach beyond this page. Absent if none was found.
+    /// In the audit log and in lists from the archive: periods with corrupt or evicted records, which are missing
+    /// whatever the other filters. They can reach beyond this page. Absent if none was found.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TimeGap>? Gaps { get; init; }
+
+    /// <summary>
+    /// In the list of retained events: the id up to which the page has searched, including events that did not match.
+    /// Send it as <c>after</c> to continue later.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Position { get; init; }
 }
 
 /// <summary>What can be shown beside that of other regions.</summary>

@@ -200,6 +200,7 @@ public sealed class CorruptionTests(Databases databases)
             await File.WriteAllTextAsync(acts, (await File.ReadAllTextAsync(acts)).Replace("roles/lost", "\0"));
         });
 
+        (await cluster.Api.GetAsync(Routes.AuditExport)).Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
         foreach (var list in (string[])[Routes.Timeline, Routes.Audit])
         {
             Assert.Equal(1, (await cluster.Api.GetAsync(list)).Ok()["gaps"].GetArrayLength());

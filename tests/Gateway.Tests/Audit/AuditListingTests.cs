@@ -238,8 +238,10 @@ public sealed class AuditListingTests(Databases databases)
         await PutRolesAsync(cluster, "a");
 
         var page = await client.ListAuditAsync(resource: Roles);
-        using var export = await http.GetAsync(Routes.AuditExport);
+        using var export = await http.GetAsync($"{Routes.AuditExport}?partial=true");
 
+        (await cluster.Api.GetAsync(Routes.AuditExport))
+            .Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ArchiveUnavailable);
         Assert.Equal("a", NameOf(Assert.Single(page.Items)));
         Assert.True((await client.ListAuditAsync(resource: "systems/jobs")).End!.IsArchiveUnavailable);
         (await cluster.Api.GetAsync($"{Routes.Audit}?cursor={page.NextCursor}")).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ArchiveUnavailable);

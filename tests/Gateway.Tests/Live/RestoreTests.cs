@@ -63,7 +63,7 @@ public sealed class RestoreTests : IAsyncLifetime
         (await former.Api.PutAsync(Routes.Key("k-gone"), """{"value":1}""")).Ok();
         (await former.Api.PostAsync(Routes.Collections, """{"name":"c"}""")).Ok(HttpStatusCode.Created);
         var position = (await former.Api.GetAsync(Routes.DocumentChanges("c"))).Ok()["position"].GetString();
-        var (id, last) = await FirstEventAsync(former, "&eventIds=cluster");
+        var (id, last) = await FirstEventAsync(former, "");
         var seen = new Dictionary<string, long>();
         foreach (var topic in await ReadAsync(former, null, 1))
         {
@@ -84,8 +84,8 @@ public sealed class RestoreTests : IAsyncLifetime
         (await _cluster.Api.GetAsync($"{Routes.DocumentChanges("c")}?since={position}"))
             .Problem(HttpStatusCode.Gone, ErrorCodes.PositionExpired, "since");
 
-        // A position of 0.4.0 is a version alone.
-        var (plainId, delta) = await FirstEventAsync(_cluster, $"&after={last.Version}");
+        // A version alone, such as the revision of a write, names no cluster.
+        var (plainId, delta) = await FirstEventAsync(_cluster, $"&after={last.Version}&eventIds=version");
         Assert.Equal((LiveKinds.Delta, $"{delta.Version}"), (delta.Kind, plainId));
         Assert.Equal(LiveKinds.Delta, (await FirstEventAsync(_cluster, $"&after={last.Version}", delta.Cluster)).Message.Kind);
     }

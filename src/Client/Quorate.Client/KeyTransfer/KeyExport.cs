@@ -22,6 +22,7 @@ internal sealed record KeyExport(long Exported, long SessionKeys)
         do
         {
             var page = await client.ListKeysAsync(prefix, Answers.PageSize, cursor, cancellation: stop);
+            Answers.RequireAllRegions(page);
             (total, cursor) = (total ?? page.Total, page.NextCursor);
             foreach (var chunk in page.Items.Chunk(ParallelReads))
             {

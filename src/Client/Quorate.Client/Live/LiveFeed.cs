@@ -34,9 +34,10 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
         var versions = new Dictionary<string, long>(resumeFrom ?? new Dictionary<string, long>());
+        var snapshots = new KeySnapshots();
         for (var attempt = 0; ; attempt++)
         {
-            await using var messages = Stream(topics, versions, cancellation).GetAsyncEnumerator(cancellation);
+            await using var messages = Stream(topics, versions, snapshots, cancellation).GetAsyncEnumerator(cancellation);
             while (await TryMoveNextAsync(messages, cancellation))
             {
                 attempt = 0;
@@ -57,22 +58,31 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
     }
 
     private async IAsyncEnumerable<LiveMessage> Stream(
-        string[] topics, Dictionary<string, long> versions, [EnumeratorCancellation] CancellationToken cancellation)
+        string[] topics, Dictionary<string, long> versions, KeySnapshots snapshots,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using var connection = await ConnectAsync(cancellation);
+        var gateway = options.GatewayUrl();
+        var region = options.Region();
+        await using var connection = await ConnectAsync(gateway, region, cancellation);
         SetStatus(new FeedStatus(FeedState.Connected, time.GetUtcNow()));
         object?[] arguments = [topics, versions.Count == 0 ? null : versions];
         await foreach (var message in connection.StreamAsyncCore<LiveMessage>("Subscribe", arguments, cancellation))
         {
-            yield return message;
+            yield return await snapshots.CompleteAsync(message, ListPageAsync);
+        }
+
+        async Task<Page<KeyView>> ListPageAsync(string prefix, string? cursor)
+        {
+            using var http = new HttpClient(new SocketsHttpHandler { ConnectCallback = Dialer.ConnectAsync });
+            http.BaseAddress = gateway;
+            var client = new QuorateClient(http, options.AccessToken()).In(region);
+            return await client.ListKeysAsync(prefix, Answers.PageSize, cursor, cancellation: cancellation);
         }
     }
 
     /// <summary>A WebSocket without negotiation is a single request, so it needs no session affinity at a proxy.</summary>
-    private async Task<HubConnection> ConnectAsync(CancellationToken cancellation)
+    private async Task<HubConnection> ConnectAsync(Uri gateway, string? region, CancellationToken cancellation)
     {
-        var gateway = options.GatewayUrl();
-        var region = options.Region();
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limited.CancelAfter(options.ConnectTimeout);
         try

@@ -3,6 +3,10 @@ using System.Threading.Channels;
 namespace Quorate.Client;
 
 /// <summary>Events in the order of their publication, each once, until it is disposed. For one reader; the cluster keeps for a while what a slow one has not read.</summary>
+/// <remarks>
+/// If events were lost before the reader came to them, the enumeration throws <see cref="QuorateException"/> with
+/// <c>position_expired</c>, unless <see cref="ContinuesAfterGaps"/> is set.
+/// </remarks>
 public sealed class Subscription<T> : IAsyncEnumerable<T>, IAsyncDisposable
     where T : class
 {
@@ -15,6 +19,9 @@ public sealed class Subscription<T> : IAsyncEnumerable<T>, IAsyncDisposable
 
     /// <summary>How often the reader was so far behind that events were forgotten before it came to them.</summary>
     public int Gaps { get; private set; }
+
+    /// <summary>Whether lost events are only counted in <see cref="Gaps"/>. The newest events then follow.</summary>
+    public bool ContinuesAfterGaps { get; set; }
 
     public IAsyncEnumerator<T> GetAsyncEnumerator(CancellationToken cancellationToken = default) => _items.Reader.ReadAllAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
 
@@ -32,6 +39,17 @@ public sealed class Subscription<T> : IAsyncEnumerable<T>, IAsyncDisposable
         return subscription;
     }
 
+    private void NoteGap(LiveMessage missed)
+    {
+        Gaps++;
+        if (!ContinuesAfterGaps)
+        {
+            var detail = $"Events were missed, because {missed.Payload.GetProperty("reason")}.";
+            var problem = QuorateException.ProblemOf(410, "Events were missed", detail, ErrorCodes.PositionExpired);
+            throw new QuorateException(problem);
+        }
+    }
+
     private async Task FollowAsync(IAsyncEnumerable<LiveMessage> messages, Func<BusEventView, T?> select)
     {
         try
@@ -42,7 +60,7 @@ public sealed class Subscription<T> : IAsyncEnumerable<T>, IAsyncDisposable
                 _begun.TrySetResult();
                 if (message.Kind == LiveKinds.Missed)
                 {
-                    Gaps++;
+                    NoteGap(message);
                     continue;
                 }
 

@@ -65,6 +65,7 @@ public partial class DataTable<TRow>
         var next = _next;
         if (Read is null)
         {
+            RequireNoGaps(_gaps);
             yield return new Page<TRow>([.. (_grid?.FilteredItems ?? _held).Select(row => row.Value)], next, Total ?? (next is null ? Known : null));
         }
 
@@ -78,8 +79,17 @@ public partial class DataTable<TRow>
                 throw new InvalidOperationException(missing);
             }
 
+            RequireNoGaps(page.Gaps ?? []);
             next = page.NextCursor;
             yield return page;
+        }
+    }
+
+    private void RequireNoGaps(IReadOnlyCollection<TimeGap> gaps)
+    {
+        if (gaps.Count > 0)
+        {
+            throw new ExplainedException(Text["Gap.Export"]);
         }
     }
 }

@@ -76,6 +76,7 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
     {
         var (from, to) = (range.From?.ToUnixTimeMilliseconds() ?? 0, range.To?.ToUnixTimeMilliseconds() ?? long.MaxValue);
         var (at, key) = after ?? (range.OldestFirst ? from : to, "");
+        await NoteEvictionAsync(range, cancel);
         List<RecordRow> rows;
         do
         {
@@ -114,6 +115,22 @@ internal sealed class ArchiveStore(ArchiveOptions options, TimeProvider? time = 
         }
 
         return rows;
+    }
+
+    /// <summary>A range without bounds asks only for what the archive retains, so it lacks nothing.</summary>
+    private async Task NoteEvictionAsync(RecordRange range, CancellationToken cancel)
+    {
+        // Audit records are never evicted.
+        if (range.Gaps is null || range.Kind == RecordKinds.Audit || (range.From ?? range.To) is not { } bound)
+        {
+            return;
+        }
+
+        var reach = await ReadAsync((database, limit) => database.ReachAsync(limit), cancel);
+        if (reach.Find(each => each.Data == range.Kind) is { } evicted && bound < evicted.Since)
+        {
+            range.Gaps.Add(range.From ?? DateTimeOffset.UnixEpoch, evicted.Since);
+        }
     }
 
     private ArchiveDatabase Open()

@@ -7,6 +7,8 @@ namespace Quorate.Gateway.History;
 /// <param name="To">In Unix seconds, exclusive.</param>
 internal sealed record CorruptWindow(int Tier, long From, long To)
 {
+    public TimeGap Period => new(DateTimeOffset.FromUnixTimeSeconds(From), DateTimeOffset.FromUnixTimeSeconds(To));
+
     /// <summary>The windows of one metric and tier that the database has skipped so far.</summary>
     public static IEnumerable<CorruptWindow> Of(
         ArchiveDatabase database, string region, string metric, int tier, long from, long to)

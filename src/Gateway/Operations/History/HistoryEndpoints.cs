@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Events;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
@@ -21,6 +22,7 @@ internal static class HistoryEndpoints
         ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no history snapshot for that minute",
         (SnapshotAbsences.ProblemMember, typeof(string)));
     private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, RecordReader.Unavailable];
+    private static readonly ProblemKind[] Exporting = [.. Reading, MissingRecords.Kind];
     private static readonly OrderedDictionary<string, Type> RowTypes = new()
     {
         [RecordKinds.Change] = typeof(EventView),
@@ -55,13 +57,15 @@ internal static class HistoryEndpoints
             .Needs(AccessAreas.Cluster);
         history.MapOperation(HttpMethods.Get, Routes.Archive, GetArchive).NeedsClusterOrSystems();
         history.MapOperation(HttpMethods.Get, Routes.Series, GetSeries, Reading).NeedsClusterOrSystems();
-        history.MapOperation(HttpMethods.Get, Routes.SeriesExport, ExportSeries, Reading).Exports().NeedsClusterOrSystems();
+        history.MapOperation(HttpMethods.Get, Routes.SeriesExport, ExportSeries, Exporting).Exports()
+            .WithMetadata(MissingRecords.PartialDoc).NeedsClusterOrSystems();
         history.MapOperation(HttpMethods.Get, Routes.Changes, ListChanges, Reading);
         history.MapOperation(HttpMethods.Get, Routes.Annotations, ListAnnotations, Reading).NeedsClusterOrSystems();
         history.MapOperation(HttpMethods.Post, Routes.Annotations, Annotate, ApiProblems.InvalidArgument, ApiProblems.Overloaded).Needs(AccessAreas.Events).WithMetadata(new ChangesBesideTheLog());
         history.MapOperation(HttpMethods.Get, Routes.Past, GetPast, [.. Reading, NotArchived])
             .WithMetadata(new ParameterDoc("at", ParameterLocation.Query, "The point in time to view, such as 2026-05-01T12:30:00Z. Default: now."));
-        history.MapOperation(HttpMethods.Get, Routes.ArchiveExport, ExportArchive, Reading).Exports()
+        history.MapOperation(HttpMethods.Get, Routes.ArchiveExport, ExportArchive, Exporting).Exports()
+            .WithMetadata(MissingRecords.PartialDoc)
             .WithMetadata(new ParameterDoc("list", ParameterLocation.Query, $"{ClosedSet.Describe(Exported)}; default `{RecordKinds.Change}`."));
     }
 
@@ -75,13 +79,29 @@ internal static class HistoryEndpoints
     /// </summary>
     private static async Task<Ok<SeriesView>> GetSeries(SeriesQuery query, HttpContext context) => TypedResults.Ok(await query.ReadAsync(context));
 
-    /// <summary>Exports a metric's time series as a file with one data point per row.</summary>
-    private static async Task<IResult> ExportSeries(SeriesQuery query, HttpContext context)
+    /// <summary>Exports all matching time series of a metric as a file with one data point per row.</summary>
+    private static IResult ExportSeries(SeriesQuery query, ArchiveWriter writer, HttpContext context)
     {
-        var rows = from line in (await query.ReadAsync(context)).Lines
-                   from point in line.Points
-                   select new { Series = line.Name, point.At, point.Min, point.Max, point.Mean, point.Last };
-        return Export.Of(context, "series", rows.ToAsyncEnumerable());
+        RequireWritten(query.To, writer, context);
+        var export = new SeriesExport();
+        var rows = export.ReadAsync(query, context).SelectMany(line =>
+            from point in line.Points
+            select new { Series = line.Name, point.At, point.Min, point.Max, point.Mean, point.Last });
+        return Export.Of(context, "series", rows, () => ListGaps.Within(export.Lost, query.From, query.To));
+    }
+
+    /// <summary>The archive can be readable while the gateway cannot write to it.</summary>
+    /// <param name="to">The end of the exported range; null for the present.</param>
+    private static void RequireWritten(DateTimeOffset? to, ArchiveWriter writer, HttpContext context)
+    {
+        if (writer is not { DelayedSince: { } since, Status.MissingSince: not null } || to <= since
+            || MissingRecords.AreAccepted(context))
+        {
+            return;
+        }
+
+        var detail = $"What this gateway recorded since {since:u} is not in the archive yet. {MissingRecords.Advice}";
+        throw new RefusedRequestException(new ProblemResult(RecordReader.Unavailable, detail));
     }
 
     /// <summary>
@@ -147,7 +167,8 @@ internal static class HistoryEndpoints
     /// <summary>
     /// Exports one list from the archive (the history database) for a time range as a file, oldest first. Includes only entries that the caller may read.
     /// </summary>
-    private static IResult ExportArchive(RangeQuery range, ArchiveStore archive, Region region, HttpContext context)
+    private static IResult ExportArchive(
+        RangeQuery range, ArchiveStore archive, ArchiveWriter writer, Region region, HttpContext context)
     {
         var (kind, rights) = (QueryFilters.Word(context, "list", Exported) ?? RecordKinds.Change, context.Rights());
         if (kind == RecordKinds.Audit)
@@ -155,13 +176,25 @@ internal static class HistoryEndpoints
             rights.Require(AccessAreas.Audit, AccessLevels.Read, null);
         }
 
-        var rows = archive.ScanAsync(new(kind, region.Id, range.From, range.To, OldestFirst: true), null, context.RequestAborted).Where(row => kind switch
+        RequireWritten(range.To, writer, context);
+        var gaps = new ListGaps();
+        var eventIds = new EventIdGaps(region.Cluster);
+        var records = new RecordRange(kind, region.Id, range.From, range.To, OldestFirst: true) { Gaps = gaps };
+        var rows = archive.ScanAsync(records, null, context.RequestAborted).Where(row => kind switch
         {
             RecordKinds.Change or RecordKinds.Mark => rights.Sees(row.Read<EventView>()),
-            RecordKinds.Event => rights.Reads(AccessAreas.Events, row.Read<BusEventView>().Topic),
+            RecordKinds.Event => ReadsEvent(row),
             RecordKinds.Alert => rights.Sees(row.Read<AlertView>().Problem),
             _ => true,
         });
-        return Export.Of(context, kind, RowTypes[kind], rows.Select(row => row.Read<JsonElement>()));
+        return Export.Of(
+            context, kind, RowTypes[kind], rows.Select(row => row.Read<JsonElement>()),
+            () => ListGaps.Within(gaps.All.Concat(eventIds.Gaps), range.From, range.To));
+
+        bool ReadsEvent(RecordRow row)
+        {
+            eventIds.Note(row.At, row.Key);
+            return rights.Reads(AccessAreas.Events, row.Read<BusEventView>().Topic);
+        }
     }
 }

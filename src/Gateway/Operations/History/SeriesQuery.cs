@@ -32,6 +32,9 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
     /// <summary>Releases up to 0.7.0 recorded a series for this time after it had reached zero.</summary>
     private const int RecentSeconds = 120;
 
+    /// <summary>Selects the lines in place of the highest peaks. Null for a chart.</summary>
+    public SeriesExport? Export { get; init; }
+
     /// <exception cref="InvalidArgumentException">A parameter is not as <see cref="Describe"/> says.</exception>
     public static ValueTask<SeriesQuery?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
@@ -102,7 +105,8 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
             found.RemoveAll(each => idle.Contains(each.Id));
         }
 
-        var ids = found.OrderByDescending(each => each.Peak).Take(MaxLines).Select(each => each.Id).ToList();
+        var ids = Export?.TakeBatch(found.Select(each => (each.Id, each.Series.Text)))
+            ?? found.OrderByDescending(each => each.Peak).Take(MaxLines).Select(each => each.Id).ToList();
         var shown = known.FindAll(row => ids.Contains(row.Id));
         var points = (await database.PointsAsync(tier, name, region, shown, from, to, cancel))
             .ToLookup(row => row.Series);
@@ -118,6 +122,12 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         foreach (var window in CorruptWindow.Of(database, region, name, tier, from, to))
         {
             gaps.AddRange(window.GapsBetween(points.SelectMany(series => series)));
+            Export?.Lost.Add(window.Period);
+        }
+
+        if (evicted.Find(reach => reach.Data == PointRow.NameOf(tier)) is { } lost)
+        {
+            Export?.Lost.Add(new(From, lost.Since));
         }
 
         var view = new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = CorruptWindow.Merge(gaps) };

@@ -156,7 +156,9 @@ public sealed record QueuesPayload(IReadOnlyList<QueueView> Items, IReadOnlyList
 /// <param name="Total">Number of keys in the cluster.</param>
 public sealed record KvPayload(IReadOnlyList<KeyView> Items, IReadOnlyList<string> Removed, long Total);
 
-/// <param name="Items">The first 1,000 existing keys (snapshot only).</param>
+/// <param name="Items">
+/// The existing keys (snapshot only). The gateway sends the first 1,000, and the client libraries add the others.
+/// </param>
 /// <param name="Total">
 /// The number of keys with the prefix (snapshot only). If it exceeds the length of <paramref name="Items"/>, list the remaining keys separately.
 /// </param>

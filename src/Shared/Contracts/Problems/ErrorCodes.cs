@@ -104,8 +104,8 @@ public static class ErrorCodes
     public const string BlobChanged = "blob_changed";
 
     /// <summary>
-    /// The changes since the position are no longer complete, or it belongs to another cluster. List again without
-    /// <c>since</c>.
+    /// The changes or events since the position are no longer complete, or it belongs to another cluster. List again
+    /// without <c>since</c> or <c>after</c>.
     /// </summary>
     public const string PositionExpired = "position_expired";
 
@@ -230,6 +230,12 @@ public static class ErrorCodes
 
     /// <summary>The archive has no point-in-time view for that minute.</summary>
     public const string NotArchived = "not_archived";
+
+    /// <summary>
+    /// An export or a replay would lack records that are corrupt, were evicted or were never archived. Choose another
+    /// time range, or accept the rest with <c>partial=true</c>.
+    /// </summary>
+    public const string RecordsMissing = "records_missing";
 
     /// <summary>The incident does not exist or has expired, or the caller may read none of its alerts.</summary>
     public const string IncidentNotFound = "incident_not_found";

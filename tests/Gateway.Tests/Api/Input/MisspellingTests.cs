@@ -107,6 +107,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
             // This selects only the form of a stream's event ids.
             "eventIds",
 
+            // This only lets an export or a replay omit lost records.
+            "partial",
+
             // These only shorten the lists within a lock or election.
             "maxWaiters", "maxHolders",
 

@@ -17,6 +17,9 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     /// <summary>Items in a snapshot.</summary>
     private const int MaxItems = 1000;
 
+    /// <summary>Each message counts the items of a part. This exceeds a snapshot, so a cut one never looks whole.</summary>
+    private const int MaxCounted = 10 * MaxItems;
+
     private static readonly string[] Whole = [""];
 
     private readonly ChangedNames _changes = new(History);
@@ -92,7 +95,7 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     protected virtual TView FirstViewOf(TItem item, ClusterState state) => ViewOf(item, state);
 
     /// <param name="gone">Names that do not exist any more.</param>
-    /// <param name="total">How many there are for who gets a part, as far as a snapshot shows them; null: all.</param>
+    /// <param name="total">How many there are for who gets a part, up to <see cref="MaxCounted"/>; null: all.</param>
     protected abstract object Payload(IReadOnlyList<TView> items, IReadOnlyList<string> gone, long? total, ClusterState state);
 
     /// <summary>As a subscriber with limits receives an item, in snapshots and deltas.</summary>
@@ -106,7 +109,8 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
 
     private IEnumerable<TItem> Shown(ClusterState state, string[] prefixes) => prefixes.SelectMany(prefix => All(state, prefix)).Take(MaxItems);
 
-    private long? Total(ClusterState state, string[] prefixes) => prefixes == Whole ? null : Shown(state, prefixes).Count();
+    private long? Total(ClusterState state, string[] prefixes) =>
+        prefixes == Whole ? null : prefixes.SelectMany(prefix => All(state, prefix)).Take(MaxCounted).Count();
 
     private object Some(ClusterState state, string[] keys, string[] prefixes, ListLimits limits)
     {

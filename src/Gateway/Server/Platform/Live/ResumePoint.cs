@@ -11,14 +11,14 @@ namespace Quorate.Gateway.Live;
 /// <param name="Version">Null if the client begins.</param>
 /// <param name="Cluster">Null if the client sent only a version.</param>
 /// <param name="HasClusterInIds">
-/// Whether event ids have the form <c>version@cluster</c>. It is opt-in, because clients parse ids as numbers.
+/// Whether event ids have the form <c>version@cluster</c>. A version alone could be resumed in another cluster.
 /// </param>
 internal sealed record ResumePoint(long? Version, long? Cluster, bool HasClusterInIds) : IBindable<ResumePoint>
 {
     private const string Header = "Last-Event-ID";
     private const string Field = "after";
     private const string IdsField = "eventIds";
-    private const string WithCluster = "cluster";
+    private const string VersionAlone = "version";
     private const char Separator = '@';
 
     /// <exception cref="InvalidArgumentException">It is no id of an event.</exception>
@@ -31,16 +31,16 @@ internal sealed record ResumePoint(long? Version, long? Cluster, bool HasCluster
         var parts = id.Split(Separator, 2);
         long? version = id.Length > 0 ? Read(field, parts[0], id) : null;
         long? cluster = parts.Length > 1 ? Read(field, parts[1], id) : ReadCluster(request);
-        var hasClusterInIds = QueryFilters.Word(context, IdsField, ["version", WithCluster]) == WithCluster;
+        var hasClusterInIds = QueryFilters.Word(context, IdsField, [VersionAlone, "cluster"]) != VersionAlone;
         return ValueTask.FromResult<ResumePoint?>(new ResumePoint(version, cluster, hasClusterInIds));
     }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
         yield return new ParameterDoc(Field, ParameterLocation.Query,
-            "The id of the last event received, to resume after it. Omit it to start with the current state.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+            "The id of the last event received, to resume after it. Omit it to start with the current state.");
         yield return new ParameterDoc(Header, ParameterLocation.Header,
-            "The id of the last event received, as browsers send it when reconnecting. Overrides `after`.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+            "The id of the last event received, as browsers send it when reconnecting. Overrides `after`.");
         yield return new ParameterDoc(Headers.LastEventCluster, ParameterLocation.Header,
             "The `cluster` of the last event received. If the cluster was replaced since, the watch sends `missed` and a snapshot.")
         {
@@ -48,7 +48,8 @@ internal sealed record ResumePoint(long? Version, long? Cluster, bool HasCluster
             Minimum = 0,
         };
         yield return new ParameterDoc(IdsField, ParameterLocation.Query,
-            "`version` (default), or `cluster` for event ids of the form `version@cluster`, which `after` and `Last-Event-ID` also accept.");
+            "The form of event ids: `cluster` (default) for `version@cluster`, or `version`. "
+            + "A watch that resumes from a version alone cannot detect that the cluster was replaced.");
     }
 
     /// <summary>The position in the form of the hub's <c>resumeFrom</c>.</summary>

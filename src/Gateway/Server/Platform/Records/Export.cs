@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
@@ -7,6 +8,9 @@ namespace Quorate.Gateway.Records;
 /// <summary>Rows as a file: lines of JSON, or CSV with a column for each member of the rows' type.</summary>
 internal static class Export
 {
+    /// <summary>Rows are sent in parts of this size, so an export that fails within the first gets an error response.</summary>
+    private const int PartChars = 1 << 20;
+
     private static readonly string[] Formats = ["jsonl", "csv"];
     private static readonly JsonSerializerOptions Metadata = ContractJson.Configure(new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver() });
 
@@ -14,31 +18,67 @@ internal static class Export
         .WithMetadata(new ParameterDoc("format", ParameterLocation.Query, $"{ClosedSet.Describe(Formats)}; default `jsonl`."))
         .Produces<Stream>(StatusCodes.Status200OK, "application/jsonl", "text/csv");
 
-    public static IResult Of<T>(HttpContext context, string name, IAsyncEnumerable<T> rows) =>
-        Of(context, name, typeof(T), rows.Select(row => JsonSerializer.SerializeToElement(row, ApiJson.Options)));
+    public static IResult Of<T>(
+        HttpContext context, string name, IAsyncEnumerable<T> rows, Func<IReadOnlyList<TimeGap>?>? findGaps = null) =>
+        Of(context, name, typeof(T), rows.Select(row => JsonSerializer.SerializeToElement(row, ApiJson.Options)), findGaps);
 
     /// <param name="type">What the rows were serialized from. A single row may omit members.</param>
+    /// <param name="findGaps">The periods of the rows that the source has lacked so far.</param>
     /// <exception cref="InvalidArgumentException">The request names no format that there is.</exception>
-    public static IResult Of(HttpContext context, string name, Type type, IAsyncEnumerable<JsonElement> rows)
+    public static IResult Of(
+        HttpContext context, string name, Type type, IAsyncEnumerable<JsonElement> rows,
+        Func<IReadOnlyList<TimeGap>?>? findGaps = null)
     {
         var format = QueryFilters.Word(context, "format", Formats) ?? Formats[0];
+        var columns = format == "csv" ? ColumnsOf(type, context.RequestServices.GetService<IConsortium>() is not null) : null;
+        if (findGaps is not null && MissingRecords.AreAccepted(context))
+        {
+            findGaps = null;
+        }
+
         return TypedResults.Stream(
             async _ =>
             {
-                // The header waits for the first row: a source that cannot be read must still get an error response.
-                var columns = format == "csv" ? ColumnsOf(type, context.RequestServices.GetService<IConsortium>() is not null) : null;
-                var header = columns is null ? "" : string.Join(',', columns) + "\n";
-                await foreach (var row in rows)
+                try
                 {
-                    var line = columns is null ? row.GetRawText() : string.Join(',', columns.Select(column => Cell(row, column)));
-                    await context.Response.WriteAsync(header + line + "\n");
-                    header = "";
+                    await WriteAsync(context.Response, columns, rows, findGaps);
                 }
-
-                await context.Response.WriteAsync(header);
+                catch (RefusedRequestException failure) when (context.Response.HasStarted)
+                {
+                    // The status was sent. The exception breaks the transfer, and the last line gives the reason.
+                    var error = new { Error = failure.Problem.Kind.Code, failure.Problem.Detail };
+                    await context.Response.WriteAsync(JsonSerializer.Serialize(error, ApiJson.Options) + "\n");
+                    throw;
+                }
             },
             format == "csv" ? "text/csv" : "application/jsonl",
             $"quorate-{name}.{format}");
+    }
+
+    /// <param name="columns">Null for JSON lines.</param>
+    private static async Task WriteAsync(
+        HttpResponse response, string[]? columns, IAsyncEnumerable<JsonElement> rows,
+        Func<IReadOnlyList<TimeGap>?>? findGaps)
+    {
+        var part = new StringBuilder(columns is null ? "" : string.Join(',', columns) + "\n");
+        await foreach (var row in rows)
+        {
+            var line = columns is null ? row.GetRawText() : string.Join(',', columns.Select(column => Cell(row, column)));
+            part.Append(line).Append('\n');
+            if (part.Length >= PartChars)
+            {
+                await SendAsync();
+            }
+        }
+
+        await SendAsync();
+
+        async Task SendAsync()
+        {
+            MissingRecords.RequireNone(findGaps?.Invoke());
+            await response.WriteAsync(part.ToString());
+            part.Clear();
+        }
     }
 
     /// <summary>Outside Byzantine mode, the audit log keeps its released columns: a program may load them into a table.</summary>

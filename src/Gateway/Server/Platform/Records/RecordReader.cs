@@ -3,7 +3,7 @@ namespace Quorate.Gateway.Records;
 /// <summary>Which records are read; times that are null leave that end open.</summary>
 internal sealed record RecordRange(string Kind, string Region, DateTimeOffset? From, DateTimeOffset? To, bool OldestFirst = false)
 {
-    /// <summary>Receives the times of the corrupt records that a scan skips.</summary>
+    /// <summary>Receives the periods of the corrupt records that a scan skips, and of evicted ones.</summary>
     public ListGaps? Gaps { get; init; }
 }
 
@@ -17,15 +17,29 @@ internal abstract class RecordReader
 
     public abstract bool IsEnabled { get; }
 
+    /// <summary>The time and the key of the last record before a page; null for the first page.</summary>
+    public static (long At, string Key)? PositionOf(PageQuery page)
+    {
+        if (page.AfterName is not { } position)
+        {
+            return null;
+        }
+
+        if (position.Split(' ') is [var at, var key] && long.TryParse(at, CultureInfo.InvariantCulture, out var time))
+        {
+            return (time, key);
+        }
+
+        throw Cursor.Invalid();
+    }
+
     /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
     public abstract IAsyncEnumerable<RecordRow> ScanAsync(RecordRange range, (long At, string Key)? after, CancellationToken cancel);
 
     /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
     public async Task<Page<T>> PageAsync<T>(RecordRange range, PageQuery page, Func<T, bool> matches, CancellationToken cancel)
     {
-        (long, string)? after = page.AfterName is not { } position ? null
-            : position.Split(' ') is [var at, var key] && long.TryParse(at, CultureInfo.InvariantCulture, out var time) ? (time, key)
-            : throw Cursor.Invalid();
+        var after = PositionOf(page);
         var (items, scanned, last) = (new List<T>(), 0, "");
         var gaps = new ListGaps();
         string? next = null;

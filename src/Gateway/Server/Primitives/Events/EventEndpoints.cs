@@ -17,7 +17,8 @@ internal static class EventEndpoints
         var events = routes.MapGroup("")
             .WithTag("Events", "A publish-subscribe event bus with topic patterns, routing rules and replay.")
             .Needs(AccessAreas.Events);
-        events.MapQuery(Routes.Events, ListEvents, RecordReader.Unavailable).NeedsPartOf(AccessAreas.Events);
+        events.MapQuery(Routes.Events, ListEvents, RecordReader.Unavailable, ApiProblems.PositionExpired, MissingRecords.Kind)
+            .WithMetadata(MissingRecords.PartialDoc).NeedsPartOf(AccessAreas.Events);
         events.MapCommand(HttpMethods.Post, Routes.Events + "/{topic}", PublishEvent, ApiProblems.InsufficientFunds)
             .AcceptsBack(typeof(BusEventView));
         events.MapQuery(Routes.EventStatistics, GetEventStatistics).NeedsPartOf(AccessAreas.Events);
@@ -31,13 +32,24 @@ internal static class EventEndpoints
     private static Query<Page<BusEventView>> ListEvents(
         PageQuery page, EventQuery query, RangeQuery range, RecordReader archive, Region region, HttpContext context)
     {
-        var rights = context.Rights();
-        return range.IsGiven
-            ? new(async (_, cancel) => TypedResults.Ok(await archive.PageAsync<BusEventView>(
-                new(RecordKinds.Event, region.Id, range.From, range.To, OldestFirst: true), page, item => item.Id > query.After && Matches(item.Topic), cancel)))
-            : Query.ByNumber(page, (state, after) => state.Events.After(Math.Max(query.After, after ?? 0)).Where(item => Matches(item.Topic)), (item, _) => EventViews.Of(item), item => item.Sequence);
+        var replay = new EventReplay(query, page, context.Rights());
+        var acceptsGaps = MissingRecords.AreAccepted(context);
+        if (!range.IsGiven)
+        {
+            return new(replay.ReadRetainedAsync);
+        }
 
-        bool Matches(string topic) => TopicPattern.Matches(query.Pattern, topic) && rights.Reads(AccessAreas.Events, topic);
+        return new(async (cluster, cancel) =>
+        {
+            var records = new RecordRange(RecordKinds.Event, region.Id, range.From, range.To, OldestFirst: true);
+            var found = await replay.ReadArchivedAsync(archive, records, cluster, cancel);
+            if (!acceptsGaps)
+            {
+                MissingRecords.RequireNone(found.Gaps);
+            }
+
+            return TypedResults.Ok(found);
+        });
     }
 
     /// <summary>

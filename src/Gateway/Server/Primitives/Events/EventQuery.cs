@@ -5,11 +5,12 @@ using Quorate.Gateway.Api.OpenApi;
 namespace Quorate.Gateway.Events;
 
 /// <summary>Which kept events are asked for.</summary>
-/// <param name="After">Only events with a higher id.</param>
-internal sealed record EventQuery(string Pattern, long After) : IBindable<EventQuery>
+/// <param name="After">Only events with a higher id. Null starts at the oldest retained event.</param>
+internal sealed record EventQuery(string Pattern, long? After) : IBindable<EventQuery>
 {
+    public const string AfterField = "after";
+
     private const string PatternField = "pattern";
-    private const string AfterField = "after";
     private const string Everything = "#";
 
     /// <exception cref="InvalidArgumentException">The pattern is none, or the id is no number.</exception>
@@ -18,7 +19,7 @@ internal sealed record EventQuery(string Pattern, long After) : IBindable<EventQ
         var pattern = context.Request.Query[PatternField].ToString();
         return ValueTask.FromResult<EventQuery?>(new EventQuery(
             pattern.Length == 0 ? Everything : EventRequests.RequirePattern(PatternField, Names.RequireReference(PatternField, pattern)),
-            QueryFilters.Number(context, AfterField) ?? 0));
+            QueryFilters.Number(context, AfterField)));
     }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
@@ -27,6 +28,7 @@ internal sealed record EventQuery(string Pattern, long After) : IBindable<EventQ
             PatternField, ParameterLocation.Query,
             "Topic filter. `*` matches one segment; a trailing `#` or `**` matches all remaining segments. Default `#`.");
         yield return new ParameterDoc(AfterField, ParameterLocation.Query,
-            "Returns only events with an id greater than this.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+            "Returns all events with a greater id, or fails if some are no longer retained. "
+            + "Omit it to start at the oldest retained event.") { Type = JsonSchemaType.Integer, Minimum = 0 };
     }
 }

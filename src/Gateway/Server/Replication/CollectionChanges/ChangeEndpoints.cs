@@ -24,7 +24,7 @@ internal static class ChangeEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         ProblemKind[] problems =
-            [DocumentProblems.CollectionNotFound, DocumentProblems.PositionExpired, ApiProblems.ClusterUpgrading];
+            [DocumentProblems.CollectionNotFound, ApiProblems.PositionExpired, ApiProblems.ClusterUpgrading];
         var collection = routes.MapGroup(Routes.Collections + "/{collection}").WithTags("Documents").Needs(AccessAreas.Documents);
         collection.MapQuery("/changes", ListDocumentChanges, problems).WithMetadata(SinceDoc, PageQuery.LimitDoc);
         collection.MapQuery("/changes:watch", WatchDocumentChanges, problems).WithMetadata(SinceDoc, LastEventDoc);

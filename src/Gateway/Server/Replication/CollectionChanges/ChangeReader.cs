@@ -103,7 +103,7 @@ internal sealed class ChangeReader(ClusterClient cluster, CollectionWatchers wat
         var cursor = since ?? new ChangeCursor(ChangeCursor.SourceOf(state, name), After: default, ListedAt: index.Head);
         if (WhyExpired(state, name, cursor) is { } reason)
         {
-            return new Reading(null, new ProblemResult(DocumentProblems.PositionExpired, $"{reason} {ListAgain}") { Field = ChangeCursor.Field });
+            return new Reading(null, new ProblemResult(ApiProblems.PositionExpired, $"{reason} {ListAgain}") { Field = ChangeCursor.Field });
         }
 
         return new Reading(PageOf(state, collection, cursor, limit), null);

@@ -15,8 +15,6 @@ internal static class DocumentProblems
     public static readonly ProblemKind RevConflict = new(ErrorCodes.RevConflict, Status409Conflict, "The document does not have the expected revision", ("current", typeof(CurrentDocument)));
     public static readonly ProblemKind ConflictOpen = new(
         ErrorCodes.ConflictOpen, Status409Conflict, "The document has an unresolved conflict", ("conflict", typeof(string)));
-    public static readonly ProblemKind PositionExpired = new(
-        ErrorCodes.PositionExpired, Status410Gone, "The changes since the position are not available");
 
     public static readonly ProblemResult NoCollection = new(
         CollectionNotFound, "There is no collection with this name. Create it with POST /api/v1/collections.");

@@ -66,7 +66,9 @@ internal static class AuditFeature
             .WithTag("Audit", "The tamper-evident log of administrative actions, sign-ins and denied requests.")
             .Needs(AccessAreas.Audit);
         audit.MapOperation(HttpMethods.Get, Routes.Audit, ListAudit, ApiProblems.InvalidArgument, RecordReader.Unavailable);
-        audit.MapOperation(HttpMethods.Get, Routes.AuditExport, ExportAudit, ApiProblems.InvalidArgument, RecordReader.Unavailable).Exports();
+        ProblemKind[] exporting = [ApiProblems.InvalidArgument, RecordReader.Unavailable, MissingRecords.Kind];
+        audit.MapOperation(HttpMethods.Get, Routes.AuditExport, ExportAudit, exporting)
+            .Exports().WithMetadata(MissingRecords.PartialDoc);
         audit.MapOperation(HttpMethods.Get, Routes.AuditVerification, VerifyAudit);
     }
 
@@ -81,7 +83,7 @@ internal static class AuditFeature
 
     /// <summary>
     /// Exports the matching audit log entries, newest first, as JSON Lines or, with <c>format=csv</c>, as CSV. Includes older entries from the archive.
-    /// If the archive is unavailable, an export without <c>from</c> has only this gateway's entries, and a <c>Warning</c> header.
+    /// Fails if the archive is unavailable or an entry is corrupt, unless <c>partial</c> is true.
     /// </summary>
     private static async Task<IResult> ExportAudit(AuditQuery query, HttpContext context)
     {
@@ -91,8 +93,14 @@ internal static class AuditFeature
             context.Response.Headers.Append(HeaderNames.Warning, $"299 - \"{AuditListing.DescribeGap(gap)}\"");
         }
 
-        if (query.From is null && await listing.IsArchiveUnavailableAsync(context.RequestAborted))
+        if (await listing.IsArchiveUnavailableAsync(context.RequestAborted))
         {
+            if (!MissingRecords.AreAccepted(context))
+            {
+                var detail = $"The archive is unavailable, so the export would lack its records. {MissingRecords.Advice}";
+                return new ProblemResult(RecordReader.Unavailable, detail);
+            }
+
             context.Response.Headers.Append(HeaderNames.Warning, "299 - \"The archive is unavailable, so its records are missing.\"");
             return Export.Of(context, RecordKinds.Audit, listing.ReadFiles().ToAsyncEnumerable());
         }
@@ -102,7 +110,7 @@ internal static class AuditFeature
             context.Response.Headers.Append(HeaderNames.Warning, $"299 - \"{warning}\"");
         }
 
-        return Export.Of(context, RecordKinds.Audit, listing.ReadAllAsync(context.RequestAborted));
+        return Export.Of(context, RecordKinds.Audit, listing.ReadAllAsync(context.RequestAborted), listing.FindGaps);
     }
 
     /// <summary>Verifies the integrity of this gateway's audit log files, and reports whether any entry was modified or removed.</summary>

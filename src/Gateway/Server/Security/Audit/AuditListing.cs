@@ -29,8 +29,14 @@ internal sealed class AuditListing(
     public async Task<Page<AuditEntry>> ReadPageAsync(PageQuery page, CancellationToken cancel)
     {
         var found = await ReadEntriesAsync(page, cancel);
+        return found with { Gaps = FindGaps() };
+    }
+
+    /// <summary>The periods of the corrupt records that the reads so far have skipped; null if there are none.</summary>
+    public List<TimeGap>? FindGaps()
+    {
         var inFiles = (recorder?.Logs ?? []).SelectMany(log => log.Gaps());
-        return found with { Gaps = ListGaps.Within(inFiles.Concat(_archiveGaps.All), query.From, query.To) };
+        return ListGaps.Within(inFiles.Concat(_archiveGaps.All), query.From, query.To);
     }
 
     private async Task<Page<AuditEntry>> ReadEntriesAsync(PageQuery page, CancellationToken cancel)

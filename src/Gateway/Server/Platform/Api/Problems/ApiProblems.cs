@@ -28,6 +28,8 @@ internal static class ApiProblems
     public static readonly ProblemKind RevisionMismatch = new(ErrorCodes.RevisionMismatch, Status412PreconditionFailed,
         "The object does not have the expected revision", ("current", typeof(CurrentRevision)));
     public static readonly ProblemKind PayloadTooLarge = new(ErrorCodes.PayloadTooLarge, Status413PayloadTooLarge, "The body is too large");
+    public static readonly ProblemKind PositionExpired = new(
+        ErrorCodes.PositionExpired, StatusCodes.Status410Gone, "The changes since the position are not available");
     public static readonly ProblemKind UnsupportedMediaType = new(
         ErrorCodes.UnsupportedMediaType, Status415UnsupportedMediaType, "The media type or encoding is not supported");
     public static readonly ProblemKind IdempotencyKeyReused = new(ErrorCodes.IdempotencyKeyReused, Status422UnprocessableEntity, "The idempotency key or sequence number was used for another request");

@@ -1,0 +1,120 @@
+using System.Net;
+using System.Text.Json;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Records;
+using Quorate.Gateway.Tests.Hosting;
+
+namespace Quorate.Gateway.Tests.Archive;
+
+/// <summary>An export, or a replay from the archive, is complete or fails. Each test uses another kind of record.</summary>
+public sealed class ExportTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>, IDisposable
+{
+    private const string Region = "local";
+
+    private static readonly DateTimeOffset Start =
+        DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.AddMinutes(-30).ToUnixTimeSeconds());
+
+    private readonly HttpClient _http = new() { BaseAddress = cluster.Address };
+
+    public void Dispose() => _http.Dispose();
+
+    [Fact]
+    public async Task Series_BeyondThoseOfAChart_AreAllExported()
+    {
+        var names = Enumerable.Range(0, 230).Select(number => $"depth{{queue=\"{number:000}\"}}").ToList();
+        await AppendAsync(names.ConvertAll(name => new BatchSeries(Region, name, [Start.ToUnixTimeSeconds()], [1])), []);
+
+        var lines = await LinesAsync($"{Routes.SeriesExport}?query=depth");
+
+        Assert.Equal(names, lines.Select(line => JsonElement.Parse(line).GetProperty("series").GetString()));
+    }
+
+    [Fact]
+    public async Task CorruptRecord_FailsTheExport_AlsoAfterItsFirstPartWasSent()
+    {
+        var rows = Enumerable.Range(0, 600).Select(second => Change(RecordKinds.Change, second)).ToList();
+        rows[590] = rows[590] with { Body = "x" };
+        await AppendAsync([], rows);
+
+        (await cluster.Api.GetAsync($"{Routes.ArchiveExport}?{Range(580, 600)}"))
+            .Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
+        Assert.Equal(599, (await LinesAsync($"{Routes.ArchiveExport}?{Range(0, 600)}&partial=true")).Length);
+        Assert.Equal(590, (await LinesAsync($"{Routes.ArchiveExport}?{Range(0, 590)}")).Length);
+
+        using var broken = new StreamReader(await _http.GetStreamAsync($"{Routes.ArchiveExport}?{Range(0, 600)}"));
+        var last = "";
+        await Assert.ThrowsAnyAsync<IOException>(async () =>
+        {
+            while (await broken.ReadLineAsync() is { } line)
+            {
+                last = line;
+            }
+        });
+        Assert.Equal(ErrorCodes.RecordsMissing, JsonElement.Parse(last).GetProperty("error").GetString());
+    }
+
+    [Fact]
+    public async Task EvictedPeriod_IsAGapInAList_AndFailsAnExport()
+    {
+        await AppendAsync([], [Change(RecordKinds.Mark, 10)]);
+        var since = Start.AddSeconds(10).ToUnixTimeMilliseconds();
+        await TestArchive.SqlAsync(
+            cluster.Service<ArchiveOptions>(), $"INSERT INTO positions VALUES ('reach {RecordKinds.Mark}', {since})");
+        var export = $"{Routes.ArchiveExport}?list={RecordKinds.Mark}";
+
+        var list = (await cluster.Api.GetAsync($"{Routes.Annotations}?{Range(0, 20)}")).Ok();
+
+        Assert.Equal(Start.AddSeconds(10), list["gaps"][0].GetProperty("to").GetDateTimeOffset());
+        (await cluster.Api.GetAsync($"{export}&{Range(0, 20)}")).Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
+        Assert.Single(await LinesAsync($"{export}&{Range(10, 20)}"));
+    }
+
+    [Fact]
+    public async Task Event_ThatTheArchiveLacks_FailsAReplayAndAnExport()
+    {
+        await AppendAsync([], [Event(2), Event(3), Event(5)]);
+        var replay = $"{Routes.Events}?{Range(0, 20)}";
+        var cursor = (await cluster.Api.GetAsync($"{replay}&limit=2")).Ok()["nextCursor"].GetString();
+
+        string[] incomplete =
+        [
+            replay, $"{replay}&cursor={cursor}", $"{Routes.Events}?after=0&to={At(4)}",
+            $"{Routes.ArchiveExport}?list=events&{Range(0, 20)}",
+        ];
+        foreach (var path in incomplete)
+        {
+            (await cluster.Api.GetAsync(path)).Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
+        }
+
+        Assert.Equal(1, (await cluster.Api.GetAsync($"{replay}&after=4")).Ok()["items"].GetArrayLength());
+        Assert.Equal(3, (await cluster.Api.GetAsync($"{replay}&partial=true")).Ok()["items"].GetArrayLength());
+
+        static RecordRow Event(int id)
+        {
+            var item = new BusEventView(id, "order", EventScopes.Cluster, Start.AddSeconds(id), JsonElement.Parse("1"));
+            return RecordRow.Of(RecordKinds.Event, Region, item.At, RecordRow.KeyOf(id), item);
+        }
+    }
+
+    private static string At(int second) => $"{Start.AddSeconds(second).UtcDateTime:O}";
+
+    private static string Range(int from, int to) => $"from={At(from)}&to={At(to)}";
+
+    private static RecordRow Change(string kind, int second)
+    {
+        var change = new EventView(0, Start.AddSeconds(second), "system.annotation", "info", "k", new('m', 4096));
+        return RecordRow.Of(kind, Region, change.At, RecordRow.KeyOf(second), change);
+    }
+
+    private async Task<string[]> LinesAsync(string path) =>
+        (await _http.GetStringAsync(path)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    private Task<long> AppendAsync(List<BatchSeries> series, List<RecordRow> records)
+    {
+        List<ArchiveBatch> batches = [new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), 0, series, records)];
+        return cluster.Service<ArchiveStore>().UseAsync(
+            (database, cancel) => database.AppendAsync($"{Guid.NewGuid():N}", null, _ => batches, cancel),
+            Eventually.Deadline,
+            default);
+    }
+}
