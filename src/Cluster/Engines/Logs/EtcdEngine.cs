@@ -27,7 +27,7 @@ public sealed class EtcdEngine : ILogEngine
 
     public ICommandLog Snapshots { get; }
 
-    /// <summary>Half of the default for <c>--quota-backend-bytes</c>, at which every user of the etcd stops writing.</summary>
+    /// <summary>Half of the default for <c>--quota-backend-bytes</c>, at which etcd rejects all writes.</summary>
     internal long CrowdedBytes { get; init; } = 1L << 30;
 
     public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancel) => _address.Has("unsafe") ? [] :

@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Records;
 /// <summary>Rows as a file: lines of JSON, or CSV with a column for each member of the rows' type.</summary>
 internal static class Export
 {
-    /// <summary>Rows are sent in parts of this size, so an export that fails within the first gets an error response.</summary>
+    /// <summary>Rows are sent in parts of this size, so a failure within the first gets an error response.</summary>
     private const int PartChars = 1 << 20;
 
     private static readonly string[] Formats = ["jsonl", "csv"];

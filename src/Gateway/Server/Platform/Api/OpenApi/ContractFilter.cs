@@ -25,6 +25,11 @@ internal sealed class ContractFilter(ContractComments comments) : ISchemaFilter,
             {
                 record.Properties.Remove("end");
             }
+
+            if (context.Type.Name == typeof(Page<>).Name && context.Type != typeof(Page<BusEventView>))
+            {
+                record.Properties.Remove("position");
+            }
         }
     }
 
