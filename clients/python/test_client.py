@@ -144,16 +144,6 @@ class ClientTests(unittest.TestCase):
         self.assertRaises(KeyboardInterrupt, self.client.consume, self.name, lambda *_: signal.default_int_handler(signal.SIGINT, None), visibility=LONG_TTL)
         self.assertEqual(1, len(wait_until(self.dequeue)))
 
-    def test_snapshot_of_a_watch_has_all_keys(self):
-        keys = [f"{self.name}{number:04}" for number in range(1200)]
-        for some in keys[:600], keys[600:]:
-            direct.request("POST", "txn", {"then": [{"op": "put", "key": key, "value": 0} for key in some]})
-        events = direct.watch(self.name)
-        snapshot = next(events)
-        self.assertEqual((keys, 1200), ([item["key"] for item in snapshot.items], snapshot.total))
-        direct.delete(keys[-1])
-        self.assertEqual([keys[-1]], [change["key"] for change in next(events).changes])
-
     def test_watch_goes_on_where_it_was_cut(self):
         events, seen = self.client.watch(self.name), []
         self.assertTrue(next(events).snapshot)

@@ -91,12 +91,12 @@ class DefaultTests(GatewayTest):
         self.client.enqueue(self.name, [{"body": 1}] * 1000)
         self.assertEqual(1000, self.queue()["ready"])
 
-    def test_snapshot_counts_the_keys_that_it_omits_and_a_later_watch_continues_from_it(self):
+    def test_snapshot_has_more_keys_than_one_page_and_a_later_watch_continues_from_it(self):
         keys = [f"{self.name}/{number:04}" for number in range(1001)]
         for start in range(0, len(keys), 100):
             self.client.request("POST", "batch", {"operations": [{"op": "put", "key": key, "value": 1} for key in keys[start:start + 100]]})
         snapshot = next(self.client.watch(self.name))
-        self.assertEqual((keys[:1000], 1001), ([item["key"] for item in snapshot.items], snapshot.total))
+        self.assertEqual((keys, 1001), ([item["key"] for item in snapshot.items], snapshot.total))
 
         large = "ü" * 300_000
         self.client.put(keys[1000], large)

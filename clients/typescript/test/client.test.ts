@@ -126,20 +126,6 @@ describe("against the gateway at QUORATE_URL", { concurrency: true }, () => {
     deepEqual(await dequeue(name), [1]);
   });
 
-  it("the snapshot of a watch has all keys", async () => {
-    const prefix = fresh();
-    const keys = Array.from({ length: 1_200 }, (_, number) => prefix + `${number}`.padStart(4, "0"));
-    for (const some of [keys.slice(0, 600), keys.slice(600)]) {
-      await direct.request("POST", "txn", { then: some.map(key => ({ op: "put", key, value: 0 })) });
-    }
-    const seen: string[][] = [];
-    for await (const { items, changes } of direct.watch(prefix)) {
-      if (seen.push([...items, ...changes].map(each => each.key)) === 2) break;
-      await direct.delete(keys[1_199]);
-    }
-    deepEqual(seen, [keys, [keys[1_199]]]);
-  });
-
   it("a watch goes on where it was cut", async () => {
     const { line, client, name } = await through({ spare: true });
     const seen: string[] = [];

@@ -98,14 +98,14 @@ it("a batch that is too large enqueues nothing", async () => {
   equal((await client.request("GET", `queues/${name}`)).ready, 1000);
 });
 
-it("a snapshot counts the keys that it omits, and a later watch continues from it", async () => {
+it("a snapshot has more keys than one page, and a later watch continues from it", async () => {
   const name = randomUUID();
   const keys = Array.from({ length: 1001 }, (_, number) => `${name}/${1000 + number}`);
   for (let start = 0; start < keys.length; start += 100) {
     await client.request("POST", "batch", { operations: keys.slice(start, start + 100).map(key => ({ op: "put", key, value: 1 })) });
   }
   const { items, total, version } = await firstEvent(name);
-  deepEqual([items.map(item => item.key), total], [keys.slice(0, 1000), 1001]);
+  deepEqual([items.map(item => item.key), total], [keys, 1001]);
 
   const large = "ü".repeat(300_000);
   await client.put(keys[1000], large);
