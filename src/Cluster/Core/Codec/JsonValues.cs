@@ -14,6 +14,9 @@ public static class JsonValues
     public static bool Equal(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
         left.SequenceEqual(right) || WriteCanonical(new ByteWriter(), left).WrittenSpan.SequenceEqual(WriteCanonical(new ByteWriter(), right).WrittenSpan);
 
+    /// <summary>Bytes that are the same for two texts if and only if the texts have the same value.</summary>
+    public static byte[] Canonical(ReadOnlySpan<byte> json) => WriteCanonical(new ByteWriter(), json).ToArray();
+
     /// <summary>Writes bytes that are the same for two texts if and only if the texts have the same value.</summary>
     internal static ByteWriter WriteCanonical(ByteWriter writer, ReadOnlySpan<byte> json)
     {

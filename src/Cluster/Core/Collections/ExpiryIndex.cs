@@ -26,6 +26,9 @@ public sealed class ExpiryIndex<TKey>(IComparer<TKey> comparer)
         }
     }
 
+    /// <summary>When this many items will be due. There must be as many.</summary>
+    public LeaseTime DueOfFirst(int count) => _items.ElementAt(count - 1).Due;
+
     /// <summary>Takes out one item that is due.</summary>
     public bool TryTakeDue(LeaseTime now, out TKey key)
     {

@@ -15,7 +15,7 @@ public sealed partial class ClusterState
     /// <summary>Everything that gives way keeps at least this part of the quota, until nothing else is left to make room.</summary>
     private const int LeastPart = 32;
 
-    /// <summary>Answers to requests that may come again keep more: what is forgotten would be done twice.</summary>
+    /// <summary>Answers to requests that may come again keep more: a retry without its answer is refused.</summary>
     private const int LeastAnswers = 8;
 
     /// <summary>Locks, elections and sessions have this part of the quota to themselves: they end by themselves, and others coordinate by them.</summary>
@@ -126,7 +126,8 @@ public sealed partial class ClusterState
             var least = Quota.Bytes / LeastPart;
             GiveWay(Quota.GiveWayAt, least, context);
             Events.Shorten(Math.Max(Events.Bytes - Beyond(Quota.GiveWayAt), least));
-            Retries.Shorten(Math.Max(Retries.Bytes - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers));
+            var resultBytes = Math.Max(Retries.Bytes - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers);
+            Retries.Shorten(resultBytes, context.Lease, context.Format);
             if (Formats.Version >= FormatTable.ForgetsAnswers)
             {
                 Sessions.Shorten(Math.Max(Sessions.Size - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers));

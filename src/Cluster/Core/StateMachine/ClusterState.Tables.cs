@@ -48,6 +48,7 @@ public sealed partial class ClusterState
         Grants = new GrantTable(Elections);
         Locks.NewestTermToken = name => Elections.Get(name)?.NewestToken ?? 0;
         Elections.NewestLockToken = name => Locks.Get(name)?.NewestToken ?? 0;
+        Ledger.Journal.OnEvictedEarly = transfer => Ledger.MarkEvicted(transfer, Formats.Version);
         Workflows = new WorkflowTable(Approvals);
         Consortium = new ConsortiumTable(this);
         ClusterLinks = new ClusterLinkTable(this);

@@ -133,7 +133,7 @@ public sealed partial class ClusterState
     {
         var fingerprint = FingerprintOf(envelope, CommandCodec.Body(envelope.Command));
         var kept = (envelope.Session is { } number ? Sessions.Repeated(number, fingerprint) : null)
-            ?? (envelope.IdempotencyKey is { } key ? Retries.Refuse(key, fingerprint) : null);
+            ?? (envelope.IdempotencyKey is { } key ? Retries.Refuse(key, fingerprint, out _) : null);
         return kept is null ? null : AsOfNow(envelope.Command, kept);
     }
 
@@ -191,52 +191,6 @@ public sealed partial class ClusterState
         }
 
         return ApplyOnce(envelope, body, audit, context with { Reason = envelope.Reason });
-    }
-
-    private CommandResult ApplyOnce(CommandEnvelope envelope, ReadOnlyMemory<byte> body, ReadOnlyMemory<byte> audit, in ApplyContext context)
-    {
-        var fingerprint = FingerprintOf(envelope, body);
-        if (envelope.Session is { } number && Sessions.Refuse(number, fingerprint) is { } answered)
-        {
-            return GiveAgain(envelope, answered, Sessions.Reply(number)?.Index);
-        }
-
-        if (envelope.IdempotencyKey is { } key && Retries.Refuse(key, fingerprint) is { } repeated)
-        {
-            return GiveAgain(envelope, repeated, Retries.Get(key)?.Index);
-        }
-
-        var result = (envelope.Session is null ? null : NoRoomToRemember(envelope.Command, context)) ?? ApplyAudited(envelope, audit, context);
-        if (result.IsTransient)
-        {
-            return result;
-        }
-
-        var kept = Signer is null ? result : BindToMotion(envelope.Command, result);
-        if (envelope.Session is { } applied)
-        {
-            var write = new NumberedWrite(fingerprint, envelope.Command.CanBeWithdrawn ? envelope.Command : null);
-            var hasRoom = Signer is null ? HasRoomForAnswers : Consortium.Gate.HasRoomFor(result, Signer);
-            Sessions.Remember(applied, kept, Formats.Version >= FormatTable.KeepsWrites ? write : null, hasRoom, context);
-        }
-
-        if (envelope.IdempotencyKey is { } remembered)
-        {
-            Retries.Remember(remembered, fingerprint, kept, context);
-        }
-
-        return result;
-    }
-
-    private ReadOnlyMemory<byte> FingerprintOf(CommandEnvelope envelope, ReadOnlyMemory<byte> body)
-    {
-        // A result that was kept before the format was raised has the fingerprint of the exact bytes.
-        var isExact = Formats.Version < FormatTable.ComparesJsonByValue
-            || (envelope.Session is { } number && IsOfBody(Sessions.Reply(number)?.Write?.Fingerprint))
-            || (envelope.IdempotencyKey is { } key && IsOfBody(Retries.Get(key)?.Fingerprint));
-        return RetryTable.Fingerprint(isExact ? body : CommandCodec.Body(RequestOf(envelope.Command), isCanonical: true));
-
-        bool IsOfBody(ReadOnlyMemory<byte>? kept) => kept is { } known && known.Span.SequenceEqual(RetryTable.Fingerprint(body).Span);
     }
 
     /// <summary>A fence is checked in the step that writes: nothing comes between.</summary>
@@ -299,6 +253,8 @@ public sealed partial class ClusterState
         {
             table.ExpireDue(context);
         }
+
+        _unowned.Retries.ExpireMarkers(KeyCapacity, context.Over);
     }
 
     /// <summary>Says who asked for it, where that is known. What is answered again was not done again.</summary>

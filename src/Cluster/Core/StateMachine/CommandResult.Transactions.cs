@@ -11,5 +11,8 @@ public abstract partial record CommandResult
     /// <param name="Succeeded">Whether the conditions held, and so which branch it was.</param>
     /// <param name="Operation">Place in the branch, from 0, of the first that was refused.</param>
     /// <param name="Refusal">What it would have been answered alone.</param>
-    public sealed record TransactionRefused(bool Succeeded, int Operation, CommandResult Refusal) : CommandResult;
+    public sealed record TransactionRefused(bool Succeeded, int Operation, CommandResult Refusal) : CommandResult
+    {
+        internal override bool IsTransient => Refusal is DeduplicationFull;
+    }
 }

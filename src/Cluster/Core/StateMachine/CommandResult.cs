@@ -37,6 +37,16 @@ public abstract partial record CommandResult
     /// <summary>The same sequence number came with a different command.</summary>
     public sealed record SequenceReused : CommandResult;
 
+    /// <summary>A request with this idempotency key was processed, and its result was evicted. Nothing was done.</summary>
+    public sealed record ResultUnavailable : CommandResult;
+
+    /// <summary>A new id cannot be remembered without evicting another before its time. Nothing was done.</summary>
+    /// <param name="RetryAfterMs">The lease time until the oldest ids expire. It can be negative.</param>
+    public sealed record DeduplicationFull(DeduplicatedIds Ids, long RetryAfterMs) : CommandResult
+    {
+        internal override bool IsTransient => true;
+    }
+
     public sealed record KvWritten(long Revision, bool Created) : CommandResult;
 
     public sealed record KvDeleted(long Revision) : CommandResult;
@@ -123,6 +133,14 @@ public abstract partial record CommandResult
 
     /// <summary>The waiting request was withdrawn by its caller.</summary>
     public sealed record LockWaitCancelled : CommandResult;
+}
+
+/// <summary>The kinds of ids that make a write happen once. Part of the format: never reuse a number.</summary>
+public enum DeduplicatedIds : byte
+{
+    IdempotencyKeys = 1,
+    TransferIds = 2,
+    MessageIds = 3,
 }
 
 /// <summary>The answer to a request that waits: the final one comes with an <see cref="IWaitEnded"/>.</summary>

@@ -126,7 +126,8 @@ public sealed class ConsortiumTable : StateTable
     public Motion? GetMotion(long id) => Votes.Get(id);
 
     /// <summary>The bytes of the state that a member is charged for.</summary>
-    public long UsageOf(string member) => Owners.UsageOf(member) + (StateOf(member)?.Access.Size ?? 0);
+    public long UsageOf(string member) =>
+        Owners.UsageOf(member) + (StateOf(member)?.Access.Size ?? 0) + _state.Ledger.EvictedIds.BytesOf(member);
 
     /// <summary>Each member's part of a quota. The last quarter is for history, events and remembered results.</summary>
     public long ShareOf(long quotaBytes) => quotaBytes / 4 * 3 / Math.Max(Roster.Members.Count, 1);
@@ -244,6 +245,7 @@ public sealed class ConsortiumTable : StateTable
         {
             Members[i].Access.ExpireDue(context);
             Members[i].Retries.ExpireDue(context);
+            Members[i].Retries.ExpireMarkers(_state.KeyCapacity, context.Over);
         }
 
         Votes.ExpireDue(context);

@@ -263,7 +263,9 @@ internal sealed partial class MemberGate(ClusterState state, ConsortiumTable tab
         table.Transfers.Shorten();
         for (var i = 0; i < table.Members.Count; i++)
         {
-            table.Members[i].Retries.Shorten(Math.Min(RetryTable.MaxBytes, Share / 6));
+            var retries = table.Members[i].Retries;
+            var resultBytes = Math.Clamp((Share / 6) - retries.MarkerBytes, 0, RetryTable.MaxBytes);
+            retries.Shorten(resultBytes, state.Lease, state.Formats.Version);
         }
 
         Events.ForEach(target.Add);

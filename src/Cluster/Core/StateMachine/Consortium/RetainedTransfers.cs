@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Ledger;
 
 namespace Quorate.Core.StateMachine.Consortium;
@@ -8,7 +9,8 @@ internal sealed record RetainedTransfer(long Sequence, string Payer, Transfer Tr
 
 /// <summary>
 /// Finished transfers by payer. Any member can flush the shared journal, and a retry would then pay twice. Here, only the payer that uses the most space
-/// loses transfers, so each payer keeps at least an equal part.
+/// loses transfers, so each payer keeps at least an equal part. An evicted transfer leaves a marker, which counts in its
+/// payer's share.
 /// </summary>
 internal sealed class RetainedTransfers(ClusterState state) : IRetainedTransfers
 {
@@ -25,8 +27,9 @@ internal sealed class RetainedTransfers(ClusterState state) : IRetainedTransfers
     /// <summary>The member whose procedure call is being applied. A grant lets it debit another member's account, but not evict that member's ids.</summary>
     public string? Caller { get; set; }
 
-    /// <summary>Together with the journal's minimum, an eighth of the quota.</summary>
-    private long MaxBytes => state.Quota.Bytes / 32 * 3;
+    /// <summary>Together with the journal's minimum, an eighth of the quota. The cluster has no share for its markers.</summary>
+    private long MaxBytes =>
+        Math.Max((state.Quota.Bytes / 32 * 3) - state.Ledger.EvictedIds.BytesOf(EvictedTransferIds.Cluster), 0);
 
     public Transfer? Get(string id) => _byId.GetValueOrDefault(id);
 
@@ -37,9 +40,20 @@ internal sealed class RetainedTransfers(ClusterState state) : IRetainedTransfers
             var requester = transfer.Status == TransferStatus.Expired
                 ? state.Consortium.Owners.Get(new(state.Ledger.Area, transfer.Id, ItemKind.Part))?.Member
                 : Caller;
-            var payer = state.Ledger.Get(transfer.From)?.IsIssuer == true ? null : requester ?? state.Consortium.AccountOwner(transfer.From);
-            Store(new(sequence, payer ?? "", transfer));
+            Store(new(sequence, PayerOf(transfer.From, requester), transfer));
         }
+    }
+
+    public string PayerOf(string account) => PayerOf(account, Caller);
+
+    public bool IsFull(string payer, long markerBytes)
+    {
+        if (payer == EvictedTransferIds.Cluster)
+        {
+            return markerBytes >= state.Quota.Bytes / 32;
+        }
+
+        return markerBytes >= state.Consortium.ShareOf(state.Quota.Bytes) / 2;
     }
 
     public void Store(RetainedTransfer retained)
@@ -71,12 +85,28 @@ internal sealed class RetainedTransfers(ClusterState state) : IRetainedTransfers
     {
         while (Bytes > MaxBytes)
         {
-            EvictOldest(_byPayer.Values.MaxBy(own => own.Bytes)!);
+            var largest = _byPayer.Values.MaxBy(own => own.Bytes)!;
+            var oldest = largest.First.Value;
+            EvictOldest(largest);
+            if (state.Formats.Version >= FormatTable.KeepsUsedIds)
+            {
+                state.Ledger.EvictedIds.Add(oldest.Payer, oldest.Transfer);
+            }
         }
     }
 
     public IEnumerable<RetainedTransfer> Freeze() =>
         _byPayer.Values.Select(own => own.Freeze()).ToList().SelectMany(own => own.All()).Select(pair => pair.Value);
+
+    private string PayerOf(string account, string? requester)
+    {
+        if (state.Ledger.Get(account)?.IsIssuer == true)
+        {
+            return EvictedTransferIds.Cluster;
+        }
+
+        return requester ?? state.Consortium.AccountOwner(account) ?? EvictedTransferIds.Cluster;
+    }
 
     private void EvictOldest(CowTree<long, RetainedTransfer> own)
     {

@@ -120,6 +120,12 @@ public sealed class FormatTable : StateTable
     /// </summary>
     public const int EndsStaleAccess = 12;
 
+    /// <summary>
+    /// From this version on, idempotency keys, transfer ids and deduplication ids are never forgotten before their time.
+    /// A full table refuses new ones instead.
+    /// </summary>
+    internal const int KeepsUsedIds = 12;
+
     /// <summary>The newest version that this program understands.</summary>
     public static int Newest => Math.Max(EndsStaleAccess, StateFormats.Commands.Newest);
 

@@ -6,4 +6,10 @@ internal interface IRetainedTransfers
     Transfer? Get(string id);
 
     void Add(long sequence, Transfer transfer);
+
+    /// <summary>The payer of a new transfer from this account.</summary>
+    string PayerOf(string account);
+
+    /// <summary>Whether a payer whose markers count for this much has no room for a new transfer.</summary>
+    bool IsFull(string payer, long markerBytes);
 }

@@ -70,6 +70,15 @@ public sealed record LedgerTransfer(string Id, string From, string To, long Amou
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.GetTransfer(Id) is null ? MaxGrowth!.Value : 0;
 
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
+        Refusal(state, context) ?? Carry(state, context);
+
+    internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) =>
+        state.Ledger.RefuseNewId(this, state, context.Over);
+
+    /// <summary>Skips <see cref="Refusal"/>: an earlier transfer of the transaction may have taken the last room.</summary>
+    internal override CommandResult Carry(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this, context);
+
     internal override void Declare(Footprint footprint)
     {
         footprint.Name(To, "to").Require(To != From, "to").Require(Amount > 0, "amount").Range(TtlMs, 1, 30 * Footprint.DayMs, "ttlMs")
@@ -100,7 +109,18 @@ public sealed record LedgerLink(IReadOnlyList<LedgerTransfer> Transfers) : Comma
 
     internal override bool HasLongAnswer => true;
 
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this, context);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context)
+    {
+        foreach (var transfer in Transfers)
+        {
+            if (transfer.Refusal(state, context) is { } full)
+            {
+                return full;
+            }
+        }
+
+        return state.Ledger.Apply(this, context);
+    }
 
     internal override long Growth(ClusterState state, in ApplyContext context)
     {

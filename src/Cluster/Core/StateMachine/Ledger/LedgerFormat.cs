@@ -10,6 +10,7 @@ internal static class LedgerFormat
     public const byte PendingTag = 122;
     public const byte EntryTag = 123;
     public const byte JournalTag = 124;
+    public const byte EvictedIdsTag = 125;
 
     private const int Since = 7;
 

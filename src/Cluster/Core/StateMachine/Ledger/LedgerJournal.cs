@@ -41,6 +41,9 @@ public sealed class LedgerJournal
     /// <summary>When the oldest retained transfer finished; null if none is retained.</summary>
     public HlcTimestamp? OldestAt => _oldest?.At;
 
+    /// <summary>Receives each transfer that is evicted before its time.</summary>
+    internal Action<Transfer>? OnEvictedEarly { get; set; }
+
     internal long Bytes => _entries.Bytes + ((long)Count * EntryBytes);
 
     internal long LastSequence { get; private set; }
@@ -160,6 +163,10 @@ public sealed class LedgerJournal
         _byId.Remove(oldest.Transfer.Id);
         _entries.EvictOldest();
         (_oldest, IsShortened) = (Read(oldest.Sequence + 1), isEarly);
+        if (isEarly)
+        {
+            OnEvictedEarly?.Invoke(oldest.Transfer);
+        }
     }
 
     /// <summary>Compares a sequence number with an id by reading its entry. Hash codes differ between processes, but affect only speed.</summary>

@@ -120,6 +120,7 @@ public sealed partial class LedgerTable
         }
 
         Journal.ExpireDue(context.Over);
+        EvictedIds.ExpireDue(context.Over);
     }
 
     /// <summary>Decides what a command does, regardless of balances.</summary>
@@ -132,7 +133,7 @@ public sealed partial class LedgerTable
         {
             movement = new Movement(create.From, create.To, create.TtlMs is null ? create.Amount : 0, create.TtlMs is null ? 0 : create.Amount);
             return create.Amount <= 0 || create.From == create.To || create.TtlMs <= 0 ? new CommandResult.Malformed("the transfer is not valid")
-                : known is null ? null
+                : known is null ? EvictedIds.Refuse(create)
                 : (known.From, known.To, known.Amount, known.TtlMs, known.Memo) == (create.From, create.To, create.Amount, create.TtlMs, create.Memo)
                     ? Replay(known)
                 : new LedgerResult.IdReused(create.Id);

@@ -12,6 +12,11 @@ public sealed partial class LedgerTable : StateTable
 
     public LedgerJournal Journal { get; } = new();
 
+    /// <summary>The number of transfers of which only the id is remembered.</summary>
+    public long EvictedIdCount => EvictedIds.Count;
+
+    internal EvictedTransferIds EvictedIds { get; } = new();
+
     /// <summary>Null outside of a Byzantine cluster.</summary>
     internal IRetainedTransfers? Retained { get; set; }
 
@@ -22,7 +27,7 @@ public sealed partial class LedgerTable : StateTable
     /// <summary>The accounts that are running out, by name. The table must not change meanwhile.</summary>
     public IEnumerable<LedgerAccount> Low => _low.Select(name => Get(name)!);
 
-    internal override long Size => _accounts.Bytes + _pending.Bytes + _meters.Bytes + Journal.Bytes;
+    internal override long Size => _accounts.Bytes + _pending.Bytes + _meters.Bytes + Journal.Bytes + EvictedIds.Bytes;
 
     internal override StateFormat? Format => LedgerFormat.Declare;
 
@@ -82,7 +87,8 @@ public sealed partial class LedgerTable : StateTable
         SnapshotRecord.Of(LedgerFormat.AccountTag, _accounts.Freeze(), LedgerFormat.Write)
             .Concat(SnapshotRecord.Of(LedgerFormat.MeterTag, _meters.Freeze(), LedgerFormat.Write))
             .Concat(SnapshotRecord.Of(LedgerFormat.PendingTag, _pending.Freeze(), LedgerFormat.Write))
-            .Concat(Journal.Freeze());
+            .Concat(Journal.Freeze())
+            .Concat(EvictedIds.Freeze());
 
     internal override bool Restore(byte tag, ref ByteReader reader)
     {
@@ -102,6 +108,9 @@ public sealed partial class LedgerTable : StateTable
                 return true;
             case LedgerFormat.JournalTag:
                 Journal.Restore(reader.VarInt(), reader.Bool());
+                return true;
+            case LedgerFormat.EvictedIdsTag:
+                EvictedIds.Restore(ref reader);
                 return true;
             default:
                 return false;

@@ -66,6 +66,35 @@ public sealed partial class MessageQueue
         return fits || count == 0 ? null : new QueueResult.Full(Length, Settings.MaxLength, Bytes, Settings.MaxBytes);
     }
 
+    /// <summary>The result of messages whose deduplication ids do not fit; null if they fit. Changes nothing.</summary>
+    internal CommandResult.DeduplicationFull? RefuseDedupIds(IReadOnlyList<NewMessage> messages, in ApplyContext context)
+    {
+        if (_dedup.Count + messages.Count <= MaxDedupIds || Settings.DedupWindowMs == 0
+            || context.Format < FormatTable.KeepsUsedIds)
+        {
+            return null;
+        }
+
+        var added = 0;
+        foreach (var message in messages)
+        {
+            if (message.DedupId is not null && KnownDuplicate(message.DedupId, context) is null)
+            {
+                added++;
+            }
+        }
+
+        var excess = _dedup.Count + added - MaxDedupIds;
+        if (added == 0 || excess <= 0)
+        {
+            return null;
+        }
+
+        // Expired ids stay in the table until the next enqueue.
+        var roomAt = _dedupDue.DueOfFirst(excess);
+        return roomAt <= context.Over ? null : new(DeduplicatedIds.MessageIds, roomAt.Ms - context.Over.Ms);
+    }
+
     /// <summary>By how much the messages would let the queue grow; nothing where they are rejected, or the oldest are dropped for them.</summary>
     internal long Growth(IReadOnlyList<NewMessage> messages, in ApplyContext context)
     {
@@ -133,7 +162,8 @@ public sealed partial class MessageQueue
     /// <summary>Old ids go when new messages come: no clock entry is worth them.</summary>
     private void ForgetDedupIds(in ApplyContext context)
     {
-        while (_dedupDue.TryTakeDue(_dedup.Count > MaxDedupIds ? Clocks.LeaseTime.Never : context.Over, out var id))
+        var maxIds = context.Format < FormatTable.KeepsUsedIds ? MaxDedupIds : int.MaxValue;
+        while (_dedupDue.TryTakeDue(_dedup.Count > maxIds ? Clocks.LeaseTime.Never : context.Over, out var id))
         {
             _dedup.Remove(id);
         }

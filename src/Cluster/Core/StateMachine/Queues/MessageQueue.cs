@@ -29,7 +29,7 @@ public sealed partial class MessageQueue
     /// <summary>Consumers remembered, when they have nothing in flight.</summary>
     public const int MaxConsumers = 1000;
 
-    /// <summary>Deduplication ids remembered; beyond it those that end first are forgotten.</summary>
+    /// <summary>Deduplication ids remembered; beyond it, messages with a new id are refused.</summary>
     public const int MaxDedupIds = 1_000_000;
 
     private const long KeptConsumerMs = 10 * 60 * 1000;

@@ -92,6 +92,12 @@ public sealed record QueueEnqueue(string Name, IReadOnlyList<NewMessage> Message
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Queues.Get(Name)?.Growth(Messages, context) ?? 0;
 
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
+        state.Queues.Get(Name)?.RefuseDedupIds(Messages, context) ?? base.Apply(state, context);
+
+    internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) =>
+        state.Queues.Get(Name)?.RefuseDedupIds(Messages, context) ?? base.Refusal(state, context);
+
     private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) => queue.Refuse(Messages, context);
 
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Appends()

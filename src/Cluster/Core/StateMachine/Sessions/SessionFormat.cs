@@ -6,6 +6,7 @@ internal static class SessionFormat
     public const byte SessionTag = 3;
     public const byte SessionReplyTag = 4;
     public const byte KeyedReplyTag = 5;
+    public const byte EvictedKeysTag = 11;
     public const byte SessionReplyWithWriteTag = 99;
     public const byte SessionFloorTag = 100;
 
@@ -24,7 +25,12 @@ internal static class SessionFormat
             .Add(6, (ref reader) => new CommandResult.SessionUnknown(reader.VarInt()), (writer, unknown) => writer.VarInt(unknown.Session))
             .Add(7, (ref reader) => new CommandResult.SequenceTooOld(reader.VarInt()), (writer, old) => writer.VarInt(old.OldestKept))
             .Add(8, (ref _) => new CommandResult.IdempotencyKeyReused())
-            .Add(9, (ref _) => new CommandResult.SequenceReused());
+            .Add(9, (ref _) => new CommandResult.SequenceReused())
+            .Add(15, (ref _) => new CommandResult.ResultUnavailable())
+            .Add(
+                16,
+                (ref reader) => new CommandResult.DeduplicationFull(reader.OneOf<DeduplicatedIds>(), reader.VarInt()),
+                (writer, full) => writer.Byte((byte)full.Ids).VarInt(full.RetryAfterMs));
     }
 
     public static void Write(ByteWriter writer, Session session) => writer

@@ -75,7 +75,8 @@ public sealed partial class ClusterLinkTable : StateTable
             return new ClusterLinkResult.Rejected(error.Value);
         }
 
-        var result = _state.Ledger.Apply(new LedgerTransfer(transfer.Id, transfer.From, link.Account, transfer.Amount, TtlMs: null, transfer.To), context);
+        var escrow = new LedgerTransfer(transfer.Id, transfer.From, link.Account, transfer.Amount, TtlMs: null, transfer.To);
+        var result = escrow.Apply(_state, context);
         if (result is not LedgerResult.Transferred { Replayed: false })
         {
             return result is LedgerResult.Transferred ? new ClusterLinkResult.Escrowed(Sequence: null) : result;
