@@ -49,6 +49,8 @@ internal sealed class BenchRun(BenchOptions options, string repository, Action<B
         await PartAsync("queues", "Queues", () => QueuesAsync(workspace, cancel), cancel);
         await PartAsync(CostPart.SignIn.Id, CostPart.SignIn.Title, () => CostPart.SignIn.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync(CostPart.Tls.Id, CostPart.Tls.Title, () => CostPart.Tls.MeasureAsync(workspace, options, cancel), cancel);
+        var retries = CostPart.IdempotencyKeys(earlier);
+        await PartAsync(retries.Id, retries.Title, () => retries.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("archive", ArchivePart.Title, () => ArchivePart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("engine", EnginePart.Title, () => EnginePart.MeasureAsync(repository, options, cancel), cancel);
         await PartAsync("observing", ObservingPart.Title, () => ObservingPart.MeasureAsync(workspace, cancel), cancel);

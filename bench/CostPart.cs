@@ -21,7 +21,6 @@ internal sealed record CostPart(string Id, string Title, double? Target, params 
     /// take turns, so that neither has rested longer when the rounds begin.
     /// </summary>
     private const int WarmUpTurns = 7;
-    private const string Without = "without";
 
     private static readonly TimeSpan WarmUpTurn = TimeSpan.FromSeconds(10);
     private static readonly int[] Connections = [64, 1];
@@ -29,6 +28,29 @@ internal sealed record CostPart(string Id, string Title, double? Target, params 
     /// <param name="prefix">Of its folders.</param>
     /// <param name="with">Whether it has the feature.</param>
     public delegate IPeer Setup(Workspace workspace, string prefix, bool with);
+
+    private string Without { get; init; } = "without";
+
+    private Workload LoadWithout { get; init; } = Workload.Writes;
+
+    private Workload LoadWith { get; init; } = Workload.Writes;
+
+    /// <summary>Writes with a key, beside the same writes in an earlier version, or else beside writes without a key.</summary>
+    public static CostPart IdempotencyKeys(Workspace? earlier)
+    {
+        var part = new CostPart(
+            "retries", "Writes with an idempotency key", null,
+            (workspace, prefix, with) => new AllInOne(with ? workspace : earlier ?? workspace, prefix, GatewayProcess.SignIn))
+        {
+            LoadWith = Workload.KeyedWrites,
+        };
+        if (earlier is null)
+        {
+            return part;
+        }
+
+        return part with { Target = 0.9, Without = earlier.Version!, LoadWithout = Workload.KeyedWrites };
+    }
 
     public async Task<Section> MeasureAsync(Workspace workspace, BenchOptions options, CancellationToken cancel)
     {
@@ -53,7 +75,7 @@ internal sealed record CostPart(string Id, string Title, double? Target, params 
             await peer.StartAsync(cancel);
         }
 
-        Contender[] contenders = [Contender.OfKeys(without, Workload.Writes) with { Name = Without }, Contender.OfKeys(with, Workload.Writes)];
+        Contender[] contenders = [Contender.OfKeys(without, LoadWithout) with { Name = Without }, Contender.OfKeys(with, LoadWith)];
         foreach (var contender in Turns.Of(contenders, WarmUpTurns))
         {
             await contender.RunAsync(Connections[0], WarmUpTurn, cancel);

@@ -19,9 +19,11 @@ internal abstract class Http1Client(IPEndPoint server) : LoadClient(server)
     public override bool IsIdle => !_waits;
 
     /// <summary>What comes before the length of the body.</summary>
-    protected static byte[] Head(IPEndPoint server, string path, string? token = null, string method = "POST") => Encoding.ASCII.GetBytes(
+    /// <param name="headers">Further lines, each with its line break.</param>
+    protected static byte[] Head(
+        IPEndPoint server, string path, string? token = null, string method = "POST", string headers = "") => Encoding.ASCII.GetBytes(
         $"{method} {path} HTTP/1.1\r\nHost: {server}\r\n{(token is null ? "" : $"Authorization: Bearer {token}\r\n")}"
-        + "Content-Type: application/json\r\nContent-Length: ");
+        + headers + "Content-Type: application/json\r\nContent-Length: ");
 
     /// <summary>Sends a request and returns; <see cref="Answered"/> follows. One at a time.</summary>
     protected void Post(byte[] head, ReadOnlySpan<byte> body)

@@ -21,10 +21,15 @@ internal sealed record Workload(string Name, string Unit, int Operations, bool I
 
     public static readonly Workload Writes = new("Writes of 256 bytes", "writes/s", 1, IsWrite: true);
 
+    public static readonly Workload KeyedWrites = Writes with { HasIdempotencyKey = true };
+
     public static readonly Workload Reads = new("Linearizable reads of 256 bytes", "reads/s", 1, IsWrite: false);
 
     public static readonly Workload Batches = new("Batches of 100 puts", "puts/s", BatchSize, IsWrite: true);
 
     /// <summary>The value that a write to Quorate, or a batch to etcd, stores.</summary>
     public string Written { get; init; } = Value;
+
+    /// <summary>Whether each request to Quorate has a new random key, as the requests of the client libraries do.</summary>
+    public bool HasIdempotencyKey { get; init; }
 }

@@ -4,6 +4,7 @@ import os
 import unittest
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from threading import Event, Thread
+from unittest.mock import patch
 from urllib.parse import quote
 
 from quorate import Quorate, QuorateError
@@ -27,7 +28,28 @@ class FakeRedirectingProxy(BaseHTTPRequestHandler):
         pass
 
 
+class FakeGatewayWithoutQuorum(BaseHTTPRequestHandler):
+    def do_DELETE(self):
+        self.server.attempts += 1
+        self.send_response(503 if self.server.attempts < 5 else 204)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
 class RequestTests(GatewayTest):
+    def test_write_with_a_key_is_repeated_for_one_minute_only(self):
+        gateway = HTTPServer(("127.0.0.1", 0), FakeGatewayWithoutQuorum)
+        gateway.attempts = 0
+        self.addCleanup(gateway.server_close)
+        self.addCleanup(gateway.shutdown)
+        Thread(target=gateway.serve_forever, daemon=True).start()
+        client = Quorate(f"http://127.0.0.1:{gateway.server_port}", retry=3600)
+        with patch("quorate.connection.monotonic", lambda: 25 * gateway.attempts), self.assertRaises(QuorateError):
+            client.request("DELETE", "kv/a")
+        self.assertEqual(3, gateway.attempts)
+
     def test_write_that_is_redirected_as_a_get_raises(self):
         proxy = HTTPServer(("127.0.0.1", 0), FakeRedirectingProxy)
         self.addCleanup(proxy.server_close)

@@ -101,6 +101,37 @@ public sealed class FailoverTests
         Assert.Equal(["a", "b"], network.Seen.Select(each => each.Host));
     }
 
+    /// <summary>Each attempt takes 25 seconds on the clock of the key. The ninth would succeed.</summary>
+    [Theory]
+    [InlineData(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum, 3)]
+    [InlineData(HttpStatusCode.TooManyRequests, ErrorCodes.Overloaded, 9)]
+    public async Task Write_ThatMayHaveBeenApplied_IsRepeatedForOneMinuteOnly(HttpStatusCode status, string code, int attempts)
+    {
+        var gateway = new FakeBusyGateway(status, code);
+        Uri[] gateways = [.. Enumerable.Repeat(new Uri("http://a"), 10)];
+        using var http = new HttpClient(new FailoverHandler(gateways)
+        {
+            InnerHandler = gateway,
+            Patience = Timeout.InfiniteTimeSpan,
+            KeyClock = gateway.Clock,
+        });
+
+        using var response = await http.PostAsync(new Uri($"http://a{Routes.Sessions}"), content: null);
+
+        Assert.Equal(attempts, gateway.Attempts);
+    }
+
+    [Fact]
+    public async Task RetryAfter_BeyondThePatience_EndsTheRetries()
+    {
+        var gateway = new FakeBusyGateway(HttpStatusCode.TooManyRequests, ErrorCodes.Overloaded);
+        using var http = new HttpClient(new FailoverHandler([new Uri("http://a")]) { InnerHandler = gateway });
+
+        using var response = await http.PostAsync(new Uri($"http://a{Routes.Sessions}"), content: null);
+
+        Assert.Equal((HttpStatusCode.TooManyRequests, 1), (response.StatusCode, gateway.Attempts));
+    }
+
     [Fact]
     public async Task Act_ThatNoKeyMakesSafe_IsNotRepeated()
     {
@@ -125,6 +156,33 @@ public sealed class FailoverTests
         from operation in path.Value.EnumerateObject()
         where Repetition.Of(new(HttpMethod.Parse(operation.Name), "http://a" + path.Name)).NeedsKey && !operation.Value.GetRawText().Contains(Headers.IdempotencyKey)
         select $"{operation.Name} {path.Name}");
+
+    private sealed class FakeClock : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
+    }
+
+    private sealed class FakeBusyGateway(HttpStatusCode status, string code) : HttpMessageHandler
+    {
+        public FakeClock Clock { get; } = new();
+
+        public int Attempts { get; private set; }
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            Attempts++;
+            Clock.Seconds += 25;
+            return Task.FromResult(new HttpResponseMessage(Attempts < 9 ? status : HttpStatusCode.OK)
+            {
+                Content = new StringContent($$"""{"code": "{{code}}"}"""),
+                Headers = { RetryAfter = new(TimeSpan.FromMinutes(2)) },
+            });
+        }
+    }
 
     /// <summary>The first request, if it goes to a, meets the fault.</summary>
     private sealed class FakeNetwork(Fault fault) : HttpMessageHandler

@@ -9,11 +9,14 @@ namespace Quorate.Bench.Load.Clients;
 /// <summary>Writes or reads the next keys of a ring through the gateway's REST API.</summary>
 internal sealed class QuorateKeyClient : Http1Client
 {
+    private const string KeyPlaceholder = "????????????????????????????????";
+
     private readonly Workload _workload;
     private readonly KeyRing _keys;
     private readonly byte[] _head;
     private readonly byte[] _body;
     private readonly int[] _places;
+    private readonly int _keyPlace;
     private LoadRun? _run;
     private long _begunAt;
 
@@ -32,7 +35,9 @@ internal sealed class QuorateKeyClient : Http1Client
             IsBatch ? ("POST", $"{Routes.Api}/batch", $$"""{"operations":[{{string.Join(',', Enumerable.Repeat(put, workload.Operations))}}]}""")
             : workload.IsWrite ? ("PUT", $"{route}/{KeyRing.Placeholder}", $$"""{"value":"{{workload.Written}}"}""")
             : ("GET", $"{route}/{KeyRing.Placeholder}", "");
-        _head = Head(server, path, token, method);
+        var headers = workload.HasIdempotencyKey ? $"{Headers.IdempotencyKey}: {KeyPlaceholder}\r\n" : "";
+        _head = Head(server, path, token, method, headers);
+        _keyPlace = _head.AsSpan().IndexOf(Encoding.ASCII.GetBytes(KeyPlaceholder));
         _body = Encoding.UTF8.GetBytes(body);
         _places = KeyRing.PlacesIn(IsBatch ? _body : _head);
     }
@@ -44,6 +49,11 @@ internal sealed class QuorateKeyClient : Http1Client
         _run = run;
         _begunAt = Stopwatch.GetTimestamp();
         _keys.Fill(IsBatch ? _body : _head, _places, _workload);
+        if (_workload.HasIdempotencyKey)
+        {
+            Random.Shared.GetItems("0123456789abcdef"u8, _head.AsSpan(_keyPlace, KeyPlaceholder.Length));
+        }
+
         Post(_head, _body);
     }
 

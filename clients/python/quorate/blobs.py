@@ -10,11 +10,12 @@ from os import PathLike, getpid
 from typing import Any, BinaryIO, NamedTuple, cast, overload
 
 from . import api
-from .connection import Connection, QuorateError, result_of, segment, with_query
+from .connection import KEY_WINDOW, Connection, QuorateError, result_of, segment, with_query
 
 PART_BYTES = 8 << 20  # The gateway requires a multiple of 1 MiB.
 SLOWEST_BYTES_PER_SECOND = 64 << 10  # Extends the timeout of a part.
 PROBED_BYTES = 256 << 10  # A larger part would wait long for a frozen gateway.
+MAY_BE_STORED = ("blob_changed", "upload_not_found", "upload_replaced", "result_unavailable", "idempotency_key_reused")
 
 Content = bytes | bytearray | memoryview | PathLike[str] | BinaryIO | Iterable[bytes]
 
@@ -97,7 +98,7 @@ class Blobs(Connection):
             return cast(api.PutBlobResponse, self._put_part(blob_id, offset, part, offset + len(part), {**headers, "X-Content-Sha256": checksum}, failures))
         except QuorateError as error:
             # An attempt whose response was lost may have stored the blob. Its upload has then ended, and its condition no longer holds.
-            if not failures or error.code not in ("blob_changed", "upload_not_found", "upload_replaced"):
+            if not failures or error.code not in MAY_BE_STORED:
                 raise
             blob = self.get_blob_info(blob_id)
             if blob is None or blob["sha256"] != checksum:
@@ -108,13 +109,14 @@ class Blobs(Connection):
     def _put_part(self, blob_id: str, offset: int, part: bytes, total: int | None, headers: dict[str, str], failures: list[QuorateError]) -> Any:
         """Sends a part, which is the last if `total` is given. Returns None if an earlier attempt has already delivered a part that is not the last."""
         while True:
-            part_headers = {**headers, **describe_part(offset, part, total)}
-            timeout = self._timeout + len(part) / SLOWEST_BYTES_PER_SECOND
+            span = describe_part(offset, part, total)
+            transfer = len(part) / SLOWEST_BYTES_PER_SECOND
             probe = with_query("blobs", prefix=blob_id, limit=1) if len(part) > PROBED_BYTES else None
             try:
+                # Only a whole blob has a key. A part of an upload cannot be applied twice.
                 return self._send(
-                    "PUT", blob_path(blob_id), part, result_of,
-                    headers=part_headers, timeout=timeout, once=False, report=failures.append, probe=probe)
+                    "PUT", blob_path(blob_id), part, result_of, headers={**headers, **span}, timeout=self._timeout + transfer,
+                    once=not span, report=failures.append, probe=probe, window=KEY_WINDOW + transfer)
             except QuorateError as error:
                 # An attempt whose response was lost has delivered some of the part, or all of it.
                 delivered = cast(dict[str, Any], error.problem)["received"] - offset if error.code == "upload_mismatch" else 0

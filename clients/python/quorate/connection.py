@@ -14,6 +14,7 @@ from urllib.request import Request
 from uuid import uuid4
 
 from . import api
+from .clock import monotonic
 from .encoding import encode_header, encode_headers, encode_path
 from .proxy import send
 from .values import check_durations, check_value
@@ -22,6 +23,7 @@ from .waiting import check_wait
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 2.0
 LONGEST_TIMEOUT = 2_000_000.0  # 23 days. A socket rejects an infinite timeout.
+KEY_WINDOW = 60.0  # Half of the time for which the cluster remembers an idempotency key.
 SILENCE = 20.0  # A stream says something every 15 seconds.
 _REDIRECTED = "The request was not executed: it was redirected to {}. Use that address for the gateway."
 _REPEAT_LOG_AFTER = 30.0
@@ -46,6 +48,7 @@ class QuorateError(Exception):
         self.status, self.problem, self.retry_after, self.approval_id = status, problem, retry_after, approval_id
         self.code: str = code or (problem["code"] if problem else "unreachable" if approval_id is None else "approval_needed")
         self.transient = status in (0, 408, 502, 503, 504) or self.code == "overloaded"
+        self._may_be_applied = self.code != "overloaded"
 
 
 class OutageLog:
@@ -85,8 +88,10 @@ class Connection:
         if isinstance(body, bytes | bytearray | memoryview) or hasattr(body, "read"):
             raise TypeError("request sends only JSON. Use upload_blob for binary content.")
         check_durations(timeout=timeout, retry=retry)
-        timeout = timeout or self._timeout + wait_of(path, body)
-        return self._send(method, path, encode_body(body), result_of, headers=headers, timeout=timeout, retry=retry, once=once)
+        wait = wait_of(path, body)
+        return self._send(
+            method, path, encode_body(body), result_of,
+            headers=headers, timeout=timeout or self._timeout + wait, retry=retry, once=once, window=KEY_WINDOW + wait)
 
     def _post(
         self, report: OutageLog, path: str, body: object, *,
@@ -102,10 +107,16 @@ class Connection:
     def _send(
         self, method: str, path: str, data: bytes | None, read: Callable[[HTTPResponse], Result], *,
         headers: Mapping[str, str] | None = None, timeout: float | None = None, retry: float | None = None, once: bool = True,
-        report: Callable[[QuorateError], object] | None = None, probe: str | None = None,
+        report: Callable[[QuorateError], object] | None = None, probe: str | None = None, window: float = math.inf,
     ) -> Result:
-        """Each attempt first reads the path `probe` within the ordinary timeout, and so avoids a frozen gateway."""
+        """Each attempt first reads the path `probe` within the ordinary timeout, and so avoids a frozen gateway.
+
+        A write with a key is repeated for at most `window` seconds after the first attempt that may have been applied.
+        Loops need no window: a late repetition only asks for another lease, or presents a token that is used up.
+        """
         key = {"Idempotency-Key": str(uuid4())} if once and method != "GET" else {}
+        if not key and "idempotency-key" not in map(str.lower, headers or {}):
+            window = math.inf
 
         def attempt() -> Result:
             if probe and len(self._urls) > 1:
@@ -113,7 +124,7 @@ class Connection:
             with self._open(method, path, data, {**key, **(headers or {})}, timeout or self._timeout) as response:
                 return read(response)
 
-        return self._repeat(attempt, retry, report)
+        return self._repeat(attempt, retry, report, window)
 
     def _probe(self, path: str) -> None:
         try:
@@ -125,21 +136,26 @@ class Connection:
 
     def _repeat(
         self, attempt: Callable[[], Result], retry: float | None = None,
-        report: Callable[[QuorateError], object] | None = None,
+        report: Callable[[QuorateError], object] | None = None, window: float = math.inf,
     ) -> Result:
         end, pauses, untried = math.inf, back_off(), len(self._urls)
+        window_end = math.inf
         while True:
+            sent_at = monotonic()
             try:
                 return attempt()
             except QuorateError as error:
                 now = time.monotonic()
                 end = min(end, now + (self._retry if retry is None else retry))
-                if not error.transient or now >= end:
+                if error._may_be_applied:
+                    window_end = min(window_end, sent_at + window)
+                left = min(end - now, window_end - monotonic())
+                if not error.transient or left <= 0:
                     raise
                 if report:
                     report(error)
                 untried -= 1  # Retry-After speaks for one gateway: the others are asked first.
-                time.sleep(min(end - now, max(next(pauses), 0 if untried > 0 else error.retry_after)))
+                time.sleep(min(left, max(next(pauses), 0 if untried > 0 else error.retry_after)))
 
     def _stream(self, path: str, resume: Callable[[], dict[str, str]]) -> Iterator[Any]:
         """The data of server-sent events. Each connection sends the headers that `resume` returns."""
@@ -196,6 +212,7 @@ class Connection:
         except (OSError, HTTPException, json.JSONDecodeError, UnicodeDecodeError) as cause:
             check_wait()  # A disconnect by this client is no failure of the gateway.
             error = QuorateError(f"{url} does not respond: {cause}")
+            error._may_be_applied = not isinstance(getattr(cause, "reason", cause), ConnectionRefusedError)
         if error.transient and self._current == current:
             self._current = (current + 1) % len(self._urls)
         raise error

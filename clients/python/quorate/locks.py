@@ -159,7 +159,9 @@ class Owner:
                     raise
                 except QuorateError as error:
                     # A stale grant went to an attempt whose response was lost, and has ended since.
-                    if error.code != "stale_token" and (error.code != "lock_held" or monotonic() >= end):
+                    if error.code == "result_unavailable":
+                        self._release_unread(contender.parts)
+                    elif error.code != "stale_token" and (error.code != "lock_held" or monotonic() >= end):
                         raise
             check_turn()
             waits = True

@@ -46,7 +46,8 @@ class Loops(Connection):
             try:
                 response = self._wait(report, path, body, POLL, key=key, retry=0)
             except QuorateError as error:
-                if error.code == "stale_receipt":  # The lost attempt's message has gone to another consumer.
+                # The lost attempt's work has gone to another consumer, or will when its lease ends.
+                if error.code in ("stale_receipt", "result_unavailable"):
                     key = None
                     continue
                 if not is_outage(error):
@@ -63,13 +64,21 @@ class Loops(Connection):
     ) -> None:
         """Reports finished work. The first attempt is short, so that another gateway is reached within the lease."""
         headers = {"Idempotency-Key": key or str(uuid4())}
+
+        def send(timeout: float | None, seconds: float | None) -> None:
+            try:
+                self._post(report, path, body, headers=headers, timeout=timeout, retry=seconds)
+            except QuorateError as error:
+                if error.code != "result_unavailable":  # An earlier attempt has delivered the report.
+                    raise
+
         try:
-            self._post(report, path, body, headers=headers, timeout=min(self._timeout, FIRST_REPORT * lease), retry=0)
+            send(min(self._timeout, FIRST_REPORT * lease), 0)
         except QuorateError as error:
             if not error.transient:
                 raise
             report(error)
-            self._post(report, path, body, headers=headers, retry=retry)
+            send(None, retry)
 
     def _give_back(self, path: str, body: object, *, once: bool = False) -> None:
         with suppress(QuorateError):  # A lease that cannot be returned expires.

@@ -1,7 +1,7 @@
 // Both directions continue at another gateway after a failure, and verify the SHA-256 of the whole.
 import { newChecksum } from "#platform";
 import type * as api from "./api.js";
-import { hasCode, QuorateError, resultOf, type RequestOptions } from "./connection.js";
+import { hasCode, KEY_WINDOW_MS, QuorateError, resultOf, type RequestOptions } from "./connection.js";
 import { Documents } from "./documents.js";
 import { checkOptions, checkWriteOptions } from "./options.js";
 import { concat, partsOf, type BlobContent, type Part } from "./parts.js";
@@ -15,6 +15,9 @@ export type { BlobContent } from "./parts.js";
 const SLOWEST_BYTES_PER_MS = 64;
 /** A larger part would wait long for a frozen gateway. */
 const PROBED_BYTES = 256 << 10;
+const MAY_BE_STORED = [
+  "blob_changed", "upload_not_found", "upload_replaced", "result_unavailable", "idempotency_key_reused",
+] as const;
 
 /** Each condition is a blob's `sha256`, or `*` for any blob. One that fails throws `blob_changed`. */
 export interface BlobConditions extends Omit<RequestOptions, "idempotencyKey"> {
@@ -93,7 +96,7 @@ export class Blobs extends Documents {
       return (await this.#putPart<api.PutBlobResponse>(id, part, { ...options, headers: { ...options.headers, "X-Content-Sha256": sha256 } }, failures))!;
     } catch (error) {
       // An attempt whose response was lost may have stored the blob. Its upload has then ended, and its condition no longer holds.
-      if (failures.length === 0 || !hasCode(error, "blob_changed", "upload_not_found", "upload_replaced")) throw error;
+      if (failures.length === 0 || !hasCode(error, ...MAY_BE_STORED)) throw error;
       const blob = await this.getBlobInfo(id, { signal: options.signal });
       if (blob?.sha256 !== sha256) throw error;
       return { id, size: blob.size, sha256, chunks: blob.chunks, index: blob.index, created: blob.createdAt === blob.modifiedAt };
@@ -106,7 +109,9 @@ export class Blobs extends Documents {
       return await this.exchange("PUT", blobPath(id), {
         ...this.#limited(options, part.bytes.length),
         headers: { ...options.headers, ...describe(part) },
-        idempotencyKey: null,
+        // Only a whole blob has a key. A part of an upload cannot be applied twice.
+        idempotencyKey: part.offset === 0 && part.isLast ? undefined : null,
+        windowMs: KEY_WINDOW_MS + part.bytes.length / SLOWEST_BYTES_PER_MS,
         body: part.bytes,
         probe: part.bytes.length > PROBED_BYTES ? withQuery("blobs", { prefix: id, limit: 1 }) : undefined,
         read: response => resultOf(response, false) as Promise<T>,

@@ -1,6 +1,7 @@
 import { defaults, httpFetch, randomUUID } from "#platform";
 import type * as api from "./api.js";
 import { chunksOf, isBinary } from "./bytes.js";
+import { now } from "./clock.js";
 import type { HttpRequest } from "./fetch.js";
 import { encodeHeader } from "./headers.js";
 import { checkOperands, parse, stringify } from "./json.js";
@@ -11,6 +12,8 @@ import { checkDurations, textOf } from "./values.js";
 
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 2_000;
+/** Half of the time for which the cluster remembers an idempotency key. */
+export const KEY_WINDOW_MS = 60_000;
 /** A stream says something every 15 seconds. */
 const SILENCE_MS = 20_000;
 
@@ -54,6 +57,11 @@ export interface Exchange<T> extends RequestOptions {
   probe?: string;
   /** Receives the errors after which the request is retried. */
   report?: ErrorHandler;
+  /**
+   * How long a write with a key is repeated after the first attempt that may have been applied.
+   * Loops need no limit: a late repetition only asks for another lease, or presents a token that is used up.
+   */
+  windowMs?: number;
 }
 
 /** What a gateway refused, or, with the code `unreachable`, that none answered. */
@@ -78,6 +86,11 @@ export class QuorateError extends Error {
 export const hasCode = (error: unknown, ...codes: QuorateError["code"][]) => error instanceof QuorateError && codes.includes(error.code);
 
 export const isTransient = (error: unknown) => error instanceof QuorateError && ([0, 408, 502, 503, 504].includes(error.status) || error.code === "overloaded");
+
+function mayBeApplied(error: unknown): boolean {
+  const cause = (error as { cause?: { code?: unknown } } | undefined)?.cause;
+  return !hasCode(error, "overloaded") && cause?.code !== "ECONNREFUSED";
+}
 
 const backOff = (failures: number) => Math.min(FIRST_PAUSE_MS * 2 ** failures, LONGEST_PAUSE_MS) * (1 - Math.random() / 2);
 
@@ -120,8 +133,9 @@ export class Connection {
     if (isBinary(body)) throw new TypeError("request sends only JSON. Use uploadBlob for binary content.");
     const alwaysBigInt = checkOperands(path, body) || this.#alwaysBigInt;
     const read = (response: Response) => resultOf(response, alwaysBigInt).catch(error => Promise.reject(notJson(response, error) ?? error));
-    const timeoutMs = options.timeoutMs ?? this.timeoutMs + waitOf(path, body);
-    return (await this.#send(method, path, { ...options, timeoutMs, body: stringify(body), read }, alwaysBigInt)) as T;
+    const waitMs = waitOf(path, body);
+    const limits = { timeoutMs: options.timeoutMs ?? this.timeoutMs + waitMs, windowMs: KEY_WINDOW_MS + waitMs };
+    return (await this.#send(method, path, { ...options, ...limits, body: stringify(body), read }, alwaysBigInt)) as T;
   }
 
   /** A request of a background loop. It reports its retries, and leaves a gateway whose response is not JSON, such as a proxy's maintenance page. */
@@ -140,15 +154,17 @@ export class Connection {
     return this.#send(method, path, exchange, this.#alwaysBigInt);
   }
 
-  async #send<T>(method: string, path: string, { body, read, report, staysOpen, probe, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
+  async #send<T>(method: string, path: string, { body, read, report, staysOpen, probe, windowMs = Infinity, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
     checkDurations({ timeoutMs, retryMs });
     const request = { method, body, headers: this.#headers(options.headers) };
     if (typeof body === "string") request.headers.set("Content-Type", "application/json");
     if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", encodeHeader("Idempotency-Key", idempotencyKey));
     let end: number | undefined;
+    let windowEnd = Infinity;
     for (let failures = 0; ; failures++) {
       const [url] = this.#urls;
+      const sentAt = now();
       const attempt = new Deadline(signal).in(timeoutMs);
       try {
         if (probe && this.#urls.length > 1) await this.#probe(url, probe, attempt.signal);
@@ -160,7 +176,9 @@ export class Connection {
         attempt.abort();
         signal?.throwIfAborted();
         const error = this.#leave(url, caught);
-        const left = (end ??= performance.now() + retryMs) - performance.now();
+        if (request.headers.has("Idempotency-Key") && mayBeApplied(caught)) windowEnd = Math.min(windowEnd, sentAt + windowMs);
+        end ??= performance.now() + retryMs;
+        const left = Math.min(end - performance.now(), windowEnd - now());
         if (left <= 0) throw error;
         report?.(error);
         // Retry-After speaks for one gateway: the others are asked first.

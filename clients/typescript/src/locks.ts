@@ -170,7 +170,7 @@ export class Locks extends Loops {
         grant = await this.longPoll(report, `${prefix}acquire`, request, isFirst ? 0 : left, waiting);
       } catch (error) {
         // A stale grant went to an attempt whose response was lost, and has ended since.
-        if (hasCode(error, "stale_token") || (hasCode(error, "lock_held") && now() < end)) continue;
+        if (hasCode(error, "stale_token", "result_unavailable") || (hasCode(error, "lock_held") && now() < end)) continue;
         throw error;
       } finally {
         endTurn();

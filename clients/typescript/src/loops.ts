@@ -47,8 +47,8 @@ export class Loops extends Blobs {
         answer = await this.longPoll(report, path, body, POLL_MS, { signal: attempt.signal, idempotencyKey });
       } catch (error) {
         if (signal?.aborted) return;
-        if (hasCode(error, "stale_receipt")) {
-          request = undefined; // The lost attempt's message has gone to another consumer.
+        if (hasCode(error, "stale_receipt", "result_unavailable")) {
+          request = undefined; // The lost attempt's work has gone to another consumer, or will when its lease ends.
           continue;
         }
         if (!isOutage(error)) throw error;
@@ -69,12 +69,15 @@ export class Loops extends Blobs {
   ): Promise<void> {
     const options = { idempotencyKey: randomUUID(), ...given };
     const timeoutMs = Math.min(this.timeoutMs, ATTEMPT * leaseMs);
+    const send = (limits: RequestOptions) => this.post(report, path, body, { ...options, ...limits }).catch(error => {
+      if (!hasCode(error, "result_unavailable")) throw error; // Otherwise an earlier attempt has delivered the report.
+    });
     try {
-      await this.post(report, path, body, { ...options, timeoutMs, retryMs: 0 });
+      await send({ timeoutMs, retryMs: 0 });
     } catch (error) {
       if (!isTransient(error)) throw error;
       report(error);
-      await this.post(report, path, body, options);
+      await send({});
     }
   }
 

@@ -27,6 +27,20 @@ it("an idempotency key may be any text", async () => {
   equal((await client.get(name)).version, 3);
 });
 
+it("a write with a key is repeated for one minute only", async context => {
+  let attempts = 0;
+  const gateway = createServer((_, response) => response.writeHead(++attempts < 5 ? 503 : 204).end());
+  await once(gateway.listen(0, "127.0.0.1"), "listening");
+  context.after(() => gateway.close());
+  for (const clock of [performance, Date]) {
+    const real = clock.now.bind(clock);
+    context.mock.method(clock, "now", () => real() + 25_000 * attempts);
+  }
+  const url = `http://127.0.0.1:${(gateway.address() as { port: number }).port}`;
+  await rejects(new Quorate({ url, timeoutMs: LONG_TTL_MS, retryMs: LONG_TTL_MS }).request("DELETE", "kv/a"), QuorateError);
+  equal(attempts, 3);
+});
+
 it("a fence may name its lock in any text", async () => {
   const name = `锁${randomUUID()}`;
   const write = ({ fencingToken }) => client.put(name, 1, { headers: { "X-Fencing": `${name}:${fencingToken}` } });

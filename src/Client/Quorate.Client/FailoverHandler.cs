@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json;
 
 namespace Quorate.Client;
 
@@ -23,6 +24,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     public TimeSpan AnswerLimit { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>For how long after its first failure a request is sent again. Each gateway is tried once in any case.</summary>
+    /// <remarks>A write that may have been applied is sent again for at most one minute beyond its wait.</remarks>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How often a silent gateway is asked whether it lives, and how long it has to say so.</summary>
@@ -30,6 +32,8 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
 
     /// <summary>False in a short-lived process without listeners, which saves the creation of the instruments.</summary>
     internal bool IsObserved { get; init; } = true;
+
+    internal TimeProvider KeyClock { get; init; } = BootClock.Instance;
 
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -55,17 +59,42 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
 
         // Following a redirect changes these parts of the request, and the next attempt needs the originals.
         var original = (request.Method, request.Content, request.Headers.Authorization);
+        var window = new KeyWindow(repetition.KeyWait) { Clock = KeyClock };
+        var hasKey = request.Headers.Contains(Headers.IdempotencyKey);
         for (var attempt = 1; ; attempt++)
         {
+            var sentAt = KeyClock.GetTimestamp();
+            var pause = TimeSpan.FromMilliseconds(Random.Shared.Next(Math.Min(1000, 100 * (attempt / gateways.Count))));
             var (place, asked) = (Volatile.Read(ref _current), Stopwatch.StartNew());
             request.RequestUri = Routes.At(gateways[place], target);
             (request.Method, request.Content, request.Headers.Authorization) = original;
             try
             {
                 var response = await (repetition.IsSafe ? AttemptAsync(request, place, repetition.Wait, cancellation) : ActAsync(request, place, cancellation));
-                if (!await IsTurnedAwayAsync(response, cancellation) || !MovesOn() || !repetition.IsSafe)
+                var overload = await OverloadOfAsync(response, cancellation);
+                if (overload is null && !IsUnavailable(response))
                 {
                     return response;
+                }
+
+                if (overload is null && hasKey)
+                {
+                    window.NoteUncertain(sentAt);
+                }
+
+                if (!MovesOn() || !repetition.IsSafe)
+                {
+                    return response;
+                }
+
+                // Retry-After speaks for one gateway, so the others are asked first.
+                if (overload is { } retryAfter && attempt >= gateways.Count)
+                {
+                    pause += retryAfter;
+                    if (!HasPatienceFor(pause))
+                    {
+                        return response;
+                    }
                 }
 
                 response.Dispose();
@@ -78,14 +107,23 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             }
             catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
             {
-                if (!MovesOn() || !(repetition.IsSafe || error is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }))
+                var wasSent = error is not HttpRequestException
+                {
+                    HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError,
+                };
+                if (wasSent && hasKey)
+                {
+                    window.NoteUncertain(sentAt);
+                }
+
+                if (!MovesOn() || (wasSent && !repetition.IsSafe))
                 {
                     throw new HttpRequestException(
                         $"No gateway is responding ({string.Join(", ", gateways)}): {ReasonOf(error)}", error);
                 }
             }
 
-            await Task.Delay(Random.Shared.Next(Math.Min(1000, 100 * (attempt / gateways.Count))), cancellation);
+            await Task.Delay(pause, cancellation);
             QuorateTelemetry.Retries.Add(1);
             Repetition.NoteRepeated(request);
 
@@ -99,8 +137,11 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
                     failing.Restart();
                 }
 
-                return attempt < gateways.Count || Patience == Timeout.InfiniteTimeSpan || failing.Elapsed < Patience;
+                return attempt < gateways.Count ? window.Remaining > TimeSpan.Zero : HasPatienceFor(TimeSpan.Zero);
             }
+
+            bool HasPatienceFor(TimeSpan delay) =>
+                delay < window.Remaining && (Patience == Timeout.InfiniteTimeSpan || failing.Elapsed + delay < Patience);
         }
     }
 
@@ -117,9 +158,32 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
         return error.GetBaseException().Message;
     }
 
-    private static async ValueTask<bool> IsTurnedAwayAsync(HttpResponseMessage response, CancellationToken cancellation) =>
-        response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout
-        || (response.StatusCode is HttpStatusCode.TooManyRequests && (await QuorateClient.ReadProblemAsync(response, cancellation)).Code == ErrorCodes.Overloaded);
+    private static bool IsUnavailable(HttpResponseMessage response) =>
+        response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout;
+
+    /// <summary>The pause that an overloaded gateway asks for; null for any other response.</summary>
+    private static async ValueTask<TimeSpan?> OverloadOfAsync(HttpResponseMessage response, CancellationToken cancellation)
+    {
+        if (response.StatusCode != HttpStatusCode.TooManyRequests)
+        {
+            return null;
+        }
+
+        var problem = await QuorateClient.ReadProblemAsync(response, cancellation);
+        if (problem.Code != ErrorCodes.Overloaded)
+        {
+            return null;
+        }
+
+        // The header is rounded up to whole seconds.
+        if (problem.Extensions is { } members && members.TryGetValue("retryAfterMs", out var exact)
+            && exact.ValueKind == JsonValueKind.Number && exact.TryGetInt32(out var ms))
+        {
+            return TimeSpan.FromMilliseconds(Math.Max(ms, 0));
+        }
+
+        return response.Headers.RetryAfter?.Delta ?? TimeSpan.Zero;
+    }
 
     /// <summary>It has one chance, which is not spent on a gateway that is frozen. An upload takes as long as it takes.</summary>
     private async Task<HttpResponseMessage> ActAsync(HttpRequestMessage request, int place, CancellationToken cancellation)

@@ -151,7 +151,7 @@ public sealed partial class QuorateClient
             return await SendLastPartAsync(target, part with { From = part.End, Length = 0 }, sha256, cancellation);
         }
         catch (QuorateException error) when (
-            Repetition.WasRepeated(request) && error.Problem.Status is 404 or 409 or 412)
+            Repetition.WasRepeated(request) && error.Problem.Status is 404 or 409 or 412 or 422)
         {
             // The earlier attempt may have stored the blob. Its upload has then ended, and its condition is outdated.
             var stored = await FindStoredAsync(target.Id, sha256, cancellation);

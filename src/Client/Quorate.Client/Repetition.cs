@@ -8,7 +8,7 @@ namespace Quorate.Client;
 /// <param name="Wait">How long it asks the gateway to wait.</param>
 internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRenewal, TimeSpan Wait)
 {
-    /// <summary>What is written there is not one command, or is another each time, so no key makes it happen once.</summary>
+    /// <summary>What is written there must work without a quorum, or is another command each time, so it gets no key.</summary>
     private static readonly string[] Acts = [Routes.Access, Routes.Alerts, Routes.Annotations, Routes.Blobs, Routes.Cluster, Routes.FaultInjection, Routes.Sync, Routes.Systems];
 
     /// <summary>They do no harm twice, and their keys would push others out of the cluster's memory.</summary>
@@ -22,6 +22,9 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
 
     /// <summary>Present on a part of a blob, and true once it has been sent again.</summary>
     private static readonly HttpRequestOptionsKey<bool> BlobPart = new("Quorate.BlobPart");
+
+    /// <summary>The wait by which the cluster extends the retention of the request's key.</summary>
+    public TimeSpan KeyWait { get; private init; } = Wait;
 
     /// <summary>Allows the request to be repeated. Its sender handles the errors that a repetition causes.</summary>
     public static void MarkAsBlobPart(HttpRequestMessage request) => request.Options.Set(BlobPart, false);
@@ -40,7 +43,9 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
     {
         if (request.Options.TryGetValue(BlobPart, out _))
         {
-            return new(IsSafe: true, NeedsKey: false, IsRenewal: false, PartWait);
+            // Only a whole blob has a key. A part of an upload cannot be applied twice.
+            var isWhole = request.Content?.Headers.ContentRange is null;
+            return new(IsSafe: true, NeedsKey: isWhole, IsRenewal: false, PartWait);
         }
 
         var (url, isPost) = (request.RequestUri!, request.Method == HttpMethod.Post);
@@ -57,7 +62,10 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
 
         if ((request.Content as JsonContent)?.Value is (ProduceRequest or ConsumeRecordsRequest or AckRecordsRequest) and var records)
         {
-            return new(IsSafe: true, NeedsKey: records is ProduceRequest, IsRenewal: false, BrokerWait + WaitOf((records as IWaitingRequest)?.WaitMs));
+            return new(IsSafe: true, NeedsKey: records is ProduceRequest, IsRenewal: false, BrokerWait + WaitOf((records as IWaitingRequest)?.WaitMs))
+            {
+                KeyWait = TimeSpan.Zero,
+            };
         }
 
         // A second acknowledgement would also cover the alerts that began in between.

@@ -35,7 +35,7 @@ internal static class QuorateApi
         // Bad requests reach the table of problems as exceptions, in every environment.
         services.Configure<RouteHandlerOptions>(handlers => handlers.ThrowOnBadRequest = true);
         services.AddSingleton<IgnoredInputMeter>().AddSingleton<IInstruments>(provider => provider.GetRequiredService<IgnoredInputMeter>());
-        return services.AddSingleton<ResultViews>();
+        return services.AddSingleton<ResultViews>().AddSingleton<GatewayMemos>();
     }
 
     /// <summary>Problem details and paths taken as written, for everything under <c>/api</c>. Call it before anything that looks at the path.</summary>

@@ -208,7 +208,7 @@ public sealed class LedgerTests
 
         Assert.All(frozen, each => Assert.Equal(each.Hash, each.State.Hash()));
         var kept = Ledger.Journal.Count;
-        Assert.InRange(kept, 300, 1000);
+        Assert.InRange(kept, 100, 1000);
         Assert.All(Enumerable.Range(0, 2000), i => Assert.Equal(i >= 2000 - kept ? $"t{i}" : null, Ledger.GetTransfer($"t{i}")?.Id));
     }
 

@@ -24,6 +24,7 @@ public sealed class OutageTests
             cluster.Api.GetAsync(Routes.Kv),
             cluster.Api.PostAsync(Routes.Lock("l") + "/acquire", """{"owner":"me","waitMs":600000}"""),
             cluster.Api.PostAsync(Routes.Sessions),
+            cluster.Api.PostAsync(Routes.Annotations, """{"text":"deployed"}""", (Headers.IdempotencyKey, "k")),
             cluster.Api.PostAsync(Routes.Election)).WaitAsync(Eventually.Deadline);
         foreach (var answer in answers)
         {

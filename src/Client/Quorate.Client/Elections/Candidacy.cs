@@ -30,7 +30,8 @@ internal sealed class Candidacy(QuorateClient client, string election, string ow
             _waitingAs = null;
             return new SyncLock(election, candidate, token);
         }
-        catch (QuorateException over) when (over.Code == ErrorCodes.StaleToken && !client.IsFenced)
+        catch (QuorateException over) when (
+            over.Code == ErrorCodes.ResultUnavailable || (over.Code == ErrorCodes.StaleToken && !client.IsFenced))
         {
             // An attempt whose response was lost began a candidacy, which has ended since.
             return null;

@@ -137,9 +137,10 @@ public sealed class LockClient
         {
             return await UntilOuterLossAsync(acquire, cancellation);
         }
-        catch (QuorateException over) when (over.Code == ErrorCodes.StaleToken && !_client.IsFenced)
+        catch (QuorateException over) when (
+            over.Code == ErrorCodes.ResultUnavailable || (over.Code == ErrorCodes.StaleToken && !_client.IsFenced))
         {
-            // It was granted to an attempt whose answer was lost, and has ended since.
+            // It was granted to an attempt whose answer was lost, and has ended since or cannot be identified.
             throw new LockLostException(new(name, 0));
         }
     }

@@ -33,9 +33,10 @@ internal static class SystemEndpoints
 
         // A connection string makes the gateway connect anywhere, and says what may be done there.
         var kept = systems.MapGroup("").Needs(AccessAreas.Everything, AccessLevels.Manage);
-        kept.MapOperation(HttpMethods.Post, Routes.TestSystem, TestSystem, ApiProblems.InvalidArgument).WithMetadata(new HasSecrets());
+        kept.MapOperation(HttpMethods.Post, Routes.TestSystem, TestSystem, ApiProblems.InvalidArgument)
+            .WithMetadata(new HasSecrets(), new ChangesNothing());
         kept.MapOperation(HttpMethods.Post, Routes.Systems + "/{name}/connection:test", TestSystemConnection, ApiProblems.InvalidArgument)
-            .WithMetadata(new HasSecrets());
+            .WithMetadata(new HasSecrets(), new ChangesNothing());
         kept.MapOperation(HttpMethods.Get, Routes.Systems + "/{name}/connection", GetSystemConnection,
             ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, SystemProblems.NotFound);
         kept.MapCommand(HttpMethods.Put, Routes.Systems + "/{name}", PutSystem,

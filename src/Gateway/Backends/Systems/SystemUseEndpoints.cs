@@ -61,7 +61,7 @@ internal static class SystemUseEndpoints
         looks.MapOperation(HttpMethods.Get, "/slowlog/{member}", ListSlowCommands, [.. Problems, ApiProblems.NotFound]);
         looks.MapOperation(HttpMethods.Get, "/clients/{member}", ListSystemClients, [.. Problems, ApiProblems.NotFound]);
         system.MapOperation(HttpMethods.Post, "/previews/{action}/{target}", PreviewSystemAction, [.. Problems, SystemProblems.NotAllowed, Plan.Refused])
-            .NeedsSomeObjects(AccessLevels.Read);
+            .WithMetadata(new ChangesNothing()).NeedsSomeObjects(AccessLevels.Read);
         system.MapOperation(HttpMethods.Post, "/actions/{action}/{target}", ActOnSystem,
             [.. Problems, .. IdempotentWrite.Problems, SystemProblems.NotAllowed, Plan.Refused])
             .WithMetadata(WriteHeaders.IdempotencyKeyDoc, new ChangedObjects(ActionScope.ObjectsToApprove)).NeedsSomeObjects(AccessLevels.Manage);
@@ -123,18 +123,15 @@ internal static class SystemUseEndpoints
         Require(reason.Value is not null, Headers.Reason, "is required for this action");
         Require(request.Preview is not null, "preview", "is required: request a preview first, and send its id");
         await new ActionScope(watch, declared, target.Value, request).RequireAsync(context);
-        var isRepeatable = declared.Declared.Effect == ActionEffect.Appends || request.KeepSource == true
-            || request.Filter is not null;
-        if (!isRepeatable || !IdempotentWrite.IsPossibleOrWarn(context))
+        if (!context.Request.Headers.ContainsKey(Headers.IdempotencyKey))
         {
-            // The other actions change the previewed state, so a retry cannot apply them twice. Actions must also work without a quorum.
             return await PlanAsync(systems, watch, declared, target.Value, request, context);
         }
 
-        var outcome = await IdempotentWrite.RunAsync<Published>(context, [name.Value, target.Value, request], _ => PublishAsync(), _ => true);
+        var outcome = await IdempotentWrite.RunAsync<ActionOutcome>(context, [name.Value, target.Value, request], _ => ActAsync(), _ => true);
         return outcome.Done is { } done ? TypedResults.Ok(done) : throw new RefusedRequestException(new(SystemProblems.Unavailable, outcome.Error!));
 
-        async Task<Published> PublishAsync()
+        async Task<ActionOutcome> ActAsync()
         {
             var isSent = false;
             try
@@ -311,5 +308,5 @@ internal static class SystemUseEndpoints
     }
 
     /// <param name="Error">A failure after the message was sent. It is final, because the message may have been written.</param>
-    private sealed record Published(SystemPreview? Done, string? Error);
+    private sealed record ActionOutcome(SystemPreview? Done, string? Error);
 }

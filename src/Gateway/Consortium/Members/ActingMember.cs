@@ -20,7 +20,7 @@ internal sealed record ActingMember(ClusterClient Cluster)
     /// the first result, or refuses a different command.
     /// </summary>
     public static bool HasResult(ClusterState state, WriteOptions options) =>
-        (options.IdempotencyKey is { } key && state.Retries.Get(key) is not null)
+        (options.IdempotencyKey is { } key && state.Retries.Knows(key))
         || (options.Session is { } number && state.Sessions.Reply(number) is not null);
 
     private async Task<CommandResult> ExecuteAsync(Command command, Command? guarded, ClusterClient own, WriteHeaders headers, HttpContext context)

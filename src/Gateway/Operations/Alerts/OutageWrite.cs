@@ -32,8 +32,8 @@ internal static class OutageWrite
 
         async Task<CommandResult> ExecuteAsync(ClusterClient cluster, WriteHeaders headers, HttpContext context)
         {
-            // Only the log can check a fence, number a session's writes and issue a receipt.
-            var needsLog = headers.Options is not { Fence: null, Session: null, Answered: null };
+            // Only the log can check a fence, recognize a retry and issue a receipt.
+            var needsLog = headers.Options is not { Fence: null, Session: null, IdempotencyKey: null, Answered: null };
             try
             {
                 if (needsLog || (!mustQueue && cluster.IsCurrent()))

@@ -25,12 +25,16 @@ public static partial class AccessAreas
 
 /// <summary>The state of the ledger as a whole.</summary>
 /// <param name="LowAccounts">The number of accounts that are running out, among those that the caller may read.</param>
-/// <param name="RememberedTransfers">The number of finished transfers whose ids are remembered.</param>
+/// <param name="RememberedTransfers">The number of finished transfers that are remembered with their contents.</param>
 /// <param name="RememberedSince">When the oldest of them finished; null if there is none.</param>
-/// <param name="RetentionMs">Milliseconds for which a finished transfer is remembered, unless <c>capacity</c> or the state quota is reached.</param>
-/// <param name="Capacity">The maximum number of finished transfers that are remembered.</param>
-/// <param name="Shortened">Whether transfers are currently evicted before <c>retentionMs</c> has passed.</param>
-public sealed record LedgerSummary(int LowAccounts, int RememberedTransfers, DateTimeOffset? RememberedSince, long RetentionMs, int Capacity, bool Shortened);
+/// <param name="RetentionMs">Milliseconds for which the id of a finished transfer is remembered.</param>
+/// <param name="Capacity">The maximum number of finished transfers that are remembered with their contents.</param>
+/// <param name="Shortened">Whether transfers are currently evicted before <c>retentionMs</c> has passed. Their ids are not.</param>
+public sealed record LedgerSummary(int LowAccounts, int RememberedTransfers, DateTimeOffset? RememberedSince, long RetentionMs, int Capacity, bool Shortened)
+{
+    /// <summary>The number of evicted transfers whose ids are still remembered. Each counts 32 bytes in the state.</summary>
+    public long EvictedIds { get; init; }
+}
 
 /// <summary>A ledger account. All amounts are 64-bit integers.</summary>
 /// <param name="Issuer">Whether the balance may be negative.</param>

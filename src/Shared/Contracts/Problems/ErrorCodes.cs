@@ -201,6 +201,11 @@ public static class ErrorCodes
     /// <summary>The <c>Idempotency-Key</c> or <c>X-Sequence</c> named in <c>field</c> was used for a different request. Nothing was changed.</summary>
     public const string IdempotencyKeyReused = "idempotency_key_reused";
 
+    /// <summary>
+    /// An earlier request had this <c>Idempotency-Key</c>, but its result is evicted or unknown. It was not applied again.
+    /// </summary>
+    public const string ResultUnavailable = "result_unavailable";
+
     /// <summary>The node is already a member at this address.</summary>
     public const string NodeExists = "node_exists";
 

@@ -38,6 +38,43 @@ public sealed partial class EveryWriteTests(ExampleTests.Cluster cluster) : ICla
         Assert.InRange(staleCount, Writes.Count() * 2 / 3, Writes.Count());
     }
 
+    /// <summary>A write that looks at its key finds that another request has used it. One that succeeds has ignored it.</summary>
+    [Fact]
+    public async Task Write_WithTheKeyOfAnotherRequest_IsRefused()
+    {
+        string[] changeNothing =
+        [
+            "dryRunProcedure", "hasChunks", "preflightKeys", "previewSystemAction", "restore", "testSystem",
+            "testSystemConnection",
+        ];
+        var key = (Headers.IdempotencyKey, "used");
+        const string LocalEvent = """{"payload":1,"scope":"local"}""";
+        (await cluster.Gateway.Api.PutAsync(Routes.Key("used"), """{"value":1}""", key)).Ok();
+        (await cluster.Gateway.Api.PostAsync($"{Routes.Events}/used", LocalEvent, key)).Ok();
+        var writes = Writes.Where(write => !changeNothing.Contains(IdOf(write))).ToList();
+        var requests = writes.Select(write => (write, ExampleOf(write)))
+            .Append((writes.Single(write => IdOf(write) == "publishEvent"), LocalEvent));
+        var ignoring = new List<string>();
+        var reused = 0;
+
+        foreach (var (write, body) in requests)
+        {
+            var answer = await SendAsync(write, body, key);
+            reused += CodeOf(answer) == ErrorCodes.IdempotencyKeyReused ? 1 : 0;
+            if (CodeOf(answer) is null || !write.Json.GetRawText().Contains(Headers.IdempotencyKey))
+            {
+                ignoring.Add($"{write.Name}: {answer.Text}");
+            }
+        }
+
+        Assert.True(ignoring.Count == 0, $"These writes ignore the key:\n{string.Join('\n', ignoring)}");
+
+        // The others fail before they write, for example because they need an attached system.
+        Assert.InRange(reused, writes.Count * 2 / 3, writes.Count + 1);
+
+        static string? IdOf(DescribedOperation write) => write.Json.GetProperty("operationId").GetString();
+    }
+
     [Fact]
     public async Task Write_WithoutRequiredMembers_NeedsNoBody()
     {

@@ -28,7 +28,7 @@ internal static class FaultInjectionEndpoints
     {
         var nodes = routes.MapGroup(Routes.FaultInjection + "/nodes/{id}")
             .WithTag("Fault injection", "Stops and isolates nodes and cuts region links in a test cluster. Requires `FaultInjection:Enabled=true`.")
-            .Needs(AccessAreas.Cluster, AccessLevels.Manage);
+            .WithMetadata(StoredResponse.InGateway).Needs(AccessAreas.Cluster, AccessLevels.Manage);
         ProblemKind[] ofNodes = [ApiProblems.InvalidArgument, ApiProblems.NotFound, ClusterProblems.NodeNotFound];
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Stop, StopNode, ofNodes);
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Start, StartNode, ofNodes);
@@ -36,7 +36,8 @@ internal static class FaultInjectionEndpoints
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Heal, HealNode, ofNodes);
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Misbehave, Misbehave, [.. ofNodes, ConsortiumRoutes.Needed]);
 
-        var links = routes.MapGroup(Routes.FaultInjection + "/links/{from}/{to}").WithTags("Fault injection").Needs(AccessAreas.Cluster, AccessLevels.Manage);
+        var links = routes.MapGroup(Routes.FaultInjection + "/links/{from}/{to}").WithTags("Fault injection")
+            .WithMetadata(StoredResponse.InGateway).Needs(AccessAreas.Cluster, AccessLevels.Manage);
         ProblemKind[] ofLinks = [ApiProblems.InvalidArgument, ApiProblems.NotFound];
         links.MapOperation(HttpMethods.Post, "/cut", CutLink, ofLinks);
         links.MapOperation(HttpMethods.Post, "/heal", HealLink, ofLinks);

@@ -1,4 +1,6 @@
+using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Gateway.Hosting;
@@ -57,12 +59,21 @@ internal static class EventEndpoints
                     : new Refusal(result);
             case EventScopes.Local:
                 var payload = EventRequests.RequirePayload(request);
-                await FenceCheck.RequireAsync(headers.Options.Fence, context);
-                var targets = bus.PublishLocal(name, payload, headers.Options.Reason);
-                var dropped = !targets.Contains(name);
-                return Answer.Of(new PublishEventResponse(name, EventScopes.Local, Id: null, dropped, targets.Count - (dropped ? 0 : 1)));
+                RetryGuard.RejectSequence(context);
+                var canonical = JsonValues.Canonical(JsonMarshal.GetRawUtf8Value(payload));
+                object?[] identity = [name, context.Request.QueryString.Value, canonical];
+                return Answer.Of(await IdempotentWrite.RunInGatewayAsync<PublishEventResponse>(
+                    context, identity, _ => PublishLocalAsync(payload), _ => true));
             default:
                 throw new InvalidArgumentException("scope", $"'scope' must be {EventScopes.Cluster} or {EventScopes.Local}.");
+        }
+
+        async Task<PublishEventResponse> PublishLocalAsync(JsonElement payload)
+        {
+            await FenceCheck.RequireAsync(headers.Options.Fence, context);
+            var targets = bus.PublishLocal(name, payload, headers.Options.Reason);
+            var dropped = !targets.Contains(name);
+            return new PublishEventResponse(name, EventScopes.Local, Id: null, dropped, targets.Count - (dropped ? 0 : 1));
         }
     }
 

@@ -14,7 +14,7 @@ internal static class KvEndpoints
         routes.MapQuery(Routes.KvFolders, ListKeyFolders).WithTags("Key-value").Needs(AccessAreas.Keys);
         routes.MapOperation(
                 HttpMethods.Post, Routes.KvPreflight, KeyPreflight.PreflightKeys, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded)
-            .WithTags("Key-value").NeedsAccount()
+            .WithTags("Key-value").WithMetadata(new ChangesNothing()).NeedsAccount()
             .Rejects(RouteInput.Behaviors, RouteInput.Lifetimes).AcceptsBack(typeof(KeyView));
         keys.MapQuery("/{key}", GetKey, KvProblems.KeyNotFound).AnswersWithETag();
         keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag();

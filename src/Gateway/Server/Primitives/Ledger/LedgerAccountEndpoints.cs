@@ -33,7 +33,10 @@ internal static class LedgerAccountEndpoints
             Times.Of(state.Ledger.Journal.OldestAt),
             LedgerJournal.KeptMs,
             LedgerJournal.Capacity,
-            state.Ledger.Journal.IsShortened));
+            state.Ledger.Journal.IsShortened)
+        {
+            EvictedIds = state.Ledger.EvictedIdCount,
+        });
     }
 
     /// <summary>Lists ledger accounts with their balances, ordered by name.</summary>

@@ -48,7 +48,7 @@ internal static class LedgerProblems
         LedgerResult.ExceedsReservation exceeds =>
             About(exceeds.Id, Conflict, Invariant($"The transfer '{exceeds.Id}' has reserved {exceeds.Reserved}, so no more than that can be posted.")),
         LedgerResult.AlreadyApplied applied =>
-            About(applied.Id, Exists, $"An earlier request applied the transfer '{applied.Id}', so it cannot be combined with other operations again."),
+            About(applied.Id, Exists, $"An earlier request applied the transfer '{applied.Id}', so this request changed nothing."),
         LedgerResult.TransferNotFound missing =>
             About(missing.Id, TransferNotFound, $"The transfer '{missing.Id}' does not exist, is no longer remembered, or belongs to other accounts."),
         LedgerResult.NotPending ended => About(ended.Id, NotPending, $"The transfer '{ended.Id}' is {LedgerViews.NameOf(ended.Status)}, not pending."),

@@ -48,7 +48,8 @@ internal static class ProcedureEndpoints
             HttpMethods.Post,
             "/dry-run",
             DryRunProcedure,
-            [.. ofRuns, ProcedureProblems.Invalid, ApiProblems.StaleToken, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded]);
+            [.. ofRuns, ProcedureProblems.Invalid, ApiProblems.StaleToken, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded])
+            .WithMetadata(new ChangesNothing());
     }
 
     /// <summary>Lists stored procedures, ordered by name, with their call, retry and error counts on this gateway.</summary>

@@ -3,6 +3,8 @@ namespace Quorate.Gateway.Sessions;
 /// <summary>The problems of sessions, and of writes that are to happen once.</summary>
 internal static class SessionProblems
 {
+    private const int MinRetryAfterMs = 250;
+
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
         CommandResult.SessionUnknown unknown => new(
@@ -21,6 +23,23 @@ internal static class SessionProblems
         {
             Field = Contracts.Headers.Sequence,
         },
+        CommandResult.ResultUnavailable => ApiProblems.ResultNotRetained(),
+        CommandResult.DeduplicationFull full => new(ApiProblems.Overloaded, DetailOf(full.Ids))
+        {
+            RetryAfterMs = (int)Math.Clamp(full.RetryAfterMs, MinRetryAfterMs, int.MaxValue / 2),
+        },
         _ => null,
+    };
+
+    private static string DetailOf(DeduplicatedIds ids) => ids switch
+    {
+        DeduplicatedIds.TransferIds =>
+            "The ids of the last 7 days' transfers fill their part of the state quota. Nothing was changed. "
+                + "Retry when the oldest have expired, or raise the quota.",
+        DeduplicatedIds.MessageIds =>
+            "The queue remembers the maximum number of deduplication ids. Nothing was changed. "
+                + "Retry when the oldest have expired, and shorten the queue's dedupWindowMs.",
+        _ => "The table of idempotency keys is full. Nothing was changed. "
+            + "Retry when the oldest have expired, or raise the state quota.",
     };
 }

@@ -31,6 +31,7 @@ internal static class BlobEndpoints
         UploadIdDoc,
         BlobTerms.IfMatchDoc,
         BlobTerms.IfNoneMatchDoc,
+        WriteHeaders.IdempotencyKeyDoc,
         ReasonHeader.Doc,
         FencingHeader.Doc,
     ];
@@ -50,7 +51,8 @@ internal static class BlobEndpoints
                 ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded,
                 BlobProblems.UploadNotFound, BlobProblems.UploadMismatch, BlobProblems.Checksum, ApiProblems.PayloadTooLarge, ApiProblems.LimitReached,
                 ApiProblems.OutboxFull, ApiProblems.StaleToken, ApiProblems.DiskFull,
-                BlobProblems.UploadReplaced, BlobProblems.BlobChanged, ApiProblems.ClusterUpgrading)
+                BlobProblems.UploadReplaced, BlobProblems.BlobChanged, ApiProblems.ClusterUpgrading,
+                ApiProblems.IdempotencyKeyReused, ApiProblems.ResultUnavailable)
             .NeedsNodes("Store small values in a key or a document, and large ones in an object store.")
             .Accepts<Stream>("*/*")
             .WithMetadata([new DisableRequestSizeLimitAttribute(), .. PutDocs]);
@@ -84,6 +86,7 @@ internal static class BlobEndpoints
         var owner = Owner.Of(request.HttpContext);
         var start = owner is null ? new WriteOptions(Fence: options.Fence) : options;
         var upload = UploadRequest.Read(request) with { Owner = owner?.Suffix, Start = start };
+        options = options with { IdempotencyKey = await KeyedUpload.KeyOfAsync(request.HttpContext, upload) };
         var outcome = await blobs.Receiver.ReceiveAsync(id.Value, upload, request.Body, options, owner, cancel);
         if (outcome.Refusal is { } refusal)
         {

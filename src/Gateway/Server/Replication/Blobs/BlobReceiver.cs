@@ -19,6 +19,11 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
     public async Task<UploadOutcome> ReceiveAsync(
         string id, UploadRequest request, Stream body, WriteOptions options, Owner? owner, CancellationToken cancel)
     {
+        if (await KeyedUpload.RepeatAsync(id, request, body, options.IdempotencyKey, _cluster, cancel) is { } repeated)
+        {
+            return repeated;
+        }
+
         var match = request.IsFirst ? null : await _cluster.ReadAsync(state => UploadMatch.Of(state, id), cancel);
         if (match?.Refuse(request) is { } problem)
         {
@@ -144,6 +149,13 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         var sha256 = uploader.Whole.Sha256;
         var result = await _cluster.ExecuteAsync(
             await CommitOfAsync(id, request, terms, uploader) with { Conditions = terms.Conditions }, options, cancel);
+        if (options.IdempotencyKey is not null && _cluster.Peek(state => state.Blobs.GetUpload(id)) is { } open
+            && open.Number == uploader.Number)
+        {
+            // A concurrent attempt has committed first, or the key was refused. A retry starts an upload of its own.
+            await AbortAsync(id, uploader);
+        }
+
         if (result is BlobResult.Written written)
         {
             var chunks = BlobLimits.ChunksOf(uploader.Size);

@@ -12,7 +12,8 @@ internal static class ChunkEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var chunks = routes.MapGroup("").WithTags("Replication").Needs(AccessAreas.Everything, AccessLevels.Read);
-        chunks.MapOperation(HttpMethods.Post, Routes.HasChunks, HasChunks, ApiProblems.InvalidArgument);
+        chunks.MapOperation(HttpMethods.Post, Routes.HasChunks, HasChunks, ApiProblems.InvalidArgument)
+            .WithMetadata(new ChangesNothing());
         chunks.MapOperation(HttpMethods.Get, Routes.Chunks + "/{chunk}", GetChunk, ApiProblems.InvalidArgument, ApiProblems.NotFound)
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream");
     }

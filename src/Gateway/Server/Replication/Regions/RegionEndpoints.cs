@@ -21,12 +21,12 @@ internal static class RegionEndpoints
             .Needs(AccessAreas.Cluster);
         regions.MapOperation(HttpMethods.Get, "", GetRegions);
         regions.MapQuery("/{region}/queue", GetSyncQueue);
-        regions.MapCommand(HttpMethods.Post, "/{region}/queue/retry", RetrySyncQueue);
+        regions.MapCommand(HttpMethods.Post, "/{region}/queue/retry", RetrySyncQueue).WithMetadata(StoredResponse.InCluster);
         regions.MapQuery("/{region}/brakes", ListDeletionGuards).WithName("listBrakes");
         regions.MapCommand(
             HttpMethods.Post, "/{region}/brakes/{collection}", DecideDeletionGuard, RegionProblems.DeletionGuardNotFound,
             ApiProblems.RevisionMismatch)
-            .WithName("decideBrake").Needs(AccessAreas.Cluster, AccessLevels.Manage);
+            .WithName("decideBrake").WithMetadata(StoredResponse.InCluster).Needs(AccessAreas.Cluster, AccessLevels.Manage);
     }
 
     /// <summary>Returns the regions known to this gateway and the replication links between them, with their lag and catch-up estimates.</summary>
@@ -40,10 +40,10 @@ internal static class RegionEndpoints
     private static async Task<Results<Ok<RetrySyncQueueResponse>, Refusal>> RetrySyncQueue(
         Region region, WriteHeaders headers, RegionAgents agents, CancellationToken cancel)
     {
-        var (options, retried) = (Several(headers), 0L);
+        var retried = 0L;
         while (true)
         {
-            var result = await region.Cluster.ExecuteAsync(new OutboxRetry(Id: null, AtOnce), options, cancel);
+            var result = await region.Cluster.ExecuteAsync(new OutboxRetry(Id: null, AtOnce), headers.Options, cancel);
             if (result is not ExchangeResult.OutboxReturned returned)
             {
                 return new Refusal(result);
@@ -74,11 +74,10 @@ internal static class RegionEndpoints
         RegionCommand command = action == DeletionGuardActions.Release
             ? new DeletionGuardRelease(collection.Value, AtOnce)
             : new DeletionGuardRefuse(collection.Value, AtOnce);
-        var each = new WriteHeaders(Several(headers));
         var affected = 0L;
         while (true)
         {
-            var result = await precondition.ExecuteAsync(command, region.Cluster, each, context);
+            var result = await precondition.ExecuteAsync(command, region.Cluster, headers, context);
             if (result is RegionResult.DeletionGuardMoved moved)
             {
                 affected += moved.Count;
@@ -102,7 +101,4 @@ internal static class RegionEndpoints
             return TypedResults.Ok(new DeletionGuardResponse(region.Id, collection.Value, action, affected));
         }
     }
-
-    // Repeating the request goes on where it ended, so that it needs no number or key; with one, each round would get the answer of the first.
-    private static WriteOptions Several(WriteHeaders headers) => headers.Options with { Session = null, IdempotencyKey = null };
 }

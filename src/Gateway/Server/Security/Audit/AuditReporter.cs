@@ -138,7 +138,8 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
         try
         {
             // With a key: one whose answer was lost is not told twice.
-            if (_report is { } report && cluster.Peek(state => state.Formats.Version) >= FormatTable.SaysWhoActs && await cluster.ExecuteAsync(new AuditReport(report.Notes), new WriteOptions(IdempotencyKey: report.Key), _stopping) is CommandResult.Done)
+            if (_report is { } report && cluster.Peek(state => state.Formats.Version) >= FormatTable.SaysWhoActs && await cluster.ExecuteAsync(new AuditReport(report.Notes), new WriteOptions(IdempotencyKey: report.Key), _stopping)
+                is CommandResult.Done or CommandResult.ResultUnavailable)
             {
                 _report = null;
                 Keep();

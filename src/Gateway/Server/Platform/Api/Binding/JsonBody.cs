@@ -68,7 +68,7 @@ internal static class JsonBody
         }
     }
 
-    private static async ValueTask<ReadOnlySequence<byte>> ReadAllAsync(PipeReader reader, CancellationToken cancel)
+    public static async ValueTask<ReadOnlySequence<byte>> ReadAllAsync(PipeReader reader, CancellationToken cancel)
     {
         while (true)
         {

@@ -16,7 +16,8 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
     public static readonly ParameterDoc IdempotencyKeyDoc = new(
         Headers.IdempotencyKey,
         ParameterLocation.Header,
-        $"For 24 hours, a retry with the same key and request returns the first response. 1 to {CommandEnvelope.MaxIdempotencyKey} characters.")
+        "For at least 2 minutes, and up to 24 hours, a retry with the same key and request is not applied again. It returns "
+            + $"the first response, or `result_unavailable`. 1 to {CommandEnvelope.MaxIdempotencyKey} characters.")
     {
         MaxLength = CommandEnvelope.MaxIdempotencyKey,
     };
@@ -103,7 +104,8 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
             ? sequence
             : throw new InvalidArgumentException(field, $"'{field}' must be a positive integer, but is '{text}'.");
 
-    private static string? ReadIdempotencyKey(IHeaderDictionary headers)
+    /// <exception cref="InvalidArgumentException">The key is empty or too long.</exception>
+    public static string? ReadIdempotencyKey(IHeaderDictionary headers)
     {
         var values = headers[Headers.IdempotencyKey];
         if (values.Count == 0)

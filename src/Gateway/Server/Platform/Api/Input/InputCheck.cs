@@ -54,6 +54,11 @@ internal sealed class InputCheck : IJsonBodyCheck
             headers = headers.Except([HeaderNames.IfMatch, HeaderNames.IfNoneMatch]);
         }
 
+        if (LenientOperations.WithLaterKey.Contains(operation))
+        {
+            headers = headers.Except([Headers.IdempotencyKey]);
+        }
+
         _headers = [.. headers.Select(name => new OtherInput(name, $"the header '{name}'"))];
         _declared = new(() => new DeclaredInput(metadata));
 

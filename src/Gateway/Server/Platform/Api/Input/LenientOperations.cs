@@ -55,4 +55,11 @@ internal static class LenientOperations
         deletePassword deleteProcedure deleteRun deleteWorkflow forceReleaseLock putLedgerMeter putWorkflow
         removeFollower resumeRun
         """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
+
+    /// <summary>As <see cref="WithLaterPrecondition"/>, for those that accept <c>Idempotency-Key</c> since 0.10.0.</summary>
+    public static IReadOnlySet<string> WithLaterKey { get; } = """
+        acknowledgeIncident ackRecords acquirePermits annotate confirmBackup consumeRecords cutLink healLink healNode
+        holdElection isolateNode misbehave putBlob startNode stopNode testAlertChannel testNewAlertChannel
+        transferLeadership triggerSync
+        """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
 }

@@ -31,6 +31,8 @@ internal static class ApiProblems
     public static readonly ProblemKind UnsupportedMediaType = new(
         ErrorCodes.UnsupportedMediaType, Status415UnsupportedMediaType, "The media type or encoding is not supported");
     public static readonly ProblemKind IdempotencyKeyReused = new(ErrorCodes.IdempotencyKeyReused, Status422UnprocessableEntity, "The idempotency key or sequence number was used for another request");
+    public static readonly ProblemKind ResultUnavailable = new(
+        ErrorCodes.ResultUnavailable, Status409Conflict, "The result of the first request is not available");
     public static readonly ProblemKind Overloaded = new(ErrorCodes.Overloaded, Status429TooManyRequests, "Too many requests", RetryAfter);
     public static readonly ProblemKind OutboxFull = new(ErrorCodes.OutboxFull, Status429TooManyRequests, "The outbox to other regions is full", RetryAfter);
     public static readonly ProblemKind Internal = new(ErrorCodes.Internal, Status500InternalServerError, "An unexpected error occurred");
@@ -52,6 +54,14 @@ internal static class ApiProblems
 
     /// <summary>So much waits or is under way that no more is taken.</summary>
     public static ProblemResult Overload(string detail) => new(Overloaded, detail) { RetryAfterMs = OverloadedRetryMs };
+
+    public static ProblemResult ResultNotRetained() => new(
+        ResultUnavailable,
+        $"A request with this {Headers.IdempotencyKey} was already processed, but its result is not retained. "
+            + "It was not applied again. Read the object to learn its state.")
+    {
+        Field = Headers.IdempotencyKey,
+    };
 
     /// <summary>An exception on its way out; null when it is unexpected, which is answered as <see cref="Unexpected"/> and logged.</summary>
     public static ProblemResult? Of(Exception error) => error switch

@@ -71,7 +71,11 @@ internal sealed class ResultViews(IEnumerable<FeatureResults> features)
     /// <summary>The problem of a part is the problem of the whole.</summary>
     private static ProblemResult OfPart(string at, ProblemResult part)
     {
-        var whole = new ProblemResult(part.Kind, $"'{at}' failed, so nothing was applied. {part.Detail}") { Field = at };
+        var whole = new ProblemResult(part.Kind, $"'{at}' failed, so nothing was applied. {part.Detail}")
+        {
+            Field = at,
+            RetryAfterMs = part.RetryAfterMs,
+        };
         foreach (var (name, value) in part.Extensions)
         {
             whole.Extensions[name] = value;
