@@ -9,7 +9,10 @@ from .connection import Connection, segment, with_query
 
 class Documents(Connection):
     def create_collection(self, name: str, *, conflict_strategy: str | None = None, headers: Mapping[str, str] | None = None) -> api.CollectionView:
-        """Also succeeds if the collection exists with the same strategy: "LastWriterWins" (the default), "Fork" or "Manual"."""
+        """Also succeeds if the collection exists with the same strategy: "LastWriterWins", "Fork" or "Manual".
+
+        Without a strategy, the latest version wins, and the others are kept until the conflict is resolved.
+        """
         body = {"name": name, "conflictStrategy": conflict_strategy}
         return cast(api.CollectionView, self.request("POST", "collections", body, headers=headers))
 

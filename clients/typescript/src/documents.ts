@@ -16,7 +16,10 @@ const pageQuery = ({ prefix, limit, cursor }: PageOptions) => ({ prefix, limit, 
 
 /** Collections, documents, their changes and their conflicts. */
 export class Documents extends Connection {
-  /** Also succeeds if the collection exists with the same strategy. */
+  /**
+   * Also succeeds if the collection exists with the same strategy. Without a strategy, the latest version wins, and the
+   * others are kept until the conflict is resolved.
+   */
   async createCollection(name: string, options: RequestOptions & Pick<api.CreateCollectionRequest, "conflictStrategy"> = {}): Promise<api.CollectionView> {
     return this.request("POST", "collections", { name, conflictStrategy: options.conflictStrategy } satisfies api.CreateCollectionRequest, options);
   }

@@ -13,10 +13,12 @@ public sealed partial class QuorateClient
         GetAsync<CollectionView>(Routes.Collection(name), cancellation);
 
     /// <summary>Creates a collection. One that exists with the same strategy is answered as it is.</summary>
-    /// <param name="conflictStrategy">One of <see cref="ConflictStrategies"/>.</param>
+    /// <param name="conflictStrategy">
+    /// One of <see cref="ConflictStrategies"/>. Null: the latest version wins, and the others are kept until the conflict is resolved.
+    /// </param>
     /// <exception cref="QuorateException"><c>collection_exists</c> with another strategy.</exception>
     public Task<CollectionView> CreateCollectionAsync(
-        string name, string conflictStrategy = ConflictStrategies.LastWriterWins, string? reason = null, CancellationToken cancellation = default) =>
+        string name, string? conflictStrategy = null, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<CollectionView>(Request(HttpMethod.Post, Routes.Collections, new CreateCollectionRequest(name, conflictStrategy), reason), cancellation);
 
     /// <summary>Drops a collection with every document in it.</summary>

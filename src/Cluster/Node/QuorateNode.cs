@@ -149,7 +149,8 @@ public sealed partial class QuorateNode : IDisposable
         OwnDirectory(true);
         if (_identity.IsRefounding)
         {
-            Refounding.Run(_log, _snapshots, _identity.Member, _identity.ClusterId, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+            Refounding.Run(_log, _snapshots, _identity.Member, _identity.ClusterId, nowMs, _options.Format);
             _log.Dispose();
             OpenLog(data);
             Remember(identity => identity with { IsRefounding = false });

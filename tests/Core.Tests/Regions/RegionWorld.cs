@@ -2,6 +2,7 @@ using Quorate.Core.Regions;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Core.Tests.StateMachine;
@@ -25,12 +26,17 @@ internal sealed class RegionWorld
     private long _now = StartMs;
     private int _agents;
 
-    public RegionWorld(int seed, int keepEvents = 1000)
+    public RegionWorld(int seed, int keepEvents = 1000, int? format = null)
     {
         _random = new Random(seed);
         foreach (var name in Names)
         {
             var replica = new Replica();
+            if (format is { } version)
+            {
+                replica.Apply(new FormatRaise(version));
+            }
+
             replica.Apply(new RegionConfigure(new RegionSettings(name, Names, Coordinator, KeepEvents: keepEvents, DeletionGuardShare: 1)));
             _members[name] = new Member(replica, NewAgent(name));
         }
@@ -133,7 +139,10 @@ internal sealed class RegionWorld
             _now,
             state.Outbox.Waiting > 0 || state.Outbox.NextRetry?.Ms <= _now,
             [.. Names.Where(other => other != name).Select(other => new OriginPosition(other, state.Inbox.Get(other).Position))],
-            _random.NextDouble()));
+            _random.NextDouble())
+        {
+            NeedsCopy = state.Regions.NeedsCopy,
+        });
         foreach (var action in agent.TakeActions())
         {
             CarryOut(name, agent, action);

@@ -1,3 +1,10 @@
+using System.Text;
+using Quorate.Core.Raft;
+using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Nodes;
+using Quorate.Core.StateMachine.Regions;
+
 namespace Quorate.Core.Tests.Regions;
 
 /// <summary>A region comes back from an old copy of its cluster: what it has lost the others give back, and nobody passes over what it writes then.</summary>
@@ -62,24 +69,79 @@ public sealed class RestoredRegionTests
     }
 
     [Theory]
-    [InlineData("eu", 3000)]
-    [InlineData("us", 0)]
-    public void Region_RestoredWritesTheSameDocumentAgain_AllAgree(string restored, int afterMs)
+    [InlineData("eu", "backup", 1)]
+    [InlineData("eu", "backup", 9)]
+    [InlineData("us", "backup", 1)]
+    [InlineData("us", "backup", 9)]
+    [InlineData("eu", "log backend", 9)]
+    [InlineData("us", "log backend", 1)]
+    [InlineData("eu", "empty disks", 1)]
+    [InlineData("us", "empty disks", 9)]
+    public void Region_RestoredWritesTheSameDocumentAgain_BothWritesAreInAConflict(string restored, string from, int writes)
     {
-        var world = new RegionWorld(seed: 3);
+        var world = new RegionWorld(seed: 3, format: FormatTable.Newest);
+        var empty = world[restored].FromSnapshot();
         world.Put(restored, "k", "1");
         world.Settle();
-        var copy = world[restored].FromSnapshot();
+        var copy = from == "empty disks" ? empty : world[restored].FromSnapshot();
         world.Put(restored, "k", "2");
+        world.Put(restored, "k", "3");
+        world.Put("ap", "other", "1");
         world.Settle();
 
-        world.Restore(restored, copy);
-        world.Run(afterMs);
-        world.Put(restored, "k", "3");
+        Restore(world, restored, copy, isAnnounced: from == "backup");
+        for (var i = 0; i < writes; i++)
+        {
+            world.Put(restored, "k", "4");
+        }
+
         world.Settle();
 
         Assert.All(RegionWorld.Names, region => Assert.Equal(world.Contents("eu"), world.Contents(region)));
-        Assert.Contains(Convert.ToHexString("3"u8), world.Contents("eu")[1], StringComparison.Ordinal);
+        Assert.All(RegionWorld.Names, region => Assert.Equal(["3", "4"], ValuesInConflict(world, region)));
+        var conflict = world["ap"].State.Regions.Conflicts.All().Single();
+        Assert.Equal([restored, world[restored].FromSnapshot().State.Regions.Writer], conflict.Writers);
+        world["ap"].Apply(new ConflictResolve(conflict.Id, ConflictChoice.Region, restored));
+        world.Settle();
+        Assert.Equal("3"u8, world[restored].State.Documents.Get(conflict.Collection)!.Get("k")!.Value.Span);
+    }
+
+    [Fact]
+    public void Coordinator_RestoredWritesMoreThanOnlyItHadLost_NoRegionSkipsAChange()
+    {
+        var world = new RegionWorld(seed: 4, format: FormatTable.Newest);
+        world.Put("eu", "before", "1");
+        world.Settle();
+        var copy = world["eu"].FromSnapshot();
+        world.Put("eu", "lost", "2");
+        world.Settle();
+
+        Restore(world, "eu", copy, isAnnounced: true);
+        world.Cut.UnionWith(["ap", "us"]);
+        for (var i = 0; i < 5; i++)
+        {
+            world.Put("eu", $"new-{i}", "3");
+        }
+
+        world.Run(5000);
+        world.Cut.Clear();
+        world.Settle();
+
+        Assert.All(RegionWorld.Names, region => Assert.Equal(7, world[region].State.Documents.Documents));
+    }
+
+    [Fact]
+    public void Region_RestoredUnderACoordinatorOfAnEarlierFormat_IsHeardOnceItHasCaughtUp()
+    {
+        var world = new RegionWorld(seed: 5, format: FormatTable.RenamesRestoredWriters - 1);
+        world["us"].Apply(new FormatRaise(FormatTable.Newest));
+        Restore(world, "us", world["us"].FromSnapshot(), isAnnounced: true);
+        world.Run(5000);
+
+        world.Put("us", "k", "1");
+        world.Settle();
+
+        Assert.Equal(1, world["ap"].State.Documents.Documents);
     }
 
     [Fact]
@@ -115,4 +177,18 @@ public sealed class RestoredRegionTests
             Assert.Equal(world.Contents("eu"), world.Contents("ap"));
         }
     }
+
+    private static void Restore(RegionWorld world, string region, StateMachine.Replica copy, bool isAnnounced)
+    {
+        world.Restore(region, copy);
+        if (isAnnounced)
+        {
+            copy.Apply(new ClusterRefound(new ClusterId("restored"), []));
+        }
+    }
+
+    private static IEnumerable<string> ValuesInConflict(RegionWorld world, string region) =>
+        world[region].State.Regions.Conflicts.All().Where(conflict => conflict.Status == ConflictStatus.Open)
+            .SelectMany(conflict => conflict.Versions.Versions.Order(DocumentVersion.ByTime))
+            .Select(version => Encoding.UTF8.GetString(version.Value!.Value.Span));
 }

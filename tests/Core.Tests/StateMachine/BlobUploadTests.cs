@@ -6,7 +6,7 @@ using Quorate.Core.StateMachine.Locks;
 
 namespace Quorate.Core.Tests.StateMachine;
 
-/// <summary>The fences and owners of uploads, and uploads that were abandoned.</summary>
+/// <summary>The fences of uploads, and uploads that were abandoned.</summary>
 public sealed class BlobUploadTests
 {
     private readonly Replica _replica = new();
@@ -24,15 +24,6 @@ public sealed class BlobUploadTests
         Assert.Equal(new CommandResult.FenceStale("b", fences[1].Token, null), _replica.Apply(commit));
         Assert.Null(_replica.State.Blobs.Get("blob"));
         Assert.IsType<BlobResult.Written>(_replica.Apply(commit with { Fences = [fences[0]] }));
-    }
-
-    [Fact]
-    public void ReplacedUpload_KeepsItsOwner_AlsoInASnapshot()
-    {
-        _replica.Apply(new BlobUploadStartOwned(new("blob", 5, ""), "@alice"));
-        Start("blob");
-
-        Assert.Equal("@alice", Assert.Single(_replica.FromSnapshot().State.Blobs.ReplacedUploads("blob")).Owner);
     }
 
     [Fact]

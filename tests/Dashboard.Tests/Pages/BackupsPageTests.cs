@@ -13,8 +13,8 @@ public class BackupsPageTests : ConsoleContext
         Feed.Snapshot(Topics.Blobs, new BlobStatus(Examples.Now, 3, 9_000_000, [], []));
 
         Eventually(page, () => Assert.Equal("A backup taken now contains 12\u202fMB of state and 3 blobs (9\u202fMB)", Find(page, "backup-title").TextContent));
-        Assert.Equal("http://localhost/api/v1/cluster/backup", Find(page, "backup-download").GetAttribute("href"));
-        Assert.Equal("http://localhost/api/v1/cluster/backup?blobs=true", Find(page, "backup-download-blobs").GetAttribute("href"));
+        Assert.Equal("http://localhost/api/v1/cluster/backup?blobs=false", Find(page, "backup-download").GetAttribute("href"));
+        Assert.Equal("http://localhost/api/v1/cluster/backup", Find(page, "backup-download-blobs").GetAttribute("href"));
         Assert.All(["backup-download", "backup-download-blobs"], id => Assert.True(Find(page, id).HasAttribute("download")));
         Assert.Contains("quorate-node restore --from", Find(page, "backup-restore").TextContent);
     }
@@ -34,7 +34,7 @@ public class BackupsPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Contains("7\u202fMB of state", Find(page, "backup-title").TextContent));
         Eventually(page, () => Assert.Equal("/backups?tab=us", Address));
-        Assert.Equal("http://localhost/api/v1/cluster/backup?region=us", Assert.Single(All(page, "backup-download")).GetAttribute("href"));
+        Assert.Equal("http://localhost/api/v1/cluster/backup?region=us", Assert.Single(All(page, "backup-download-blobs")).GetAttribute("href"));
         Assert.Contains("-o quorate-us-$(date +%F).tar", All(page, "command")[0].TextContent);
         Assert.Single(All(page, "backup-restore"));
     }

@@ -94,24 +94,24 @@ public sealed class OwnershipTests : IAsyncLifetime
     [Fact]
     public async Task Upload_OfSomebodyElse_IsNeitherContinuedNorGivenUp()
     {
-        AssertForbidden(await PartAsync(_alice, 0), allowed: true);
+        var first = (await PartAsync(_alice, 0)).Ok(HttpStatusCode.Accepted);
 
-        AssertForbidden(await PartAsync(_bob, 1));
+        AssertForbidden(await PartAsync(_bob, 1, first));
         AssertForbidden(await _bob.DeleteAsync(Routes.BlobUpload("b")));
 
-        AssertForbidden(await PartAsync(_alice, 1), allowed: true);
+        (await PartAsync(_alice, 1, first)).Ok(HttpStatusCode.Accepted);
         AssertForbidden(await _operator.DeleteAsync(Routes.BlobUpload("b")), allowed: true);
     }
 
     [Fact]
     public async Task AbandonedUpload_IsReplacedByAnotherAccount_AndItsOwnerLearnsThat()
     {
-        (await PartAsync(_alice, 0)).Ok(HttpStatusCode.Accepted);
+        var abandoned = (await PartAsync(_alice, 0)).Ok(HttpStatusCode.Accepted);
 
-        (await PartAsync(_bob, 0)).Ok(HttpStatusCode.Accepted);
+        var first = (await PartAsync(_bob, 0)).Ok(HttpStatusCode.Accepted);
 
-        (await PartAsync(_alice, 1)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
-        (await PartAsync(_bob, 1)).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(_alice, 1, abandoned)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        (await PartAsync(_bob, 1, first)).Ok(HttpStatusCode.Accepted);
         (await _bob.DeleteAsync(Routes.BlobUpload("b"))).Ok(HttpStatusCode.NoContent);
     }
 
@@ -129,11 +129,12 @@ public sealed class OwnershipTests : IAsyncLifetime
 
     private static void AssertForbidden(Answer answer, bool allowed = false) => Assert.True(answer.Status == HttpStatusCode.Forbidden != allowed, answer.Text);
 
-    private static Task<Answer> PartAsync(ApiClient client, int number)
+    private static Task<Answer> PartAsync(ApiClient client, int number, Answer? first = null)
     {
         var part = new ByteArrayContent(new byte[1 << 20]);
         part.Headers.TryAddWithoutValidation("Content-Range", $"bytes {number << 20}-{((number + 1) << 20) - 1}/{4 << 20}");
-        return client.SendAsync(HttpMethod.Put, Routes.Blob("b"), part);
+        (string, string)[] headers = first is null ? [] : [(Headers.UploadId, first["upload"].GetRawText())];
+        return client.SendAsync(HttpMethod.Put, Routes.Blob("b"), part, headers);
     }
 
     private async Task<ApiClient> SignInAsync(string account, string role)

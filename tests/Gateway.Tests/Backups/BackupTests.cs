@@ -3,8 +3,12 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using Quorate.Cli;
 using Quorate.Client;
+using Quorate.Core.StateMachine.Blobs;
+using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Gateway.Backups;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Node.Access;
+using Quorate.Node.Commands;
 
 namespace Quorate.Gateway.Tests.Backups;
 
@@ -12,7 +16,7 @@ namespace Quorate.Gateway.Tests.Backups;
 public sealed class BackupTests
 {
     [Fact]
-    public async Task Backup_WithBlobs_HasTheStateFirst_AndEachChunkOnceUnderItsDigest()
+    public async Task Backup_HasTheStateFirst_AndEachChunkOnceUnderItsDigest()
     {
         await using var cluster = await ClusterFixture.StartAsync();
         var content = new byte[3000];
@@ -24,7 +28,7 @@ public sealed class BackupTests
         }
 
         using var http = new HttpClient();
-        using var archive = new TarReader(await http.GetStreamAsync(new Uri(cluster.Address, Routes.Backup + "?blobs=true")));
+        using var archive = new TarReader(await http.GetStreamAsync(new Uri(cluster.Address, Routes.Backup)));
         var entries = new List<(string Name, byte[] Content)>();
         while (await archive.GetNextEntryAsync(copyData: true) is { } entry)
         {
@@ -40,11 +44,14 @@ public sealed class BackupTests
     }
 
     [Fact]
-    public async Task Download_CountsAsABackup_UnlessTheCallerWillConfirmIt()
+    public async Task Download_CountsAsABackup_UnlessItIsPartial_OrTheCallerWillConfirmIt()
     {
         await using var cluster = await ClusterFixture.StartAsync();
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
+
+        await http.GetByteArrayAsync(Routes.Backup + "?blobs=false");
+        (await cluster.Api.PostAsync(Routes.BackupConfirmations)).Problem(System.Net.HttpStatusCode.Conflict, ErrorCodes.BackupPartial);
 
         await client.BackUpUnconfirmedAsync(Stream.Null);
         (await cluster.Api.PutAsync(Routes.Key("later"), """{"value":1}""")).Ok();
@@ -62,13 +69,43 @@ public sealed class BackupTests
     }
 
     [Fact]
+    public async Task BlobWithoutContent_FailsTheBackupAndTheRead_AndIsNamedByARestore()
+    {
+        await using var cluster = await ClusterFixture.StartAsync();
+        using var http = new HttpClient { BaseAddress = cluster.Address };
+        var digest = new Digest(1, 2, 3, 4);
+        var put = new BlobPut("lost", 1, digest, ChunkList.Of([digest]), "text/plain");
+        await cluster.Cluster.ExecuteAsync(put, WriteOptions.None, CancellationToken.None);
+
+        foreach (var path in (string[])[Routes.Backup, Routes.Blob("lost")])
+        {
+            var answer = await cluster.Api.GetAsync(path);
+            Assert.Contains("'lost'", answer.Problem(System.Net.HttpStatusCode.ServiceUnavailable, ErrorCodes.BlobContentMissing).Text);
+        }
+
+        var folder = Directory.CreateTempSubdirectory("quorate-backups-");
+        try
+        {
+            var partial = Path.Combine(folder.FullName, "partial");
+            await File.WriteAllBytesAsync(partial, await http.GetByteArrayAsync(Routes.Backup + "?blobs=false"));
+            var output = new StringWriter();
+            Assert.Equal(ExitCode.Fine, RestoreCommand.Run(partial, Path.Combine(folder.FullName, "n1"), output));
+            Assert.Contains("lacks the content of 1 of 1 blob(s), such as 'lost'", output.ToString());
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
     public async Task Backup_ThatIsCorruptOrCutShort_IsNotStored()
     {
         await using var cluster = await ClusterFixture.StartAsync();
         using var http = new HttpClient { BaseAddress = cluster.Address };
         (await http.PutAsync(Routes.Blob("one"), new StringContent("the content of a blob"))).EnsureSuccessStatusCode();
-        var intact = await http.GetByteArrayAsync(Routes.Backup + "?blobs=true");
-        var snapshot = await http.GetByteArrayAsync(Routes.Backup);
+        var intact = await http.GetByteArrayAsync(Routes.Backup);
+        var snapshot = await http.GetByteArrayAsync(Routes.Backup + "?blobs=false");
         var (inSnapshot, inChunk) = (intact.AsSpan().IndexOf(snapshot.AsSpan(0, 8)) + 100, intact.AsSpan().LastIndexOf("the content"u8));
         var folder = Directory.CreateTempSubdirectory("quorate-backups-");
         try

@@ -258,11 +258,17 @@ public sealed class BlobTests(ClusterFixture cluster)
     private Task<Answer> PartAsync(byte[] content, int from, int to, params (string Name, string Value)[] headers) =>
         SendAsync(content[from..to], $"bytes {from}-{to - 1}/{content.Length}", headers);
 
-    private Task<Answer> SendAsync(byte[] part, string range, params (string Name, string Value)[] headers)
+    private async Task<Answer> SendAsync(byte[] part, string range, params (string Name, string Value)[] headers)
     {
+        var isFirst = range.StartsWith("bytes 0-", StringComparison.Ordinal);
+        if (!isFirst && await cluster.Api.GetAsync(Routes.BlobUpload(_id)) is { Status: HttpStatusCode.OK })
+        {
+            headers = [.. headers, await cluster.Api.UploadIdAsync(_id)];
+        }
+
         var body = new ByteArrayContent(part);
         body.Headers.TryAddWithoutValidation("Content-Range", range);
-        return cluster.Api.SendAsync(HttpMethod.Put, Path, body, headers);
+        return await cluster.Api.SendAsync(HttpMethod.Put, Path, body, headers);
     }
 
     private async Task<byte[]> ReadAsync()

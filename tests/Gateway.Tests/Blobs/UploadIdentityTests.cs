@@ -16,28 +16,26 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     private readonly string _id = $"blob/{Guid.NewGuid():N}";
     private readonly byte[] _a = RandomNumberGenerator.GetBytes((2 * Chunk) + 5);
     private readonly byte[] _b = RandomNumberGenerator.GetBytes((2 * Chunk) + 5);
+    private (string, string)? _upload;
 
     public void Dispose() => _http.Dispose();
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task ReplacedUpload_Fails_AndTheOneThatNamesItselfCompletes(bool firstNamesItself)
+    [Fact]
+    public async Task ReplacedUpload_Fails_AndTheOneThatReplacedItCompletes()
     {
         var first = NameOf(await PartAsync(_a, 0));
         var second = NameOf(await PartAsync(_b, 0));
-        (string, string)[] headers = firstNamesItself ? [first] : [];
 
-        (await PartAsync(_a, 1, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        (await PartAsync(_a, 1, first)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
         (await PartAsync(_b, 1, second)).Ok(HttpStatusCode.Accepted);
-        (await PartAsync(_a, 2, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        (await PartAsync(_a, 2, first)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
         (await cluster.Api.SendAsync(HttpMethod.Delete, Routes.BlobUpload(_id), null, first))
             .Problem(HttpStatusCode.NotFound, ErrorCodes.UploadNotFound);
         (await cluster.Api.SendAsync(HttpMethod.Get, Routes.BlobUpload(_id), null, first))
             .Problem(HttpStatusCode.NotFound, ErrorCodes.UploadNotFound);
         (await PartAsync(_b, 2, second)).Ok(HttpStatusCode.Created);
 
-        (await PartAsync(_a, 1, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        (await PartAsync(_a, 1, first)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
         Assert.Equal(_b, await ReadAsync());
     }
 
@@ -53,25 +51,16 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     }
 
     [Theory]
-    [InlineData("same content")]
-    [InlineData("other size")]
-    [InlineData("checksum")]
-    [InlineData("abort")]
-    public async Task CallerThatNamesNoUpload_CanStartAgain_IfItsPartsAreUnambiguous(string how)
+    [InlineData("bytes 1048576-1048576/1048577", 1)]
+    [InlineData("bytes */1048576", 0)]
+    public async Task FurtherPart_WithoutUploadId_IsRejected(string range, int length)
     {
-        (await PartAsync(_a, 0)).Ok(HttpStatusCode.Accepted);
-        var content = how switch { "same content" => _a, "other size" => _b[..^1], _ => _b };
-        if (how == "abort")
-        {
-            (await PartAsync(_b, 0)).Ok(HttpStatusCode.Accepted);
-            (await cluster.Api.DeleteAsync(Routes.BlobUpload(_id))).Ok(HttpStatusCode.NoContent);
-        }
+        (await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*"))).Ok(HttpStatusCode.Accepted);
 
-        (await PartAsync(content, 0, how == "checksum" ? [(Headers.ContentSha256, Hex(content))] : [])).Ok(HttpStatusCode.Accepted);
-        (await PartAsync(content, 1)).Ok(HttpStatusCode.Accepted);
-        (await PartAsync(content, 2)).Ok(HttpStatusCode.Created);
+        var answer = await SendAsync(new ByteArrayContent(_b[..length]), ("Content-Range", range));
 
-        Assert.Equal(content, await ReadAsync());
+        answer.Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, Headers.UploadId);
+        (await cluster.Api.GetAsync(Routes.Blob(_id))).Problem(HttpStatusCode.NotFound, ErrorCodes.BlobNotFound);
     }
 
     [Theory]
@@ -118,10 +107,9 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     [Fact]
     public async Task LastPart_ThatIsShorterThanItsRange_CompletesNothing()
     {
-        (await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*")))
-            .Ok(HttpStatusCode.Accepted);
+        var upload = NameOf(await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*")));
 
-        var last = await SendAsync(new ByteArrayContent([1]), ("Content-Range", $"bytes {Chunk}-{Chunk + 9}/{Chunk + 10}"), ("Transfer-Encoding", "chunked"));
+        var last = await SendAsync(new ByteArrayContent([1]), upload, ("Content-Range", $"bytes {Chunk}-{Chunk + 9}/{Chunk + 10}"), ("Transfer-Encoding", "chunked"));
 
         last.Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "Content-Range");
     }
@@ -233,12 +221,24 @@ public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
     private Task<Answer> PutAsync(byte[] content, params (string Name, string Value)[] headers) =>
         SendAsync(new ByteArrayContent(content), headers);
 
-    private Task<Answer> PartAsync(byte[] content, int part, params (string Name, string Value)[] headers)
+    /// <summary>A further part continues the upload that was started last, unless it names another.</summary>
+    private async Task<Answer> PartAsync(byte[] content, int part, params (string Name, string Value)[] headers)
     {
+        if (part > 0 && !headers.Any(header => header.Name == Headers.UploadId))
+        {
+            headers = [.. headers, _upload!.Value];
+        }
+
         var from = part * Chunk;
         var to = Math.Min(from + Chunk, content.Length);
-        return SendAsync(
+        var answer = await SendAsync(
             new ByteArrayContent(content[from..to]), [("Content-Range", $"bytes {from}-{to - 1}/{content.Length}"), .. headers]);
+        if (answer.Status == HttpStatusCode.Accepted)
+        {
+            _upload = NameOf(answer);
+        }
+
+        return answer;
     }
 
     private Task<Answer> SendAsync(HttpContent body, params (string Name, string Value)[] headers)

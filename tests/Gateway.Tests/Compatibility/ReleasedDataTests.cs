@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Quorate.Gateway.Tests.Blobs;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
@@ -128,7 +129,8 @@ public sealed class ReleasedDataTests(ReleasedDataFixture releases) : IClassFixt
         (await admin.PostAsync($"{Api}/queues/log.mail/purge", """{"state": "dead"}""")).Ok();
 
         using var lastByte = new ByteArrayContent("!"u8.ToArray()) { Headers = { ContentRange = new(1 << 20, 1 << 20, (1 << 20) + 1) } };
-        var blob = (await admin.SendAsync(HttpMethod.Put, $"{Api}/blobs/log.partial", lastByte)).Ok(HttpStatusCode.Created);
+        var upload = await admin.UploadIdAsync("log.partial");
+        var blob = (await admin.SendAsync(HttpMethod.Put, $"{Api}/blobs/log.partial", lastByte, upload)).Ok(HttpStatusCode.Created);
         Assert.Equal(Convert.ToHexStringLower(SHA256.HashData([.. Enumerable.Repeat((byte)'p', 1 << 20), (byte)'!'])), blob["sha256"].GetString());
     }
 

@@ -89,7 +89,7 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
         }
 
         var conflict = Assert.Single((await Client.ListConflictsAsync(collection: SyncEntry.BlobCollection, prefix: _name)).Items);
-        Assert.Equal((ConflictStatuses.Automatic, 2), (conflict.Status, conflict.Versions.Count));
+        Assert.Equal((ConflictStatuses.Open, 2), (conflict.Status, conflict.Versions.Count));
         var backup = await _http.GetByteArrayAsync("/api/v1/cluster/backup?region=eu&blobs=true&record=false");
         Assert.True(backup.AsSpan().IndexOf(lost.AsSpan(0, Chunk)) > 0, "A backup must contain the blob that can still be selected.");
         await Client.In("ap").ResolveConflictAsync(conflict.Id, new ResolveConflictRequest(Region: "eu"));

@@ -27,7 +27,11 @@ public sealed record AgentSettings(
 /// <param name="HasWaiting">Whether the outbox has something that may be sent now.</param>
 /// <param name="Positions">How far this region is with each other; null while the cluster does not know that it is a region.</param>
 /// <param name="Random">From 0 to below 1, drawn for this step.</param>
-public sealed record AgentSight(long NowMs, bool HasWaiting, IReadOnlyList<OriginPosition>? Positions, double Random);
+public sealed record AgentSight(long NowMs, bool HasWaiting, IReadOnlyList<OriginPosition>? Positions, double Random)
+{
+    /// <summary>Whether the region was restored and has not completed a copy since, in whichever session.</summary>
+    public bool NeedsCopy { get; init; }
+}
 
 /// <summary>Something that an agent wants done; the outcome comes back to it under the same id, in any order with others.</summary>
 public abstract record AgentAction(long Id)

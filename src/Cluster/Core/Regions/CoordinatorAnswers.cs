@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
 
@@ -7,9 +8,17 @@ namespace Quorate.Core.Regions;
 /// <summary>What the coordinator answers from its state alone, without changing it.</summary>
 public static class CoordinatorAnswers
 {
-    /// <summary>How far the coordinator is with the others.</summary>
-    public static IReadOnlyList<OriginPosition> Others(ClusterState state, string region) =>
-        [.. state.Coordinator.Origins.Where(log => log.Origin != region).Select(log => new OriginPosition(log.Origin, log.Received))];
+    /// <summary>How far the coordinator is with the others. A region that is further offers everything again.</summary>
+    public static IReadOnlyList<OriginPosition> Others(ClusterState state, string region)
+    {
+        return [.. state.Coordinator.Origins.Where(log => log.Origin != region).Select(PositionOf)];
+
+        OriginPosition PositionOf(OriginLog log)
+        {
+            var doubtedAfter = log.Origin == state.Regions.Self ? state.Coordinator.DoubtedAfter(region) : null;
+            return new OriginPosition(log.Origin, doubtedAfter ?? log.Received);
+        }
+    }
 
     /// <summary>The next changes of each origin.</summary>
     /// <param name="isWithheld">Whether nothing of an origin may be answered now.</param>
@@ -49,7 +58,13 @@ public static class CoordinatorAnswers
     }
 
     /// <summary>What a copy of this state has of the others, and of its own what got a number: all of that is in the state.</summary>
-    public static IReadOnlyList<OriginPosition> CopyPositions(ClusterState state, string region) => state.Regions.Settings is not { } settings
+    /// <remarks>The asking region's own name, which every release ignores as a position, says that writer ids are accepted.</remarks>
+    public static IReadOnlyList<OriginPosition> CopyPositions(ClusterState state, string region) =>
+        state.Formats.Version >= FormatTable.RenamesRestoredWriters
+            ? [.. PositionsOfOthers(state, region), new OriginPosition(region, 0)]
+            : PositionsOfOthers(state, region);
+
+    private static IReadOnlyList<OriginPosition> PositionsOfOthers(ClusterState state, string region) => state.Regions.Settings is not { } settings
         ? []
         : [.. settings.Regions.Where(origin => origin != region).Select(origin => new OriginPosition(
             origin,

@@ -210,7 +210,7 @@ public sealed partial class RegionAgent(AgentSettings settings)
         }
 
         // Numbers that this region does not remember to have given: it has lost what it wrote itself.
-        _mustCopy |= hello.Received > _given;
+        _mustCopy |= hello.Received > _given || _sight.NeedsCopy;
         Execute(AgentStep.Resume, new OutboxResume(_session, hello.Received, Delayed(hello.Refusals), Jittered(settings.FirstPauseMs)));
     }
 

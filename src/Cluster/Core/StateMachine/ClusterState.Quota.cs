@@ -110,7 +110,8 @@ public sealed partial class ClusterState
     /// <summary>Nothing is refused as long as something is left that can give way.</summary>
     private bool Fits(long growth, long reserve) =>
         growth <= 0
-            || Bytes + growth - Cache.Size - Kv.HistoryBytes - Sync.Bytes - Documents.EvictableBytes <= Quota.Bytes + reserve;
+            || Bytes + growth - Cache.Size - Kv.HistoryBytes - Sync.Bytes - Documents.EvictableBytes
+                - Regions.Conflicts.EvictableBytes <= Quota.Bytes + reserve;
 
     /// <summary>Closes an entry: from some point on, what is kept only for convenience leaves its room to what was stored.</summary>
     private void KeepQuota(in ApplyContext context)
@@ -154,6 +155,7 @@ public sealed partial class ClusterState
             Kv.ShortenHistory(Math.Max(Kv.HistoryBytes - Beyond(size), least));
             Sync.Shorten(Math.Max(Sync.Bytes - Beyond(size), least));
             Documents.Shorten(Math.Max(Documents.EvictableBytes - Beyond(size), least));
+            Regions.Conflicts.Shorten(Math.Max(Regions.Conflicts.EvictableBytes - Beyond(size), least), context);
         }
     }
 

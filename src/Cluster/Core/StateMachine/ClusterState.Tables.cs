@@ -43,6 +43,8 @@ public sealed partial class ClusterState
         Regions.Conflicts.OnChanged = Documents.Changes.Changed;
         Regions.Conflicts.LogFormat = () => Formats.Version;
         BlobExchange = new BlobExchange(Blobs, Documents, Regions);
+        Regions.Conflicts.OnBlobsHeld = (conflict, isHeld) => Blobs.Hold(conflict.Id, isHeld ? conflict.Versions : null);
+        RegionRecovery = new RegionRecovery(Regions, Documents, Outbox, Coordinator, Nodes);
         SourceCopy = new SourceCopy(Sync, Documents, Blobs);
         Events = new EventTable(GatewayRecords);
         Grants = new GrantTable(Elections);
@@ -127,6 +129,8 @@ public sealed partial class ClusterState
     public SourceCopy SourceCopy { get; }
 
     internal BlobExchange BlobExchange { get; }
+
+    internal RegionRecovery RegionRecovery { get; }
 
     internal ReadOnlySpan<StateTable> Tables => _tables;
 }

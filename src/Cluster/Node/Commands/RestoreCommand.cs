@@ -35,7 +35,7 @@ internal static class RestoreCommand
         RequireEmpty(directory);
         if (plain is not null)
         {
-            return Restore(from, plain, directory, output, reason);
+            return Restore(from, plain, chunks: null, directory, output, reason);
         }
 
         // Inside the directory: where that is a volume, nothing beside it can be written.
@@ -44,8 +44,9 @@ internal static class RestoreCommand
         {
             // The content first: without it, nothing may be left that a node would start with.
             BackupArchive.ExtractSnapshot(from, snapshot);
-            output.WriteLine($"Restored the blob content: {BackupArchive.ExtractChunks(from, new ChunkStore(new DataLayout(directory).Chunks))} chunk(s).");
-            return code = Restore(snapshot, SnapshotCheck.Of(snapshot), directory, output, reason);
+            var chunks = new ChunkStore(new DataLayout(directory).Chunks);
+            output.WriteLine($"Restored the blob content: {BackupArchive.ExtractChunks(from, chunks)} chunk(s).");
+            return code = Restore(snapshot, SnapshotCheck.Of(snapshot), chunks, directory, output, reason);
         }
         catch (EndOfStreamException cut)
         {
@@ -74,7 +75,7 @@ internal static class RestoreCommand
     /// <summary>Without what a new volume has, and the lock.</summary>
     private static string[] ContentOf(string directory) => [.. Directory.EnumerateFileSystemEntries(directory).Where(entry => Path.GetFileName(entry) is not ("lost+found" or DirectoryLock.FileName))];
 
-    private static int Restore(string from, SnapshotCheck backup, string directory, TextWriter output, string? reason)
+    private static int Restore(string from, SnapshotCheck backup, ChunkStore? chunks, string directory, TextWriter output, string? reason)
     {
         if (backup.Damage is not null)
         {
@@ -97,7 +98,21 @@ internal static class RestoreCommand
         output.WriteLine($"restored entry {meta.Index} of term {meta.Term} into {Path.GetFullPath(directory)}, as cluster {identity.Cluster}");
         output.WriteLine($"Start one node with this directory (for an embedded node: DATA/n1). Start the other members (of "
             + $"{string.Join(", ", meta.Membership.All().Select(member => member.Name))}) with empty directories. They join automatically.");
+        ReportMissingBlobs(backup, chunks, layout, output);
         return ExitCode.Fine;
+    }
+
+    /// <param name="chunks">Null if the backup is only a snapshot.</param>
+    private static void ReportMissingBlobs(SnapshotCheck backup, ChunkStore? chunks, DataLayout layout, TextWriter output)
+    {
+        var missing = backup.Blobs.Where(blob => blob.Chunks.All().Any(chunk => chunks?.Has(chunk) != true)).ToList();
+        if (missing is [var first, ..])
+        {
+            output.WriteLine(
+                $"WARNING: This backup is partial. It lacks the content of {missing.Count} of {backup.Blobs.Count} blob(s), such as "
+                + $"'{first.Id}', and reading them fails with blob_content_missing. Before you start the node, copy the 'chunks' "
+                + $"directory of a former node to {Path.GetFullPath(layout.Chunks)}, or restore a whole backup instead.");
+        }
     }
 
     // The identity says that there must be a log, and the log names the snapshot: a restore that was interrupted is refused at start and not taken for

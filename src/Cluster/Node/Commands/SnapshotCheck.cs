@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Node.Storage;
 
 namespace Quorate.Node.Commands;
@@ -8,6 +9,8 @@ namespace Quorate.Node.Commands;
 internal sealed record SnapshotCheck(string Path, long Bytes, SnapshotMeta? Meta, string? Damage)
 {
     public bool IsByzantine { get; private init; }
+
+    public IReadOnlyList<BlobManifest> Blobs { get; private init; } = [];
 
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static SnapshotCheck Of(string path)
@@ -32,7 +35,8 @@ internal sealed record SnapshotCheck(string Path, long Bytes, SnapshotMeta? Meta
         using var reader = new SnapshotReader(Disk.OpenRead(Path));
         try
         {
-            return this with { IsByzantine = StateSnapshot.Read(reader.Records()).Consortium.IsFounded };
+            var state = StateSnapshot.Read(reader.Records());
+            return this with { IsByzantine = state.Consortium.IsFounded, Blobs = [.. state.Blobs.Range("")] };
         }
         catch (FormatException e)
         {

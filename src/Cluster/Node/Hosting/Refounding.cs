@@ -1,4 +1,5 @@
 using Quorate.Core.Clocks;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Nodes;
 using Quorate.Node.Storage;
 
@@ -22,18 +23,31 @@ internal static class Refounding
 
     /// <summary>Replaces the log by a snapshot of what it comes to. Doing it again, after a crash in between, does no harm.</summary>
     /// <param name="nowMs">Unix milliseconds.</param>
+    /// <param name="heldFormat">The newest log format that the operator allows; null for any.</param>
     /// <exception cref="StorageException">The disk refuses, or there is nothing to go on from.</exception>
-    public static void Run(WriteAheadLog log, SnapshotStore snapshots, NodeId self, ClusterId cluster, long nowMs)
+    public static void Run(WriteAheadLog log, SnapshotStore snapshots, NodeId self, ClusterId cluster, long nowMs, int? heldFormat)
     {
         var (state, former) = Read(log, snapshots);
         state.PassOver((Math.Max(nowMs - state.Time.UnixMs, 0) * EntriesPerMs) + LeastSkipped);
-        var refound = new ClusterRefound(cluster, [.. former.All().Select(member => member.Name.Value).Distinct()]);
-        state.Apply(
-            new Entry(state.AppliedTerm, state.AppliedIndex.Next, new HlcTimestamp(state.Time.Value + 1), EntryKind.Command, CommandCodec.Encode(new CommandEnvelope(default, refound))) { OwnLease = state.Lease },
-            [],
-            out _);
+
+        // A region needs its new writer id before its first write, which can precede the leader's raise of the format.
+        const int Needed = FormatTable.RenamesRestoredWriters;
+        if (state.Regions.Settings is not null && state.Formats.Version < Needed && (heldFormat ?? Needed) >= Needed)
+        {
+            Apply(state, new FormatRaise(Needed));
+        }
+
+        Apply(state, new ClusterRefound(cluster, [.. former.All().Select(member => member.Name.Value).Distinct()]));
         log.Append(null, snapshots.Save(state.Freeze(), Membership.Of([self])), []);
         log.Flush();
+    }
+
+    private static void Apply(ClusterState state, Command command)
+    {
+        var time = new HlcTimestamp(state.Time.Value + 1);
+        var data = CommandCodec.Encode(new CommandEnvelope(default, command));
+        var entry = new Entry(state.AppliedTerm, state.AppliedIndex.Next, time, EntryKind.Command, data) { OwnLease = state.Lease };
+        state.Apply(entry, [], out _);
     }
 
     private static (ClusterState State, Membership Members) Read(WriteAheadLog log, SnapshotStore snapshots)

@@ -139,7 +139,7 @@ internal sealed class OwnCluster(
     private IEnumerable<SystemRow> Conflicts() =>
         from found in cluster.Peek(state => ConflictViews.Detected(state, areOpen: true))
         let conflict = found.Conflict
-        let writers = conflict.Versions.Versions.Select(version => version.Region).Distinct().ToList()
+        let writers = conflict.Writers
         select new SystemConflict($"{conflict.Collection}/{conflict.Key}", "document", SystemStates.Conflict, writers)
         {
             ConflictId = conflict.Id,

@@ -24,8 +24,8 @@ internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Op
 
     private static ConflictCounts CountsOf(ConflictTable table)
     {
-        var automatic = table.Found(ConflictStrategy.LastWriterWins) + table.Found(ConflictStrategy.Fork);
-        return new(automatic + table.Found(ConflictStrategy.Manual), automatic);
+        var byStrategy = table.Found(ConflictStrategy.LastWriterWins) + table.Found(ConflictStrategy.Fork);
+        return new(byStrategy + table.Found(ConflictStrategy.Manual), byStrategy - table.FoundKept);
     }
 
     private static OverviewRow RowOf(Conflict conflict, DateTimeOffset detectedAt, string? region) => new(
@@ -38,6 +38,6 @@ internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Op
         RowSeverities.Healthy,
         Problem: null,
         Value: null,
-        string.Join(", ", conflict.Versions.Versions.Select(version => version.Region).Distinct()),
+        string.Join(", ", conflict.Writers),
         detectedAt);
 }

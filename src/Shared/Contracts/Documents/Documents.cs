@@ -15,9 +15,19 @@ public static partial class Routes
 }
 
 /// <param name="Name">The collection name: 1 to 512 bytes of UTF-8. Names that begin with <c>_</c> are reserved for system collections.</param>
-/// <param name="ConflictStrategy">One of <see cref="ConflictStrategies"/>; null: <c>LastWriterWins</c>.</param>
-/// <example>{ "name": "orders", "conflictStrategy": "LastWriterWins" }</example>
-public sealed record CreateCollectionRequest([property: Name] string? Name, string? ConflictStrategy = null);
+/// <param name="ConflictStrategy">
+/// One of <see cref="ConflictStrategies"/>; null: the latest version wins, and the others are kept until the conflict is resolved.
+/// </param>
+/// <example>{ "name": "orders" }</example>
+public sealed record CreateCollectionRequest([property: Name] string? Name, string? ConflictStrategy = null)
+{
+    /// <summary>
+    /// Whether the collection discards losing versions. True also changes an existing collection. Null: a new collection
+    /// discards them if the request names <c>LastWriterWins</c>, and an existing one stays as it is.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? DiscardsLosers { get; init; }
+}
 
 /// <param name="ConflictStrategy">One of <see cref="ConflictStrategies"/>.</param>
 /// <param name="Documents">The number of documents.</param>
@@ -28,6 +38,13 @@ public sealed record CollectionView(
     string Name, string ConflictStrategy, long Documents, long Bytes, DateTimeOffset? CreatedAt,
     bool ReadOnly = false) : RegionalItem
 {
+    /// <summary>
+    /// Whether conflicts end without a resolution, so that losing versions are evicted. Null for system collections, on a
+    /// read replica, and before log format 12.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? DiscardsLosers { get; init; }
+
     /// <summary>The value for <c>If-Match</c> in a change or a deletion. It does not cover the documents.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Revision { get; init; }

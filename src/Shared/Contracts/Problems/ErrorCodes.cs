@@ -89,15 +89,19 @@ public static class ErrorCodes
     /// </summary>
     public const string BlobNotHereYet = "blob_not_here_yet";
 
+    /// <summary>No reachable node has the content of a blob, as after the restore of a partial backup.</summary>
+    public const string BlobContentMissing = "blob_content_missing";
+
+    /// <summary>Only partial backups were downloaded since the last backup that counted.</summary>
+    public const string BackupPartial = "backup_partial";
+
     /// <summary>The blob has no upload in progress.</summary>
     public const string UploadNotFound = "upload_not_found";
 
     /// <summary>The part does not continue the upload, or has a different total. Resume at <c>received</c>.</summary>
     public const string UploadMismatch = "upload_mismatch";
 
-    /// <summary>
-    /// Another upload of the blob replaced this one, or a part without <c>Upload-Id</c> could belong to either. Start again.
-    /// </summary>
+    /// <summary>Another upload of the blob replaced this one, or this one has ended. Start again.</summary>
     public const string UploadReplaced = "upload_replaced";
 
     /// <summary>The blob fails <c>If-Match</c> or <c>If-None-Match</c>. <c>sha256</c> is its digest, if it exists.</summary>

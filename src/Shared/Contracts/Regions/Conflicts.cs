@@ -43,7 +43,10 @@ public sealed record ConflictView(
     /// </summary>
     public string? Rev { get; init; }
 
-    /// <summary>Whether the document was written or deleted after the conflict ended. A resolution replaces that write.</summary>
+    /// <summary>
+    /// Whether the document was written or deleted after these versions. A resolution replaces that write, unless it
+    /// resolves an open conflict with a <c>strategy</c>.
+    /// </summary>
     public bool WrittenSince { get; init; }
 
     /// <summary>What an undo would write now. Null in lists, and if there is nothing to undo.</summary>
@@ -94,7 +97,7 @@ public static class ConflictStatuses
     /// <summary>Waits for somebody to decide.</summary>
     public const string Open = "open";
 
-    /// <summary>The strategy decided; the losers are kept.</summary>
+    /// <summary>The strategy decided. The losing versions stay until the conflict log evicts them.</summary>
     public const string Automatic = "automatic";
 
     /// <summary>Somebody wrote the document since, having seen one of the versions.</summary>
@@ -119,9 +122,9 @@ public static class SettlementKinds
 /// <summary>Specify exactly one of <c>strategy</c>, <c>region</c> and <c>value</c>.</summary>
 /// <param name="Strategy">
 /// One of <c>LastWriterWins</c>, <c>Fork</c>. The first keeps only the latest version. The second keeps the latest under the document's key, and the others as
-/// copies.
+/// copies. If the document was written while its conflict was open, both keep that write.
 /// </param>
-/// <param name="Region">Chooses the version that this region wrote.</param>
+/// <param name="Region">Chooses the version that this region wrote, as the conflict's <c>versions</c> name it.</param>
 /// <param name="Value">A new JSON value, such as a merge of the versions.</param>
 /// <param name="Rev">
 /// The conflict's <c>rev</c> as you read it. The request fails if the document has a different one. Null: the request fails if the document

@@ -112,7 +112,7 @@ internal sealed class ModelRegion
         var lines = new List<string>();
         foreach (var collection in State.Documents.Range(""))
         {
-            lines.Add($"{collection.Name} {collection.Strategy} {collection.CreatedAt}");
+            lines.Add($"{collection.Name} {collection.Strategy} {collection.CreatedAt} {State.Documents.DiscardsLosers(collection)}");
             lines.AddRange(collection.Range("").Select(document => $"{document.Key} {document.Rev} {Text(document.Value)} {document.Clock}"));
         }
 

@@ -6,8 +6,7 @@ using Quorate.Gateway.Blobs;
 namespace Quorate.Gateway.Tests.Regions.Model;
 
 /// <summary>A caller that uploads a blob in three parts. Each chunk's digest names the content that it belongs to.</summary>
-/// <param name="namesUpload">False for a caller that does not send <c>Upload-Id</c>.</param>
-internal sealed class ModelUploader(ModelRegion region, string id, ulong content, bool namesUpload)
+internal sealed class ModelUploader(ModelRegion region, string id, ulong content)
 {
     private const int Parts = 3;
     private const long Size = Parts * BlobLimits.ChunkBytes;
@@ -38,7 +37,7 @@ internal sealed class ModelUploader(ModelRegion region, string id, ulong content
         else if (match.Refuse(request) is not null)
         {
             var continues = match.Current is { } current && current.Number == _number && current.Received == request.Offset;
-            Assert.False(namesUpload && continues, "A part that names the upload in progress must be accepted.");
+            Assert.False(continues, "A part that names the upload in progress must be accepted.");
             return false;
         }
 
@@ -62,7 +61,7 @@ internal sealed class ModelUploader(ModelRegion region, string id, ulong content
         var request = new DefaultHttpContext().Request;
         var from = _part * BlobLimits.ChunkBytes;
         request.Headers.ContentRange = $"bytes {from}-{from + BlobLimits.ChunkBytes - 1}/{Size}";
-        if (namesUpload && _number is not null)
+        if (_number is not null)
         {
             request.Headers[Headers.UploadId] = $"{_number}";
         }

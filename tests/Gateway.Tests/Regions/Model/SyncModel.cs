@@ -147,7 +147,8 @@ internal sealed class SyncModel
     private void Create(ModelRegion region, string name)
     {
         var strategy = Any(Enum.GetValues<ConflictStrategy>());
-        if (region.Apply(new CollectionCreate(name, strategy)) is DocumentResult.CollectionReady { Created: true }
+        var create = new CollectionCreate(name, strategy) { Losers = Any(Enum.GetValues<LoserPolicy>()) };
+        if (region.Apply(create) is DocumentResult.CollectionReady { Created: true }
             && strategy == ConflictStrategy.Manual
             && !_droppedAsManual.Contains(name))
         {
@@ -231,7 +232,7 @@ internal sealed class SyncModel
         if (_uploaders.Count < 3 && _random.Next(2) == 0)
         {
             var target = _random.Next(3) == 0 ? region : _regions[0];
-            _uploaders.Add(new ModelUploader(target, "blob", (ulong)_random.Next(1, 4), namesUpload: _random.Next(2) == 0));
+            _uploaders.Add(new ModelUploader(target, "blob", (ulong)_random.Next(1, 4)));
         }
 
         if (_uploaders.Count > 0 && Any(_uploaders) is { } uploader && !uploader.SendPart())

@@ -158,6 +158,7 @@ public sealed partial class UnseenWriteTests
     [Fact]
     public void LateResolution_OfAnOverwrittenConflict_KeepsTheWrite()
     {
+        _eu.Apply(Discarding);
         var id = Conflict(ConflictStrategy.LastWriterWins);
         Put(_eu, "k", "4");
 

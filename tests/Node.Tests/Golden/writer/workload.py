@@ -215,7 +215,9 @@ def fenced_blobs(gateway: Gateway, place: str) -> None:
     first_part = {"Content-Range": f"bytes 0-{size - 2}/{size}", "X-Fencing": f"{place}.scheduler:{term}"}
     for name in ("fenced", "fenced-partial"):
         gateway.call("PUT", f"blobs/{place}.{name}", part, first_part)
-    gateway.call("PUT", f"blobs/{place}.fenced", b"!", {"Content-Range": f"bytes {size - 1}-{size - 1}/{size}"})
+    upload = gateway.call("GET", f"blobs/{place}.fenced/upload")["upload"]
+    last_part = {"Content-Range": f"bytes {size - 1}-{size - 1}/{size}", "Upload-Id": str(upload)}
+    gateway.call("PUT", f"blobs/{place}.fenced", b"!", last_part)
 
 
 def ledger_and_procedures(gateway: Gateway, place: str, agree: Callable[[Gateway, str, str, Any], object] = Gateway.call) -> None:

@@ -101,7 +101,7 @@ def write_cluster(release: Release, scratch: Path, output: Path) -> None:
         environment = os.environ | {"QUORATE_HOME": str(cli / "home")}
         release.cli(environment, "login", gateway.url, "--name", "golden", stdin=tokens["shop"])
         release.cli(environment | {"QUORATE_TOKEN": token}, "backup", str(cli / "backups"), "--url", gateway.url)
-        (output / "cluster.snapshot").write_bytes(gateway.send("GET", "/api/v1/cluster/backup").body)
+        (output / "cluster.snapshot").write_bytes(gateway.send("GET", "/api/v1/cluster/backup?blobs=false").body)
         written_at = workload.flush_history(gateway)
         wait_for(lambda: gateway.call("GET", "/_api/cluster/sync/status")["followers"][0]["lagOperations"] == 0, "the read replica has caught up")
         save(output / "cluster-responses.json", record(gateway, workload.reads(gateway)))
@@ -117,7 +117,7 @@ def write_regions(release: Release, scratch: Path, output: Path) -> None:
     settings = ["--Auth:Mode=None", "--Archive:Enabled=false", "--regions=eu,us", "--Regions:DeletionGuardMinimum=1"]
     with redis_server(scratch) as redis, release.start(scratch, *settings) as gateway:
         workload.regions(gateway, redis)
-        (output / "regions.snapshot").write_bytes(gateway.send("GET", "/api/v1/cluster/backup").body)
+        (output / "regions.snapshot").write_bytes(gateway.send("GET", "/api/v1/cluster/backup?blobs=false").body)
 
     pack(scratch / "data", output / "regions.tar.br")
 
@@ -267,7 +267,7 @@ def write_clock(release: Release, scratch: Path, output: Path) -> None:
 
     with release.start(scratch, *settings) as gateway:
         workload.dated(gateway, "corrected")
-        (output / "clock.snapshot").write_bytes(gateway.send("GET", "/api/v1/cluster/backup").body)
+        (output / "clock.snapshot").write_bytes(gateway.send("GET", "/api/v1/cluster/backup?blobs=false").body)
 
     pack(scratch / "data", output / "clock.tar.br")
 

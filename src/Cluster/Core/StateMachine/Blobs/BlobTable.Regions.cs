@@ -20,6 +20,9 @@ public sealed partial class BlobTable
     private readonly CowTree<(long Number, string Id), BlobArrival> _arrivalsByNumber = new(Comparer<(long, string)>.Create(ByIndex));
     private readonly CowTree<string, IReadOnlyList<BlobContent>> _losers = new(StringComparer.Ordinal);
 
+    // Derived: the content of the versions of open conflicts whose blob was written again, by the conflict's id.
+    private readonly CowTree<string, IReadOnlyList<BlobContent>> _held = new(StringComparer.Ordinal);
+
     /// <summary>How far the blobs that were here before blobs were exchanged have become changes for the other regions.</summary>
     public BlobAdoption Adoption { get; private set; } = BlobAdoption.None;
 
@@ -84,11 +87,29 @@ public sealed partial class BlobTable
         }
     }
 
-    /// <summary>The chunks of all blobs, and of the losing blobs that a resolution can still select.</summary>
-    public SortedSet<Digest> ChunksToBackUp()
+    /// <summary>
+    /// The chunks of all blobs and uploads, of arriving blobs, and of the losing blobs that a resolution can still select.
+    /// This region may never have received those of the last two.
+    /// </summary>
+    public List<Digest> ChunksToBackUp() => [.. _references.All().Select(pair => pair.Key)];
+
+    /// <summary>Keeps the content of a conflict's versions, which the blob itself no longer has.</summary>
+    /// <param name="versions">Null releases it.</param>
+    internal void Hold(string conflict, VersionSet? versions)
     {
-        var losers = _losers.All().SelectMany(pair => pair.Value).Select(content => content.Chunks);
-        return [.. Range("").Select(blob => blob.Chunks).Concat(losers).SelectMany(chunks => chunks.All())];
+        if (_held.TryGet(conflict, out var former))
+        {
+            _held.Remove(conflict);
+            Name(former.SelectMany(content => content.Chunks.All()), -1);
+        }
+
+        if (versions is not null)
+        {
+            var contents = versions.Versions.Where(version => !version.IsDeletion)
+                .Select(version => BlobContent.Read(version.Value!.Value)).OfType<BlobContent>().ToList();
+            _held.Set(conflict, contents);
+            Name(contents.SelectMany(content => content.Chunks.All()), 1);
+        }
     }
 
     /// <summary>Keeps the content of versions that lost, here where it is, as long as an operator can still decide for them.</summary>

@@ -11,7 +11,7 @@ public sealed partial class BlobTable
     /// <summary>Uploads that a later one replaced, by the log index of the replacement. Their chunks are not retained.</summary>
     private readonly CowTree<long, BlobUpload> _replaced = new(Comparer<long>.Default, SizeOf);
 
-    /// <summary>The recently replaced uploads of a blob. Their callers may still send parts.</summary>
+    /// <summary>The recently replaced uploads of a blob, in log formats 9 to 11.</summary>
     public IReadOnlyList<BlobUpload> ReplacedUploads(string id) =>
         [.. _replaced.All().Select(pair => pair.Value).Where(upload => upload.Id == id)];
 
@@ -57,6 +57,11 @@ public sealed partial class BlobTable
 
     private void RememberReplaced(BlobUpload upload, in ApplyContext context)
     {
+        if (context.Format >= FormatTable.NamesUploads)
+        {
+            return;
+        }
+
         if (context.Format < FormatTable.KeepsUnseenWrites)
         {
             return;

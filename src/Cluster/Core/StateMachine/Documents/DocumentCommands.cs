@@ -25,9 +25,27 @@ public abstract record DocumentCommand(string Collection) : Command
     }
 }
 
+/// <summary>What a last-writer-wins collection does with the versions that lose a conflict.</summary>
+public enum LoserPolicy : byte
+{
+    /// <summary>A new collection keeps them. An existing one stays as it is.</summary>
+    Default = 0,
+
+    /// <summary>As <see cref="Default"/>, but the command fails if an existing collection discards them.</summary>
+    Keep = 1,
+
+    /// <summary>A new collection discards them. An existing one stays as it is.</summary>
+    DiscardIfNew = 2,
+
+    /// <summary>The collection discards them, even if it exists.</summary>
+    Discard = 3,
+}
+
 /// <summary>Creates a collection. One that exists with the same strategy stays as it is.</summary>
 public sealed record CollectionCreate(string Collection, ConflictStrategy Strategy) : DocumentCommand(Collection)
 {
+    public LoserPolicy Losers { get; init; }
+
     internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Documents, Collection).Changes()
         .Require(!Collection.StartsWith("_system/", StringComparison.Ordinal), "name")
         .Limited(footprint.State.Documents, ItemKind.Whole, DocumentTable.MaxCollections, when: footprint.State.Documents.Get(Collection) is null);

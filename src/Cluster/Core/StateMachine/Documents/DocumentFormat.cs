@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Documents;
 
@@ -12,6 +13,12 @@ internal static class DocumentFormat
                 120,
                 (ref reader) => new CollectionCreate(reader.String(), reader.OneOf<ConflictStrategy>()),
                 (writer, create) => writer.String(create.Collection).Byte((byte)create.Strategy))
+            .Add(
+                124,
+                (ref reader) => new CollectionCreate(reader.String(), reader.OneOf<ConflictStrategy>()) { Losers = reader.OneOf<LoserPolicy>() },
+                (writer, create) => writer.String(create.Collection).Byte((byte)create.Strategy).Byte((byte)create.Losers),
+                when: create => create.Losers != LoserPolicy.Default,
+                since: FormatTable.KeepsLosers)
             .Add(121, (ref reader) => new CollectionDrop(reader.String()), (writer, drop) => writer.String(drop.Collection))
             .Add(
                 122,

@@ -14,7 +14,7 @@ public sealed partial class DocumentTable
     private const string Manifests = SyncEntry.BlobCollection;
 
     /// <summary>Whether a conflict between blobs has ended. The content of a losing blob is kept only until then.</summary>
-    public static bool HasLostItsBlobs(Conflict conflict) => AreManifests(conflict.Collection) && conflict.Live is null;
+    public static bool HasLostItsBlobs(Conflict conflict) => AreManifests(conflict.Collection) && !conflict.IsCurrent;
 
     /// <summary>The version that writing or deleting a blob here and now makes.</summary>
     internal DocumentVersion NextManifest(string id, byte[]? manifest, in ApplyContext context) =>
@@ -52,7 +52,7 @@ public sealed partial class DocumentTable
     }
 
     /// <summary>After a snapshot was read.</summary>
-    internal void KeepLosers()
+    internal void KeepLosingBlobs()
     {
         foreach (var (id, versions) in Get(Manifests)?.OwnVersions() ?? [])
         {

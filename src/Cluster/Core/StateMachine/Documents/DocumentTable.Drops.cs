@@ -62,7 +62,7 @@ public sealed partial class DocumentTable
         }
 
         var isDropped = change.At <= _set.Dropped(change.Collection)?.At;
-        if (_hidden.TakeReturned(change, regions.Self, isDropped) is { IsCovered: true } covered)
+        if (_hidden.TakeReturned(change, regions.Writer, isDropped) is { IsCovered: true } covered)
         {
             LogCovered(change, covered.DroppedAt, context);
         }
@@ -90,7 +90,7 @@ public sealed partial class DocumentTable
                 : AcceptVersion(Get(change.Collection)!, change, guarded, context);
         }
 
-        return _ownDrops.Judge(change) is { } droppedAt ? KeepAfter(droppedAt, change, context) : AcceptOutcome.Stale;
+        return _ownDrops.Judge(change, context) is { } droppedAt ? KeepAfter(droppedAt, change, context) : AcceptOutcome.Stale;
     }
 
     private AcceptOutcome AcceptDropWithHistory(ChangeEvent drop, bool guarded, in ApplyContext context)
@@ -196,7 +196,7 @@ public sealed partial class DocumentTable
     {
         foreach (var (key, versions) in collection.AllVersions())
         {
-            foreach (var own in versions.Versions.Where(version => version.Region == regions.Self && version.At <= droppedAt && !version.IsDeletion))
+            foreach (var own in versions.Versions.Where(version => version.Region == regions.Writer && version.At <= droppedAt && !version.IsDeletion))
             {
                 _hidden.Add(new HiddenWrite(collection.Name, key, own.Dot, droppedAt, IsCovered: false));
             }
@@ -221,7 +221,9 @@ public sealed partial class DocumentTable
         // The revision sets the id apart from those of the document's other conflicts.
         var versions = VersionSet.Of([version, drop]);
         var id = Conflict.IdOf(returned.Collection, $"{returned.Key}\0{version.Rev}", versions);
-        var settlement = new Settlement(id, returned.Strategy, SettlementKind.Resolved, versions.Versions, version.Region, Reason);
+        var isKept = regions.Conflicts.KeepsLosers && returned.Strategy == ConflictStrategy.LastWriterWins;
+        var kind = isKept ? SettlementKind.Overwritten : SettlementKind.Resolved;
+        var settlement = new Settlement(id, returned.Strategy, kind, versions.Versions, version.Region, Reason);
         regions.Conflicts.Settle(returned.Collection, returned.Key!, settlement, version, context);
         regions.Offer(
             returned with { Origin = regions.Self, Number = 0, Settlement = settlement, SentMs = 0, Again = true }, context);

@@ -15,7 +15,7 @@ public sealed partial class DocumentTable
         if (target is not { } back)
         {
             // The fork restores each copy that the undo deletes.
-            return PreviewFork(collection, conflict);
+            return PreviewVersions(collection, conflict);
         }
 
         OrderedDictionary<string, ReadOnlyMemory<byte>?> writes = new() { [conflict.Key] = back.Value };
@@ -30,9 +30,30 @@ public sealed partial class DocumentTable
     /// <summary>A copy that exists already is not written.</summary>
     public OrderedDictionary<string, ReadOnlyMemory<byte>?> PreviewFork(DocumentCollection collection, Conflict conflict)
     {
+        if (HasLaterWrite(conflict, collection.Versions(conflict.Key)))
+        {
+            return PreviewCopies(collection, conflict);
+        }
+
+        return PreviewVersions(collection, conflict);
+    }
+
+    private OrderedDictionary<string, ReadOnlyMemory<byte>?> PreviewVersions(DocumentCollection collection, Conflict conflict)
+    {
         var kept = KeptByFork(conflict);
         OrderedDictionary<string, ReadOnlyMemory<byte>?> writes = new() { [conflict.Key] = kept?.Value };
         foreach (var (name, version) in FreeNames(collection, conflict).Where(fork => fork.Version != kept))
+        {
+            writes[name] = version.Value;
+        }
+
+        return writes;
+    }
+
+    private OrderedDictionary<string, ReadOnlyMemory<byte>?> PreviewCopies(DocumentCollection collection, Conflict conflict)
+    {
+        OrderedDictionary<string, ReadOnlyMemory<byte>?> writes = new() { [conflict.Key] = CurrentValue(collection, conflict.Key) };
+        foreach (var (name, version) in CopiesOfLosers(collection, conflict))
         {
             writes[name] = version.Value;
         }

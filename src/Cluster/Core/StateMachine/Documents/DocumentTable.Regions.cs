@@ -22,6 +22,11 @@ public sealed partial class DocumentTable
         foreach (var collection in _set.All())
         {
             yield return ChangeOf(regions.Self, collection, ChangeKind.CreateCollection, collection.CreatedAt);
+            foreach (var creation in ExportCreations(collection))
+            {
+                yield return creation;
+            }
+
             foreach (var (key, versions) in collection.AllVersions())
             {
                 foreach (var version in versions.Versions)
@@ -84,6 +89,7 @@ public sealed partial class DocumentTable
         if (former is null)
         {
             Adopt(regions.Self, context);
+            BeginKeepingLosers(context);
         }
 
         context.Events.Add(new StateEvent.RegionsChanged());
@@ -95,7 +101,7 @@ public sealed partial class DocumentTable
     {
         foreach (var collection in _set.All())
         {
-            regions.Offer(_ => ChangeOf(self, collection, ChangeKind.CreateCollection, collection.CreatedAt), context);
+            regions.Offer(CreationOf(collection, DiscardsLosers(collection)), context);
             foreach (var document in collection.Range("").ToList())
             {
                 var adopted = document with { Region = self, Clock = document.Clock.Rename(document.Region, self) };
@@ -105,6 +111,24 @@ public sealed partial class DocumentTable
                     context);
             }
         }
+    }
+
+    /// <summary>Changes the writers and clocks of a document's versions. Their values and revisions must stay.</summary>
+    internal void ReplaceVersions(string name, string key, Func<DocumentVersion, DocumentVersion> replace, in ApplyContext context)
+    {
+        if (Get(name) is not { } collection)
+        {
+            return;
+        }
+
+        var before = collection.Versions(key);
+        var after = VersionSet.Of(before.Versions.Select(replace));
+        if (collection.Get(key) is { } shown && after.Versions.FirstOrDefault(version => version.Rev == shown.Rev) is { } same)
+        {
+            collection.Set(shown with { Region = same.Region, Clock = same.Clock });
+        }
+
+        Replace(collection, key, before, after, context);
     }
 
     /// <summary>After a snapshot was read: finds what is remembered only as deleted.</summary>
@@ -140,6 +164,14 @@ public sealed partial class DocumentTable
     }
 
     private AcceptOutcome Accept(ChangeEvent change, bool guarded, in ApplyContext context)
+    {
+        NoteCreation(change, context);
+        var outcome = Merge(change, guarded, context);
+        UpdateKept(change.Collection, context);
+        return outcome;
+    }
+
+    private AcceptOutcome Merge(ChangeEvent change, bool guarded, in ApplyContext context)
     {
         regions.See(change.At);
         if (change is { Settlement: { } settlement, Key: { } key, Version: { } result })
@@ -252,6 +284,11 @@ public sealed partial class DocumentTable
             {
                 return;
             }
+        }
+
+        if (regions.Settings is null)
+        {
+            _creations.Remove(collection.Name);
         }
 
         _set.Drop(collection.Name);

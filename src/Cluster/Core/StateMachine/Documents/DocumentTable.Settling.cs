@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Core.StateMachine.Documents;
@@ -14,16 +15,25 @@ public sealed partial class DocumentTable
             return refused;
         }
 
-        if (!HasSeen(resolve, conflict, collection, context))
+        var keepsLaterWrite = resolve.Choice is ConflictChoice.Latest or ConflictChoice.Fork
+            && HasLaterWrite(conflict, collection.Versions(conflict.Key));
+        var needsRev = !keepsLaterWrite || resolve.Expected is not null;
+        if (needsRev && !HasSeen(resolve, conflict, collection, context))
         {
             return new RegionResult.DocumentMoved(collection.Get(conflict.Key));
+        }
+
+        if (keepsLaterWrite)
+        {
+            return KeepLaterWrite(collection, conflict, resolve.Choice, context);
         }
 
         var versions = conflict.Versions;
         var chosen = resolve.Choice switch
         {
             ConflictChoice.Latest => versions.Latest,
-            ConflictChoice.Region => resolve.Region is { } region ? versions.From(region) : null,
+            ConflictChoice.Region when resolve.Region is { } region =>
+                context.Format >= FormatTable.RenamesRestoredWriters ? conflict.VersionOf(region) : versions.From(region),
             _ => null,
         };
         if (resolve.Choice == ConflictChoice.Region && chosen is null)
@@ -209,6 +219,12 @@ public sealed partial class DocumentTable
             ? new Settlement(
                 Conflict.IdOf(collection.Name, document.Key, seen), collection.Strategy, SettlementKind.Resolved, seen.Versions, document.Region, context.Reason)
             : null;
+        if (before.IsConflict && regions.Conflicts.Get(Conflict.IdOf(collection.Name, document.Key, before)) is { IsKept: true })
+        {
+            // Refusing a deletion decides nothing about the versions that had lost before it.
+            settlement = Overwriting(collection, document.Key, seen) ?? Overwriting(collection, document.Key, before);
+        }
+
         settlement = StillOpen(collection, document.Key, context) ?? settlement;
         Write(collection, document.Key, before, Next(seen, regions.Self, document.Value, context), settlement, context);
     }
@@ -228,8 +244,10 @@ public sealed partial class DocumentTable
             Write(collection, key, before, Next(before, regions.Self, value, context), settlement, context);
         }
 
+        ReopenKept(collection, context);
+        var discards = DiscardsLosers(collection);
         collection.Join(collection.Strategy, regions.Stamp(context.Time));
-        var creation = ChangeOf(regions.Self, collection, ChangeKind.CreateCollection, collection.CreatedAt);
+        var creation = CreationOf(collection, discards);
         regions.Offer(creation, context);
         if (KeepsHistory(collection.Name, context))
         {

@@ -40,9 +40,17 @@ public sealed partial class DocumentTable
         }
     }
 
-    private static Settlement? Overwriting(DocumentCollection collection, string key, VersionSet versions) => versions.IsConflict
-        ? new Settlement(Conflict.IdOf(collection.Name, key, versions), collection.Strategy, SettlementKind.Overwritten, versions.Versions)
-        : null;
+    private Settlement? Overwriting(DocumentCollection collection, string key, VersionSet versions)
+    {
+        if (!versions.IsConflict)
+        {
+            return null;
+        }
+
+        var id = Conflict.IdOf(collection.Name, key, versions);
+        var reason = regions.Conflicts.KeepsLosers && AreManifests(collection.Name) ? Settlement.BlobsKeptReason : null;
+        return new Settlement(id, collection.Strategy, SettlementKind.Overwritten, versions.Versions, Reason: reason);
+    }
 
     private static ChangeEvent ChangeOf(string self, DocumentCollection collection, ChangeKind kind, HlcTimestamp at) =>
         new(self, 0, kind, at, collection.Name, collection.Strategy, collection.CreatedAt);

@@ -61,13 +61,14 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
 
     internal override IEnumerable<SnapshotRecord> Freeze() =>
         DocumentRecords.Of(_set.Freeze()).Concat(_ownDrops.Freeze()).Concat(_hidden.Freeze()).Concat(Changes.Freeze())
-            .Concat(FreezeRetention());
+            .Concat(FreezeRetention()).Concat(_creations.Freeze());
 
     internal override bool Restore(byte tag, ref ByteReader reader) =>
         DocumentRecords.Restore(tag, ref reader, _set)
         || _ownDrops.Restore(tag, ref reader)
         || _hidden.Restore(tag, ref reader)
         || Changes.Restore(tag, ref reader)
+        || _creations.Restore(tag, ref reader)
         || RestoreRetention(tag, ref reader);
 
     /// <summary>Reduces <see cref="EvictableBytes"/> to at most this size. Each kind of record keeps up to a third of it.</summary>
@@ -90,7 +91,11 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
     internal override void Restored()
     {
         RememberDeletions();
-        KeepLosers();
+        KeepLosingBlobs();
+        if (regions.Conflicts.KeepsLosers)
+        {
+            regions.Conflicts.KeepLosers(Discarding());
+        }
     }
 
     internal CommandResult Apply(DocumentCommand command, in ApplyContext context) => Refusal(command) ?? Carry(command, context);
@@ -150,9 +155,7 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
     {
         if (Get(create.Collection) is { } existing)
         {
-            return existing.Strategy == create.Strategy
-                ? new DocumentResult.CollectionReady(Created: false)
-                : new DocumentResult.CollectionDiffers(existing.Strategy);
+            return CreateAgain(existing, create, context);
         }
 
         if (Count >= MaxCollections)
@@ -163,17 +166,23 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
         var at = regions.Stamp(context.Time);
         NoteOwn(create, create.Strategy, at, context);
         var collection = Found(create.Collection, create.Strategy, at, context);
-        regions.Offer(self => ChangeOf(self, collection, ChangeKind.CreateCollection, collection.CreatedAt), context);
+        var discards = create is { Strategy: ConflictStrategy.LastWriterWins, Losers: LoserPolicy.DiscardIfNew or LoserPolicy.Discard };
+        var creation = CreationOf(collection, discards);
+        NoteCreation(creation, context);
+        UpdateKept(collection.Name, context);
+        regions.Offer(_ => creation, context);
         return new DocumentResult.CollectionReady(Created: true);
     }
 
     private DocumentResult.CollectionDropped Drop(DocumentCollection collection, CollectionDrop drop, in ApplyContext context)
     {
         CloseReopened(collection, context);
+        CloseKept(collection, context);
         var (count, at) = (collection.Count, regions.Stamp(context.Time));
         NoteOwn(drop, collection.Strategy, at, context);
         regions.Offer(self => ChangeOf(self, collection, ChangeKind.DropCollection, at), context);
         DropUpTo(collection, at, context);
+        UpdateKept(collection.Name, context);
         return new DocumentResult.CollectionDropped(count);
     }
 
@@ -244,7 +253,7 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
         var floor = isAnew && regions.Forks == ForkNames.ByVersion ? Math.Max(regions.Forgotten, at.UnixMs) : regions.Forgotten;
 
         // The same string for all documents, and not one for each command that was read.
-        region = region == regions.Self ? regions.Self : region;
+        region = region == regions.Self ? regions.Writer : region;
         var (generation, createdAt) = (1L, HlcTimestamp.Never);
         foreach (var version in before.AsSpan())
         {

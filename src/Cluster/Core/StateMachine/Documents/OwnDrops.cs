@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Core.StateMachine.Documents;
@@ -69,7 +70,7 @@ internal sealed class OwnDrops
     /// Finds the drop of this region that covers a change by its time but had not seen it, and records the verdict.
     /// </summary>
     /// <returns>The time of that drop; null if there is none.</returns>
-    public HlcTimestamp? Judge(ChangeEvent change)
+    public HlcTimestamp? Judge(ChangeEvent change, in ApplyContext context)
     {
         var drop = From(change.Collection, change.At).FirstOrDefault();
         if (change is not { Key: { } key, Version: { } version } || drop is null || change.At <= drop.After)
@@ -93,7 +94,8 @@ internal sealed class OwnDrops
         // A version may be ignored only together with every version that it replaces. One that is sent again may have been hidden
         // in its own region when that region dropped the collection.
         var withOwn = known.Clock.Next(version.Region, floor: version.Dot - 1);
-        var wasDroppedByItsRegion = IsFirstDelivery(change) && change.At.Value <= drop.OtherDrops[version.Region];
+        var region = context.Format >= FormatTable.RenamesRestoredWriters ? WriterId.RegionOf(version.Region) : version.Region;
+        var wasDroppedByItsRegion = IsFirstDelivery(change) && change.At.Value <= drop.OtherDrops[region];
         if (wasDroppedByItsRegion && !known.HasSurvivor && IsCovered(version.Clock, withOwn))
         {
             Store(drop.At, known with { Clock = known.Clock.Merge(version.Clock) });

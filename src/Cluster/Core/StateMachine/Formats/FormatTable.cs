@@ -26,6 +26,7 @@ public sealed record FormatRaise(int Version) : Command
             state.Documents.BeginChanges(context with { Format = state.Formats.Version });
         }
 
+        state.Documents.BeginKeepingLosers(context with { Format = state.Formats.Version });
         if (state.Consortium.IsolatesMembers && !wasIsolating)
         {
             state.Consortium.BeginIsolation(context);
@@ -131,6 +132,18 @@ public sealed class FormatTable : StateTable
     /// A full table refuses new ones instead.
     /// </summary>
     internal const int KeepsUsedIds = 12;
+
+    /// <summary>
+    /// From this version on, a conflict stays open until it is resolved, unless its collection has chosen to discard
+    /// losing versions.
+    /// </summary>
+    public const int KeepsLosers = 12;
+
+    /// <summary>From this version on, a region that is restored writes under a new identity.</summary>
+    public const int RenamesRestoredWriters = 12;
+
+    /// <summary>From this version on, replaced uploads are not remembered, because each part names its upload.</summary>
+    internal const int NamesUploads = 12;
 
     /// <summary>The newest version that this program understands.</summary>
     public static int Newest => Math.Max(EndsStaleAccess, StateFormats.Commands.Newest);

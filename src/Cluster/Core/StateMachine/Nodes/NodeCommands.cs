@@ -35,7 +35,12 @@ public sealed record NodeArrive(string Id, string Incarnation, string Address, s
 /// <param name="Members">Whom it had, by name.</param>
 public sealed record ClusterRefound(ClusterId Cluster, IReadOnlyList<string> Members) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Nodes.Apply(this, context);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context)
+    {
+        var result = state.Nodes.Apply(this, context);
+        state.RegionRecovery.Restored(context);
+        return result;
+    }
 }
 
 /// <summary>Asks every node for the hash of its state right after this entry, so that equal state can be shown.</summary>

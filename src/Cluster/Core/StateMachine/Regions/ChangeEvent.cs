@@ -41,6 +41,15 @@ public sealed record ChangeEvent(
     /// <summary>Bytes that a change counts with, beside names and versions.</summary>
     public const int Overhead = 128;
 
+    /// <summary>
+    /// The key of a creation that chooses to discard losing versions. Earlier releases reject a new strategy or flag, but
+    /// they ignore and forward the key of a creation.
+    /// </summary>
+    internal const string DiscardingKey = "";
+
+    /// <summary>Whether it creates a collection that discards losing versions.</summary>
+    public bool DiscardsLosers => Kind == ChangeKind.CreateCollection && Key == DiscardingKey;
+
     /// <summary>0 goes first: deletions, creations, updates, collections. Dropping a collection is a deletion.</summary>
     public int Priority => Kind switch
     {

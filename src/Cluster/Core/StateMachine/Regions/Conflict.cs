@@ -38,6 +38,11 @@ public sealed record Conflict(
 {
     private const int IdBytes = 12;
 
+    /// <summary>
+    /// Whether it is open because its collection keeps losing versions. <see cref="ConflictTable"/> derives it.
+    /// </summary>
+    public bool IsKept { get; internal init; }
+
     /// <summary>What stands, or stood, against each other. Every loser is among them.</summary>
     public VersionSet Versions => Live ?? VersionSet.Of(Settlements.SelectMany(record => record.Settlement.Versions));
 
@@ -46,12 +51,17 @@ public sealed record Conflict(
 
     public SettlementRecord? Last => Settlements.Count == 0 ? null : Settlements[^1];
 
-    public ConflictStatus Status => Live is not null ? Unsettled(ConflictStatus.Automatic) : Last!.Settlement.Kind switch
+    public ConflictStatus Status => this switch
     {
-        SettlementKind.Undone => Unsettled(ConflictStatus.Undone),
-        SettlementKind.Resolved => ConflictStatus.Resolved,
+        { IsKept: true } => ConflictStatus.Open,
+        { Live: not null } => Unsettled(ConflictStatus.Automatic),
+        { Last.Settlement.Kind: SettlementKind.Undone } => Unsettled(ConflictStatus.Undone),
+        { Last.Settlement.Kind: SettlementKind.Resolved } => ConflictStatus.Resolved,
         _ => ConflictStatus.Overwritten,
     };
+
+    /// <summary>The writers of the versions, as <see cref="NameOf"/> shows them.</summary>
+    public List<string> Writers => [.. Versions.Versions.Select(version => NameOf(version.Region)).Distinct()];
 
     /// <summary>Whether the document still has these versions, or waits for a decision about them again.</summary>
     public bool IsCurrent => Live is not null || Status == ConflictStatus.Open;
@@ -69,6 +79,46 @@ public sealed record Conflict(
         var joined = versions.Versions.Select(version => version.Clock).Where(clock => clock.Counters.Count(pair => pair.Value > common[pair.Key]) > 1);
         var name = Encoding.UTF8.GetBytes($"{collection}\0{key}\0{common}{string.Concat(joined.Select(clock => $"\0{clock}"))}");
         return Convert.ToHexStringLower(SHA256.HashData(name).AsSpan(0, IdBytes));
+    }
+
+    /// <summary>
+    /// The writer's region. If that region has versions from before and after a restore, the writer id tells them apart.
+    /// </summary>
+    public string NameOf(string writer)
+    {
+        var region = WriterId.RegionOf(writer);
+        if (region == writer)
+        {
+            return region;
+        }
+
+        var writers = Versions.Versions.Select(version => version.Region).Where(each => WriterId.RegionOf(each) == region);
+        return writers.Distinct().Count() > 1 ? writer : region;
+    }
+
+    /// <summary>The latest version of the writer that <see cref="NameOf"/> shows by this name; null if it has none.</summary>
+    public DocumentVersion? VersionOf(string name) => Versions.From(name)
+        ?? Versions.Versions.Where(version => WriterId.RegionOf(version.Region) == name).Max(DocumentVersion.ByTime);
+
+    /// <summary>Whether a version has lost that no standing decision has seen. An ordinary write is no decision.</summary>
+    internal bool IsUndecided()
+    {
+        var decisions = Settlements.Where(record => record.Settlement.Kind != SettlementKind.Overwritten).ToList();
+        if (Live is not null || decisions.Count == 0)
+        {
+            return true;
+        }
+
+        // An undo that nothing precedes selects the losing version, which is a decision too.
+        var last = decisions[^1];
+        if (last.Settlement.Kind == SettlementKind.Undone && !ReferenceEquals(last, Settlements[0]))
+        {
+            return true;
+        }
+
+        var seen = decisions.SelectMany(record => record.Settlement.Versions).ToList();
+        return Versions.Versions.Any(
+            version => !seen.Exists(each => version.Clock.CompareTo(each.Clock) is ClockOrder.Before or ClockOrder.Equal));
     }
 
     private ConflictStatus Unsettled(ConflictStatus status) => Strategy == ConflictStrategy.Manual ? ConflictStatus.Open : status;

@@ -7,7 +7,7 @@ namespace Quorate.Core.StateMachine.Regions;
 /// The ledger of conflicts: those that stand, which are a function of the documents' versions, and those that were settled, which travel with the
 /// changes that settled them. Both are the same in every region once all changes have arrived. The oldest settled ones go when there are too many.
 /// </summary>
-public sealed class ConflictTable
+public sealed partial class ConflictTable
 {
     public const int MaxSettled = 10_000;
     public const long MaxSettledBytes = 64L << 20;
@@ -80,6 +80,10 @@ public sealed class ConflictTable
             var known = Get(now);
             _found[(int)collection.Strategy] += known is null ? 1 : 0;
             Put(new Conflict(now, collection.Name, key, collection.Strategy, after, known?.Settlements ?? []), context);
+            if (known is null && Get(now)!.IsKept)
+            {
+                FoundKept++;
+            }
         }
     }
 
@@ -142,6 +146,7 @@ public sealed class ConflictTable
         var isLogged = conflict.Live is not null || conflict.Settlements.Count > 0;
         if (isLogged)
         {
+            conflict = Classified(conflict);
             Index(conflict, present: true);
         }
 
@@ -173,6 +178,16 @@ public sealed class ConflictTable
             _ = present ? _reopened.Add(item) : _reopened.Remove(item);
         }
 
+        if (conflict.IsKept)
+        {
+            IndexKept(conflict, present);
+        }
+
+        if (KeepsLosers && conflict.Status == ConflictStatus.Open)
+        {
+            return;
+        }
+
         _settledBytes += sign * conflict.Cost;
         if (present)
         {
@@ -193,15 +208,20 @@ public sealed class ConflictTable
     {
         while (_settled.Count > MaxSettled || (_settledBytes > MaxSettledBytes && _settled.Count > 1))
         {
-            var id = _settled.All().First().Key.Id;
-            var oldest = Get(id)!;
-            Index(oldest, present: false);
-            if (oldest.IsCurrent)
-            {
-                OnChanged?.Invoke(oldest, isLogged: false, context);
-            }
-
-            context.Events.Add(new StateEvent.ConflictChanged(id));
+            EvictOldest(context);
         }
+    }
+
+    private void EvictOldest(in ApplyContext context)
+    {
+        var id = _settled.All().First().Key.Id;
+        var oldest = Get(id)!;
+        Index(oldest, present: false);
+        if (oldest.IsCurrent)
+        {
+            OnChanged?.Invoke(oldest, isLogged: false, context);
+        }
+
+        context.Events.Add(new StateEvent.ConflictChanged(id));
     }
 }

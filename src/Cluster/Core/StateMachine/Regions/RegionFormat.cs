@@ -12,6 +12,8 @@ internal static class RegionFormat
     public const byte DeletionGuardTag = 65;
     public const byte HeldDeletionTag = 66;
     public const byte ForkNamesTag = 67;
+    public const byte KeptConflictsTag = 171;
+    public const byte WriterTag = 172;
 
     private const int ConflictIdLength = 24;
 

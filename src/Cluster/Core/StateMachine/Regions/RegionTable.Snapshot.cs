@@ -27,6 +27,8 @@ public sealed partial class RegionTable
                 }
             });
         return (forks == ForkNames.ByPosition ? [region] : new[] { region, new(RegionFormat.ForkNamesTag, writer => writer.Byte((byte)forks)) })
+            .Concat(FreezeKept())
+            .Concat(FreezeWriter())
             .Concat(SnapshotRecord.Of(RegionFormat.ConflictTag, Conflicts.Freeze(), RegionFormat.Write))
             .Concat(DeletionGuards.Freeze());
     }
@@ -45,6 +47,13 @@ public sealed partial class RegionTable
             case RegionFormat.ForkNamesTag:
                 Forks = reader.OneOf<ForkNames>();
                 return true;
+            case RegionFormat.KeptConflictsTag:
+                Conflicts.RestoreKept(reader.VarInt());
+                return true;
+            case RegionFormat.WriterTag:
+                _writer = reader.OptionalString();
+                NeedsCopy = reader.Bool();
+                return true;
             case RegionFormat.ConflictTag:
                 Conflicts.Restore(RegionFormat.ReadConflict(ref reader));
                 return true;
@@ -57,5 +66,18 @@ public sealed partial class RegionTable
             default:
                 return false;
         }
+    }
+
+    private SnapshotRecord[] FreezeKept()
+    {
+        var found = Conflicts.FoundKept;
+        return Conflicts.KeepsLosers ? [new(RegionFormat.KeptConflictsTag, writer => writer.VarInt(found))] : [];
+    }
+
+    private SnapshotRecord[] FreezeWriter()
+    {
+        var id = _writer;
+        var needsCopy = NeedsCopy;
+        return id is null ? [] : [new(RegionFormat.WriterTag, writer => writer.OptionalString(id).Bool(needsCopy))];
     }
 }

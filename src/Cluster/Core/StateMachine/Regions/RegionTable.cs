@@ -11,6 +11,8 @@ public sealed partial class RegionTable(Outbox outbox) : StateTable
 
     private readonly CowTree<(HlcTimestamp At, string Collection, string Key), bool> _deletions = new(ByAge);
 
+    private string? _writer;
+
     /// <summary>Null: there are no other regions.</summary>
     public RegionSettings? Settings { get; private set; }
 
@@ -19,6 +21,12 @@ public sealed partial class RegionTable(Outbox outbox) : StateTable
 
     /// <summary>This region; empty when there are no others.</summary>
     public string Self => Settings?.Self ?? "";
+
+    /// <summary>The name under which this region writes; see <see cref="WriterId"/>.</summary>
+    public string Writer => _writer ?? Self;
+
+    /// <summary>Whether this region was restored, and has not yet copied the coordinator's state.</summary>
+    public bool NeedsCopy { get; private set; }
 
     public ConflictTable Conflicts { get; } = new();
 
@@ -47,6 +55,13 @@ public sealed partial class RegionTable(Outbox outbox) : StateTable
     internal override long Size => Conflicts.Size + DeletionGuards.Size;
 
     internal void Configure(RegionConfigure command) => (Settings, Forks) = (command.Settings, command.Forks > Forks ? command.Forks : Forks);
+
+    /// <param name="writer">Null: the name of the region.</param>
+    internal void SetWriter(string? writer, bool needsCopy)
+    {
+        _writer = writer;
+        NeedsCopy = needsCopy;
+    }
 
     internal void See(HlcTimestamp time) => Seen = time > Seen ? time : Seen;
 
@@ -107,7 +122,8 @@ public sealed partial class RegionTable(Outbox outbox) : StateTable
         }
     }
 
-    internal void Forget(VersionSet versions) => Forgotten = Math.Max(Forgotten, versions.Clock[Self]);
+    internal void Forget(VersionSet versions) =>
+        Forgotten = Math.Max(Forgotten, Math.Max(versions.Clock[Self], versions.Clock[Writer]));
 
     internal IReadOnlyList<(string Collection, string Key)> OldDeletions(HlcTimestamp now) => _deletions.Count == 0
         ? []

@@ -29,4 +29,7 @@ public sealed record Settlement(
     string? Reason = null)
 {
     public const int MaxReason = 1024;
+
+    /// <summary>Marks a write over a conflict between blobs after which the content of its versions is still stored.</summary>
+    internal const string BlobsKeptReason = "The blob was written again. The conflicting versions are kept.";
 }

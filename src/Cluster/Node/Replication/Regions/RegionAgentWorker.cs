@@ -119,7 +119,10 @@ public sealed partial class RegionAgentWorker(
                 .Where(other => other != region)
                 .Select(other => new OriginPosition(other, state.Inbox.Get(other).Position))
                 .ToArray(),
-            RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20)));
+            RandomNumberGenerator.GetInt32(1 << 20) / (double)(1 << 20))
+        {
+            NeedsCopy = state.Regions.NeedsCopy,
+        });
     }
 
     /// <summary>Nobody writes an entry for a pause that ends: since the last one time is measured here.</summary>

@@ -36,7 +36,7 @@ public partial class DocumentsPage
     /// <summary>Another number whenever documents may be others: of other regions only their counters are told.</summary>
     private long Newest => Shown.IsOpen ? Store.Regions.Stamp(null) : Store.Sync?.LastSequence ?? 0;
 
-    private string CollectionExample => Curl.Write("POST", Routes.Collections, """{"name":"customers","conflictStrategy":"LastWriterWins"}""");
+    private string CollectionExample => Curl.Write("POST", Routes.Collections, """{"name":"customers"}""");
 
     private string DocumentExample => Curl.Write("PUT", Routes.Document(Collection!, "alice"), """{"value":{"city":"Oslo"}}""");
 

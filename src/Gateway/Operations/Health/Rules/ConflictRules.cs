@@ -63,6 +63,7 @@ internal sealed class ConflictRules(Region region, RegionSet regions) : IRuleAre
         return
             from found in open.OrderBy(found => found.Conflict.At)
             let conflict = found.Conflict
+            where !conflict.IsKept
             let url = $"/conflicts/detail?conflict={conflict.Id}{place}"
             select (new AlertDocument(conflict.Collection, conflict.Key, conflict.Id, url), found.At);
     }

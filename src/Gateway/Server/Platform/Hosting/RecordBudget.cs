@@ -34,6 +34,7 @@ internal static class RecordBudget
     public static readonly RecordLimit Heartbeats = new("gateway/", Unlimited, Leaves: 0);
     public static readonly RecordLimit LastResolved = new("resolved", Unlimited, Leaves: 0);
     public static readonly RecordLimit LastBackup = new("backup", Unlimited, Leaves: 0);
+    public static readonly RecordLimit BackupDownloads = new("downloaded-backup/", Unlimited, Leaves: 0);
 
     // A flood of alerts leaves room for silences, and both leave room for systems and channels.
     public static readonly RecordLimit Silences = new("silence/", 512 * KiB, Leaves: 128 * KiB);
@@ -64,7 +65,7 @@ internal static class RecordBudget
     public static readonly RecordLimit[] All =
     [
         Systems, Channels, PayloadPolicies, Heartbeats, LastResolved, LastBackup, Silences, Alerts, Rules, Views,
-        Leases, ProblemNotes, Gateways, Observations, EndedSessions, RuleOverrides,
+        Leases, ProblemNotes, Gateways, Observations, EndedSessions, RuleOverrides, BackupDownloads,
         Incidents, Schedules, Reach, ReplayCheckpoints, OffsetChanges, KnownKeys, JobPreviews, JobOperations,
     ];
 

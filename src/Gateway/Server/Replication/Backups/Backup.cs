@@ -1,8 +1,6 @@
-using System.Formats.Tar;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Core.Raft;
-using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Blobs;
@@ -11,40 +9,65 @@ using Quorate.Node.Storage;
 namespace Quorate.Gateway.Backups;
 
 /// <summary>
-/// A backup is a snapshot file: consistent, checksummed, and restored by <c>quorate-node restore</c>. It is written to a temporary file first,
-/// so that a slow download holds up nothing and a failure is an error instead of half a file. With blobs it stands first in an archive, and behind it
-/// the chunks under the names that they have in a data directory (<see cref="BackupArchive"/>).
+/// A backup is a consistent, checksummed snapshot, followed in one archive by the chunks of all blobs (<see cref="BackupArchive"/>).
+/// The snapshot is written to a temporary file first, so that a slow download holds up nothing and a failure is an error instead of half a file.
 /// </summary>
 internal static class Backup
 {
+    public static readonly ProblemKind Partial = new(
+        ErrorCodes.BackupPartial, StatusCodes.Status409Conflict, "A partial backup cannot be confirmed");
+
     /// <summary>When the last was made, at any gateway.</summary>
     public static readonly SharedRecords<Stamp> Last = new(RecordBudget.LastBackup);
 
+    private const string WholeDownload = "whole";
+    private const string PartialDownload = "partial";
+
+    /// <summary>The last download of each kind that has not counted by itself.</summary>
+    private static readonly SharedRecords<Stamp> Downloads = new(RecordBudget.BackupDownloads);
+
     /// <summary>
-    /// Downloads a backup: a consistent snapshot of the entire replicated state, taken after the request arrives. With <c>blobs=true</c>, returns an archive
-    /// file that also includes blob content. A completed download clears the <c>backup_old</c> alert, unless <c>record</c> is false.
+    /// Downloads a backup: an archive with a consistent snapshot of the entire replicated state, taken after the request arrives, and the content
+    /// of all blobs. A completed download clears the <c>backup_old</c> alert, unless <c>blobs</c> or <c>record</c> is false.
     /// </summary>
     public static async Task<IResult> GetBackup(
         BackupQuery query, ClusterClient cluster, RegionBlobs region, ChunkBuffers buffers, TimeProvider time, HttpResponse answer, CancellationToken cancel)
     {
-        var (frozen, membership, chunks) = await cluster.ReadAsync(
-            state => (state.Freeze(), MembershipOf(cluster), query.Blobs ? state.Blobs.ChunksToBackUp() : []),
+        var (frozen, membership, content) = await cluster.ReadAsync(
+            state => (state.Freeze(), MembershipOf(cluster), query.Blobs ? new BackupContent(state, region, buffers, time) : null),
             cancel);
+        if (content is null)
+        {
+            await NoteAsync(Downloads, PartialDownload);
+        }
+        else
+        {
+            await content.RequireAsync(cancel);
+        }
+
         var snapshot = await Task.Run(() => Write(frozen, membership), cancel);
         var name = $"quorate-{frozen.AppliedIndex}";
         answer.RegisterForDispose(snapshot);
-        answer.ContentLength = query.Blobs ? null : snapshot.Length;
-        return query.Blobs
-            ? TypedResults.Stream(response => NoteAsync(WriteArchiveAsync(response, snapshot, chunks, region.Replicas, buffers, cancel)), "application/x-tar", $"{name}.tar")
-            : TypedResults.Stream(response => NoteAsync(snapshot.CopyToAsync(response, cancel)), "application/octet-stream", $"{name}.snapshot");
+        if (content is null)
+        {
+            answer.ContentLength = snapshot.Length;
+            return TypedResults.Stream(response => snapshot.CopyToAsync(response, cancel), "application/octet-stream", $"{name}.snapshot");
+        }
+
+        return TypedResults.Stream(SendAsync, "application/x-tar", $"{name}.tar");
 
         // A download that breaks off is no backup.
-        async Task NoteAsync(Task sending)
+        async Task SendAsync(Stream response)
         {
-            await sending;
-            if (query.Record && !HttpMethods.IsHead(answer.HttpContext.Request.Method))
+            await content.WriteAsync(response, snapshot, answer.HttpContext.Abort, cancel);
+            await (query.Record ? NoteAsync(Last, "") : NoteAsync(Downloads, WholeDownload));
+        }
+
+        async Task NoteAsync(SharedRecords<Stamp> records, string record)
+        {
+            if (!HttpMethods.IsHead(answer.HttpContext.Request.Method))
             {
-                await Last.TryPutAsync(cluster, "", new Stamp(time.GetUtcNow()), expected: -1, CancellationToken.None);
+                await records.TryPutAsync(cluster, record, new Stamp(time.GetUtcNow()), expected: -1, CancellationToken.None);
             }
         }
     }
@@ -54,6 +77,14 @@ internal static class Backup
     {
         // Waits out an election.
         await cluster.ReadAsync(state => state.AppliedIndex, cancel);
+        var counted = Last.VersionOf(cluster).Revision;
+        var downloads = Downloads.Revisions(cluster);
+        if (downloads.GetValueOrDefault(PartialDownload) > counted && downloads.GetValueOrDefault(WholeDownload) <= counted)
+        {
+            throw new RefusedRequestException(new ProblemResult(
+                Partial, "Only backups with blobs=false were downloaded since the last one that counted. Download a whole backup."));
+        }
+
         return await Last.TryPutAsync(cluster, "", new Stamp(time.GetUtcNow()), expected: -1, cancel) is true
             ? TypedResults.NoContent()
             : throw new RefusedRequestException(new ProblemResult(ApiProblems.NoQuorum, "The cluster cannot record the backup: it has no quorum, or is full."));
@@ -77,34 +108,6 @@ internal static class Backup
             // The open file remains readable until the download ends.
             Disk.Delete(path);
             Disk.DeleteDirectory(directory);
-        }
-    }
-
-    /// <summary>A chunk that no node has is left out: a restored node says what it lacks, and nothing else is lost for it.</summary>
-    private static async Task WriteArchiveAsync(
-        Stream response, FileStream snapshot, SortedSet<Digest> chunks, ChunkReplicas nodes, ChunkBuffers buffers, CancellationToken cancel)
-    {
-        var buffer = buffers.Rent();
-        try
-        {
-            await using var archive = new TarWriter(response, leaveOpen: true);
-            await using (snapshot)
-            {
-                await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, BackupArchive.Snapshot) { DataStream = snapshot }, cancel);
-            }
-
-            foreach (var chunk in chunks)
-            {
-                if (await nodes.FetchAsync(chunk, buffer.Whole, cancel) is { } length)
-                {
-                    using var content = new MemoryStream(buffer.Array, 0, length, writable: false);
-                    await archive.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, BackupArchive.NameOf(chunk)) { DataStream = content }, cancel);
-                }
-            }
-        }
-        finally
-        {
-            buffer.Release();
         }
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Backups;
@@ -9,9 +10,9 @@ internal static class BackupFeature
 
     public static IServiceCollection AddBackups(this IServiceCollection services) => services.AddRoutes(routes =>
     {
-        routes.MapQuery(Routes.Backup, Backup.GetBackup).WithName("backup").WithTags("Members").Needs(AccessAreas.Everything).WithMetadata(new ActsOnRead())
+        routes.MapQuery(Routes.Backup, Backup.GetBackup, BlobProblems.ContentMissing).WithName("backup").WithTags("Members").Needs(AccessAreas.Everything).WithMetadata(new ActsOnRead())
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "application/x-tar");
-        routes.MapOperation(HttpMethods.Post, Routes.BackupConfirmations, Backup.ConfirmBackup, ApiProblems.InvalidArgument, ApiProblems.NoQuorum)
+        routes.MapOperation(HttpMethods.Post, Routes.BackupConfirmations, Backup.ConfirmBackup, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, Backup.Partial)
             .WithTag("Members", "Backups and restores. The operations that add and remove nodes are under Cluster.")
             .Needs(AccessAreas.Everything, AccessLevels.Read);
         routes.MapOperation(HttpMethods.Post, Routes.Restores + "/{backup}", Restore, ApiProblems.InvalidArgument).WithTags("Members")

@@ -13,12 +13,12 @@ internal sealed record BackupQuery(bool Blobs, bool Record) : IBindable<BackupQu
 
     /// <exception cref="InvalidArgumentException">A value is neither <c>true</c> nor <c>false</c>.</exception>
     public static ValueTask<BackupQuery?> BindAsync(HttpContext context, ParameterInfo parameter) =>
-        new(new BackupQuery(Flag(context.Request, BlobsField) ?? false, Flag(context.Request, RecordField) ?? true));
+        new(new BackupQuery(Flag(context.Request, BlobsField) ?? true, Flag(context.Request, RecordField) ?? true));
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
         yield return new ParameterDoc(BlobsField, ParameterLocation.Query,
-            "If true, returns an archive file that also includes blob content. Default false.") { Type = JsonSchemaType.Boolean };
+            "If false, returns only the snapshot, without the content of blobs. It never counts as a backup. Default true.") { Type = JsonSchemaType.Boolean };
         yield return new ParameterDoc(RecordField, ParameterLocation.Query,
             "If false, the download does not count as a backup until the caller confirms it. Default true.") { Type = JsonSchemaType.Boolean };
     }

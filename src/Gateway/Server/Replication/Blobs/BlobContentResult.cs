@@ -157,12 +157,16 @@ internal sealed class BlobContentResult(BlobManifest blob, BlobSource source) : 
         return null;
     }
 
-    private static NoQuorumException Unavailable(HttpContext context)
+    private Exception Unavailable(HttpContext context)
     {
         // What was promised cannot be kept: a connection that ends early is noticed, a short answer would not be.
         if (context.Response.HasStarted)
         {
             context.Abort();
+        }
+        else if (source.IsReachable)
+        {
+            return new RefusedRequestException(BlobProblems.Missing(blob.Id));
         }
 
         return new NoQuorumException(mayHaveHappened: false);

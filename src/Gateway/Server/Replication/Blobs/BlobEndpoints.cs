@@ -17,8 +17,10 @@ internal static class BlobEndpoints
     public const string IgnoredConditions = "cas etag expectedRev prevIndex version";
 
     private static readonly ParameterDoc UploadIdDoc = new(Headers.UploadId, ParameterLocation.Header,
-        "The `upload` that the first part returned. The request fails if another upload has replaced that one.") { Type =
-            JsonSchemaType.Integer };
+        "The `upload` that the first part returned. Every further part needs it. The request fails if another upload has replaced that one.")
+    {
+        Type = JsonSchemaType.Integer,
+    };
 
     private static readonly ParameterDoc[] PutDocs =
     [

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
+using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Node.Blobs;
 
 namespace Quorate.Gateway.Blobs;
@@ -134,7 +135,7 @@ internal sealed class BlobFetch(
                 return buffer;
             }
 
-            var data = await fetch(chunk, arrival.Region, cancel);
+            var data = await fetch(chunk, WriterId.RegionOf(arrival.Region), cancel);
             data.CopyTo(buffer.Whole);
             buffer.Length = data.Length;
             await blobs.Replicas.StoreAsync(chunk, buffer);

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
+using Quorate.Core.StateMachine.Documents.Versions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Quorate.Gateway.Blobs;
@@ -16,6 +17,8 @@ internal static class BlobProblems
         ErrorCodes.BlobNotHereYet, Status503ServiceUnavailable, "The blob is still being transferred from another region",
         ApiProblems.RetryAfter, ("received", typeof(long)), ("size", typeof(long)), ("region", typeof(string)));
 
+    public static readonly ProblemKind ContentMissing = new(
+        ErrorCodes.BlobContentMissing, Status503ServiceUnavailable, "No node has the content of the blob");
     public static readonly ProblemKind UploadReplaced = new(
         ErrorCodes.UploadReplaced, Status409Conflict, "Another upload replaced this one");
     public static readonly ProblemKind BlobChanged = new(
@@ -24,12 +27,6 @@ internal static class BlobProblems
 
     public static readonly ProblemResult ReplacedUpload = new(
         UploadReplaced, "This upload is no longer in progress. Another upload of the blob replaced it, or it has ended. Start again from byte 0.");
-
-    public static readonly ProblemResult AmbiguousPart = new(
-        UploadReplaced,
-        "An upload of this blob has replaced another one with different content, and this part could belong to either. Start again, "
-        + $"and send the first response's 'upload' as {Headers.UploadId} with each further part. If no other caller uploads this blob, "
-        + "you can instead abort the upload and start again.");
 
     private const int ArrivalRetryMs = 1000;
 
@@ -49,13 +46,18 @@ internal static class BlobProblems
 
     /// <summary>Another region wrote the blob, and not all of it has come yet.</summary>
     public static ProblemResult NotHereYet(BlobArrival arrival) => new ProblemResult(
-            BlobNotHereYet, $"The blob was written in {arrival.Region}, and its content is still being transferred. Read it there, or retry later.")
+            BlobNotHereYet, $"The blob was written in {WriterId.RegionOf(arrival.Region)}, and its content is still being transferred. Read it there, or retry later.")
         {
             RetryAfterMs = ArrivalRetryMs,
         }
         .With("received", arrival.Received)
         .With("size", arrival.Content.Size)
-        .With("region", arrival.Region);
+        .With("region", WriterId.RegionOf(arrival.Region));
+
+    public static ProblemResult Missing(string id) => new(
+        ContentMissing,
+        $"No reachable node has all the content of the blob '{id}'. Start the nodes that are down, or upload the blob again, "
+        + "or delete it. After the restore of a partial backup, copy the 'chunks' directory of a former node.");
 
     public static ProblemResult NotCopiedYet(long received, long size)
     {

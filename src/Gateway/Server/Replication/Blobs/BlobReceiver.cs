@@ -64,7 +64,7 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         catch (UploadRefusedException refused)
         {
             await uploader.SalvageAsync();
-            return Refused(RefusalOf(refused.Result, id, request));
+            return Refused(RefusalOf(refused.Result));
         }
         catch
         {
@@ -116,8 +116,8 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         return new(null, null, refusal);
     }
 
-    private Refusal RefusalOf(CommandResult result, string id, UploadRequest request) =>
-        result is BlobResult.UploadUnknown ? _cluster.Peek(state => UploadMatch.Of(state, id)).Lost(request) : new Refusal(result);
+    private static Refusal RefusalOf(CommandResult result) =>
+        result is BlobResult.UploadUnknown ? new Refusal(BlobProblems.ReplacedUpload) : new Refusal(result);
 
     private async Task<UploadOutcome> FinishAsync(
         string id, UploadRequest request, BlobTerms terms, BlobUploader uploader, WriteOptions options, CancellationToken cancel)
@@ -168,7 +168,7 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
             await AbortAsync(id, uploader);
         }
 
-        return new(null, null, RefusalOf(result, id, request));
+        return new(null, null, RefusalOf(result));
     }
 
     private static async Task<BlobWrite> CommitOfAsync(

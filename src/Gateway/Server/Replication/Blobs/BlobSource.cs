@@ -8,6 +8,9 @@ internal abstract class BlobSource(string region, ChunkBuffers buffers, BlobTran
 {
     public ChunkBuffers Buffers => buffers;
 
+    /// <summary>Whether the source responds, so that a chunk that it does not return is missing.</summary>
+    public virtual bool IsReachable => true;
+
     /// <exception cref="Node.Access.OverloadedException">Too many downloads are in progress.</exception>
     public BlobTransfers.Transfer BeginDownload(string id, long length, Action abort) =>
         transfers.Begin(region, id, BlobTransferKinds.Download, length, abort);
@@ -23,6 +26,8 @@ internal abstract class BlobSource(string region, ChunkBuffers buffers, BlobTran
 internal sealed class ClusterBlobSource(RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers)
     : BlobSource(blobs.Id, buffers, transfers)
 {
+    public override bool IsReachable => blobs.Replicas.MostRespond;
+
     public override Task<int?> FetchAsync(Digest chunk, Memory<byte> buffer, CancellationToken cancel) =>
         blobs.Replicas.FetchAsync(chunk, buffer, cancel);
 }

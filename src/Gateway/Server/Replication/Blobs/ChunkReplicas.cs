@@ -20,6 +20,16 @@ internal sealed class ChunkReplicas(Region region) : IDisposable
 
     public IReadOnlyList<IChunkReplica> All => [.. Current().Select(replica => replica.Chunks)];
 
+    /// <summary>Whether no request has just failed at more than half of the nodes.</summary>
+    public bool MostRespond
+    {
+        get
+        {
+            var replicas = Current();
+            return 2 * replicas.Count(replica => !replica.HasFailed) > replicas.Count;
+        }
+    }
+
     /// <summary>Stores a chunk. It is durable on a majority of the voters when this returns; the other nodes may still be at it.</summary>
     /// <exception cref="NoQuorumException">Too few nodes can be reached.</exception>
     /// <exception cref="DiskFullException">Too few nodes have room.</exception>
@@ -118,6 +128,26 @@ internal sealed class ChunkReplicas(Region region) : IDisposable
         }
 
         return present;
+    }
+
+    /// <summary>The chunks that no reachable node has. Each of the others is kept for a while by the first node that has it.</summary>
+    public async Task<List<Digest>> FindMissingAsync(List<Digest> chunks, CancellationToken cancel)
+    {
+        var missing = chunks;
+        foreach (var replica in Current().OrderBy(replica => replica.HasFailed).TakeWhile(_ => missing.Count > 0))
+        {
+            try
+            {
+                var there = await replica.Chunks.HasAsync(missing, cancel);
+                missing = [.. missing.Where((_, place) => !there[place])];
+            }
+            catch (ChunkSourceException)
+            {
+                replica.Failed();
+            }
+        }
+
+        return missing;
     }
 
     /// <summary>Reads a chunk from any node that has it whole.</summary>

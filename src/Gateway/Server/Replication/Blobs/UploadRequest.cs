@@ -19,7 +19,7 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
     /// <summary>The account, reason and fence with which the request starts an upload.</summary>
     public WriteOptions Start { get; init; } = WriteOptions.None;
 
-    /// <summary>The upload that the request continues; null if it names none.</summary>
+    /// <summary>The upload that the request continues; null if it starts one.</summary>
     public long? Number { get; private init; }
 
     /// <summary>The checksums, conditions and fence that apply to the whole blob.</summary>
@@ -29,7 +29,7 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
     public IReadOnlyList<Checksum> PartChecksums { get; private init; } = [];
 
     /// <summary>Whether the request starts a new upload.</summary>
-    public bool IsFirst => Offset == 0 && Number is null;
+    public bool IsFirst => Number is null;
 
     /// <summary>Whether the blob is complete when this request has been read to its end.</summary>
     public bool IsLast => !IsPart || (Total is { } total && Offset + (Length ?? 0) == total);
@@ -61,11 +61,20 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
                 trailer, $"{trailer} cannot be verified as a trailer. Send it as a header, or with the last part.");
         }
 
+        var number = ReadNumber(request);
+        if (number is null && upload.Offset > 0)
+        {
+            throw new InvalidArgumentException(
+                Headers.UploadId,
+                $"{Headers.UploadId} is required after the first part, so that two uploads cannot form one blob. "
+                + "Send the value that the first part returned.");
+        }
+
         // The body of a request without Content-Range is the whole blob.
         var ofWhole = upload.IsPart ? Checksum.OfWhole : checksums;
         return upload with
         {
-            Number = ReadNumber(request),
+            Number = number,
             Terms = BlobTerms.Read(request.Headers, [.. ofWhole, .. BlobTerms.ConditionHeaders]),
             PartChecksums = upload.IsPart ? BlobTerms.Read(request.Headers, Checksum.OfRequest).Checksums : [],
         };

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Documents;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Permissions;
 using Quorate.Node.Replication;
 
@@ -47,7 +48,7 @@ internal static class CollectionEndpoints
         var view = await documents.ReadAsync(
             state => SystemDocuments.Exists(collection.Value)
                 ? new SystemDocuments(state, documents.Follower).View(collection.Value)
-                : state.Documents.Get(collection.Value) is { } found ? DocumentViews.Of(found) : null,
+                : state.Documents.Get(collection.Value) is { } found ? DocumentViews.Of(state, found, documents.Follower) : null,
             cancel);
         return view is null ? DocumentProblems.NoCollection : TypedResults.Ok(view);
     }
@@ -60,7 +61,8 @@ internal static class CollectionEndpoints
         DocumentRequests.RequireWritable(command.Collection);
         context.Rights().Require(AccessAreas.Documents, AccessLevels.Write, command.Collection);
         return Execute.As(
-            (target, headers, _) => precondition.ExecuteAsync(command, target, headers, context),
+            async (target, headers, _) =>
+                await precondition.ExecuteAsync(await SupportedAsync(command, target, context.RequestAborted), target, headers, context),
             (DocumentResult.CollectionReady ready, LeaseCalendar _) => Made(command, ready.Created, cluster));
     }
 
@@ -73,17 +75,29 @@ internal static class CollectionEndpoints
             (DocumentResult.CollectionDropped dropped) => new DropCollectionResponse(collection.Value, dropped.Documents));
     }
 
+    /// <summary>Until an upgrade is finalized, the log cannot store the choice. The collection then keeps its losers.</summary>
+    private static async Task<CollectionCreate> SupportedAsync(CollectionCreate command, ClusterClient cluster, CancellationToken cancel)
+    {
+        if (command.Losers is LoserPolicy.Default or LoserPolicy.Discard)
+        {
+            return command;
+        }
+
+        var isSupported = await cluster.ReadAsync(state => state.Formats.Version >= FormatTable.KeepsLosers, cancel);
+        return isSupported ? command : command with { Losers = LoserPolicy.Default };
+    }
+
     private static Results<Created<CollectionView>, Ok<CollectionView>> Made(CollectionCreate command, bool created, ClusterClient cluster)
     {
         // It may have been dropped since: then it is shown as it was made.
-        var view = cluster.Peek(state => state.Documents.Get(command.Collection) is { } made ? DocumentViews.Of(made) : null)
+        var view = cluster.Peek(state => state.Documents.Get(command.Collection) is { } made ? DocumentViews.Of(state, made, follower: null) : null)
             ?? new CollectionView(command.Collection, ConflictStrategyNames.Of(command.Strategy), 0, 0, CreatedAt: null);
         return created ? TypedResults.Created(Routes.Collection(command.Collection), view) : TypedResults.Ok(view);
     }
 
     private static IEnumerable<CollectionView> Listed(ClusterState state, string? follower, string prefix, string? after)
     {
-        var own = state.Documents.Range(prefix, after).Select(DocumentViews.Of);
+        var own = state.Documents.Range(prefix, after).Select(collection => DocumentViews.Of(state, collection, follower));
         return prefix.StartsWith('_')
             ? SystemDocuments.Names
                 .Where(name => name.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)

@@ -24,6 +24,10 @@ internal static class DocumentProblems
     {
         DocumentResult.CollectionNotFound => NoCollection,
         DocumentResult.NotFound => NoDocument,
+        DocumentResult.CollectionDiffers { Strategy: ConflictStrategy.LastWriterWins } => new(
+            CollectionExists,
+            "A collection of this name exists with the strategy LastWriterWins. The request names another strategy, or "
+            + "another value of 'discardsLosers'.") { Field = "conflictStrategy" },
         DocumentResult.CollectionDiffers differs => new(
             CollectionExists, $"A collection of this name exists with the strategy {ConflictStrategyNames.Of(differs.Strategy)}.") { Field = "conflictStrategy" },
         DocumentResult.TooManyCollections many => new(ApiProblems.LimitReached, $"There are already {many.Limit} collections. Drop one first."),

@@ -13,7 +13,8 @@ internal static class DocumentRequests
     public static CollectionCreate ToCommand(CreateCollectionRequest request)
     {
         var name = Names.Require("name", request.Name);
-        return new CollectionCreate(name, Strategy(request.ConflictStrategy));
+        var strategy = Strategy(request.ConflictStrategy);
+        return new CollectionCreate(name, strategy) { Losers = LosersOf(request, strategy) };
     }
 
     /// <summary>Whether a collection is the system's own, which nobody else writes.</summary>
@@ -30,6 +31,24 @@ internal static class DocumentRequests
 
     public static ProblemResult ReadOnly(string collection) => new(
         ApiProblems.ReadOnly, $"Names that begin with '{SystemPrefix}' are reserved for the system, so '{collection}' is read-only.");
+
+    private static LoserPolicy LosersOf(CreateCollectionRequest request, ConflictStrategy strategy)
+    {
+        if (strategy != ConflictStrategy.LastWriterWins && request.DiscardsLosers == true)
+        {
+            throw new InvalidArgumentException(
+                "discardsLosers", $"'discardsLosers' can be true only with the strategy {ConflictStrategies.LastWriterWins}.");
+        }
+
+        return request switch
+        {
+            _ when strategy != ConflictStrategy.LastWriterWins => LoserPolicy.Default,
+            { DiscardsLosers: true } => LoserPolicy.Discard,
+            { DiscardsLosers: false } => LoserPolicy.Keep,
+            { ConflictStrategy: null } => LoserPolicy.Default,
+            _ => LoserPolicy.DiscardIfNew,
+        };
+    }
 
     private static ConflictStrategy Strategy(string? name) => ConflictStrategyNames.Parse(name ?? ConflictStrategies.LastWriterWins)
         ?? throw new InvalidArgumentException(

@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Node.Replication;
 
@@ -9,10 +10,14 @@ namespace Quorate.Gateway.Documents;
 /// <summary>Collections and documents in the words of the contract.</summary>
 internal static class DocumentViews
 {
-    public static CollectionView Of(DocumentCollection collection) => new(
+    /// <param name="follower">The read replica whose copy is read; null for the cluster itself.</param>
+    public static CollectionView Of(ClusterState state, DocumentCollection collection, string? follower) => new(
         collection.Name, ConflictStrategyNames.Of(collection.Strategy), collection.Count, collection.Bytes,
         Times.Of(collection.CreatedAt))
     {
+        DiscardsLosers = follower is null && state.Formats.Version >= FormatTable.KeepsLosers
+            ? state.Documents.DiscardsLosers(collection)
+            : null,
         Revision = DefinitionRevision.Of(collection),
         ContentRevision = ContentRevision.Of(collection),
     };
@@ -26,7 +31,7 @@ internal static class DocumentViews
     /// <summary>A document with the conflict that it is in.</summary>
     /// <param name="preview">Leaves large values out.</param>
     public static DocumentView Of(DocumentTable documents, DocumentCollection collection, Document document, bool preview = false) =>
-        Of(collection.Name, document, preview) with { Conflict = documents.ConflictOf(collection, collection.ForkOf(document.Key) ?? document.Key) };
+        Of(collection.Name, document, preview) with { Conflict = documents.ReportedConflictOf(collection, collection.ForkOf(document.Key) ?? document.Key) };
 
     /// <param name="preview">Leaves large values out.</param>
     public static DocumentView Of(string collection, Document document, bool preview = false)
@@ -45,7 +50,7 @@ internal static class DocumentViews
             Of(document.Clock),
             document.Value.Length,
             truncated,
-            document.Region);
+            WriterId.RegionOf(document.Region));
     }
 
     public static IReadOnlyDictionary<string, long> Of(VectorClock clock) =>

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Documents;
+using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Gateway.Regions;
@@ -7,7 +8,7 @@ namespace Quorate.Gateway.Regions;
 internal static class BulkResolution
 {
     private const string WrittenSince =
-        "The document was written after the conflict ended. Resolve this conflict by itself, with its 'rev'.";
+        "The document was written after these versions. Resolve this conflict by itself, with its 'rev'.";
 
     private const string ChangedSince = "The conflict has changed since the dry run.";
 
@@ -32,7 +33,9 @@ internal static class BulkResolution
         }
 
         var collection = state.Documents.Get(conflict.Collection);
-        if (collection is not null && DocumentTable.WasWrittenSince(conflict, collection.Versions(conflict.Key)))
+        var versions = collection?.Versions(conflict.Key) ?? VersionSet.Empty;
+        var keepsLaterWrite = choice.Choice != ConflictChoice.Region && DocumentTable.HasLaterWrite(conflict, versions);
+        if (collection is not null && !keepsLaterWrite && DocumentTable.WasWrittenSince(conflict, versions))
         {
             return new Step(null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, WrittenSince));
         }
@@ -45,14 +48,18 @@ internal static class BulkResolution
 
         var chosen = choice.Choice switch
         {
+            ConflictChoice.Latest when keepsLaterWrite => versions.IsEmpty ? null : versions.Latest,
             ConflictChoice.Latest => conflict.Versions.Latest,
-            ConflictChoice.Region => conflict.Versions.From(choice.Region!)!,
+            ConflictChoice.Region => conflict.VersionOf(choice.Region!)!,
             _ => null,
         };
         var (becomes, truncated) = chosen is null ? (null, false) : ConflictViews.Value(chosen, preview: true);
+        var winner = ConflictViews.NameOf(chosen?.Region, conflict);
+
+        // A document can have several open conflicts. Each resolution changes its revision, and these replace no write.
         return new Step(
-            choice with { Id = conflict.Id, Expected = rev },
-            new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, becomes, chosen?.Region, Error: null, truncated) { Rev = rev });
+            choice with { Id = conflict.Id, Expected = keepsLaterWrite ? null : rev },
+            new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, becomes, winner, Error: null, truncated) { Rev = rev });
     }
 
     /// <summary>The conflicts that a request finds, with the revisions of their documents.</summary>

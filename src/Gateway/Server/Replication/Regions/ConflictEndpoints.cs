@@ -51,7 +51,7 @@ internal static class ConflictEndpoints
 
     /// <summary>
     /// Resolves a document conflict by choosing one version, writing a new value, or keeping all versions. The resolution can be changed later.
-    /// If the document was written since, that needs the conflict's current <c>rev</c>.
+    /// Replacing a write that was made since needs the conflict's current <c>rev</c>.
     /// </summary>
     private static Execute<ResolveConflictResponse> ResolveConflict(SegmentName id, ResolveConflictBody body) =>
         Settle(id.Value, ConflictRequests.ToCommand(id.Value, body.Request));

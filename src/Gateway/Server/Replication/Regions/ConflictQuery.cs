@@ -85,7 +85,7 @@ internal sealed record ConflictQuery(string? Collection, string? Prefix, string?
         && (Search is null || $"{conflict.Collection}/{conflict.Key}".Contains(Search, StringComparison.OrdinalIgnoreCase))
         && (Strategy is null || conflict.Strategy == Strategy)
         && (Status is null || ConflictViews.Of(conflict.Status) == Status)
-        && (Writer is null || conflict.Versions.Versions.Any(version => version.Region == Writer));
+        && (Writer is null || conflict.Versions.Versions.Any(version => WriterId.RegionOf(version.Region) == Writer || version.Region == Writer));
 
     private static (HlcTimestamp At, string Id) Position(string cursor) =>
         Cursor.Read(cursor).Split(' ') is [var at, var id] && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var value)

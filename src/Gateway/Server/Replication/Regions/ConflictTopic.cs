@@ -67,11 +67,11 @@ internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict
     {
         var (code, winner) = conflict.Strategy switch
         {
-            ConflictStrategy.Manual => ("conflict.found.manual", null),
+            _ when conflict.Status == ConflictStatus.Open => ("conflict.found.manual", null),
             ConflictStrategy.Fork => ("conflict.found.fork", null),
-            _ => ("conflict.found.latest", (object?)conflict.Versions.Latest.Region),
+            _ => ("conflict.found.latest", (object?)conflict.NameOf(conflict.Versions.Latest.Region)),
         };
-        var regions = string.Join(", ", conflict.Versions.Versions.Select(version => version.Region));
+        var regions = string.Join(", ", conflict.Writers);
         return CodedMessage.Of(code, ("regions", regions), ("key", conflict.Key), ("collection", conflict.Collection), ("winner", winner));
     }
 
@@ -80,7 +80,7 @@ internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict
         var (settlement, result) = (conflict.Last!.Settlement, conflict.Last.Result);
         return CodedMessage.Of(
             settlement.Kind == SettlementKind.Undone ? "conflict.undone" : settlement.Chosen is null ? "conflict.resolved.value" : "conflict.resolved.version",
-            ("key", conflict.Key), ("collection", conflict.Collection), ("region", result.Region),
-            ("winner", settlement.Chosen), ("reason", settlement.Reason));
+            ("key", conflict.Key), ("collection", conflict.Collection), ("region", conflict.NameOf(result.Region)),
+            ("winner", ConflictViews.NameOf(settlement.Chosen, conflict)), ("reason", settlement.Reason));
     }
 }

@@ -21,10 +21,10 @@ internal static class ConflictViews
             Id: conflict.Id,
             Collection: conflict.Collection,
             Key: conflict.Key,
-            Regions: [.. conflict.Versions.Versions.Select(version => version.Region).Distinct()],
-            Versions: [.. Versions(conflict.Versions.Versions, conflict.Key, collection, winner, preview)],
+            Regions: conflict.Writers,
+            Versions: [.. Versions(conflict.Versions.Versions, conflict, collection, winner, preview)],
             Strategy: ConflictStrategyNames.Of(conflict.Strategy),
-            Winner: winner?.Region ?? (conflict.Live is null ? conflict.Last?.Settlement.Chosen : null),
+            Winner: NameOf(winner?.Region ?? (conflict.Live is null ? conflict.Last?.Settlement.Chosen : null), conflict),
             Status: Of(conflict.Status),
             DetectedAt: DetectedAt(state, conflict),
             Settlements: [.. conflict.Settlements.Select(record => Of(record, conflict, preview))],
@@ -97,6 +97,8 @@ internal static class ConflictViews
         _ => throw new UnreachableException(status.ToString()),
     };
 
+    public static string? NameOf(string? writer, Conflict conflict) => writer is null ? null : conflict.NameOf(writer);
+
     private static List<ConflictWrite> Of(OrderedDictionary<string, ReadOnlyMemory<byte>?> writes) =>
     [
         .. writes.Select(write => write.Value is { IsEmpty: false } value
@@ -125,15 +127,15 @@ internal static class ConflictViews
         && (!versions.IsConflict || Conflict.IdOf(conflict.Collection, conflict.Key, versions) == conflict.Id);
 
     private static IEnumerable<ConflictVersionView> Versions(
-        IEnumerable<DocumentVersion> versions, string key, DocumentCollection? collection, DocumentVersion? winner, bool preview)
+        IEnumerable<DocumentVersion> versions, Conflict conflict, DocumentCollection? collection, DocumentVersion? winner, bool preview)
     {
         foreach (var version in versions)
         {
-            var copy = version.HasNoContent ? null : Forks.NameOf(key, version);
+            var copy = version.HasNoContent ? null : Forks.NameOf(conflict.Key, version);
             var isShown = copy is not null && collection?.Get(copy)?.Rev == version.Rev;
             var (value, truncated) = Value(version, preview);
             yield return new ConflictVersionView(
-                Region: version.Region,
+                Region: conflict.NameOf(version.Region),
                 Value: value,
                 Clock: DocumentViews.Of(version.Clock),
                 Hlc: Times.Text(version.At),
@@ -156,15 +158,15 @@ internal static class ConflictViews
             SettlementKind.Undone => SettlementKinds.Undone,
             _ => throw new UnreachableException(record.Settlement.Kind.ToString()),
         },
-        Region: record.Result.Region,
+        Region: conflict.NameOf(record.Result.Region),
         At: Times.Of(record.Result.At),
-        Chosen: record.Settlement.Chosen,
+        Chosen: NameOf(record.Settlement.Chosen, conflict),
         Reason: record.Settlement.Reason,
         Rev: record.Result.Rev,
         Value: Value(record.Result, preview).Value,
         Clock: DocumentViews.Of(record.Result.Clock))
     {
-        EarlierVersions = [.. Versions(Unlisted(record, conflict), conflict.Key, collection: null, winner: null, preview)],
+        EarlierVersions = [.. Versions(Unlisted(record, conflict), conflict, collection: null, winner: null, preview)],
     };
 
     private static IEnumerable<DocumentVersion> Unlisted(SettlementRecord record, Conflict conflict) =>

@@ -46,7 +46,7 @@ internal sealed class EqualVersionResolver(RegionSet regions, TimeProvider time)
                 : state.Regions.Conflicts.All().Where(conflict => conflict is { Live: not null, Status: ConflictStatus.Open, Last: null }).ToList());
             try
             {
-                foreach (var conflict in open.Where(each => !compared.Contains(each.Versions) && each.Versions.Latest.Region == region.Id))
+                foreach (var conflict in open.Where(each => !compared.Contains(each.Versions) && WriterId.RegionOf(each.Versions.Latest.Region) == region.Id))
                 {
                     await (AreEqual(conflict.Versions) ? ResolveAsync(region.Cluster, conflict, cancel) : Task.CompletedTask);
                 }

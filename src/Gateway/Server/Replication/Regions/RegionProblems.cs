@@ -13,7 +13,7 @@ internal static class RegionProblems
     public static readonly ProblemKind NothingToUndo = new(ErrorCodes.NothingToUndo, Status409Conflict, "There is no resolution to undo");
 
     public const string LostBlobs =
-        "The conflict was resolved, or the blob was written since. The losing content is no longer stored.";
+        "The conflict has ended, and the losing content is no longer stored.";
 
     private const int OutboxFullRetryMs = 5000;
 

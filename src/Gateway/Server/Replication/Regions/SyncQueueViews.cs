@@ -65,7 +65,7 @@ internal static class SyncQueueViews
             _ => throw new UnreachableException(item.Change.Kind.ToString()),
         },
         Collection: item.Change.Collection,
-        Key: item.Change.Key,
+        Key: item.Change.DiscardsLosers ? null : item.Change.Key,
         Attempts: item.Attempts,
         EnqueuedAt: Times.Of(item.EnqueuedAt),
         NextRetry: Times.Of(item.NextRetry, calendar),

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Regions.Exchange;
 
@@ -6,10 +7,12 @@ namespace Quorate.Core.StateMachine.Regions.Exchange;
 internal static class ChangeRules
 {
     /// <returns>Null: it may pass.</returns>
-    public static Refusal? Refuse(ChangeEvent change, RegionSettings settings, HlcTimestamp now)
+    public static Refusal? Refuse(ChangeEvent change, RegionSettings settings, in ApplyContext context)
     {
-        var isStrange = change.Version is { } own && NamesStranger(own, settings);
-        if (isStrange || change.Settlement?.Versions.Any(version => NamesStranger(version, settings)) == true)
+        var now = context.Time;
+        Func<string, string> regionOf = context.Format >= FormatTable.RenamesRestoredWriters ? WriterId.RegionOf : name => name;
+        var isStrange = change.Version is { } own && NamesStranger(own, settings, regionOf);
+        if (isStrange || change.Settlement?.Versions.Any(version => NamesStranger(version, settings, regionOf)) == true)
         {
             var versions = (change.Settlement?.Versions ?? []).Concat(change.Version is { } one ? [one] : []);
             return new Refusal(
@@ -18,7 +21,7 @@ internal static class ChangeRules
                 $"The clock of {Name(change)} names a region that is not registered: {string.Join(" | ", versions.Select(version => version.Clock))}. Registered are {string.Join(", ", settings.Regions)}.");
         }
 
-        if (change.Version is { } made && ((made.Region != change.Origin && !change.Again) || made.Dot < 1))
+        if (change.Version is { } made && ((regionOf(made.Region) != change.Origin && !change.Again) || made.Dot < 1))
         {
             return new Refusal(
                 change.Number,
@@ -44,16 +47,16 @@ internal static class ChangeRules
             : null;
     }
 
-    private static bool NamesStranger(DocumentVersion version, RegionSettings settings)
+    private static bool NamesStranger(DocumentVersion version, RegionSettings settings, Func<string, string> regionOf)
     {
-        if (!settings.Knows(version.Region))
+        if (!settings.Knows(regionOf(version.Region)))
         {
             return true;
         }
 
         foreach (var (region, _) in version.Clock.AsSpan())
         {
-            if (!settings.Knows(region))
+            if (!settings.Knows(regionOf(region)))
             {
                 return true;
             }

@@ -11,6 +11,9 @@ public sealed class CoordinatorTable : StateTable
     private readonly SortedDictionary<string, OriginLog> _origins = new(StringComparer.Ordinal);
     private readonly CowTree<(string Region, string Origin), long> _acknowledged = new(Comparer<(string Region, string Origin)>.Create(Compare));
 
+    // By region; see DoubtedAfter.
+    private readonly CowTree<string, long> _doubted = new(StringComparer.Ordinal);
+
     /// <summary>By name.</summary>
     public IEnumerable<OriginLog> Origins => _origins.Values;
 
@@ -38,6 +41,21 @@ public sealed class CoordinatorTable : StateTable
 
     /// <summary>The last change of an origin that a region is known to have.</summary>
     public long Acknowledged(string region, string origin) => _acknowledged.TryGet((region, origin), out var number) ? number : 0;
+
+    /// <summary>
+    /// A restored coordinator assigns the numbers after this one to its own changes for the second time. A region with
+    /// a later position therefore has lost changes, and lacks the new ones. Null once the region has reported its position.
+    /// </summary>
+    public long? DoubtedAfter(string region) => _doubted.TryGet(region, out var number) ? number : null;
+
+    /// <param name="after">See <see cref="DoubtedAfter"/>.</param>
+    internal void Doubt(RegionSettings settings, long after)
+    {
+        foreach (var region in settings.Regions.Where(region => region != settings.Self))
+        {
+            _doubted.Set(region, Math.Min(DoubtedAfter(region) ?? after, after));
+        }
+    }
 
     internal ExchangeResult Apply(CoordinatorCommand command, RegionSettings? settings, in ApplyContext context)
     {
@@ -119,7 +137,7 @@ public sealed class CoordinatorTable : StateTable
                     RefusalCodes.Gap, $"{record.Region} sent number {change.Number}, but {log.Received + 1} comes next.");
             }
 
-            if (ChangeRules.Refuse(change, settings, context.Time) is { } refusal)
+            if (ChangeRules.Refuse(change, settings, context) is { } refusal)
             {
                 log.Refuse(refusal);
             }
@@ -135,10 +153,19 @@ public sealed class CoordinatorTable : StateTable
 
     private ExchangeResult Acknowledge(CoordinatorAck ack, RegionSettings settings)
     {
+        var doubtedAfter = DoubtedAfter(ack.Region);
+        _doubted.Remove(ack.Region);
         foreach (var (origin, number) in ack.Positions)
         {
             if (!settings.Knows(origin) || origin == ack.Region)
             {
+                continue;
+            }
+
+            if (origin == settings.Self && number > doubtedAfter)
+            {
+                var own = LogOf(origin);
+                own.GoOnAfter(Math.Max(number, own.Received));
                 continue;
             }
 
@@ -197,7 +224,9 @@ public sealed class CoordinatorTable : StateTable
     internal override IEnumerable<SnapshotRecord> Freeze()
     {
         var logs = Origins.Select(log => log.Freeze()).ToList();
-        return logs.SelectMany(records => records).Concat(_acknowledged.Freeze().All().Select(pair => new SnapshotRecord(
+        var doubted = _doubted.Freeze().All().Select(
+            pair => new SnapshotRecord(ExchangeFormat.DoubtedRegionTag, writer => writer.String(pair.Key).VarInt(pair.Value)));
+        return logs.SelectMany(records => records).Concat(doubted).Concat(_acknowledged.Freeze().All().Select(pair => new SnapshotRecord(
             ExchangeFormat.OriginAcknowledgedTag, writer => writer.String(pair.Key.Region).String(pair.Key.Origin).VarInt(pair.Value))));
     }
 
@@ -214,6 +243,9 @@ public sealed class CoordinatorTable : StateTable
                 return true;
             case ExchangeFormat.OriginRefusalTag:
                 LogOf(reader.String()).Restore(ExchangeFormat.ReadRefusal(ref reader));
+                return true;
+            case ExchangeFormat.DoubtedRegionTag:
+                _doubted.Set(reader.String(), reader.VarInt());
                 return true;
             case ExchangeFormat.OriginAcknowledgedTag:
                 _acknowledged.Set((reader.String(), reader.String()), reader.VarInt());

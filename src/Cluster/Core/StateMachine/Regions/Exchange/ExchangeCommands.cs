@@ -50,7 +50,20 @@ public sealed record OutboxOffer(long Session) : OutboxAgentCommand(Session)
 
 /// <summary>Where the coordinator stands, as it answered this session: what it has is done, the rest of what is in flight is tried again.</summary>
 /// <param name="DelayMs">How long the rest waits after a first try; twice as long after each further one.</param>
-public sealed record OutboxResume(long Session, long Received, IReadOnlyList<RefusedChange> Refusals, long DelayMs) : OutboxAgentCommand(Session);
+public sealed record OutboxResume(long Session, long Received, IReadOnlyList<RefusedChange> Refusals, long DelayMs) : OutboxAgentCommand(Session)
+{
+    private protected override ExchangeResult Exchange(ClusterState state, in ApplyContext context)
+    {
+        var hasLost = Received > state.Outbox.LastNumber;
+        var result = base.Exchange(state, context);
+        if (hasLost && result is ExchangeResult.OutboxStanding)
+        {
+            state.RegionRecovery.FoundOwnChanges(context);
+        }
+
+        return result;
+    }
+}
 
 /// <summary>Takes the next changes for sending, and gives them numbers.</summary>
 /// <param name="MaxBytes">What they may count together; one is taken in any case.</param>
@@ -71,7 +84,14 @@ public abstract record CoordinatorCommand : ExchangeCommand
 
 /// <summary>A region begins a session: changes of an earlier one are not taken any more.</summary>
 /// <param name="Settled">The last number of which, and of all before it, the region knows what became.</param>
-public sealed record CoordinatorHello(string Region, long Session, long Settled) : CoordinatorCommand;
+public sealed record CoordinatorHello(string Region, long Session, long Settled) : CoordinatorCommand
+{
+    private protected override ExchangeResult Exchange(ClusterState state, in ApplyContext context)
+    {
+        state.RegionRecovery.Compare(Region, [new OriginPosition(Region, Settled)], context);
+        return base.Exchange(state, context);
+    }
+}
 
 /// <summary>A region hands over changes, by number, without a gap.</summary>
 /// <param name="Settled">As in <see cref="CoordinatorHello"/>.</param>
@@ -89,7 +109,14 @@ public sealed record CoordinatorRecord(string Region, long Session, long Settled
 }
 
 /// <summary>A region has made durable what comes before these positions.</summary>
-public sealed record CoordinatorAck(string Region, IReadOnlyList<OriginPosition> Positions) : CoordinatorCommand;
+public sealed record CoordinatorAck(string Region, IReadOnlyList<OriginPosition> Positions) : CoordinatorCommand
+{
+    private protected override ExchangeResult Exchange(ClusterState state, in ApplyContext context)
+    {
+        state.RegionRecovery.Compare(Region, Positions, context);
+        return base.Exchange(state, context);
+    }
+}
 
 /// <summary>About the changes of others that this region takes in.</summary>
 public abstract record InboxCommand : ExchangeCommand
@@ -113,4 +140,11 @@ public sealed record InboxMerge(IReadOnlyList<ChangeEvent> Changes) : InboxComma
 }
 
 /// <summary>The copy is complete up to these positions.</summary>
-public sealed record InboxMerged(IReadOnlyList<OriginPosition> Positions) : InboxCommand;
+public sealed record InboxMerged(IReadOnlyList<OriginPosition> Positions) : InboxCommand
+{
+    private protected override ExchangeResult Exchange(ClusterState state, in ApplyContext context)
+    {
+        state.RegionRecovery.Copied(Positions);
+        return base.Exchange(state, context);
+    }
+}

@@ -10,6 +10,7 @@ internal static class ExchangeFormat
     public const byte OriginChangeTag = 87;
     public const byte OriginRefusalTag = 88;
     public const byte OriginAcknowledgedTag = 89;
+    public const byte DoubtedRegionTag = 173;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {

@@ -56,6 +56,9 @@ public sealed partial class Outbox : StateTable
     /// <summary>When the oldest item was made a change; null when there is none.</summary>
     public HlcTimestamp? Oldest => _items.All().Select(pair => (HlcTimestamp?)pair.Value.EnqueuedAt).FirstOrDefault();
 
+    /// <summary>The changes of all items. The table must not change meanwhile.</summary>
+    internal IEnumerable<ChangeEvent> Changes => _items.All().Select(pair => pair.Value.Change);
+
     public OutboxItem? Get(long id) => _items.TryGet(id, out var item) ? item : null;
 
     public (long Count, long Bytes) PendingOf(int priority) => (_pendingCount[priority], _pendingBytes[priority]);
@@ -81,6 +84,15 @@ public sealed partial class Outbox : StateTable
     {
         Counters = Counters with { Enqueued = Counters.Enqueued + 1 };
         Add(new OutboxItem(++_lastId, change, OutboxState.Pending, 0, context.Time));
+    }
+
+    /// <param name="replace">Must not change the cost of a change.</param>
+    internal void ReplaceChanges(Func<ChangeEvent, ChangeEvent> replace)
+    {
+        foreach (var (_, item) in _items.All().ToList())
+        {
+            Move(item, item with { Change = replace(item.Change) });
+        }
     }
 
     private void Add(OutboxItem item)
