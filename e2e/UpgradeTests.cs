@@ -16,6 +16,9 @@ public sealed class UpgradeTests : IAsyncLifetime
     private readonly Dictionary<string, int> _ports = new() { ["n1"] = FreePort.Next(), ["n2"] = FreePort.Next(), ["n3"] = FreePort.Next() };
     private readonly Dictionary<string, LocalServer> _nodes = [];
 
+    /// <summary>Keeps a downgrade possible. The release accepts it too.</summary>
+    private static string[] Hold => ["--format", $"{Release.Format}"];
+
     private string Members => string.Join(',', _ports.Select(node => $"{node.Key}=127.0.0.1:{node.Value}"));
 
     [EarlierVersionFact]
@@ -29,20 +32,35 @@ public sealed class UpgradeTests : IAsyncLifetime
         await using var writer = new SteadyWriter(earlier);
         await FormatIsAsync(earlier, Release.Format);
 
+        // The released gateway alone keeps the format.
         await RollAsync([Paths.NodeAssembly]);
         await ForceSnapshotsAsync(current);
         await RollAsync(released);
 
         await FormatIsAsync(current, Release.Format);
+        await RollAsync([Paths.NodeAssembly], transfers: false);
+        await ObstacleIsAsync(current, "runs an earlier version. Upgrade or stop it.");
         await writer.ExpectNothingLostAsync();
 
+        await using var successor = new SteadyWriter(current, "successor/");
+        await earlier.StopAsync();
+        await FormatIsAsync(current, Release.Format + 1);
+        await successor.ExpectProgressAsync();
+        await successor.ExpectNothingLostAsync();
+        await AgreeAsync(current);
+
         // Each replaced node leads in turn, so both versions lead a mixed cluster.
-        async Task RollAsync(string[] program)
+        async Task RollAsync(string[] program, bool transfers = true)
         {
             foreach (var id in _ports.Keys)
             {
                 await StartAsync(id, program);
                 await AgreeAsync(current);
+                if (!transfers)
+                {
+                    continue;
+                }
+
                 await EventuallyAsync(
                     async () => await current.LeaderAsync() == id || (await current.Client.TransferLeadershipAsync(id)).Leader == id, $"{id} leads");
                 await writer.ExpectProgressAsync();
@@ -57,7 +75,8 @@ public sealed class UpgradeTests : IAsyncLifetime
     public async Task ReleasedDataDirectory_goesForwardAndBack_withAccountsAuditAndHistory()
     {
         var released = await Release.BuildGatewayAsync();
-        await using var gateway = await Gateway.StartVersionAsync(released, "--Archive:IntervalMs", "200", "--urls", $"http://127.0.0.1:{FreePort.Next()}");
+        await using var gateway = await Gateway.StartVersionAsync(
+            released, [.. Hold, "--Archive:IntervalMs", "200", "--urls", $"http://127.0.0.1:{FreePort.Next()}"]);
         var steps = new List<(string Name, string Token, DateTimeOffset Measured)>();
         await WriteAndVerifyAsync("before-upgrade");
 
@@ -171,15 +190,15 @@ public sealed class UpgradeTests : IAsyncLifetime
     public async Task Cluster_goesForwardAndBackWhileItServes_untilTheUpgradeIsFinished()
     {
         string[] earlier = [await Previous.BuildNodeAsync()];
-        string[] current = [Paths.NodeAssembly];
-        string[] finishing = [.. current, "--format", $"{Previous.Format + 1}"];
+        string[] finishing = [Paths.NodeAssembly];
+        string[] current = [.. finishing, .. Hold];
         await StartAllAsync(earlier);
         await using var gateway = await Gateway.StartAsync("--members", Members);
         await using var writer = new SteadyWriter(gateway);
         await FormatIsAsync(gateway, Previous.Format);
 
         await RollAsync(current, "n1", "n2", "n3");
-        await FormatIsAsync(gateway, Previous.Format);
+        await ObstacleIsAsync(gateway, "Node n3 holds it with --format");
 
         // After a power cut all replay their logs, which begin as those of a new cluster do.
         _nodes.Values.ToList().ForEach(node => node.Kill());
@@ -193,7 +212,7 @@ public sealed class UpgradeTests : IAsyncLifetime
 
         await RollAsync(finishing, "n1", "n2");
         await EventuallyAsync(async () => (await gateway.Client.TransferLeadershipAsync("n1")).Leader == "n1", "a new node leads an old one");
-        await AllAgreeAsync();
+        await ObstacleIsAsync(gateway, $"{Previous.Format + 1}. Node n3 runs an earlier version");
         await FormatIsAsync(gateway, Previous.Format);
 
         await RollAsync(finishing, "n3");
@@ -218,14 +237,14 @@ public sealed class UpgradeTests : IAsyncLifetime
     }
 
     [EarlierVersionFact]
-    public async Task NodesInsideAGateway_keepTheirFormat_untilTheyAreToldToFinish()
+    public async Task NodesInsideAGateway_keepTheirFormat_onlyWhileItIsHeld()
     {
         await StartAllAsync([await Previous.BuildNodeAsync()]);
         await ExpectAsync(Previous.Format, "--members", Members);
         _nodes.Values.ToList().ForEach(node => node.Kill());
 
-        await ExpectAsync(Previous.Format, "--data", _data.Path);
-        await ExpectAsync(Previous.Format + 1, "--data", _data.Path, "--format", $"{Previous.Format + 1}");
+        await ExpectAsync(Previous.Format, ["--data", _data.Path, .. Hold]);
+        await ExpectAsync(Previous.Format + 1, "--data", _data.Path);
 
         static async Task ExpectAsync(int format, params string[] arguments)
         {
@@ -237,9 +256,9 @@ public sealed class UpgradeTests : IAsyncLifetime
 
     /// <summary>After a new log format is added, update <see cref="EarlierVersion.PreviousFormat"/>.</summary>
     [Fact]
-    public async Task NewCluster_hasTheFormatThatTheseTestsFinalize()
+    public async Task NewCluster_hasTheNewestFormat_despiteAHold()
     {
-        await using var gateway = await Gateway.StartAsync();
+        await using var gateway = await Gateway.StartAsync(Hold);
 
         await FormatIsAsync(gateway, Previous.Format + 1);
     }
@@ -280,6 +299,10 @@ public sealed class UpgradeTests : IAsyncLifetime
 
     private static Task FormatIsAsync(Gateway gateway, int version) => EventuallyAsync(
         async () => (await gateway.Client.GetSettingsAsync()).Items.Single(setting => setting.Key == "format").Value == $"{version}", $"the format is {version}");
+
+    private static Task ObstacleIsAsync(Gateway gateway, string text) => EventuallyAsync(
+        async () => (await gateway.Client.GetProblemsAsync()).Items.Any(problem => problem.Message.Contains(text)),
+        $"a problem says '{text}'");
 
     /// <summary>Sits out elections.</summary>
     private static Task EventuallyAsync(Func<Task<bool>> condition, string what) => Deadlines.EventuallyAsync(

@@ -14,7 +14,7 @@ internal sealed record EarlierVersion(string Number, string Commit, int Format)
     public static EarlierVersion Version040 { get; } = new("0.4.0", "22a2c2c8", 8);
 
     /// <summary>
-    /// The last release with the log format before today's. Finalizing an upgrade needs a node that lacks the newest
+    /// The last release with the log format before today's. A test of the raise needs a node that lacks the newest
     /// format. Set this to <see cref="Release"/> when a format is added after a release.
     /// </summary>
     public static EarlierVersion PreviousFormat => Release;

@@ -11,12 +11,14 @@ internal sealed class SteadyWriter : IAsyncDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     private readonly Gateway _gateway;
+    private readonly string _prefix;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _writing;
     private volatile int _acknowledged;
 
-    public SteadyWriter(Gateway gateway)
+    public SteadyWriter(Gateway gateway, string prefix = "steady/")
     {
+        _prefix = prefix;
         _gateway = gateway;
         _writing = Task.Run(WriteAsync);
     }
@@ -38,7 +40,7 @@ internal sealed class SteadyWriter : IAsyncDisposable
         string? cursor = null;
         do
         {
-            var page = await _gateway.Client.ListKeysAsync("steady/", limit: 1000, cursor);
+            var page = await _gateway.Client.ListKeysAsync(_prefix, limit: 1000, cursor);
             found.UnionWith(page.Items.Select(key => key.Key));
             cursor = page.NextCursor;
         }
@@ -54,7 +56,7 @@ internal sealed class SteadyWriter : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private static string Key(int number) => $"steady/{number:D6}";
+    private string Key(int number) => $"{_prefix}{number:D6}";
 
     private async Task WriteAsync()
     {

@@ -99,7 +99,7 @@ internal sealed class Doctor(Call call)
             Note(
                 "upgrade", format >= FormatTable.Newest, ProblemSeverities.Info, $"The log format is {format}; this version supports {FormatTable.Newest}.",
                 cluster.Consortium is null
-                    ? $"When all nodes are upgraded and you no longer need to downgrade, restart them with --format {FormatTable.Newest}."
+                    ? "Upgrade all nodes and gateways. When you no longer need to downgrade, remove --format."
                     : $"When all members are upgraded, vote with 'quorate consortium format {FormatTable.Newest}'.");
         }
 

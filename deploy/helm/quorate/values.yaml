@@ -145,5 +145,5 @@ podMonitor:
   # The labels by which your Prometheus selects monitors.
   labels: {}
 
-# Finishes an upgrade: the format of the log that nodes may go on to. With 0, a downgrade remains possible. See docs/operations/upgrade.md.
+# Holds the log format at this version, so that a rollback stays possible. With 0, it is raised automatically. See docs/operations/upgrade.md.
 format: 0

@@ -121,7 +121,7 @@ public sealed class ChartOperationTests(LocalKubernetes cluster) : IClassFixture
         refuses 'format must be' upgrade --set format=99
         touch "$cluster/down/quorate-1"
         kubectl wait --for=condition=Ready=false pod/quorate-1 --timeout=2m
-        refuses 'these voters are behind, partitioned or down: quorate-1' upgrade --set format=9
+        refuses 'these voters are behind, partitioned or down: quorate-1' upgrade --set format=11
         refuses 'these pods are not ready: quorate-1' upgrade --set image.tag=0.4.0
         refuses 'cannot read format 9' upgrade --set image.tag=0.4.0,format=9
 

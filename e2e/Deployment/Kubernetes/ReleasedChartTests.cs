@@ -19,7 +19,7 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
 
         upgrade --wait --set image.tag={{EarlierVersion.Release.Number}}
         settled 1
-        upgrade --wait --set image.tag=
+        upgrade --wait --set image.tag=,format={{EarlierVersion.Release.Format}}
         settled 1
         token=$earlier has_value upgraded yes
         quorate kv put downgraded yes
@@ -28,7 +28,7 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
         helm rollback quorate 1 --wait
         settled 1
         token=$earlier has_value downgraded yes
-        upgrade --wait
+        upgrade --wait --set format={{EarlierVersion.Release.Format}}
         settled 1
         secret_key ca.key | cmp - ca.key
 
@@ -36,8 +36,9 @@ public sealed class ReleasedChartTests(LocalKubernetes cluster) : IClassFixture<
         upgrade --set rotateCa=trust --dry-run=server >/dev/null
 
         api settings | grep '"key":"format","value":"{{EarlierVersion.Release.Format}}"' >/dev/null
-        {{LocalKubernetes.Steps("### Finalize an upgrade", "## Grow the cluster")[0]}}
+        {{LocalKubernetes.Steps("### Keep a rollback possible", "## Grow the cluster")[1]}}
         settled 1
+        for _ in $(seq 60); do api settings | grep '"key":"format","value":"{{EarlierVersion.PreviousFormat.Format + 1}}"' >/dev/null && break; sleep 1; done
         api settings | grep '"key":"format","value":"{{EarlierVersion.PreviousFormat.Format + 1}}"' >/dev/null
 
         set_secret "$(secret_key secret)\nanother secret"

@@ -39,9 +39,7 @@ public sealed class UnguardedChartTests(LocalKubernetes cluster) : IClassFixture
         rm "$cluster/down/quorate-0"
         settled 1
 
-        api settings | grep '"key":"format","value":"8"' >/dev/null
-        {{LocalKubernetes.Steps("### Finalize an upgrade", "## Grow the cluster")[0]}}
-        settled 1
+        for _ in $(seq 60); do api settings | grep '"key":"format","value":"{{EarlierVersion.PreviousFormat.Format + 1}}"' >/dev/null && break; sleep 1; done
         api settings | grep '"key":"format","value":"{{EarlierVersion.PreviousFormat.Format + 1}}"' >/dev/null
 
         set_secret "$secret\nanother secret"

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Byzantine;
 
 /// <summary>The open files of a data directory, and the peer host that uses its key.</summary>
@@ -29,6 +31,7 @@ internal sealed class MemberResources : IAsyncDisposable
             var key = Own(MemberDirectory.OpenKey(directory));
             Signer = new Ed25519(key);
             Host = new PeerHost(key, hostOptions);
+            RefuseOldFounding(genesis, directory, key.Id.ToString());
             MemberDirectory.Bind(directory, genesis.ClusterId.Value);
             Signing = Own(SigningRecord.Open(Path.Combine(directory, MemberDirectory.SigningFolder), Signer.Key));
             Evidence = new EvidenceFile(Path.Combine(directory, "evidence"));
@@ -73,6 +76,24 @@ internal sealed class MemberResources : IAsyncDisposable
     {
         await Host.DisposeAsync();
         Close();
+    }
+
+    /// <summary>
+    /// An old genesis stays valid for its running cluster. A later member has a key that the genesis does not list, and
+    /// a member that has lost its disk has no signing record.
+    /// </summary>
+    private static void RefuseOldFounding(Genesis genesis, string directory, string key)
+    {
+        var isFounding = MemberDirectory.ClusterOf(directory) is null
+            && genesis.Members.Any(member => member.Key == key)
+            && Directory.Exists(Path.Combine(directory, MemberDirectory.SigningFolder));
+        if (isFounding && genesis.Format < FormatTable.Floor)
+        {
+            throw new MemberStartException(
+                $"'format' of the genesis is {genesis.Format}, but a new cluster needs at least {FormatTable.Floor}. "
+                + $"Set \"format\": {FormatTable.Newest} in every member's genesis file, and delete 'hash'. "
+                + "If the cluster already runs, have its members admit a new key for this member.");
+        }
     }
 
     private static PeerHostOptions HostOptions(Genesis genesis, MemberOptions options)

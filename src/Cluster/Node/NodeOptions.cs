@@ -64,10 +64,16 @@ public sealed record NodeOptions
     public long? QuotaBytes { get; init; }
 
     /// <summary>
-    /// The version that this node, when it leads, raises the log's format to once all members understand it; null: the format stays, and with it the way back to the earlier
-    /// version. A new cluster takes the newest in any case.
+    /// Holds the log format at this version, so that a downgrade stays possible; null: the format is raised as soon as
+    /// the cluster supports a newer one. A new cluster takes the newest in any case.
     /// </summary>
-    public int? Format { get; init; } = FormatTable.Newest;
+    public int? Format { get; init; }
+
+    /// <summary>
+    /// How long the raise of the log format waits for a client to connect again. It outlasts a link's longest pause
+    /// together with one attempt that times out.
+    /// </summary>
+    internal TimeSpan ClientGrace { get; init; } = TimeSpan.FromSeconds(5);
 
     public BlobOptions Blobs { get; init; } = new();
 
@@ -90,7 +96,10 @@ public sealed record NodeOptions
             Invariant($"election timeout must be a rising range up to 60,000 ms, but is {ElectionTimeoutMinMs}-{ElectionTimeoutMaxMs} ms"));
         Require(
             QuotaBytes is null or >= MemoryPlan.LeastQuota, Invariant($"quota must be at least {MemoryPlan.LeastQuota} bytes, but is {QuotaBytes}"));
-        Require(Format is null || (Format >= 1 && Format <= FormatTable.Newest), Invariant($"format must be 1 to {FormatTable.Newest} with this version, but is {Format}"));
+        Require(
+            Format is null || (Format >= FormatTable.Floor && Format <= FormatTable.Newest),
+            Invariant($"format must be {FormatTable.Floor} to {FormatTable.Newest} with this version, but is {Format}. ")
+                + "Remove it to let the upgrade finish by itself");
         Require(Founders.Count == 0 || Founders.Contains(Id), $"id '{Id}' is not among the peers {string.Join(", ", Founders)}");
         return errors;
 
@@ -119,7 +128,7 @@ public sealed record NodeOptions
         founders,
         Memory.Fit(Snapshots),
         QuotaBytes ?? Memory.Quota,
-        Format ?? 1);
+        Format);
 
     internal TransportOptions ToTransportOptions() =>
         new() { Node = new NodeId(Id), Listen = Listen, Secret = Secret, Tls = Tls };

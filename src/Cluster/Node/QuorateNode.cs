@@ -206,7 +206,11 @@ public sealed partial class QuorateNode : IDisposable
     {
         var (data, transport, peers) = (new DataLayout(_options.DataDirectory), _transport!, _peerChunks!);
         var founders = _identity.IsFounder ? _identity.Founding?.Founders.Select(founder => new NodeId(founder.Name)) : null;
-        var options = _options.ToHostOptions(_identity.Member, [.. founders ?? []]) with { Snapshots = _policy };
+        var options = _options.ToHostOptions(_identity.Member, [.. founders ?? []]) with
+        {
+            Snapshots = _policy,
+            ClientGrace = ClientConnected is null ? TimeSpan.Zero : _options.ClientGrace,
+        };
         var host = new RaftHost(
             options, _log!, _snapshots!, _fsync, message => transport.TrySend(message), transport.Flush, () => _peers.Cards, _logger)
         {

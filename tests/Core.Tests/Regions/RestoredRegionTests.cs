@@ -133,7 +133,7 @@ public sealed class RestoredRegionTests
     [Fact]
     public void Region_RestoredUnderACoordinatorOfAnEarlierFormat_IsHeardOnceItHasCaughtUp()
     {
-        var world = new RegionWorld(seed: 5, format: FormatTable.RenamesRestoredWriters - 1);
+        var world = new RegionWorld(seed: 5, format: 11);
         world["us"].Apply(new FormatRaise(FormatTable.Newest));
         Restore(world, "us", world["us"].FromSnapshot(), isAnnounced: true);
         world.Run(5000);

@@ -13,7 +13,7 @@ public sealed class BoundCommandTests
 
     public BoundCommandTests()
     {
-        _replica.Apply(new FormatRaise(FormatTable.BindsConfirmations - 1));
+        _replica.Apply(new FormatRaise(11));
         _replica.Apply(new QueueConfigure("q", QueueSettings.Default with { MaxDeliveries = 1 }));
     }
 
@@ -105,7 +105,7 @@ public sealed class BoundCommandTests
         Assert.Equal(1, Queue.Ready);
     }
 
-    private void Raise() => _replica.Apply(new FormatRaise(FormatTable.BindsConfirmations));
+    private void Raise() => _replica.Apply(new FormatRaise(12));
 
     private void Enqueue(int count, byte priority = 0) => _replica.Apply(
         new QueueEnqueue("q", [.. Enumerable.Repeat(new NewMessage(new byte[1], priority, 0, null, []), count)]));

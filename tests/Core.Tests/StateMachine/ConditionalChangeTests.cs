@@ -27,7 +27,7 @@ public sealed class ConditionalChangeTests
     [Fact]
     public void BeforeItsFormat_ChangesNothing()
     {
-        _replica.Apply(new FormatRaise(ConditionalChange.FirstFormat - 1));
+        _replica.Apply(new FormatRaise(9));
 
         Assert.IsType<CommandResult.FormatTooNew>(_replica.Apply(new ConditionalChange(0, Queue)));
         Assert.Null(_replica.State.Queues.Get("q"));

@@ -18,7 +18,7 @@ public sealed class KvExpiryTests
     public void Put_WithTheExpiryThatWasRead_KeepsItExactly(long offsetMs, long movedMs)
     {
         var cached = new CachePut("k", null, Put.Value);
-        _replica.Apply(new FormatRaise(FormatTable.KeepsExpiry));
+        _replica.Apply(new FormatRaise(8));
         _replica.Apply(new Batch([Put with { TtlMs = 60_000 }, cached with { TtlMs = 60_000 }]));
         var end = _replica.State.Kv.Get("k")!.ExpiresAt!.Value;
         var atMs = _replica.State.Calendar.At(end).UnixMs + offsetMs;
@@ -36,7 +36,7 @@ public sealed class KvExpiryTests
     [InlineData(long.MaxValue, KvChange.Put)]
     public void Put_WithAnExtremeExpiry_DoesNotOverflow(long atMs, KvChange latest)
     {
-        _replica.Apply(new FormatRaise(FormatTable.KeepsExpiry));
+        _replica.Apply(new FormatRaise(8));
         _replica.Apply(Put with { ExpiresAtMs = atMs });
         _replica.Advance(10_000);
         _replica.Clock();
@@ -47,11 +47,11 @@ public sealed class KvExpiryTests
     [Fact]
     public void History_RecordsWhatWasPermanent_FromFormat8_AlsoInSnapshots()
     {
-        _replica.Apply(new FormatRaise(FormatTable.KeepsExpiry - 1));
+        _replica.Apply(new FormatRaise(7));
         _replica.Apply(Put);
         _replica.Apply(Put);
         Assert.IsType<CommandResult.FormatTooNew>(_replica.Apply(Put with { ExpiresAtMs = 1 }));
-        _replica.Apply(new FormatRaise(FormatTable.KeepsExpiry));
+        _replica.Apply(new FormatRaise(8));
         _replica.Apply(Put with { TtlMs = 60_000 });
         _replica.Apply(new KvDelete("k", null));
 

@@ -126,7 +126,7 @@ public sealed class RepeatedAnswerTests
     [InlineData(true)]
     public void Outcome_that_a_session_keeps_is_what_a_retry_would_be_answered(bool restored)
     {
-        _replica.Apply(new FormatRaise(FormatTable.KeepsWrites));
+        _replica.Apply(new FormatRaise(2));
         var session = Assert.IsType<CommandResult.SessionOpened>(_replica.Apply(new SessionOpen(60_000, null))).Session.Id;
         Command[] requests = [Acquire, new ElectionCampaign("election", "me", default, 1000, null), new Batch([Acquire with { Name = "another" }])];
         foreach (var (i, request) in requests.Index())

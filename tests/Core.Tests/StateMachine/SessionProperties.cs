@@ -68,7 +68,7 @@ public sealed class SessionProperties
     public void NumberedWrite_ThatReusesANumberForAnotherRequest_IsRefusedAndHasNoEffect(bool restored)
     {
         var replica = new Replica();
-        replica.Apply(new FormatRaise(FormatTable.KeepsWrites));
+        replica.Apply(new FormatRaise(2));
         var number = new SessionSequence(Open(replica), 1);
         var first = replica.Apply(Put("first"), number);
         replica = restored ? replica.Restarted() : replica;
@@ -86,7 +86,7 @@ public sealed class SessionProperties
         var replica = new Replica();
         var number = new SessionSequence(Open(replica), 1);
         var first = replica.Apply(Put("first"), number);
-        replica.Apply(new FormatRaise(FormatTable.KeepsWrites));
+        replica.Apply(new FormatRaise(2));
 
         Assert.Equal(first, replica.Restarted().Apply(Put("second"), number));
     }

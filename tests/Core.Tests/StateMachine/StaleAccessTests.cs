@@ -11,7 +11,7 @@ public sealed class StaleAccessTests
     [Fact]
     public void Role_Deleted_IsRemovedFromItsAccounts()
     {
-        Raise(FormatTable.EndsStaleAccess);
+        Raise(12);
         Put(AccessKind.Role, "team", "keys:read:a/");
         Put(AccessKind.Account, "ada", "team", "viewer");
         var before = _replica.State.Access.Get(AccessKind.Account, "ada")!;
@@ -25,7 +25,7 @@ public sealed class StaleAccessTests
     [Fact]
     public void Role_Created_IsHeldByNoAccount_AndReplaced_KeepsItsAccounts()
     {
-        Raise(FormatTable.EndsStaleAccess);
+        Raise(12);
         Put(AccessKind.Account, "ada", "team");
 
         Put(AccessKind.Role, "team", "keys:read:a/");
@@ -43,7 +43,7 @@ public sealed class StaleAccessTests
     [InlineData(AccessKind.Token, "ada's", "bob's")]
     public void InvitationOrCredential_EndsTheEarlierInvitationsOfItsAccount(AccessKind kind, params string[] left)
     {
-        Raise(FormatTable.EndsStaleAccess);
+        Raise(12);
         foreach (var account in (string[])["ada", "bob"])
         {
             Put(AccessKind.Account, account);
@@ -58,7 +58,7 @@ public sealed class StaleAccessTests
     [Fact]
     public void Account_Deleted_EndsItsBreakGlassAccess_ButNotThatOfAProvidersUser()
     {
-        Raise(FormatTable.EndsStaleAccess);
+        Raise(12);
         Put(AccessKind.Account, "ada");
         Put(AccessKind.Emergency, "ada", "ada", "reason");
         Put(AccessKind.Emergency, "provider/1", "ada", "reason");
@@ -71,7 +71,7 @@ public sealed class StaleAccessTests
     [Fact]
     public void EarlierFormat_ReplaysAsBefore_AndItsLeftoversEndWithIt()
     {
-        Raise(FormatTable.EndsStaleAccess - 1);
+        Raise(11);
         Put(AccessKind.Role, "gone");
         Put(AccessKind.Role, "kept");
         Put(AccessKind.Account, "ada", "gone", "kept", "metrics", "developer:a/");
@@ -81,7 +81,7 @@ public sealed class StaleAccessTests
         Assert.Contains("gone", RolesOfAda());
         Assert.Equal(["first", "second"], NamesOf(AccessKind.Invitation));
 
-        Raise(FormatTable.EndsStaleAccess);
+        Raise(12);
 
         Assert.Equal(["kept", "metrics", "developer:a/"], RolesOfAda());
         Assert.Equal(["second"], NamesOf(AccessKind.Invitation));

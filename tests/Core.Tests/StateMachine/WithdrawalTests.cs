@@ -164,7 +164,7 @@ public sealed class WithdrawalTests
 
     [Theory]
     [InlineData(1, 1)]
-    [InlineData(FormatTable.ForgetsReleased, 0)]
+    [InlineData(2, 0)]
     public void A_request_whose_lock_was_released_is_forgotten_once_all_members_do_so(int version, int remembered)
     {
         _replica.Apply(new FormatRaise(version));

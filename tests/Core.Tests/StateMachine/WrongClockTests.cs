@@ -20,7 +20,7 @@ public sealed class WrongClockTests
     private long _nowMs = 10 * YearMs;
     private long _aheadMs;
 
-    public WrongClockTests() => Apply(new FormatRaise(FormatTable.SurvivesWrongClocks));
+    public WrongClockTests() => Apply(new FormatRaise(11));
 
     [Fact]
     public void RetentionClock_WhateverTheWallClockDoes_DeletesNeitherEarlyNorMuchLate()

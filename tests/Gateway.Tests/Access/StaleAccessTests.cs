@@ -1,7 +1,6 @@
 using Quorate.Client;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Compatibility;
 using Quorate.Node.Access;
@@ -13,13 +12,13 @@ namespace Quorate.Gateway.Tests.Access;
 [Trait("Category", "Slow")]
 public sealed class StaleAccessTests : IAsyncLifetime
 {
-    private const int Earlier = FormatTable.EndsStaleAccess - 1;
+    private const int Earlier = 11;
 
     private readonly FirstReleaseGateway _gateway = new();
     private HttpClient _http = null!;
     private QuorateClient _admin = null!;
 
-    public Task InitializeAsync() => _gateway.InitializeAsync();
+    public Task InitializeAsync() => _gateway.UnpackAsync();
 
     public async Task DisposeAsync()
     {
@@ -29,7 +28,7 @@ public sealed class StaleAccessTests : IAsyncLifetime
 
     [Theory]
     [InlineData(Earlier)]
-    [InlineData(FormatTable.EndsStaleAccess)]
+    [InlineData(12)]
     public async Task Role_CreatedAgain_GrantsNothingToItsFormerAccounts(int format)
     {
         await StartAsync(format);
@@ -51,7 +50,7 @@ public sealed class StaleAccessTests : IAsyncLifetime
 
     [Theory]
     [InlineData(Earlier)]
-    [InlineData(FormatTable.EndsStaleAccess)]
+    [InlineData(12)]
     public async Task Invitation_EndsWithTheNextOne_AndWhenItIsRevoked(int format)
     {
         await StartAsync(format);
@@ -89,7 +88,7 @@ public sealed class StaleAccessTests : IAsyncLifetime
 
     [Theory]
     [InlineData(Earlier)]
-    [InlineData(FormatTable.EndsStaleAccess)]
+    [InlineData(12)]
     public async Task Account_CreatedAgain_HasNoBreakGlassAccess(int format)
     {
         await StartAsync(format);

@@ -1,11 +1,12 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
-/// <summary>A gateway with sign-in on a given data directory. Unlike <see cref="ClusterFixture"/>, it does not wait for the newest log format.</summary>
+/// <summary>A gateway with sign-in on a given data directory.</summary>
 internal sealed class CompatibilityGateway : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -35,11 +36,13 @@ internal sealed class CompatibilityGateway : IAsyncDisposable
         return new CompatibilityGateway(app);
     }
 
+    /// <summary>Also waits for the raise of the log format, unless that needs a vote.</summary>
     public Task AwaitQuorumAsync()
     {
         var cluster = Services.GetRequiredService<ClusterClient>();
         return Eventually.HoldsAsync(() => cluster.Leader is { } leader
-            && cluster.Peek(state => state.Formats.Version > 1 && state.AppliedTerm == leader.Term)
+            && cluster.Peek(state => state.Formats.Version == FormatTable.Newest || state.Consortium.IsFounded)
+            && cluster.Peek(state => state.AppliedTerm == leader.Term)
             && Services.GetRequiredService<OwnToken>().Value is not null);
     }
 

@@ -24,23 +24,28 @@ public sealed class FirstReleaseGateway : IAsyncLifetime, IAsyncDisposable
 
     internal ClusterClient Cluster => _app!.Services.GetRequiredService<ClusterClient>();
 
+    internal Region Region => _app!.Services.GetRequiredService<Region>();
+
     public static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Compatibility", "12eb07b6", file);
 
-    public static async Task<FirstReleaseGateway> StartAsync()
+    public static async Task<FirstReleaseGateway> StartAsync(params string[] settings)
     {
         var gateway = new FirstReleaseGateway();
-        await gateway.InitializeAsync();
+        await gateway.UnpackAsync();
+        await gateway.RestartAsync(settings);
         return gateway;
     }
 
     public async Task InitializeAsync()
     {
-        await using (var archive = new GZipStream(File.OpenRead(PathOf("data.tar.gz")), CompressionMode.Decompress))
-        {
-            await TarFile.ExtractToDirectoryAsync(archive, DataDirectory, overwriteFiles: false);
-        }
-
+        await UnpackAsync();
         await RestartAsync();
+    }
+
+    public async Task UnpackAsync()
+    {
+        await using var archive = new GZipStream(File.OpenRead(PathOf("data.tar.gz")), CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(archive, DataDirectory, overwriteFiles: false);
     }
 
     public async Task RestartAsync(params string[] settings)

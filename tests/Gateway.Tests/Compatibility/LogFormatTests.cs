@@ -1,49 +1,36 @@
-using System.Net;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Gateway.Health;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
 public sealed class LogFormatTests
 {
-    private const string Roles = """{"roles":["admin"]}""";
+    /// <summary>An earlier release issued it while the log format had no accounts.</summary>
+    private static readonly string PendingToken = $"qrt_{new string('1', 16)}_{new string('a', 32)}";
 
     [Fact]
-    public async Task OldDirectory_KeepsItsFormatAndItsAdminToken_UntilAndAfterTheUpgradeIsFinalized()
+    public async Task OldDirectory_IsRaisedAsFarAsItsHold_AndFurtherWithoutOne()
     {
-        await using var gateway = await FirstReleaseGateway.StartAsync();
-        var token = gateway.Token;
-        await ExpectAsync(format: 1);
-        (await gateway.Api.PutAsync(Routes.Account("alice"), Roles)).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ClusterUpgrading);
-        using (var forged = new ApiClient(gateway.Address, token: token[..^1] + "0"))
-        {
-            (await forged.GetAsync(Routes.Key("once"))).Problem(HttpStatusCode.Unauthorized, ErrorCodes.Unauthorized);
-        }
+        await using var gateway = new FirstReleaseGateway();
+        await gateway.UnpackAsync();
+        await File.WriteAllTextAsync(Path.Combine(gateway.DataDirectory, "admin-token"), PendingToken);
+        await File.WriteAllTextAsync(Path.Combine(gateway.DataDirectory, "admin-token.pending"), PendingToken);
 
-        await gateway.RestartAsync("--Cluster:Format=2");
-        await ExpectAsync(format: 2);
-
-        await gateway.RestartAsync("--Cluster:Format=3");
-        await ExpectAsync(format: 3);
-        (await gateway.Api.PutAsync(Routes.Account("alice"), Roles)).Ok();
+        await gateway.RestartAsync("--Cluster:Format=11");
+        Assert.Equal(
+            "The log format is 11 and cannot be raised to 12. This gateway holds it with --format 11 (Cluster:Format).",
+            Assert.Single(await ProblemsAtAsync(11)).Message);
 
         await gateway.RestartAsync();
-        await ExpectAsync(format: 3);
+        Assert.Empty(await ProblemsAtAsync(FormatTable.Newest));
 
-        await gateway.RestartAsync($"--Cluster:Format={FormatTable.Newest}");
-        await ExpectAsync(FormatTable.Newest);
-
-        // The token is now an ordinary one, which can be revoked.
-        using var revoked = new ApiClient(gateway.Address, token: token);
-        await gateway.Api.DeleteAsync($"{Routes.AccessTokens}/{token.Split('_')[1]}");
-        await Eventually.HoldsAsync(() => gateway.Token != token);
-        (await revoked.GetAsync(Routes.Key("once"))).Problem(HttpStatusCode.Unauthorized, ErrorCodes.Unauthorized);
-
-        async Task ExpectAsync(int format)
+        async Task<IEnumerable<Finding>> ProblemsAtAsync(int format)
         {
             await Eventually.HoldsAsync(() => gateway.Cluster.Peek(state => state.Formats.Version >= format));
             (await gateway.Api.PutAsync(Routes.Key("after"), """{"value":1}""")).Ok();
             Assert.Equal(format, await gateway.Cluster.ReadAsync(state => state.Formats.Version, default));
-            Assert.Equal(token, gateway.Token);
+            Assert.Equal(PendingToken, gateway.Token);
+            return UpgradeRules.OldFormat((UpgradeFacts)new UpgradeRules(gateway.Region).Read(DateTimeOffset.UtcNow)!);
         }
     }
 }

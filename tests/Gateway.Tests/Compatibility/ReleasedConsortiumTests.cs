@@ -1,6 +1,9 @@
 using System.Net;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Gateway.Cluster;
+using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
@@ -50,12 +53,17 @@ public sealed class ReleasedConsortiumTests
             await PassAsync(api, motion, "m3");
         }
 
-        await ContinueAsync(api, data.Facts, "log");
-        if (JsonElement.Parse(await File.ReadAllTextAsync(Path.Combine(directory, "genesis.json"))).GetProperty("format").GetInt32() < FormatTable.Newest)
+        var cluster = gateway.Services.GetRequiredService<ClusterClient>();
+        if (cluster.IsBelowFloor && name == "byzantine" && release.StartsWith("0.8", StringComparison.Ordinal))
         {
-            await PassAsync(api, (await api.PostAsync(Routes.Motions, $$"""{"format":{{FormatTable.Newest}}}"""))["id"], "m2", "m3");
+            await AssertRefusesWritesAsync(gateway, api);
         }
 
+        var raise = (await api.PostAsync(Routes.Motions, $$"""{"format":{{FormatTable.Newest}}}"""))["id"];
+        await Eventually.HoldsAsync(() => UpgradeObstacles.Of(cluster, null) is [var missing] && missing.Contains(": m2, m3, m4."));
+        await PassAsync(api, raise, "m2", "m3");
+
+        await ContinueAsync(api, data.Facts, "log");
         await ContinueAsync(api, data.Facts, "snapshot");
         var report = (await api.GetAsync($"{Api}/cluster/consistency")).Ok();
         Assert.True(report["consistent"].GetBoolean(), report.Text);
@@ -74,6 +82,17 @@ public sealed class ReleasedConsortiumTests
         var verified = await CliCommands.InProcess.OfflineAsync($"verify '{file}' --genesis '{genesis}'");
 
         Assert.Contains("log.proven", verified.Succeeded());
+    }
+
+    private static async Task AssertRefusesWritesAsync(CompatibilityGateway gateway, ApiClient api)
+    {
+        var deadlines = gateway.Services.GetRequiredService<Deadlines>();
+        deadlines.MinimumMs = 0;
+        var refused = await api.PutAsync(Routes.Key("early"), """{"value":1}""");
+        deadlines.MinimumMs = TestTiming.MinDeadlineMs;
+
+        refused.Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ClusterUpgrading);
+        Assert.Equal(HttpStatusCode.NotFound, (await api.GetAsync(Routes.Key("early"))).Status);
     }
 
     /// <summary>Finishes the work that the release left open.</summary>

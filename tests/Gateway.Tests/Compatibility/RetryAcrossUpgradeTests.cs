@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Gateway.Tests.Compatibility;
 
@@ -9,15 +8,13 @@ public sealed class RetryAcrossUpgradeTests
 {
     private const string One = """{"value":1}""";
 
-    private static readonly string Finalized = $"--Cluster:Format={FormatTable.Newest}";
-
     [Fact]
     public async Task Retry_OfARequestFromBeforeSignIn_GetsItsFirstResponse()
     {
-        await using var gateway = await FirstReleaseGateway.StartAsync();
+        await using var gateway = await FirstReleaseGateway.StartAsync("--Cluster:Format=11");
         await RetryAllAsync(gateway.Api);
 
-        await gateway.RestartAsync(Finalized);
+        await gateway.RestartAsync();
         using var alice = await gateway.SignInAsync("alice");
         await RetryAllAsync(alice);
 
@@ -28,9 +25,9 @@ public sealed class RetryAcrossUpgradeTests
     [Fact]
     public async Task Response_StoredForAnAccount_IsNotGivenToAnother()
     {
-        await using var gateway = await FirstReleaseGateway.StartAsync();
+        await using var gateway = await FirstReleaseGateway.StartAsync("--Cluster:Format=11");
         var ofAdmin = await PutAsync(gateway.Api, "k");
-        await gateway.RestartAsync(Finalized);
+        await gateway.RestartAsync();
         using var alice = await gateway.SignInAsync("alice");
         var ofAlice = await PutAsync(alice, "k");
         Assert.Equal(ofAlice, await PutAsync(alice, "k"));

@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.AspNetCore.DataProtection;
 using Quorate.Gateway.Systems;
 using Quorate.Gateway.Tests.Systems;
@@ -10,29 +9,6 @@ namespace Quorate.Gateway.Tests.Compatibility;
 [Collection(GuardedFixture.Name)]
 public sealed class StoredSystemTests(GuardedFixture gateways)
 {
-    [Fact]
-    public async Task DataOperations_AreStoredOnlyAfterTheUpgradeIsFinalized()
-    {
-        using var kafka = new StubKafka();
-        await using var gateway = await FirstReleaseGateway.StartAsync();
-        await RaiseAsync(7);
-        (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("tail"))).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ClusterUpgrading);
-        (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("create-topic"))).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ClusterUpgrading);
-        Assert.Empty(SystemSet.Kept.Read(gateway.Cluster));
-        (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("publish"))).Ok();
-
-        await RaiseAsync(8);
-        (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("tail"))).Ok();
-
-        string Allowing(string what) => $$"""{"connectionString":"kafka://{{kafka.Address}}?allow={{what}}"}""";
-
-        async Task RaiseAsync(int format)
-        {
-            await gateway.RestartAsync($"--Cluster:Format={format}");
-            await Eventually.HoldsAsync(() => gateway.Cluster.Peek(state => state.Formats.Version == format));
-        }
-    }
-
     [Fact]
     public async Task OperationOfALaterVersion_ShowsTheSystemAsDown()
     {

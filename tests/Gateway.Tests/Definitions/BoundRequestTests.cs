@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorate.Client;
+using Quorate.Gateway.Tests.Compatibility;
 
 namespace Quorate.Gateway.Tests.Definitions;
 
@@ -12,7 +13,7 @@ public sealed class BoundRequestTests : IAsyncLifetime, IDisposable
     private static readonly JsonElement Body = JsonElement.Parse("1");
 
     private readonly HttpClient _http = new();
-    private ClusterFixture? _gateway;
+    private FirstReleaseGateway? _gateway;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -32,9 +33,10 @@ public sealed class BoundRequestTests : IAsyncLifetime, IDisposable
     [InlineData(12)]
     public async Task Requests_AffectOnlyWhatWasSeen(int format)
     {
-        _gateway = await ClusterFixture.StartAsync(["--Cluster:Embedded:Nodes=1", $"--Cluster:Format={format}"]);
+        // Only an upgraded cluster can have an earlier format.
+        _gateway = await FirstReleaseGateway.StartAsync($"--Cluster:Format={format}");
         _http.BaseAddress = _gateway.Address;
-        var client = new QuorateClient(_http);
+        var client = new QuorateClient(_http, _gateway.Token);
 
         await ReleaseAsync(client);
         await CloseAsync(client);

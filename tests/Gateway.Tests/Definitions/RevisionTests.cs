@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json;
 using Quorate.Client;
 using Quorate.Core.StateMachine.Definitions;
-using Quorate.Gateway.Tests.Compatibility;
 
 namespace Quorate.Gateway.Tests.Definitions;
 
@@ -127,22 +126,6 @@ public sealed class RevisionTests(GuardedFixture gateways)
 
         await GuardedFixture.RefusedAsync(ErrorCodes.RevisionMismatch, stale.SetSyncRetentionAsync(before.Retention));
         await client.SetSyncRetentionAsync(before.Retention);
-    }
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public async Task BeforeAnUpgradeIsFinalized_TheGatewayCompares()
-    {
-        var format = ConditionalChange.FirstFormat - 1;
-        await using var gateway = await FirstReleaseGateway.StartAsync();
-        await gateway.RestartAsync($"--Cluster:Format={format}");
-        await Eventually.HoldsAsync(() => gateway.Cluster.Peek(state => state.Formats.Version) == format);
-        var path = Routes.Queue(_name);
-
-        var created = RevisionIn((await gateway.Api.PutAsync(path, "{}", IfMatch(0))).Ok().Json);
-
-        Mismatch(await gateway.Api.PutAsync(path, """{"maxLength":1}""", IfMatch(created + 1)), created);
-        (await gateway.Api.PutAsync(path, """{"maxLength":1}""", IfMatch(created))).Ok();
     }
 
     private static (string, string) IfMatch(long revision) => ("If-Match", $"\"{revision}\"");

@@ -12,7 +12,7 @@ public sealed class ReplayClassificationTests
     private const string WithheldRules = """
         anchor_conflict anchoring_failed approvals_open archive_behind backup_old chunks_damaged chunks_missing conflicts_open dead_letters deletions_held
         documents_blocked double_signing
-        election_vacant follower_away follower_behind gateway_missing
+        election_vacant follower_away follower_behind format_old gateway_missing
         glass_broken leaders_lost ledger_account_low link_expired link_frozen link_stalled
         lock_awaited log_untrimmed member_slashed node_too_small queue_abandoned queue_behind queue_full queue_growing queue_unattended quota_full quota_near
         region_away region_behind runs_failed runs_stuck stake_unweighted tasks_unattended time_ahead

@@ -18,7 +18,7 @@ public sealed class PartialRetryTests(ClusterFixture cluster)
 
         foreach (var failed in (int[])[2, 1, 1])
         {
-            Assert.Equal(failed, (await RecordProducer.ProduceAsync(new(new(log), null!, TimeProvider.System, default), "s", "t", request, context)).Failed);
+            Assert.Equal(failed, (await RecordProducer.ProduceAsync(new(new(log), TimeProvider.System, default), "s", "t", request, context)).Failed);
         }
 
         Assert.Equal("abcb", log.Sent);

@@ -86,7 +86,7 @@ public sealed class ClientSessionTests : IDisposable
     }
 
     [Theory]
-    [InlineData(ClientProtocol.Version - 1, false)]
+    [InlineData(ClientProtocol.WithoutObservations, false)]
     [InlineData(ClientProtocol.Version, true)]
     public void Contacts_are_reported_only_to_clients_that_can_read_them(byte version, bool isReported)
     {

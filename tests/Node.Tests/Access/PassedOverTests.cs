@@ -16,7 +16,7 @@ public sealed class PassedOverTests : IAsyncDisposable
 
     public PassedOverTests()
     {
-        _client = new ClusterClient([_link], new ClusterClientOptions { Timeout = 2 * Eventually.Deadline });
+        _client = new ClusterClient([_link], ScriptedLink.Options with { Timeout = 2 * Eventually.Deadline });
         _link.Lead(term: 1);
         Append(EntryKind.TermStart, RaftDataCodec.Encode(new TermStart(new NodeId("n1"), ElectionCause.Timeout, [], 0)), delivered: true);
     }

@@ -10,6 +10,9 @@ internal sealed class ScriptedLink(string id) : INodeLink
 {
     private ILinkEvents _events = null!;
 
+    /// <summary>A scripted log never raises its format.</summary>
+    public static ClusterClientOptions Options { get; } = new() { Floor = 1 };
+
     public NodeId Id { get; } = new(id);
 
     public string Address => "nowhere";

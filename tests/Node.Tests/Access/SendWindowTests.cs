@@ -77,7 +77,7 @@ public sealed class SendWindowTests
 
     private ClusterClient Connect(TimeSpan timeout)
     {
-        var client = new ClusterClient([_leader], new ClusterClientOptions { Timeout = timeout });
+        var client = new ClusterClient([_leader], ScriptedLink.Options with { Timeout = timeout });
         _leader.Lead(term: 1);
         Deliver(EntryKind.TermStart, RaftDataCodec.Encode(new TermStart(_leader.Id, ElectionCause.Timeout, [], 0)));
         return client;

@@ -17,9 +17,11 @@ internal sealed class TestCluster : IDisposable
 
     /// <param name="fill">Puts data into the directory that has one for each node.</param>
     /// <param name="testsFailover">Keeps the production election timeout of 250 to 500 ms.</param>
+    /// <param name="beforeElection">Runs when the nodes listen, but do not know each other's addresses yet.</param>
     public TestCluster(
         ClientLimits? limits = null, string? secret = null, Action<string>? fill = null,
-        SnapshotPolicy? snapshots = null, bool testsFailover = false)
+        SnapshotPolicy? snapshots = null, bool testsFailover = false,
+        Action<IReadOnlyList<QuorateNode>>? beforeElection = null)
     {
         var electionMs = testsFailover ? 250 : 3000;
         _secret = secret;
@@ -36,6 +38,7 @@ internal sealed class TestCluster : IDisposable
                 ElectionTimeoutMinMs = electionMs,
                 ElectionTimeoutMaxMs = electionMs + 250,
                 Snapshots = snapshots ?? new(),
+                ClientGrace = TimeSpan.FromMilliseconds(200),
             },
             Logger))];
         Listeners = [.. Nodes.Select(node => new NodeClientListener(node, limits))];
@@ -45,6 +48,7 @@ internal sealed class TestCluster : IDisposable
             Nodes[i].Start();
         }
 
+        beforeElection?.Invoke(Nodes);
         var peers = Nodes.ToDictionary(node => node.Id, node => (EndPoint)node.EndPoint);
         foreach (var node in Nodes)
         {

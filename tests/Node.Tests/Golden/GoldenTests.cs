@@ -1,4 +1,8 @@
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
+using Quorate.Core.Raft;
+using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Commands;
 using Quorate.Node.Replication;
 using Quorate.Node.Tests.Access;
@@ -31,6 +35,7 @@ public sealed class GoldenTests : IDisposable
         var (state, log) = GoldenData.Open(_data.Sub(node));
 
         AssertHolds(version, name, node, StateListing.Of(state, log));
+        AssertSurvivesTheRaise(state, log);
     }
 
     [Theory]
@@ -67,6 +72,7 @@ public sealed class GoldenTests : IDisposable
         Assert.Equal(ExitCode.Fine, RestoreCommand.Run(GoldenData.PathOf(version, name + ".snapshot"), restored, output));
         Assert.Equal(ExitCode.Fine, VerifyCommand.Run(restored, output));
 
+        AssertSurvivesTheRaise(GoldenData.Open(restored).State, log);
         var state = GoldenData.Open(restored).State;
         if (state.AppliedIndex >= log[^1].Index)
         {
@@ -95,6 +101,30 @@ public sealed class GoldenTests : IDisposable
     }
 
     public void Dispose() => _data.Dispose();
+
+    private static void AssertSurvivesTheRaise(ClusterState state, IReadOnlyList<Entry> log)
+    {
+        var before = JsonNode.Parse(StateListing.Of(state, log))!.AsObject();
+        if (!state.Formats.Rules.KeepsUnseenWrites)
+        {
+            // The raise adds the conflicts to this index.
+            before.Remove("changes of collections");
+        }
+
+        var raise = CommandCodec.Encode(new CommandEnvelope(default, new FormatRaise(FormatTable.Newest)));
+        var entry = new Entry(state.AppliedTerm, state.AppliedIndex.Next, state.Time, EntryKind.Command, raise)
+        {
+            OwnLease = state.Lease,
+        };
+
+        GoldenData.Apply(state, [entry]);
+
+        Assert.Equal(FormatTable.Newest, state.Formats.Version);
+        var after = JsonNode.Parse(StateListing.Of(state, log))!;
+        before.Remove("state");
+        before.Remove("format");
+        ListingDifference.AssertNone(before.ToJsonString(), after.ToJsonString());
+    }
 
     /// <param name="sections">Those to compare; none: all.</param>
     private static void AssertHolds(string version, string name, string node, string actual, params string[] sections)

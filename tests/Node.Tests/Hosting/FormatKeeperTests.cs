@@ -1,4 +1,5 @@
 using Quorate.Core.Raft;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Hosting;
 
 namespace Quorate.Node.Tests.Hosting;
@@ -11,38 +12,50 @@ public sealed class FormatKeeperTests
 
     private readonly RaftNode _node = Leading.Of(Leader, Second, Third);
 
-    [Fact]
-    public void Wanted_EveryMemberUnderstandsMore_IsWhatAllUnderstand()
+    [Theory]
+    [InlineData(9, 12, 12)]
+    [InlineData(9, 11, 11)]
+    [InlineData(11, 11, null)]
+    [InlineData(9, 10, null)]
+    [InlineData(9, null, null)]
+    public void Wanted_IsWhatEveryMemberAccepts_ButNotBelowTheFloor(int current, int? third, int? expected)
     {
-        Report(Second, later: 1);
-        Report(Third, later: 2);
+        Report(Second, format: 12);
+        if (third is not null)
+        {
+            Report(Third, third.Value);
+        }
 
-        Assert.Equal(2, FormatKeeper.Wanted(_node, version: 1, newest: 3));
-        Assert.Null(FormatKeeper.Wanted(_node, version: 2, newest: 3));
+        Assert.Equal(expected, FormatKeeper.Wanted(_node, new StateFill(0, 0, current, _node.Term), accepted: 12));
+    }
+
+    [Fact]
+    public void Accepted_WaitsForClients_AfterTheStartAndAfterADisconnection()
+    {
+        var clock = new ManualClock();
+        var grace = TimeSpan.FromSeconds(5);
+        var limits = new FormatLimits(hold: null, grace, isFounding: false, clock);
+        var released = new ClientFormat("gateway", "127.0.0.1", 11);
+        Assert.Equal(10, limits.Accepted(current: 10));
+
+        clock.Advance(grace);
+        limits.Add(released);
+        Assert.Equal(11, limits.Accepted(current: 10));
+
+        limits.Remove(released);
+        Assert.Equal(11, limits.Accepted(current: 11));
+
+        clock.Advance(grace);
+        Assert.Equal(FormatTable.Newest, limits.Accepted(current: 11));
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Wanted_MemberIsOldOrSilent_WaitsForIt(bool speaks)
-    {
-        Report(Second, later: 1);
-        if (speaks)
-        {
-            Report(Third, later: 0);
-        }
+    [InlineData(false, 1, 11)]
+    [InlineData(false, 12, 12)]
+    [InlineData(true, 1, 12)]
+    public void Accepted_WithAHold_IsHigherOnlyInANewOrRaisedCluster(bool isFounding, int current, int expected) =>
+        Assert.Equal(expected, new FormatLimits(hold: 11, TimeSpan.Zero, isFounding, TimeProvider.System).Accepted(current));
 
-        Assert.Null(FormatKeeper.Wanted(_node, version: 1, newest: 2));
-    }
-
-    [Fact]
-    public void IsNew_WhileTheLogIsReplayed_IsNotBelieved()
-    {
-        Assert.Equal(1, FormatKeeper.Allowed(_node, new(0, 0, Format: 1, new Term(_node.Term.Value - 1)), newest: 6, byOperator: 5));
-        Assert.Equal(5, FormatKeeper.Allowed(_node, new(0, 0, Format: 5, _node.Term), newest: 6, byOperator: 5));
-        Assert.Equal(6, FormatKeeper.Allowed(_node, new(0, 0, Format: 1, _node.Term), newest: 6, byOperator: 5));
-    }
-
-    private void Report(NodeId member, int later) =>
-        _node.Step(new HeartbeatResponse(GroupId.Default, member, Leader, _node.Term, 0, new MemberReport(1, HasRoom: true, 0, later)));
+    private void Report(NodeId member, int format) => _node.Step(new HeartbeatResponse(
+        GroupId.Default, member, Leader, _node.Term, 0, new MemberReport(1, HasRoom: true, 0, LaterFormats: format - 1)));
 }

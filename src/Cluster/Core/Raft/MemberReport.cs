@@ -7,7 +7,7 @@ namespace Quorate.Core.Raft;
 /// <param name="WallMs">The member's wall clock, in milliseconds since 1970-01-01 UTC; 0 when it said nothing yet.</param>
 /// <param name="HasRoom">Whether its disk has room for more than votes.</param>
 /// <param name="QuotaBytes">The replicated state that it can hold, in bytes; 0 when it names no limit.</param>
-/// <param name="LaterFormats">Versions of the log's format that it understands beyond the first.</param>
+/// <param name="LaterFormats">Versions of the log's format that it accepts beyond the first.</param>
 public readonly record struct MemberReport(long WallMs, bool HasRoom, long QuotaBytes, int LaterFormats = 0)
 {
     /// <summary>
@@ -16,7 +16,7 @@ public readonly record struct MemberReport(long WallMs, bool HasRoom, long Quota
     /// </summary>
     private const int FormatShift = 56;
 
-    /// <summary>The newest version of the log's format that it understands.</summary>
+    /// <summary>The newest version of the log's format that it accepts.</summary>
     public int Format => 1 + LaterFormats;
 
     public static void Write(ByteWriter writer, MemberReport report) =>

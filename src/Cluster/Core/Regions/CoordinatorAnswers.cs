@@ -60,7 +60,7 @@ public static class CoordinatorAnswers
     /// <summary>What a copy of this state has of the others, and of its own what got a number: all of that is in the state.</summary>
     /// <remarks>The asking region's own name, which every release ignores as a position, says that writer ids are accepted.</remarks>
     public static IReadOnlyList<OriginPosition> CopyPositions(ClusterState state, string region) =>
-        state.Formats.Version >= FormatTable.RenamesRestoredWriters
+        state.Formats.Rules.RenamesRestoredWriters
             ? [.. PositionsOfOthers(state, region), new OriginPosition(region, 0)]
             : PositionsOfOthers(state, region);
 

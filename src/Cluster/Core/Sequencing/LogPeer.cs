@@ -49,6 +49,9 @@ public sealed class LogPeer(WriterCard card, int partBytes)
 
     public WriterCard Card { get; set; } = card;
 
+    /// <summary>The format beyond which this peer does not let the log be raised; null: as far as it supports.</summary>
+    public int? HeldFormat { get; set; }
+
     public Sequencer Log { get; private set; } = new();
 
     /// <summary>The number of the record that is to be sent until it is read back; null: none is.</summary>
@@ -116,7 +119,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
         // Members tick at the same wall times, so that their records share a block. A timer that fires a little early does not cause a second tick.
         _tickAt = now + Tick + EarlyTick - TimeSpan.FromMilliseconds((wallMs + EarlyTick.Milliseconds) % Tick.Milliseconds);
         _claimedMs = Log.Lease.Ms + elapsed;
-        return new Submission(Card, _number, Log.Index, Log.Lease, elapsed, wallMs, offers && isLast, offset, isLast, part).Encode();
+        return new Submission(AnnouncedCard(), _number, Log.Index, Log.Lease, elapsed, wallMs, offers && isLast, offset, isLast, part).Encode();
     }
 
     /// <summary>Reads the next record of the log.</summary>
@@ -126,7 +129,19 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     public ReadBack? Read(ReadOnlyMemory<byte> data, TimeSpan now, ICollection<Entry> entries)
     {
         var before = Log.Lease;
-        return Submission.Decode(data) is { } record && Log.Take(record, entries) ? Follow(record, signer: null, before, now) : null;
+        var wasEmpty = Log.Index == LogIndex.Zero;
+        if (Submission.Decode(data) is not { } record || !Log.Take(record, entries))
+        {
+            return null;
+        }
+
+        // A new cluster has no earlier version to go back to. Only this record shows that the log was empty.
+        if (wasEmpty && record.Writer.Id == Card.Id)
+        {
+            HeldFormat = null;
+        }
+
+        return Follow(record, signer: null, before, now);
     }
 
     /// <summary>Begins the log of a Byzantine cluster; see <see cref="Sequencer.Found"/>.</summary>
@@ -170,6 +185,16 @@ public sealed class LogPeer(WriterCard card, int partBytes)
         (_number, _readBackAt) = (_number + 1, now);
         _sending = record.IsLast ? null : sent with { Offset = sent.Offset + record.Part.Length, Read = null };
         return new ReadBack(Log.Index, sent.Read, record.TakesSnapshot ? Log.SnapshotIndex == Log.Index : null);
+    }
+
+    private WriterCard AnnouncedCard()
+    {
+        if (HeldFormat is not { } held)
+        {
+            return Card;
+        }
+
+        return Card with { Format = Math.Min(Card.Format, Math.Max(held, Log.Format)) };
     }
 
     private void RequireFormat(Sequencer log)

@@ -4,7 +4,7 @@ namespace Quorate.Core.Sequencing;
 
 /// <summary>What a writer says of itself with each record.</summary>
 /// <param name="Id">Drawn at its start.</param>
-/// <param name="Format">The newest version of the log's format that it understands.</param>
+/// <param name="Format">The newest version of the log's format that it accepts.</param>
 /// <param name="QuotaBytes">The replicated state that it can hold.</param>
 /// <param name="MarkIndex">The newest entry that asked for the hash of its state, which is <paramref name="MarkHash"/>; 0: none did.</param>
 public sealed record WriterCard(long Id, string Name, int Format, long QuotaBytes, long MarkIndex = 0, string MarkHash = "");

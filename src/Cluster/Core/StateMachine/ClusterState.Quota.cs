@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine;
 
 /// <summary>
@@ -99,13 +97,13 @@ public sealed partial class ClusterState
     /// </summary>
     private bool HasRoomForAnswers => Consortium.IsFounded
         ? Sessions.Size <= Consortium.ShareOf(Quota.Bytes) / 2
-        : Formats.Version < FormatTable.ForgetsAnswers || !AnswersAreMany || Fits(Quota.Bytes - Quota.NearAt, reserve: 0);
+        : !Formats.Rules.ForgetsAnswers || !AnswersAreMany || Fits(Quota.Bytes - Quota.NearAt, reserve: 0);
 
     private bool AnswersAreMany => Quota.Bytes > 0 && Sessions.Size > Quota.Bytes / LeastAnswers;
 
     /// <summary>Before answers could be forgotten, requests whose answer may be long were refused instead.</summary>
     private CommandResult.QuotaExceeded? NoRoomToRemember(Command command, in ApplyContext context) =>
-        Formats.Version < FormatTable.ForgetsAnswers && (command is Batch || command.HasLongAnswer) && AnswersAreMany ? NoRoom(Quota.Bytes - Quota.NearAt, reserve: 0, context) : null;
+        !Formats.Rules.ForgetsAnswers && (command is Batch || command.HasLongAnswer) && AnswersAreMany ? NoRoom(Quota.Bytes - Quota.NearAt, reserve: 0, context) : null;
 
     /// <summary>Nothing is refused as long as something is left that can give way.</summary>
     private bool Fits(long growth, long reserve) =>
@@ -129,7 +127,7 @@ public sealed partial class ClusterState
             Events.Shorten(Math.Max(Events.Bytes - Beyond(Quota.GiveWayAt), least));
             var resultBytes = Math.Max(Retries.Bytes - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers);
             Retries.Shorten(resultBytes, context.Lease, context.Format);
-            if (Formats.Version >= FormatTable.ForgetsAnswers)
+            if (Formats.Rules.ForgetsAnswers)
             {
                 Sessions.Shorten(Math.Max(Sessions.Size - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers));
             }

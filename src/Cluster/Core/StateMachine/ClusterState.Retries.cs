@@ -36,7 +36,7 @@ public sealed partial class ClusterState
     /// </summary>
     private static LeaseTime RetentionStart(Command command, in ApplyContext context)
     {
-        if (context.Format < FormatTable.KeepsUsedIds)
+        if (!context.Rules.KeepsUsedIds)
         {
             return context.Lease;
         }
@@ -82,7 +82,7 @@ public sealed partial class ClusterState
         {
             var write = new NumberedWrite(fingerprint, envelope.Command.CanBeWithdrawn ? envelope.Command : null);
             var hasRoom = Signer is null ? HasRoomForAnswers : Consortium.Gate.HasRoomFor(result, Signer);
-            Sessions.Remember(applied, kept, Formats.Version >= FormatTable.KeepsWrites ? write : null, hasRoom, context);
+            Sessions.Remember(applied, kept, Formats.Rules.KeepsWrites ? write : null, hasRoom, context);
         }
 
         if (envelope.IdempotencyKey is { } remembered)
@@ -97,7 +97,7 @@ public sealed partial class ClusterState
     private ReadOnlyMemory<byte> FingerprintOf(CommandEnvelope envelope, ReadOnlyMemory<byte> body)
     {
         // A result that was kept before the format was raised has the fingerprint of the exact bytes.
-        var isExact = Formats.Version < FormatTable.ComparesJsonByValue
+        var isExact = !Formats.Rules.ComparesJsonByValue
             || (envelope.Session is { } number && IsOfBody(Sessions.Reply(number)?.Write?.Fingerprint))
             || (envelope.IdempotencyKey is { } key && IsOfBody(Retries.Get(key)?.Fingerprint));
         if (isExact)
@@ -113,7 +113,7 @@ public sealed partial class ClusterState
     /// <summary>Each attempt to write a blob has an upload of its own. Its id, content and conditions identify the request.</summary>
     private Command WithoutUpload(Command command)
     {
-        if (Formats.Version < FormatTable.KeepsUsedIds)
+        if (!Formats.Rules.KeepsUsedIds)
         {
             return command;
         }

@@ -41,7 +41,7 @@ public sealed partial class ClusterState
         Blobs = new BlobTable(Sync);
         Documents = new DocumentTable(Sync, Regions, Blobs);
         Regions.Conflicts.OnChanged = Documents.Changes.Changed;
-        Regions.Conflicts.LogFormat = () => Formats.Version;
+        Regions.Conflicts.CurrentRules = () => Formats.Rules;
         BlobExchange = new BlobExchange(Blobs, Documents, Regions);
         Regions.Conflicts.OnBlobsHeld = (conflict, isHeld) => Blobs.Hold(conflict.Id, isHeld ? conflict.Versions : null);
         RegionRecovery = new RegionRecovery(Regions, Documents, Outbox, Coordinator, Nodes);

@@ -4,7 +4,6 @@ using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Definitions;
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Locks;
@@ -146,7 +145,7 @@ public sealed partial class ClusterState
 
     private void FollowTime(Entry entry)
     {
-        if (Formats.Version < FormatTable.SurvivesWrongClocks)
+        if (!Formats.Rules.SurvivesWrongClocks)
         {
             return;
         }
@@ -227,7 +226,7 @@ public sealed partial class ClusterState
     /// The token of an election's current term; null if it has no leader, or if the format does not accept it in a fence.
     /// </summary>
     internal long? TermTokenOf(string election) =>
-        Formats.Version >= FormatTable.FencesTerms ? Elections.Get(election)?.Leader?.Token : null;
+        Formats.Rules.FencesTerms ? Elections.Get(election)?.Leader?.Token : null;
 
     /// <summary>Carries a command out, whatever room there is.</summary>
     internal CommandResult Carry(Command command, in ApplyContext context) => Rules.Apply(command, this, context);

@@ -43,7 +43,10 @@ public sealed partial class LogLink : INodeLink
     public LogLink(ILogEngine engine, LogLinkOptions options)
     {
         (_engine, _options) = (engine, options);
-        _peer = new LogPeer(new WriterCard(Random.Shared.NextInt64(), options.Name, options.Format, options.QuotaBytes), ICommandLog.MaxPartBytes);
+        _peer = new LogPeer(new WriterCard(Random.Shared.NextInt64(), options.Name, options.Format, options.QuotaBytes), ICommandLog.MaxPartBytes)
+        {
+            HeldFormat = options.HeldFormat,
+        };
         Cluster = new ClusterClient([this], new ClusterClientOptions { Timeout = options.Timeout });
         Cluster.Changed += OnChanged;
         _running = Task.Run(RunAsync);
@@ -73,6 +76,9 @@ public sealed partial class LogLink : INodeLink
 
     /// <summary>Whether the members of a consortium keep the log, instead of a log backend.</summary>
     public bool HasMembers => _engine is IBlockEngine;
+
+    /// <summary>The name of this process among the <see cref="Writers"/>.</summary>
+    public string Name => _options.Name;
 
     public NodeId Id => Sequencer.Leader;
 

@@ -9,8 +9,11 @@ public sealed record LogLinkOptions(string Name)
     /// <summary>The replicated state that this process can hold. By default 256 MiB at most: two snapshots and the log between them fit into an etcd as it comes.</summary>
     public long QuotaBytes { get; init; } = Math.Min(MemoryPlan.Of(1).Quota, 256 << 20);
 
-    /// <summary>The newest format that this process takes part in. The log has the lowest of all that write it.</summary>
+    /// <summary>The newest format that this process supports. The log is raised to the lowest of all that write it.</summary>
     public int Format { get; init; } = FormatTable.Newest;
+
+    /// <inheritdoc cref="Core.Sequencing.LogPeer.HeldFormat"/>
+    public int? HeldFormat { get; init; }
 
     /// <summary>A snapshot is taken after so many bytes of log, or after half as many as the state has if that is more. Default 16 MiB.</summary>
     public long SnapshotBytes { get; init; } = 16 << 20;

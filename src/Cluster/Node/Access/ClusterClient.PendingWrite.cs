@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Quorate.Core.Clocks;
 using Quorate.Core.StateMachine.Elections;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Grants;
 
 namespace Quorate.Node.Access;
@@ -86,6 +85,6 @@ public sealed partial class ClusterClient
 
         private static CommandEnvelope EnvelopeOf(ClusterClient client, long number, Command command, WriteOptions options) =>
             new(new RequestId(client._clientId, number), command, options.Session, options.IdempotencyKey, options.Reason, options.Fence, RequestWithdraw.IsFor(command),
-                command is { IsRenewal: true } and not ElectionCampaign || client._mirror.Formats.Version < FormatTable.SaysWhoActs ? null : options.Audit);
+                command is { IsRenewal: true } and not ElectionCampaign || !client._mirror.Formats.Rules.SaysWhoActs ? null : options.Audit);
     }
 }

@@ -128,7 +128,7 @@ public sealed partial class ClusterClient
 
     private void Send(PendingWrite write)
     {
-        if (!CanSend)
+        if (!CanSend || AwaitsFloor(write))
         {
             return;
         }

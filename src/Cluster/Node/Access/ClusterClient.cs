@@ -247,7 +247,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     {
         lock (_gate)
         {
-            _hasParked |= !CanSend;
+            _hasParked |= !CanSend || IsBelowFloor;
             foreach (var entry in entries)
             {
                 if (entry.Index == _mirror.AppliedIndex.Next)
@@ -384,6 +384,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
         lock (_gate)
         {
             var now = Environment.TickCount64;
+            RefuseBelowFloor(now);
             ExpireWrites(now);
             ExpireReads(now);
             SendParked();

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Node.Access;
 
 /// <summary>How long and how much a client waits.</summary>
@@ -14,4 +16,7 @@ public sealed record ClusterClientOptions
 
     /// <summary>Reads under way at once; more are refused as overload.</summary>
     public int MaxPendingReads { get; init; } = 65_536;
+
+    /// <summary>The oldest log format that the client writes to.</summary>
+    internal int Floor { get; init; } = FormatTable.Floor;
 }

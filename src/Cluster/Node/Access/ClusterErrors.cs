@@ -4,16 +4,28 @@ namespace Quorate.Node.Access;
 public abstract class ClusterUnavailableException(string message) : Exception(message);
 
 /// <summary>No leader with a quorum behind it was found in time.</summary>
-/// <param name="mayHaveHappened">Whether the write was handed to a leader and its outcome is unknown.</param>
-public sealed class NoQuorumException(bool mayHaveHappened) : ClusterUnavailableException(
-    mayHaveHappened
-        ? "No quorum responded in time. The write may still be applied, so retry it with the same Idempotency-Key."
-        : "No quorum is available, and nothing was changed. Retry when enough members of the cluster are up.")
+public sealed class NoQuorumException : ClusterUnavailableException
 {
-    public bool MayHaveHappened { get; } = mayHaveHappened;
+    /// <param name="mayHaveHappened">Whether the write was handed to a leader and its outcome is unknown.</param>
+    public NoQuorumException(bool mayHaveHappened)
+        : base(mayHaveHappened
+            ? "No quorum responded in time. The write may still be applied, so retry it with the same Idempotency-Key."
+            : "No quorum is available, and nothing was changed. Retry when enough members of the cluster are up.") =>
+        MayHaveHappened = mayHaveHappened;
+
+    /// <summary>Callers treat a cluster below the <see cref="WriteFloor"/> like one without a quorum: they retry.</summary>
+    internal NoQuorumException(CommandResult.FormatTooNew upgrade)
+        : base($"Writes require log format {upgrade.Since}, but the cluster uses {upgrade.Version}. Nothing was changed. "
+            + "Retry when the upgrade has finished.") =>
+        Upgrade = upgrade;
+
+    public bool MayHaveHappened { get; }
 
     /// <summary>Replaces the message in a response, if the members may be up.</summary>
     internal string? Detail { get; init; }
+
+    /// <summary>Null unless the cause is an unfinished upgrade.</summary>
+    internal CommandResult.FormatTooNew? Upgrade { get; }
 }
 
 /// <summary>Too much is under way already.</summary>

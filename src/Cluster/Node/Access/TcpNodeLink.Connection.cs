@@ -67,7 +67,12 @@ public sealed partial class TcpNodeLink
             {
                 var stream = _tls.Over(socket);
                 var accepted = Handshake.Dial(stream, ConnectionPurpose.Client, _options.Client, Id, _options.Secret);
-                _version = accepted.Observes ? ClientProtocol.Version : ClientProtocol.WithoutObservations;
+                _version = accepted switch
+                {
+                    { TakesFormat: true } => ClientProtocol.Version,
+                    { Observes: true } => ClientProtocol.WithoutFormats,
+                    _ => ClientProtocol.WithoutObservations,
+                };
                 return stream;
             });
             socket.SendTimeout = socket.ReceiveTimeout = (int)ClientProtocol.SilenceLimit.TotalMilliseconds;

@@ -178,7 +178,12 @@ internal sealed class ClientOutput
             Volatile.Write(ref _reportDue, false);
             _reportedAt = now;
             var status = _status();
-            if (Version < ClientProtocol.Version)
+            if (Version <= ClientProtocol.WithoutFormats)
+            {
+                status = status with { Formats = null };
+            }
+
+            if (Version <= ClientProtocol.WithoutObservations)
             {
                 status = status with { Observations = null };
             }

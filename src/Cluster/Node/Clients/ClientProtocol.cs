@@ -1,4 +1,5 @@
 using Quorate.Core.Codec;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Transport;
 
 namespace Quorate.Node.Clients;
@@ -9,7 +10,7 @@ namespace Quorate.Node.Clients;
 ///   | length | group | kind | fields ...
 ///
 ///   client                                       node
-///   Hello(version)              ────────▶
+///   Hello(version, format)      ────────▶
 ///                               ◀────────  Welcome(version)
 ///                               ◀────────  Report(status)      at once when role, term or leader change, and regularly
 ///   Propose(term, number, ..)   ────────▶                      an appended command is not answered: the followed log tells
@@ -29,7 +30,10 @@ namespace Quorate.Node.Clients;
 /// </summary>
 internal static class ClientProtocol
 {
-    public const byte Version = 4;
+    public const byte Version = 5;
+
+    /// <summary>The version of 0.9.0. Its hello names no log format, and its reports have no <c>FormatReport</c>.</summary>
+    public const byte WithoutFormats = 4;
 
     /// <summary>The version of 0.8.0. A client uses it unless the node's handshake announces observations.</summary>
     public const byte WithoutObservations = 3;
@@ -68,6 +72,14 @@ internal static class ClientProtocol
 
     /// <summary>A frozen client keeps its connection. It is absent after this many unanswered roll calls.</summary>
     public const int MaxMissedRollCalls = 10;
+
+    /// <summary>The newest log format of the last release that used a protocol version.</summary>
+    public static int FormatOf(byte version) => version switch
+    {
+        > WithoutFormats => FormatTable.Newest,
+        WithoutFormats => 11,
+        _ => 10,
+    };
 
     internal static int BeginFrame(ByteWriter writer, byte kind)
     {

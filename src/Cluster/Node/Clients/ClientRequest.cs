@@ -8,7 +8,11 @@ internal abstract record ClientRequest
     }
 
     /// <summary>The first frame of a connection.</summary>
-    public sealed record Hello(byte Version) : ClientRequest;
+    public sealed record Hello(byte Version) : ClientRequest
+    {
+        /// <summary>The newest log format that the client supports.</summary>
+        public int Format { get; init; } = ClientProtocol.FormatOf(Version);
+    }
 
     /// <param name="Term">Accepted only while the node leads exactly this term.</param>
     /// <param name="Command">An encoded command. As read, a copy of its own.</param>

@@ -26,6 +26,11 @@ internal static class ClientRequestCodec
         {
             case ClientRequest.Hello hello:
                 writer.Byte(hello.Version);
+                if (hello.Version > ClientProtocol.WithoutFormats)
+                {
+                    writer.Byte((byte)hello.Format);
+                }
+
                 break;
             case ClientRequest.Propose propose:
                 writer.VarInt(propose.Term.Value);
@@ -59,7 +64,7 @@ internal static class ClientRequestCodec
         var kind = ClientProtocol.ReadFrameStart(ref reader);
         ClientRequest request = (Kind)kind switch
         {
-            Kind.Hello => new ClientRequest.Hello(reader.Byte()),
+            Kind.Hello => ReadHello(ref reader),
             Kind.Propose => new ClientRequest.Propose(EntryCodec.ReadTerm(ref reader), reader.VarInt(), reader.Bytes().ToArray()),
             Kind.ReadIndex => new ClientRequest.ReadIndex(reader.VarInt()),
             Kind.Follow => new ClientRequest.Follow(reader.VarInt(), EntryCodec.ReadIndex(ref reader)),
@@ -71,6 +76,17 @@ internal static class ClientRequestCodec
         };
         reader.End();
         return request;
+    }
+
+    private static ClientRequest.Hello ReadHello(ref ByteReader reader)
+    {
+        var hello = new ClientRequest.Hello(reader.Byte());
+        if (hello.Version <= ClientProtocol.WithoutFormats)
+        {
+            return hello;
+        }
+
+        return hello with { Format = reader.Byte() };
     }
 
     private static Kind KindOf(ClientRequest request) => request switch

@@ -17,13 +17,14 @@ internal sealed class ClientSession : IProposalSender
     private Tap? _subscriber;
     private long _calledAt;
     private int _missedRollCalls;
+    private int _format;
 
     public ClientSession(RaftHost host, ClientConnection connection, ClientLimits limits, TlsFiles? tls)
     {
         _host = host;
         _connection = connection;
         _requests = new FrameReader(connection.Stream, ClientProtocol.MaxRequestBytes, connection.Direct);
-        _output = new ClientOutput(connection, limits, () => host.DetailedStatus() with { CertificateEndsAt = tls?.Certificate.TargetCertificate.NotAfter });
+        _output = new ClientOutput(connection, limits, () => Status() with { CertificateEndsAt = tls?.Certificate.TargetCertificate.NotAfter });
         _flush = _output.Flush;
     }
 
@@ -38,6 +39,12 @@ internal sealed class ClientSession : IProposalSender
 
     private bool TakesRollCalls => Name.StartsWith(ClientProtocol.RollCallPrefix, StringComparison.Ordinal);
 
+    /// <summary>
+    /// Such a client would skip commands, and serve a wrong state. It gets no entries and makes no requests. It keeps
+    /// its connection, so that it shows the reason instead of reconnecting in a loop.
+    /// </summary>
+    private bool IsOutdated => _host.Fill.Format > _format;
+
     /// <summary>Serves until the client goes, breaks the protocol or the connection is closed.</summary>
     /// <exception cref="FormatException">The client sent something that is no request.</exception>
     /// <exception cref="IOException">The connection broke, or the client does not take its answers.</exception>
@@ -49,9 +56,11 @@ internal sealed class ClientSession : IProposalSender
         }
 
         Greet(hello);
+        var client = new ClientFormat(Name, (_connection.Remote as IPEndPoint)?.Address.ToString() ?? "", _format);
         var writing = new Thread(WriteAnswers) { Name = $"send {_connection.Name}", IsBackground = true };
         writing.Start();
         _host.StatusChanged += OnStatusChanged;
+        _host.FormatLimits.Add(client);
         try
         {
             while (ReadRequest() is { } request)
@@ -69,6 +78,7 @@ internal sealed class ClientSession : IProposalSender
         }
         finally
         {
+            _host.FormatLimits.Remove(client);
             _host.StatusChanged -= OnStatusChanged;
             Unfollow();
             _ended = true;
@@ -82,6 +92,20 @@ internal sealed class ClientSession : IProposalSender
     public void OnReadIndex(long number, LogIndex? index) => Answer(new ClientReply.ReadIndexAnswer(number, index));
 
     private void OnStatusChanged(NodeStatus status) => _output.Report();
+
+    private NodeStatus Status()
+    {
+        var status = _host.DetailedStatus();
+        if (!IsOutdated)
+        {
+            return status;
+        }
+
+        return status with
+        {
+            Failure = $"The log format is {_host.Fill.Format}, but this client supports only up to {_format}. Upgrade it.",
+        };
+    }
 
     // Many answers of one round leave together.
     private void Answer(ClientReply reply)
@@ -140,6 +164,7 @@ internal sealed class ClientSession : IProposalSender
                 : "the client did not begin with a hello");
         }
 
+        _format = greeting.Format;
         _output.Version = greeting.Version;
         _output.Reply(new ClientReply.Welcome(greeting.Version));
         _output.Flush();
@@ -149,6 +174,12 @@ internal sealed class ClientSession : IProposalSender
     {
         switch (request)
         {
+            case ClientRequest.Propose propose when IsOutdated:
+                OnRefused(propose.Number, ProposeStatus.NotLeader);
+                break;
+            case ClientRequest.ReadIndex read when IsOutdated:
+                OnReadIndex(read.Number, null);
+                break;
             case ClientRequest.Propose propose:
                 _host.Propose(new Proposal(propose.Term, propose.Command, propose.Number, this));
                 break;
@@ -218,6 +249,11 @@ internal sealed class ClientSession : IProposalSender
 
         public void OnEntries(IReadOnlyList<Entry> entries)
         {
+            if (session.IsOutdated)
+            {
+                return;
+            }
+
             if (!session._output.Entries(epoch, entries))
             {
                 IsBehind = true;
@@ -225,6 +261,12 @@ internal sealed class ClientSession : IProposalSender
             }
         }
 
-        public void OnState(FrozenState state) => session._output.State(epoch, state);
+        public void OnState(FrozenState state)
+        {
+            if (!session.IsOutdated)
+            {
+                session._output.State(epoch, state);
+            }
+        }
     }
 }

@@ -48,6 +48,10 @@ internal static class ClientStatusCodec
         if (status.Observations is { } observed)
         {
             NodeObservationsCodec.Write(writer, observed);
+            if (status.Formats is { } formats)
+            {
+                FormatReportCodec.Write(writer, formats);
+            }
         }
     }
 
@@ -60,6 +64,7 @@ internal static class ClientStatusCodec
             Disk = status.Disk with { TotalBytes = AtMost(ref reader, long.MaxValue) },
             CertificateEndsAt = AtMost(ref reader, DateTimeOffset.MaxValue.ToUnixTimeSeconds()) is > 0 and var end ? DateTimeOffset.FromUnixTimeSeconds(end) : null,
             Observations = reader.Remaining == 0 ? null : NodeObservationsCodec.Read(ref reader),
+            Formats = reader.Remaining == 0 ? null : FormatReportCodec.Read(ref reader),
         };
     }
 

@@ -139,7 +139,7 @@ internal sealed class PreflightCommand
     {
         if (!await UntilAsync(() => cluster.HasCaughtUp, LoadLimit))
         {
-            return "this version cannot load the cluster's state. After an upgrade is finalized, "
+            return "this version cannot load the cluster's state. After the log format is raised, "
                 + "only a backup leads back to an earlier version.";
         }
 

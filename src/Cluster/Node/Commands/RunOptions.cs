@@ -36,8 +36,8 @@ internal sealed class RunOptions
     private readonly Option<string> _format = new("--format")
     {
         HelpName = "VERSION",
-        Description = $"Finalizes an upgrade: raises the log format to this version (at most {FormatTable.Newest}) once all members support it. "
-            + $"This cannot be undone. Default: unchanged, or the newest in a new cluster.",
+        Description = $"Holds the log format at this version ({FormatTable.Floor} to {FormatTable.Newest}), so that a downgrade stays possible. "
+            + "Default: the format is raised as soon as all members and connected gateways support it.",
     };
 
     private readonly Option<string> _secretFile = new("--secret-file")

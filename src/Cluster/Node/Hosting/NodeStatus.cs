@@ -48,6 +48,9 @@ public sealed record NodeStatus(
 
     /// <summary>Null for a node of 0.8.0 or earlier, and for a log backend.</summary>
     internal NodeObservations? Observations { get; init; }
+
+    /// <summary>Null for a node of 0.9.0 or earlier, and for a log backend.</summary>
+    internal FormatReport? Formats { get; init; }
 }
 
 /// <param name="RoundTrip">From sending entries to the peer until it acknowledged them, its fsync included.</param>

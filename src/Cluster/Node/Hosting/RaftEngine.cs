@@ -46,17 +46,8 @@ public interface IEngineWorld
     /// <summary>The replicated state that this node can hold, in bytes; 0 when it names no limit.</summary>
     long Capacity => 0;
 
-    /// <summary>The newest version of the log's format that this program understands.</summary>
+    /// <summary>The newest log format that this node accepts; see <see cref="FormatLimits"/>.</summary>
     int Format => FormatTable.Newest;
-
-    /// <summary>The version that the format of a cluster that is not new may be raised to.</summary>
-    int AllowedFormat => Format;
-
-    /// <summary>
-    /// The version that format 1 may be raised to. A node that bootstrapped the cluster knows that it is new, and takes the newest. For any other node,
-    /// format 1 may be that of an upgraded cluster, and <see cref="AllowedFormat"/> applies.
-    /// </summary>
-    int InitialFormat => Format;
 
     /// <summary>What the replicated state counts for, and the quota that it is held to.</summary>
     StateFill Fill => new(Bytes: 0, Quota: 0, Format: 1);
@@ -124,7 +115,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
         _diskProgressAtUs = _savesOutstanding == 0 ? stopwatchUs : _diskProgressAtUs;
         node.ObserveTime(unixMs, stopwatchUs);
         node.Report = new MemberReport(unixMs, world.HasRoom, world.Capacity, world.Format - 1);
-        node.CanTurnTimeBack = world.Fill.Format >= FormatTable.SurvivesWrongClocks;
+        node.CanTurnTimeBack = LogRules.Of(world.Fill.Format).SurvivesWrongClocks;
         node.Tick();
         KeepQuota();
         KeepFormat();
@@ -176,8 +167,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
 
     private void KeepFormat()
     {
-        var state = world.Fill;
-        if (FormatKeeper.Wanted(node, state.Format, FormatKeeper.Allowed(node, state, world.InitialFormat, world.AllowedFormat)) is { } format
+        if (FormatKeeper.Wanted(node, world.Fill, node.Report.Format) is { } format
             && _formatProposed != (format, node.Term)
             && node.Propose(CommandCodec.Encode(new CommandEnvelope(default, new FormatRaise(format))), node.Term).Status == ProposeStatus.Accepted)
         {

@@ -75,6 +75,8 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
         _connected = connected;
         _logger = logger;
         var name = options.Raft.Id.Value;
+        var isFounding = options.Founders.Count > 0 && log.Recovered.IsBlank;
+        FormatLimits = new FormatLimits(options.HeldFormat, options.ClientGrace, isFounding, TimeProvider.System);
         var (restored, state) = Recovery.Restore(options, log, snapshots, logger);
         _engine = new RaftEngine(new RaftNode(options.Raft, restored, new RandomJitter()), this);
         FitLogToSnapshot(_engine.Node);
@@ -125,9 +127,9 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
 
     public long Capacity => _options.Capacity;
 
-    public int AllowedFormat => _options.AllowedFormat;
+    public int Format => FormatLimits.Accepted(Fill.Format);
 
-    public int InitialFormat => _options.Founders.Count > 0 ? Core.StateMachine.Formats.FormatTable.Newest : AllowedFormat;
+    internal FormatLimits FormatLimits { get; }
 
     public StateFill Fill => _applier.Fill;
 
@@ -349,6 +351,7 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
             Fsync = _fsync.Figures(),
             Failure = status.Failure ?? _shutdown,
             Observations = status.Observations! with { Contacts = ReadContacts() },
+            Formats = FormatLimits.Report(),
         };
     }
 
@@ -368,5 +371,8 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
 /// <summary>How a group runs on this node.</summary>
 /// <param name="Founders">The voters a new cluster begins with; empty for a node that will be added to a running one.</param>
 /// <param name="Capacity">The replicated state that it can hold, in bytes; 0: it names no limit.</param>
-/// <param name="AllowedFormat">See <see cref="IEngineWorld.AllowedFormat"/>.</param>
-public sealed record RaftHostOptions(RaftConfig Raft, IReadOnlyList<NodeId> Founders, SnapshotPolicy Snapshots, long Capacity = 0, int AllowedFormat = 1);
+/// <param name="HeldFormat">See <see cref="NodeOptions.Format"/>.</param>
+/// <param name="ClientGrace">See <see cref="NodeOptions.ClientGrace"/>; zero if the node serves no clients.</param>
+public sealed record RaftHostOptions(
+    RaftConfig Raft, IReadOnlyList<NodeId> Founders, SnapshotPolicy Snapshots, long Capacity = 0, int? HeldFormat = null,
+    TimeSpan ClientGrace = default);

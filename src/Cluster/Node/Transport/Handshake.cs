@@ -74,6 +74,9 @@ internal static class Handshake
     /// <summary>A bit of the features. Releases up to 0.8.0 send no features, and ignore those that they receive.</summary>
     private const byte ObservesPeers = 1;
 
+    /// <summary>A bit of the features, since 0.10.0.</summary>
+    private const byte KnowsFormats = 2;
+
     /// <summary>Room for the names of more founders than any cluster has.</summary>
     private const int MaxWordBytes = 16 << 10;
 
@@ -96,7 +99,8 @@ internal static class Handshake
 
     /// <param name="Others">Where other nodes listen, as far as the other side is connected with them.</param>
     /// <param name="Observes">Whether the other side reads probes, and reports its observations to clients.</param>
-    internal sealed record Acceptance(IReadOnlyList<PeerAddress> Others, bool Observes);
+    /// <param name="TakesFormat">Whether the other side reads a client's log format in its hello.</param>
+    internal sealed record Acceptance(IReadOnlyList<PeerAddress> Others, bool Observes, bool TakesFormat);
 
     /// <summary>The part of a client.</summary>
     /// <exception cref="HandshakeException">The other side refused, or could not prove that it knows the secret.</exception>
@@ -158,7 +162,8 @@ internal static class Handshake
 
         ThrowUnlessWelcome(answer, to, addresses);
         var features = verdict.Remaining > 0 ? verdict.Byte() : 0;
-        return new Acceptance(addresses, Observes: (features & ObservesPeers) != 0);
+        return new Acceptance(
+            addresses, Observes: (features & ObservesPeers) != 0, TakesFormat: (features & KnowsFormats) != 0);
     }
 
     /// <summary>The part of the one who listens.</summary>
@@ -211,7 +216,7 @@ internal static class Handshake
         writer.Byte(Welcome);
         writer.Bytes(Proof(Welcome));
         Write(writer, Addresses());
-        writer.Byte(ObservesPeers);
+        writer.Byte(ObservesPeers | KnowsFormats);
         Send(stream, writer);
         return hello;
 

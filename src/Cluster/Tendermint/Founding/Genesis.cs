@@ -47,7 +47,7 @@ public sealed class Genesis
         IEnumerable<GenesisMember> members,
         IEnumerable<MemberPolicy>? policies = null,
         long quotaBytes = DefaultQuotaBytes,
-        int format = FirstFormat,
+        int format = FormatTable.Floor,
         long leaseSlackMs = DefaultLeaseSlackMs,
         StakePeriods? stake = null)
         : this(name, createdAtMs, members, policies, quotaBytes, format, leaseSlackMs, stake, backup: null)

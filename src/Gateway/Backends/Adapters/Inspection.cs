@@ -26,9 +26,6 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     public long Bytes { get; private set; }
 
-    /// <inheritdoc cref="LogCursor.CanHaveEpochs"/>
-    public bool IssuesEpochs { get; init; }
-
     /// <summary>The filters other than <see cref="Text"/>, the types and the encoding.</summary>
     public TailOptions Options { get; init; } = new();
 

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>
@@ -12,10 +10,6 @@ internal sealed record LogCursor(string? Position, string? LogId = null, Timesta
 {
     /// <inheritdoc cref="LogPosition"/>
     public Dictionary<int, long> Epochs { get; init; } = [];
-
-    /// <summary>Version 0.4.0 rejects a cursor with epochs, so they are issued only once the upgrade is final.</summary>
-    public static bool CanHaveEpochs(ClusterClient cluster) =>
-        cluster.Peek(state => state.Formats.Version) >= FormatTable.KeepsUnseenWrites;
 
     /// <remarks>Any other text is returned as the position, which its reader validates.</remarks>
     public static LogCursor Parse(string? text)

@@ -66,7 +66,7 @@ internal sealed class KafkaInspector(KafkaTopics topics, IRecordLog log, IRecord
             .Select(start => TopicRanges.Skip(
             start.Key, $"Offset {start.Value} is beyond the end. The topic may have been created again.")));
         skipped.AddRange(inspection.Undecoded);
-        var epochs = inspection.IssuesEpochs ? Truncations.EpochsAfter(cursor.Epochs, records.Take(taken)) : [];
+        var epochs = Truncations.EpochsAfter(cursor.Epochs, records.Take(taken));
         return inspection.Result("topic", next.Length > 0 ? next : null, topic.Offline is [] ? ranges.Values.Sum(range => range.High - range.Low) : null) with
         {
             Skipped = skipped is [] ? null : skipped,

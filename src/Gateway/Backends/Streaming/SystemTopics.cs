@@ -10,7 +10,7 @@ namespace Quorate.Gateway.Streaming;
 
 /// <summary>What the data requests for one attached system share on this gateway: their limits, recent metadata and the readers of tails.</summary>
 /// <param name="detached">Cancelled when the system is removed, or its connection string changes.</param>
-internal sealed class SystemTopics(AttachedSystem system, ClusterClient cluster, TimeProvider time, CancellationToken detached)
+internal sealed class SystemTopics(AttachedSystem system, TimeProvider time, CancellationToken detached)
 {
     // The limits of one account.
     public const int MaxConsumers = 32;
@@ -38,9 +38,6 @@ internal sealed class SystemTopics(AttachedSystem system, ClusterClient cluster,
     public CancellationToken Detached => detached;
 
     public TimeProvider Time => time;
-
-    /// <inheritdoc cref="LogCursor.CanHaveEpochs"/>
-    public bool IssuesEpochs => LogCursor.CanHaveEpochs(cluster);
 
     /// <summary>Requests that produce, acknowledge or start a tail.</summary>
     public ConcurrencyLimiter Requests { get; } = new(new() { PermitLimit = 32, QueueLimit = AccountShares.CapacityFactor * MaxRequests });

@@ -15,7 +15,6 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
     private Dictionary<int, long> _position = [];
     private Dictionary<int, long> _epochs = [];
     private Dictionary<int, long> _resumedAt = [];
-    private bool _issuesEpochs;
     private string? _logId;
 
     /// <summary>Only the first step can reject the request. The tail ends when the system is detached.</summary>
@@ -119,7 +118,6 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         _position = await FindStartAsync(cursor.Position, layout, ends);
         _epochs = cursor.Epochs.Where(each => _position.ContainsKey(each.Key)).ToDictionary();
         _resumedAt = _position.Only(_epochs.Keys);
-        _issuesEpochs = topics.IssuesEpochs;
         var isReplaced = expected is not null && expected != layout.LogId;
         var missed = isReplaced ? Restart(layout) : [];
         RecordProducer.RequirePartitions(layout, "position", _position.Keys);
@@ -146,7 +144,7 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
     private async Task CompletePositionAsync(TopicLayout layout)
     {
         var read = layout.Partitions.Where(partition => (options.Partition ?? partition) == partition).ToList();
-        if (_issuesEpochs && _logId is not null && !_search.IsBounded)
+        if (_logId is not null && !_search.IsBounded)
         {
             var unknown = _position.Only(read.Except(_epochs.Keys).Where(partition => _position.At(partition) > 0));
             _epochs = _epochs.Concat(await topics.EpochsAsync(topic, _logId, unknown)).ToDictionary();
@@ -278,7 +276,7 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         return new(records, position, missed, _search.IsBounded ? ReadWarnings.Join(warning, _search.Unreached) : warning)
         {
             Progress = _search.ProgressAt(_position),
-            Cursor = new LogCursor(position, _logId, _search.Range) { Epochs = _issuesEpochs ? _epochs : [] }.Format(),
+            Cursor = new LogCursor(position, _logId, _search.Range) { Epochs = _epochs }.Format(),
         };
     }
 }

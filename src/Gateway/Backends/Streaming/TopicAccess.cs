@@ -7,7 +7,7 @@ using Quorate.Gateway.Systems;
 namespace Quorate.Gateway.Streaming;
 
 /// <summary>Admits the requests for a topic, over HTTP or SignalR.</summary>
-internal sealed class TopicAccess(SystemSet systems, ClusterClient cluster, IServiceProvider services) : IRecordTails
+internal sealed class TopicAccess(SystemSet systems, IServiceProvider services) : IRecordTails
 {
     private readonly ConditionalWeakTable<SystemWatch, SystemTopics> _topics = [];
 
@@ -18,7 +18,7 @@ internal sealed class TopicAccess(SystemSet systems, ClusterClient cluster, ISer
         var isRead = capability == SystemCapabilities.Tail;
         var watch = systems.Require(system, topic, capability, isRead ? AccessLevels.Read : AccessLevels.Write, rights);
         SystemUseEndpoints.RequireForOwnTopics(watch, isRead ? AccessLevels.Read : AccessLevels.Manage, services, rights, topic);
-        return _topics.GetValue(watch, _ => new(watch.Attached, cluster, watch.Time, watch.Stopping));
+        return _topics.GetValue(watch, _ => new(watch.Attached, watch.Time, watch.Stopping));
     }
 
     public IAsyncEnumerable<TailMessage> Tail(string system, string topic, TailOptions options, Rights rights, CancellationToken cancel)

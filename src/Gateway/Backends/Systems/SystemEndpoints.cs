@@ -17,9 +17,6 @@ internal static class SystemEndpoints
     private const int MaxConnectionBytes = 4096;
     private const string Field = "connectionString";
 
-    /// <summary>A gateway of release 0.2.0 stops if a stored connection string allows an operation that it lacks.</summary>
-    private const int CapabilitiesFormat = 8;
-
     /// <summary>Earlier versions reject this name. They would ignore most other names, and connect.</summary>
     private static readonly ParameterDoc ValidateOnly = new(
         "validateOnly", ParameterLocation.Query, "With `dryRun`: checks the connection string without connecting. Default false.")
@@ -82,7 +79,7 @@ internal static class SystemEndpoints
     /// </summary>
     private static async Task<Execute<SystemView>> PutSystem(
         SegmentName name, PutSystemRequest request, Precondition precondition, DryRunQuery dryRun, SystemSet systems,
-        ClusterClient cluster, HttpContext context)
+        HttpContext context)
     {
         RequireKept(name.Value, systems);
         var connects = QueryFilters.Word(context, ValidateOnly.Name, ["true", "false"]) != "true";
@@ -113,12 +110,6 @@ internal static class SystemEndpoints
         }
 
         var tested = await TestAsync(name.Value, connectionString, systems, connects);
-        if ((tested.Capabilities is not null || tested.Actions.Any(action => !ActionInfo.Of(action).Declared.IsInVersion020))
-            && await cluster.ReadAsync(state => state.Formats.Version, context.RequestAborted) is < CapabilitiesFormat and var format)
-        {
-            throw new RefusedRequestException(ClusterProblems.Of(new CommandResult.FormatTooNew(CapabilitiesFormat, format), cluster.Calendar)!);
-        }
-
         if (connects && tested.ReadAt is null
             && !await MayStayUnreadAsync(tested, connectionString, systems, context.RequestAborted))
         {

@@ -154,7 +154,6 @@ internal static class SystemUseEndpoints
                 what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit)
             {
                 Options = what == Inspection.Messages ? MessageOptions(watch, context) : new(),
-                IssuesEpochs = LogCursor.CanHaveEpochs(context.RequestServices.GetRequiredService<ClusterClient>()),
             };
             var found = await (system.Find<ISystemInspector>() ?? throw inspection.NotHere()).InspectAsync(inspection);
             await Task.Delay(TimeSpan.FromSeconds(inspection.Bytes / BytesPerSecond), watch.Time);

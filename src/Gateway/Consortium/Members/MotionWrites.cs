@@ -40,9 +40,7 @@ internal static class MotionWrites
             throw new RefusedRequestException(ConsortiumProblems.NoMotionOpened(rejected));
         }
 
-        // In format 7, the retry of the write would find its key used by another command.
-        var vote = cluster.Peek(state => state.Consortium.IsolatesMembers) ? options : options with { IdempotencyKey = null, Session = null };
-        return await cluster.ExecuteAsync(MotionPropose.Of(command, DefaultTtlMs), vote, context.RequestAborted) switch
+        return await cluster.ExecuteAsync(MotionPropose.Of(command, DefaultTtlMs), options, context.RequestAborted) switch
         {
             ConsortiumResult.Voted voted => OutcomeOf(voted, cluster),
             ConsortiumResult.Rejected { Kind: RejectionKind.Invalid } => throw new RefusedRequestException(ConsortiumProblems.NoMotionOpened(rejected)),

@@ -103,7 +103,7 @@ internal static class HealthRules
     [
         typeof(ClusterRules), typeof(ConsortiumRules), typeof(QueueRules), typeof(LockRules), typeof(ReplicationRules),
         typeof(ConflictRules), typeof(ApplicationRules), typeof(SystemRules), typeof(JobRules), typeof(GatewayRules),
-        typeof(CustomRules),
+        typeof(UpgradeRules), typeof(CustomRules),
     ];
 
     /// <summary>Most severe first.</summary>

@@ -74,7 +74,7 @@ internal sealed class HistoryRecorder(
     {
         var now = time.GetUtcNow();
         RecordNotices();
-        if (region.Cluster.IsReplaying || region.Cluster.Peek(state => state.Formats.Version) <= 1)
+        if (region.Cluster.IsReplaying)
         {
             // The mirror does not have the present state yet.
             return;

@@ -59,8 +59,7 @@ internal sealed partial class ChannelStore(AlertChannels channels, RegionSet reg
     {
         lock (_gate)
         {
-            var hasState = !Cluster.IsReplaying && Cluster.Peek(state => state.Formats.Version) > 1;
-            var stored = hasState ? ReadStored() : _cache.Value;
+            var stored = Cluster.IsReplaying ? _cache.Value : ReadStored();
             _cache.Update(known => stored.Count != known.Count || stored.Except(known).Any() ? stored : known);
             _open = stored.ToDictionary(
                 each => each.Key,

@@ -10,8 +10,8 @@ internal static class OverrideScope
     private static readonly string[] OfWholeCluster =
     [
         ProblemKinds.AnchorConflict, ProblemKinds.AnchoringFailed, ProblemKinds.ApprovalsOpen, ProblemKinds.ArchiveBehind,
-        ProblemKinds.BackupOld, ProblemKinds.LogUntrimmed, ProblemKinds.QuotaFull, ProblemKinds.QuotaNear,
-        ProblemKinds.RunsStuck, ProblemKinds.StakeUnweighted, ProblemKinds.TimeAhead,
+        ProblemKinds.BackupOld, ProblemKinds.FormatOld, ProblemKinds.LogUntrimmed, ProblemKinds.QuotaFull,
+        ProblemKinds.QuotaNear, ProblemKinds.RunsStuck, ProblemKinds.StakeUnweighted, ProblemKinds.TimeAhead,
     ];
 
     /// <summary>Whether a kind of problem concerns named objects, so that its rule can have overrides.</summary>

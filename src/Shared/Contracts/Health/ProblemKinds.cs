@@ -264,6 +264,12 @@ public static class ProblemKinds
         "Put a renewed certificate in the same directory. It is loaded without a restart.", IsObserved = true)]
     public const string CertificateEnding = "certificate_ending";
 
+    /// <summary>The cluster cannot raise its log format. Value: the format. Detail: the obstacles.</summary>
+    [Rule(ProblemObject.Other, Warning, 10, "cluster.format_is_blocked",
+        "Remove the obstacle that the problem names. Remove --format when you no longer need to downgrade.",
+        ReleasedAs = ArchiveBehind, Page = "/topology", LowerIsWorse = true)]
+    public const string FormatOld = "format_old";
+
     /// <summary>The last backup is old. Value: hours.</summary>
     [Rule(ProblemObject.Other, Warning, 0, "backup.age_hours > 24", "Take a backup now, and schedule one every 12 hours.",
         Page = "/backups")]

@@ -8,7 +8,7 @@ public static class ErrorCodes
     /// </summary>
     public const string NoQuorum = "no_quorum";
 
-    /// <summary>The operation needs a newer log format, and the upgrade is not finalized. Nothing was changed.</summary>
+    /// <summary>The operation needs a newer log format, and the upgrade has not finished. Nothing was changed.</summary>
     public const string ClusterUpgrading = "cluster_upgrading";
 
     /// <summary>Backpressure, or too many requests from the account. Retry after <c>Retry-After</c>.</summary>

@@ -39,7 +39,7 @@ public sealed record ConflictView(
     bool CanUndo) : RegionalItem
 {
     /// <summary>
-    /// The <c>rev</c> for a resolution. It changes with the document, and when a version joins. Null before log format 9.
+    /// The <c>rev</c> for a resolution. It changes with the document, and when a version joins. Null if the collection is dropped.
     /// </summary>
     public string? Rev { get; init; }
 

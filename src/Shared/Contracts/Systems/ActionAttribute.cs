@@ -193,9 +193,6 @@ internal sealed class ActionAttribute(ActionObject about) : AllowAttribute
     /// <summary>Whether the selected jobs can be downloaded before the action.</summary>
     public bool HasDownload { get; set; }
 
-    /// <summary>Whether version 0.2.0 has the action. It stops if a stored connection string allows another.</summary>
-    public bool IsInVersion020 { get; set; }
-
     /// <summary>The name in sentences of the audit log, if the action's name is not plain English.</summary>
     public string? Verb { get; set; }
 }

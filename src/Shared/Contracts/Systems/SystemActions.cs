@@ -22,13 +22,13 @@ public static class SystemActions
     [Action(ActionObject.ConsumerGroup, Redis = RepairStreams, Kafka = RepairGroups,
         Requires = "topic to", Accepts = "partition newGroup", Ignores = FirstMembers, Audits = "to partition",
         Shows = Names, MovesTo = Nowhere, Effect = Destroys,
-        Repairs = RepairCondition.KafkaLag, IsInRowPanel = true, IsInVersion020 = true)]
+        Repairs = RepairCondition.KafkaLag, IsInRowPanel = true)]
     public const string ResetOffsets = "reset-offsets";
 
     /// <summary>Of Redis, while its owner is the one of the preview.</summary>
     [Action(ActionObject.Lock, Redis = ReleaseLocks, Ignores = FirstMembers,
         Shows = Payloads, MovesTo = Nowhere, Effect = Destroys,
-        Repairs = RepairCondition.HeldLock, IsInRowPanel = true, IsInVersion020 = true)]
+        Repairs = RepairCondition.HeldLock, IsInRowPanel = true)]
     public const string ReleaseLock = "release-lock";
 
     /// <summary>Dead letters from one topic, stream or list into another.</summary>
@@ -36,17 +36,17 @@ public static class SystemActions
         Requires = "to", Accepts = "count keepSource filter strict", Ignores = FirstMembers,
         Audits = "count keepSource filter",
         Shows = Names, MovesTo = ContentDestination.Queue, Effect = Destroys,
-        Repairs = RepairCondition.Backlog, IsInRowPanel = true, IsInVersion020 = true)]
+        Repairs = RepairCondition.Backlog, IsInRowPanel = true)]
     public const string Replay = "replay";
 
     [Action(ActionObject.Queue, Redis = RepairStreams, Kafka = ServeRecords,
         Requires = "value", Accepts = "key partition strict", Ignores = FirstMembers,
-        Shows = Payloads, MovesTo = Nowhere, Effect = Appends, IsInRowPanel = true, IsInVersion020 = true)]
+        Shows = Payloads, MovesTo = Nowhere, Effect = Appends, IsInRowPanel = true)]
     public const string Publish = "publish";
 
     /// <summary>A primary that Sentinel watches.</summary>
     [Action(ActionObject.Primary, Redis = FailOver, Ignores = FirstMembers,
-        Shows = Names, MovesTo = Nowhere, Effect = Destroys, Verb = "failOver", IsInRowPanel = true, IsInVersion020 = true)]
+        Shows = Names, MovesTo = Nowhere, Effect = Destroys, Verb = "failOver", IsInRowPanel = true)]
     public const string Failover = "failover";
 
     /// <summary>Creates a Kafka topic.</summary>

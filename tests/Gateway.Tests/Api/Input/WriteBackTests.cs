@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorate.Gateway.Tests.Api.OpenApi;
-using Quorate.Gateway.Tests.Compatibility;
 
 namespace Quorate.Gateway.Tests.Api.Input;
 
@@ -20,7 +19,7 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     ];
 
     private readonly string _name = $"back{Guid.NewGuid():N}";
-    private ApiClient _api = cluster.Api;
+    private readonly ApiClient _api = cluster.Api;
 
     public static TheoryData<string, string, string> Resources => new()
     {
@@ -187,14 +186,9 @@ public sealed class WriteBackTests(ClusterFixture cluster)
         warnings, (await SendAsync(request, body)).Ok()
             .Headers.Warning.Count(warning => warning.Text.Contains("expires at once")));
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    [Trait("Category", "Slow")]
-    public async Task Key_WrittenBackAndRetried_KeepsItsExpiry_BeforeAndAfterAnUpgrade(bool hasOldFormat)
+    [Fact]
+    public async Task Key_WrittenBackAndRetried_KeepsItsExpiry()
     {
-        await using var earlier = hasOldFormat ? await FirstReleaseGateway.StartAsync() : null;
-        _api = earlier?.Api ?? cluster.Api;
         await OkAsync("PUT kv/*", Expiring);
         var read = (await OkAsync("GET kv/*")).GetRawText();
 
@@ -203,7 +197,7 @@ public sealed class WriteBackTests(ClusterFixture cluster)
 
         Assert.Equal(first.Text, retry.Text);
         Assert.InRange(await LeftMsAsync(), 300_000, 601_000);
-        Assert.Equal(earlier is null, (await OkAsync("GET kv/*/history")).GetProperty("items")[1].TryGetProperty("permanent", out _));
+        Assert.True((await OkAsync("GET kv/*/history")).GetProperty("items")[1].TryGetProperty("permanent", out _));
         await OkAsync("DELETE kv/*");
     }
 

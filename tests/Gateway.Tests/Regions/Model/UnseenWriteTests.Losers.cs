@@ -59,17 +59,17 @@ public sealed partial class UnseenWriteTests
     [Fact]
     public void StoredCollection_KeepsItsLosers_AlsoWhenAnEarlierFormatWritesOverThem_UntilItChoosesToDiscard()
     {
-        _eu = NewRegion("eu", FormatTable.KeepsLosers - 1);
-        _us = NewRegion("us", FormatTable.KeepsLosers - 1);
+        _eu = NewRegion("eu", 11);
+        _us = NewRegion("us", 11);
         _eu.Apply(new CollectionCreate(Name, ConflictStrategy.LastWriterWins));
         OverwriteAConflict("before");
 
-        _eu.Apply(new FormatRaise(FormatTable.KeepsLosers));
+        _eu.Apply(new FormatRaise(12));
         _eu.Apply(Discarding);
         OverwriteAConflict("after");
         Assert.Equal((2, 0), (_eu.State.Regions.Conflicts.Open, _us.State.Regions.Conflicts.Open));
 
-        _us.Apply(new FormatRaise(FormatTable.KeepsLosers));
+        _us.Apply(new FormatRaise(12));
         _us.Apply(Discarding with { Losers = LoserPolicy.Discard });
         Exchange();
         Assert.Equal(0, _eu.State.Regions.Conflicts.Open);

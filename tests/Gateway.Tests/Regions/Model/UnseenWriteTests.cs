@@ -17,7 +17,7 @@ namespace Quorate.Gateway.Tests.Regions.Model;
 public sealed partial class UnseenWriteTests
 {
     private const string Name = "c";
-    private const int Released = FormatTable.KeepsUnseenWrites - 1;
+    private const int Released = 8;
 
     private long _nowMs = 1_000_000;
     private ModelRegion _eu;
@@ -34,9 +34,9 @@ public sealed partial class UnseenWriteTests
     private ModelRegion[] All => [_eu, _us, _ap];
 
     [Theory]
-    [InlineData(FormatTable.KeepsUnseenWrites, FormatTable.KeepsUnseenWrites, "2")]
-    [InlineData(FormatTable.KeepsUnseenWrites, Released, "2")]
-    [InlineData(Released, FormatTable.KeepsUnseenWrites, "2")]
+    [InlineData(9, 9, "2")]
+    [InlineData(9, Released, "2")]
+    [InlineData(Released, 9, "2")]
     [InlineData(Released, Released, null)]
     public void Drop_RemovesWhatItSaw_AndRegionsOfBothFormatsAgreeOnTheRest(int dropping, int writing, string? survivor)
     {
@@ -291,13 +291,13 @@ public sealed partial class UnseenWriteTests
     }
 
     [Fact]
-    public void Changes_NeedFormat9_AndThenIncludeEarlierDocumentsAndConflicts()
+    public void Changes_NeedTheRaise_AndThenIncludeEarlierDocumentsAndConflicts()
     {
         _eu = NewRegion("eu", Released);
         var id = Conflict(ConflictStrategy.Manual);
         Assert.Equal(ErrorCodes.ClusterUpgrading, Changes(null).Problem!.Kind.Code);
 
-        _eu.Apply(new FormatRaise(FormatTable.KeepsUnseenWrites));
+        _eu.Apply(new FormatRaise(FormatTable.Floor));
 
         Assert.Equal([("put", null), ("conflict", id)], Changes(null).Page!.Items.Select(item => (item.Kind, item.ConflictId)));
     }

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Access;
 
 /// <summary>What an entry of the access table is about.</summary>
@@ -66,7 +64,7 @@ public sealed record AccessPut(AccessKind Kind, string Name, IReadOnlyList<strin
 
         // These search the table for what they end.
         var searches = Kind is AccessKind.Role or AccessKind.Invitation or AccessKind.Passkey;
-        if (searches && footprint.State.Formats.Version >= FormatTable.EndsStaleAccess)
+        if (searches && footprint.State.Formats.Rules.EndsStaleAccess)
         {
             footprint.Work += footprint.State.Access.Size;
         }

@@ -1,10 +1,8 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Access;
 
 /// <summary>
 /// Keeps a name that is used again from inheriting access, and an old invitation from taking over its account. From
-/// <see cref="FormatTable.EndsStaleAccess"/> on, each command does this atomically. Earlier formats leave
+/// <see cref="Formats.LogRules.EndsStaleAccess"/> on, each command does this atomically. Earlier formats leave
 /// <see cref="Leftovers"/>, which the gateways delete, and finally the change of the format.
 /// </summary>
 public sealed partial class AccessTable
@@ -12,7 +10,7 @@ public sealed partial class AccessTable
     private static readonly AccessKind[] EndInvitations =
         [AccessKind.Invitation, AccessKind.Passkey, AccessKind.Password];
 
-    /// <summary>The commands that delete what a format before <see cref="FormatTable.EndsStaleAccess"/> left.</summary>
+    /// <summary>The commands that delete what a format before <see cref="Formats.LogRules.EndsStaleAccess"/> left.</summary>
     public List<Command> Leftovers(HlcTimestamp now)
     {
         var commands = new List<Command>();

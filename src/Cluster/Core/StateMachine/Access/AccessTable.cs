@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Access;
 
 /// <param name="Values">See <see cref="AccessKind"/>.</param>
@@ -68,7 +66,7 @@ public sealed partial class AccessTable : StateTable
             return new AccessResult.NoAccount();
         }
 
-        if (context.Format >= FormatTable.EndsStaleAccess)
+        if (context.Rules.EndsStaleAccess)
         {
             EndSupersededBy(put, context);
         }
@@ -92,7 +90,7 @@ public sealed partial class AccessTable : StateTable
         var former = Get(delete.Kind, delete.Name);
         if (former is not null)
         {
-            if (context.Format >= FormatTable.EndsStaleAccess)
+            if (context.Rules.EndsStaleAccess)
             {
                 EndReferencesTo(former, context);
             }

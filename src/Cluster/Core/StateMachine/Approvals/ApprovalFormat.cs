@@ -6,7 +6,7 @@ internal static class ApprovalFormat
     public const byte ApprovalTag = 103;
     public const byte ProposalTag = 105;
     public const byte LastIdTag = 106;
-    public const int ProposalsSince = 6;
+    private const int ProposalsSince = 6;
 
     private const int Since = 4;
 

@@ -96,7 +96,7 @@ public sealed partial class ApprovalTable : StateTable
             return new ApprovalResult.Waits(known.Id);
         }
 
-        var id = context.Format < ApprovalFormat.ProposalsSince ? context.Index : NextId(context);
+        var id = context.Rules.NumbersApprovals ? NextId(context) : context.Index;
         var approval = new Approval(
             id, open.Account, open.Subject, open.Content, open.Fingerprint, open.Voters, open.Quorum, [], context.Reason, context.Time,
             context.Lease.AddMs(open.TtlMs));

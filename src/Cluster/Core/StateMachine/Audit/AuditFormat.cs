@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Audit;
 
 /// <summary>The bytes of what is said about who acts. Never reuse a tag.</summary>
@@ -9,7 +7,7 @@ internal static class AuditFormat
         228,
         (ref reader) => new AuditReport(reader.List(ReadNote)),
         (writer, report) => writer.List(report.Notes, (to, note) => Write(to.VarInt(note.AtMs), note.Context).String(note.Result).OptionalString(note.Reason).VarInt(note.Count)),
-        since: FormatTable.SaysWhoActs);
+        since: 4);
 
     public static ByteWriter Write(ByteWriter writer, AuditContext context) =>
         writer.String(context.Account).String(context.Credential).String(context.Address).String(context.Trace).String(context.Level).String(context.Operation).String(context.Resource);

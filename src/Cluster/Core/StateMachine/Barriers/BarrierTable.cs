@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Barriers;
 
 /// <summary>
@@ -84,7 +82,7 @@ public sealed class BarrierTable : StateTable
             return new BarrierResult.PartiesDiffer(barrier.Parties);
         }
 
-        var limit = context.Format >= FormatTable.AdmitsManyWaiters ? MaxMembers : MaxMembersBeforeFormat7;
+        var limit = context.Rules.AdmitsManyWaiters ? MaxMembers : MaxMembersBeforeFormat7;
         if (there is null && barrier.Members.Count >= limit)
         {
             return new BarrierResult.Full(limit);

@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Locks;
 
 namespace Quorate.Core.StateMachine.Blobs;
@@ -16,7 +15,7 @@ internal static class BlobFormat
     public const byte ReplacedUploadTag = 167;
     public const byte ReplacedUploadOwnerTag = 169;
 
-    private const int ConditionsSince = FormatTable.KeepsUnseenWrites;
+    private const int ConditionsSince = 9;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
@@ -46,7 +45,7 @@ internal static class BlobFormat
         AddConditional(
             commands, 215, (ref reader) => new BlobDelete(reader.String()), (writer, delete) => writer.String(delete.Id));
         commands.Add(
-            252, ReadFenced, WriteFenced, when: commit => commit.Fences.Count > 0, since: FormatTable.FencesUploads);
+            252, ReadFenced, WriteFenced, when: commit => commit.Fences.Count > 0, since: 10);
         results
             .Add(200, (ref reader) => new BlobResult.Written(reader.VarInt(), reader.Bool()), (writer, written) => writer.VarInt(written.Index).Bool(written.Created))
             .Add(201, (ref reader) => new BlobResult.Deleted(reader.VarInt()), (writer, deleted) => writer.VarInt(deleted.Size))

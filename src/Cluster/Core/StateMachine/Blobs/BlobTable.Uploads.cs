@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Blobs;
 
@@ -46,7 +45,7 @@ public sealed partial class BlobTable
     /// <summary>The upload that has been idle longest, provided that it can be considered abandoned.</summary>
     private BlobUpload? FindAbandoned(in ApplyContext context)
     {
-        if (context.Format < FormatTable.FencesUploads)
+        if (!context.Rules.FencesUploads)
         {
             return null;
         }
@@ -57,17 +56,12 @@ public sealed partial class BlobTable
 
     private void RememberReplaced(BlobUpload upload, in ApplyContext context)
     {
-        if (context.Format >= FormatTable.NamesUploads)
+        if (context.Rules.NamesUploads || !context.Rules.KeepsUnseenWrites)
         {
             return;
         }
 
-        if (context.Format < FormatTable.KeepsUnseenWrites)
-        {
-            return;
-        }
-
-        var owner = context.Format >= FormatTable.FencesUploads ? upload.Owner : null;
+        var owner = context.Rules.FencesUploads ? upload.Owner : null;
         _replaced.Set(context.Index, upload with { MovedAt = context.Lease, Owner = owner, Headers = [] });
         if (_replaced.Count > BlobLimits.MaxUploads)
         {

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Replication;
 
 namespace Quorate.Core.StateMachine.Blobs;
@@ -139,7 +138,7 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
         {
             Forget(GetUpload(command.Id)!, context);
         }
-        else if (context.Format >= FormatTable.KeepsUnseenWrites && GetUpload(command.Id) is { } earlier)
+        else if (context.Rules.KeepsUnseenWrites && GetUpload(command.Id) is { } earlier)
         {
             // A blob of one chunk needs no upload of its own, but replaces the one in progress as a larger blob does.
             Forget(earlier, context);

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Cache;
 
 /// <summary>The bytes of everything about the cache: commands, results, snapshot records. Never reuse a tag.</summary>
@@ -38,7 +36,7 @@ internal static class CacheFormat
                 },
                 (writer, put) => writer.String(put.Key).OptionalInt64(put.TtlMs).Json(put.Value.Span).OptionalInt64(put.Expected).Int64(put.ExpiresAtMs!.Value),
                 when: put => put.ExpiresAtMs is not null,
-                since: FormatTable.KeepsExpiry);
+                since: 8);
         results
             .Add(
                 160,

@@ -20,7 +20,7 @@ public sealed record GenesisState(
         ClusterId.Length == 0 ? "clusterId"
         : CreatedAtMs is < 0 or > LatestMs ? "createdAt"
         : QuotaBytes is < Quotas.QuotaSet.MinVotedBytes or > Quotas.QuotaSet.MaxVotedBytes ? "quotaBytes"
-        : Format < FormatTable.HasMembers ? "format"
+        : !LogRules.Of(Format).HasMembers ? "format"
         : SlackMs is < 100 or > 30_000 ? "slackMs"
         : Stake?.IsValidFor(new Roster(Members)) == false ? "stake"
         : new ConsortiumFound(Members, Policies).InvalidField;
@@ -111,6 +111,9 @@ public sealed record MotionPropose(ReadOnlyMemory<byte> Change, long TtlMs) : Co
     public const long MaxTtlMs = 30 * Footprint.DayMs;
 
     public static MotionPropose Of(Command command, long ttlMs) => new(CommandCodec.Body(command), ttlMs);
+
+    /// <returns>Null if <see cref="Change"/> is not a command.</returns>
+    public Command? DecodeChange() => CommandCodec.TryDecodeBody(Change);
 
     internal override void Declare(Footprint footprint) =>
         footprint.Alone().Range(Change.Length, 1, MaxChangeBytes, "change").Range(TtlMs, MinTtlMs, MaxTtlMs, "ttlMs");

@@ -1,4 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Transactions;
 
@@ -9,7 +8,7 @@ internal static class ConsortiumFormat
 {
     public const byte SnapshotTag = 140;
 
-    private const int Since = FormatTable.HasMembers;
+    private const int Since = 7;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {

@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Access;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Sessions;
 
@@ -47,8 +46,8 @@ public sealed class ConsortiumTable : StateTable
 
     public bool IsFounded { get; private set; }
 
-    /// <summary>Whether this is a Byzantine cluster with the rules of <see cref="FormatTable.IsolatesMembers"/>.</summary>
-    public bool IsolatesMembers => IsFounded && _state.Formats.Version >= FormatTable.IsolatesMembers;
+    /// <summary>Whether this is a Byzantine cluster with the rules of <see cref="Formats.LogRules.IsolatesMembers"/>.</summary>
+    public bool IsolatesMembers => IsFounded && _state.Formats.Rules.IsolatesMembers;
 
     public Roster Roster { get; private set; } = Roster.Empty;
 

@@ -88,7 +88,7 @@ internal sealed class RetainedTransfers(ClusterState state) : IRetainedTransfers
             var largest = _byPayer.Values.MaxBy(own => own.Bytes)!;
             var oldest = largest.First.Value;
             EvictOldest(largest);
-            if (state.Formats.Version >= FormatTable.KeepsUsedIds)
+            if (state.Formats.Rules.KeepsUsedIds)
             {
                 state.Ledger.EvictedIds.Add(oldest.Payer, oldest.Transfer);
             }

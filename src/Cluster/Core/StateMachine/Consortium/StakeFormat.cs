@@ -1,11 +1,9 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Consortium;
 
 /// <summary>The binary encoding of the commands, results and state of proof of stake. Never reuse a tag.</summary>
 internal static class StakeFormat
 {
-    private const int Since = FormatTable.HasMembers;
+    private const int Since = 7;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {

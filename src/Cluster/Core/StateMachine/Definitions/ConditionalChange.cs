@@ -12,8 +12,8 @@ namespace Quorate.Core.StateMachine.Definitions;
 /// </param>
 public sealed record ConditionalChange(long Expected, Command Change) : Command
 {
-    public const int FirstFormat = 10;
-
+    private const int DefinitionsSince = 10;
+    private const int ObjectsSince = 12;
     private const byte CommandTag = 251;
     private const byte MergeTag = 253;
     private const byte ResultTag = 251;
@@ -25,8 +25,7 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
     /// </summary>
     public bool IsMerge { get; init; }
 
-    internal override int Since =>
-        IsMerge || ObjectRevision.Covers(Change) ? FormatTable.BindsConfirmations : FirstFormat;
+    internal override int Since => IsMerge || ObjectRevision.Covers(Change) ? ObjectsSince : DefinitionsSince;
 
     /// <summary>The command without its condition, for code that describes or classifies it.</summary>
     public static Command Unwrap(Command command)
@@ -60,7 +59,7 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
             return null;
         }
 
-        if (format >= FormatTable.BindsConfirmations && Expected == ContentRevision.Of(state, Change))
+        if (LogRules.Of(format).BindsConfirmations && Expected == ContentRevision.Of(state, Change))
         {
             return null;
         }
@@ -72,7 +71,7 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
     public bool IsSupported(ClusterState state)
     {
         var format = state.Formats.Version;
-        if (format >= FormatTable.BindsConfirmations)
+        if (LogRules.Of(format).BindsConfirmations)
         {
             return true;
         }
@@ -82,13 +81,13 @@ public sealed record ConditionalChange(long Expected, Command Change) : Command
 
     internal static void DeclareFormat(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
-        commands.Add(CommandTag, Read, Write, since: FirstFormat);
+        commands.Add(CommandTag, Read, Write, since: DefinitionsSince);
         commands.Add(
             MergeTag,
             (ref reader) => Read(ref reader) with { IsMerge = true },
             Write,
             when: conditional => conditional.IsMerge,
-            since: FormatTable.KeepsConcurrentEdits);
+            since: ObjectsSince);
         results.Add(
             ResultTag,
             (ref reader) => new RevisionDiffers(reader.VarInt()),

@@ -1,6 +1,5 @@
 using System.Numerics;
 using Quorate.Core.StateMachine.Documents.Versions;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Core.StateMachine.Documents;
@@ -15,7 +14,7 @@ public sealed partial class DocumentTable
     private readonly OwnDrops _ownDrops = new();
     private readonly HiddenWrites _hidden = new();
 
-    private static bool KeepsUnseen(in ApplyContext context) => context.Format >= FormatTable.KeepsUnseenWrites;
+    private static bool KeepsUnseen(in ApplyContext context) => context.Rules.KeepsUnseenWrites;
 
     /// <summary>
     /// A time less than half a millisecond after a drop. Versions keep their order, so that the last writer still wins: the offset

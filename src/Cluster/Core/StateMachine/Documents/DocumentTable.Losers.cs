@@ -26,7 +26,7 @@ public sealed partial class DocumentTable
     /// <summary>Takes effect once, when the cluster is a region and has log format 12.</summary>
     internal void BeginKeepingLosers(in ApplyContext context)
     {
-        if (context.Format < FormatTable.KeepsLosers || regions.Settings is null || regions.Conflicts.KeepsLosers)
+        if (!context.Rules.KeepsLosers || regions.Settings is null || regions.Conflicts.KeepsLosers)
         {
             return;
         }
@@ -79,7 +79,7 @@ public sealed partial class DocumentTable
 
     private void NoteCreation(ChangeEvent change, in ApplyContext context)
     {
-        if (context.Format >= FormatTable.KeepsLosers
+        if (context.Rules.KeepsLosers
             && change is { Kind: ChangeKind.CreateCollection, Strategy: ConflictStrategy.LastWriterWins }
             && !AreManifests(change.Collection))
         {

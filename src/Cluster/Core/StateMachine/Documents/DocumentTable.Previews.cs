@@ -11,7 +11,7 @@ public sealed partial class DocumentTable
     public OrderedDictionary<string, ReadOnlyMemory<byte>?> PreviewUndo(
         DocumentCollection collection, Conflict conflict, int format)
     {
-        var target = Undone(format >= FormatTable.KeepsUnseenWrites ? WithoutEarlierDocuments(conflict) : conflict);
+        var target = Undone(LogRules.Of(format).KeepsUnseenWrites ? WithoutEarlierDocuments(conflict) : conflict);
         if (target is not { } back)
         {
             // The fork restores each copy that the undo deletes.

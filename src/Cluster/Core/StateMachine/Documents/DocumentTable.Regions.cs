@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Documents.Versions;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Replication;
 
@@ -257,7 +256,7 @@ public sealed partial class DocumentTable
 
         var restyled = collection.Join(change.Strategy, change.StrategyAt);
         DropUpTo(collection, change.At, context);
-        if (restyled && context.Format >= FormatTable.RestylesAfterDrop && Get(change.Collection) is { } survivor)
+        if (restyled && context.Rules.RestylesAfterDrop && Get(change.Collection) is { } survivor)
         {
             Restyle(survivor, context);
         }

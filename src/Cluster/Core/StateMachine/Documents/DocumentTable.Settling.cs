@@ -33,7 +33,7 @@ public sealed partial class DocumentTable
         {
             ConflictChoice.Latest => versions.Latest,
             ConflictChoice.Region when resolve.Region is { } region =>
-                context.Format >= FormatTable.RenamesRestoredWriters ? conflict.VersionOf(region) : versions.From(region),
+                context.Rules.RenamesRestoredWriters ? conflict.VersionOf(region) : versions.From(region),
             _ => null,
         };
         if (resolve.Choice == ConflictChoice.Region && chosen is null)

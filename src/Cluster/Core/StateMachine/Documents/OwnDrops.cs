@@ -94,7 +94,7 @@ internal sealed class OwnDrops
         // A version may be ignored only together with every version that it replaces. One that is sent again may have been hidden
         // in its own region when that region dropped the collection.
         var withOwn = known.Clock.Next(version.Region, floor: version.Dot - 1);
-        var region = context.Format >= FormatTable.RenamesRestoredWriters ? WriterId.RegionOf(version.Region) : version.Region;
+        var region = context.Rules.RenamesRestoredWriters ? WriterId.RegionOf(version.Region) : version.Region;
         var wasDroppedByItsRegion = IsFirstDelivery(change) && change.At.Value <= drop.OtherDrops[region];
         if (wasDroppedByItsRegion && !known.HasSurvivor && IsCovered(version.Clock, withOwn))
         {

@@ -79,7 +79,7 @@ internal sealed class RegionRecovery(
     }
 
     private RegionSettings? SettingsIn(in ApplyContext context) =>
-        context.Format >= FormatTable.RenamesRestoredWriters ? regions.Settings : null;
+        context.Rules.RenamesRestoredWriters ? regions.Settings : null;
 
     private void RenameWriter(RegionSettings settings, in ApplyContext context)
     {

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Elections;
 
 /// <summary>Stands in a named election. Who stands already stays where they are, and their candidacy lasts anew.</summary>
@@ -23,7 +21,7 @@ public sealed record ElectionCampaign(string Name, string Candidate, ReadOnlyMem
 
     internal override long Growth(ClusterState state, in ApplyContext context) =>
         state.Elections.ValueOf(Name, Candidate) is not { } value ? StateSize.Of(Name) + Value.Length
-        : context.Format < FormatTable.BindsToNewestSession ? 0
+        : !context.Rules.BindsToNewestSession ? 0
         : Value.Length - value.Length;
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => state.Elections.AsOfNow(Name, Candidate, answer);

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Elections;
 
 /// <summary>
@@ -69,7 +67,7 @@ public sealed partial class ElectionTable : StateTable
     {
         var state = Get(campaign.Name) ?? ElectionState.New(campaign.Name);
         var since = state.Find(campaign.Candidate)?.Since;
-        var limit = context.Format >= FormatTable.AdmitsManyWaiters ? MaxCandidates : MaxCandidatesBeforeFormat7;
+        var limit = context.Rules.AdmitsManyWaiters ? MaxCandidates : MaxCandidatesBeforeFormat7;
         var candidate = new Candidate(
             campaign.Candidate, campaign.Value, since ?? context.Time, Due(campaign.TtlMs, context), campaign.TtlMs, campaign.Session);
         if (state.Leader is { } leader && leader.Candidate.Name == campaign.Candidate)
@@ -203,7 +201,7 @@ public sealed partial class ElectionTable : StateTable
 
     private ElectionState Elect(ElectionState state, Candidate candidate, in ApplyContext context)
     {
-        var newestLock = context.Format >= FormatTable.FencesTerms ? NewestLockToken(state.Name) : 0;
+        var newestLock = context.Rules.FencesTerms ? NewestLockToken(state.Name) : 0;
 
         // Two terms may begin in one entry, when a term and the next one's session end together: the token still grows.
         var token = Math.Max(context.Index, Math.Max(state.NewestToken, newestLock) + 1);

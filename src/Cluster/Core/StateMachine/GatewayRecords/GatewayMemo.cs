@@ -7,7 +7,7 @@ namespace Quorate.Core.StateMachine.GatewayRecords;
 /// <param name="Request">A digest of the request. It is the whole fingerprint of the command.</param>
 public sealed record GatewayMemo(ReadOnlyMemory<byte> Request, ReadOnlyMemory<byte> Value) : Command
 {
-    public const int FirstFormat = 8;
+    internal const int FirstFormat = 8;
 
     internal override bool HasLongAnswer => true;
 

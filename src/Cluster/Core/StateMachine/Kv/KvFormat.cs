@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Kv;
 
 /// <summary>The bytes of commands and results about keys. Never reuse a tag.</summary>
@@ -13,13 +11,13 @@ internal static class KvFormat
             .Add(12, (ref reader) => new KvRead(reader.String()), (writer, read) => writer.String(read.Key))
             .Add(233, (ref reader) => new KvPutInSession(ReadPut(ref reader), reader.VarInt()), (writer, put) => writer.Item(put.Put, Write)
                 .VarInt(put.Session), since: 2)
-            .Add(13, ReadPutUntil, WriteUntil, when: put => put.ExpiresAtMs is not null, since: FormatTable.KeepsExpiry)
+            .Add(13, ReadPutUntil, WriteUntil, when: put => put.ExpiresAtMs is not null, since: 8)
             .Add(
                 14,
                 (ref reader) => new KvPutInSession(ReadPutUntil(ref reader), reader.VarInt()),
                 (writer, put) => writer.Item(put.Put, WriteUntil).VarInt(put.Session),
                 when: put => put.Put.ExpiresAtMs is not null,
-                since: FormatTable.KeepsExpiry);
+                since: 8);
         results
             .Add(
                 10,

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Kv;
 
 /// <summary>
@@ -82,7 +80,7 @@ public sealed partial class KvTable
     {
         if (current.Revision != context.Index)
         {
-            bool? isPermanent = context.Format >= FormatTable.KeepsExpiry ? current.IsPermanent : null;
+            bool? isPermanent = context.Rules.KeepsExpiry ? current.IsPermanent : null;
             _revisions.Append(ref history, key, new KvPast(context.Index, KvChange.Put, current, isPermanent));
         }
     }

@@ -8,7 +8,7 @@ public sealed partial class LedgerTable
     /// <summary>A Byzantine cluster retains its transfers by payer, and marks them when it evicts them there.</summary>
     internal void MarkEvicted(Transfer transfer, int format)
     {
-        if (format >= FormatTable.KeepsUsedIds && Retained is null)
+        if (LogRules.Of(format).KeepsUsedIds && Retained is null)
         {
             EvictedIds.Add(EvictedTransferIds.Cluster, transfer);
         }

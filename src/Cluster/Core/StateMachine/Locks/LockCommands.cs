@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Locks;
 
 public enum LockMode : byte
@@ -118,7 +116,7 @@ public sealed record LockRelease(string Name, string Owner, long Token) : Comman
     internal override CommandResult Apply(ClusterState state, in ApplyContext context)
     {
         var result = state.Locks.Apply(this, context);
-        if (result is CommandResult.LockReleased { Remaining: 0 } && state.Formats.Version >= FormatTable.ForgetsReleased)
+        if (result is CommandResult.LockReleased { Remaining: 0 } && state.Formats.Rules.ForgetsReleased)
         {
             state.Grants.Release(this);
         }

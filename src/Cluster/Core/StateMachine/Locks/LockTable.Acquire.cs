@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Locks;
 
 /// <summary>Asking for locks: granted at once, queued, or refused. A request for one lock is a request for several, of which there is one.</summary>
@@ -165,7 +163,7 @@ public sealed partial class LockTable
 
     private CommandResult Enqueue(ILockRequest request, IReadOnlyList<LockPart> parts, Terms terms, bool together, in ApplyContext context)
     {
-        var limit = context.Format >= FormatTable.AdmitsManyWaiters ? MaxWaiters : MaxWaitersBeforeFormat7;
+        var limit = context.Rules.AdmitsManyWaiters ? MaxWaiters : MaxWaitersBeforeFormat7;
         foreach (var part in parts)
         {
             if (Get(part.Name)?.Waits.Count >= limit)

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Locks;
 
 /// <summary>Granting: to who asks, and to who waits once the way is free.</summary>
@@ -39,7 +37,7 @@ public sealed partial class LockTable
         var due = Due(terms.TtlMs, context);
         var expiresAt = hold.ExpiresAt is { } current && due is { } next ? (current > next ? current : next) : null as LeaseTime?;
         var again = hold with { Count = hold.Count + 1, ExpiresAt = expiresAt };
-        return context.Format >= FormatTable.BindsToNewestSession && terms.Session is not null && terms.Session != hold.Session
+        return context.Rules.BindsToNewestSession && terms.Session is not null && terms.Session != hold.Session
             ? again with { ExpiresAt = due, TtlMs = terms.TtlMs, Session = terms.Session }
             : again;
     }
@@ -51,7 +49,7 @@ public sealed partial class LockTable
 
     private LockHold NewHold(LockState state, LockHold? before, LockPart part, Terms terms, in ApplyContext context)
     {
-        var newestTerm = context.Format >= FormatTable.FencesTerms ? NewestTermToken(state.Name) : 0;
+        var newestTerm = context.Rules.FencesTerms ? NewestTermToken(state.Name) : 0;
 
         // Several grants may fall into one entry, as when an operator forces a lock that just expired: the token still grows.
         var token = part.Mode == LockMode.Shared && state.Holds.Count > 0 && state.NewestToken >= context.Index
@@ -111,7 +109,7 @@ public sealed partial class LockTable
     /// those may be waiting for other locks. Skipping them can change the order of grants within an entry, so older formats do not.
     /// </summary>
     private bool MayUnblock(string name, LockMode left, in ApplyContext context) =>
-        left != LockMode.Shared || context.Format < FormatTable.AdmitsManyWaiters || Get(name)?.Waits is [{ Mode: not LockMode.Shared }, ..];
+        left != LockMode.Shared || !context.Rules.AdmitsManyWaiters || Get(name)?.Waits is [{ Mode: not LockMode.Shared }, ..];
 
     /// <summary>What a waiting request is to get, when it can have it now; null when another of its locks is not free.</summary>
     private IReadOnlyList<LockPart>? PartsOf(LockWait wait, LockState state)

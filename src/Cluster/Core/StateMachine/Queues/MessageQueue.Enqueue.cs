@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Queues;
 
 /// <summary>How messages come in: deduplication and the limits.</summary>
@@ -70,7 +68,7 @@ public sealed partial class MessageQueue
     internal CommandResult.DeduplicationFull? RefuseDedupIds(IReadOnlyList<NewMessage> messages, in ApplyContext context)
     {
         if (_dedup.Count + messages.Count <= MaxDedupIds || Settings.DedupWindowMs == 0
-            || context.Format < FormatTable.KeepsUsedIds)
+            || !context.Rules.KeepsUsedIds)
         {
             return null;
         }
@@ -128,7 +126,7 @@ public sealed partial class MessageQueue
     /// <summary>The first new message that would not fit even into the empty queue.</summary>
     private QueueResult.Oversized? FindOversized(IReadOnlyList<NewMessage> messages, in ApplyContext context)
     {
-        if (context.Format < FormatTable.DropsInOrder || Settings.MaxBytes is not { } maxBytes)
+        if (!context.Rules.DropsInOrder || Settings.MaxBytes is not { } maxBytes)
         {
             return null;
         }
@@ -162,7 +160,7 @@ public sealed partial class MessageQueue
     /// <summary>Old ids go when new messages come: no clock entry is worth them.</summary>
     private void ForgetDedupIds(in ApplyContext context)
     {
-        var maxIds = context.Format < FormatTable.KeepsUsedIds ? MaxDedupIds : int.MaxValue;
+        var maxIds = !context.Rules.KeepsUsedIds ? MaxDedupIds : int.MaxValue;
         while (_dedupDue.TryTakeDue(_dedup.Count > maxIds ? Clocks.LeaseTime.Never : context.Over, out var id))
         {
             _dedup.Remove(id);

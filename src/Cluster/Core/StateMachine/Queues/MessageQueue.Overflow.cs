@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Queues;
 
 /// <summary>Which messages a queue with <see cref="QueueOverflow.DropOldest"/> drops.</summary>
@@ -22,7 +20,7 @@ public sealed partial class MessageQueue
             return;
         }
 
-        if (context.Format < FormatTable.DropsInOrder)
+        if (!context.Rules.DropsInOrder)
         {
             DropReadyFirst();
             return;
@@ -129,7 +127,7 @@ public sealed partial class MessageQueue
         }
     }
 
-    /// <summary>The order of the log formats before <see cref="FormatTable.DropsInOrder"/>.</summary>
+    /// <summary>The order of the log formats before <see cref="Formats.LogRules.DropsInOrder"/>.</summary>
     private void DropReadyFirst()
     {
         while (Length > 0 && !Fits(Length, Bytes))

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
-
 namespace Quorate.Core.StateMachine.Queues;
 
 /// <summary>The bytes of commands and results about queues, and of what they have in common with snapshots. Never reuse a tag.</summary>
@@ -149,7 +147,7 @@ internal static class QueueFormat
                 writer.VarInt(command.AsOf!.Value.LastId).Time(command.AsOf.Value.LastSince);
             },
             when: command => command.AsOf is not null,
-            since: FormatTable.BindsConfirmations);
+            since: 12);
     }
 
     private static QueuePurge ReadPurge(ref ByteReader reader) =>

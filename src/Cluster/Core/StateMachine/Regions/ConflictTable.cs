@@ -38,7 +38,7 @@ public sealed partial class ConflictTable
     internal ChangeHandler? OnChanged { get; set; }
 
     /// <summary>The cluster's log format.</summary>
-    internal Func<int> LogFormat { get; set; } = () => FormatTable.Newest;
+    internal Func<LogRules> CurrentRules { get; set; } = () => LogRules.Of(FormatTable.Newest);
 
     public Conflict? Get(string id) => _conflicts.TryGet(id, out var conflict) ? conflict : null;
 
@@ -133,7 +133,7 @@ public sealed partial class ConflictTable
 
     /// <summary>Two regions can reopen a conflict concurrently, and each then writes a version with the same value.</summary>
     private bool IsUnchanged(VersionSet versions, SettlementRecord reopening) =>
-        LogFormat() >= FormatTable.KeepsUnseenWrites ? versions.Versions.Any(reopening.Made) : versions.IsOnly(reopening.Result);
+        CurrentRules().KeepsUnseenWrites ? versions.Versions.Any(reopening.Made) : versions.IsOnly(reopening.Result);
 
     private void Put(Conflict conflict, in ApplyContext context)
     {

@@ -62,7 +62,7 @@ public sealed class DeletionGuardTable
 
         var key = HeldKey.Of(change);
         var added = 1;
-        if (_held.Count > 0 && FindEqual(key, context.Format) is { } equal)
+        if (_held.Count > 0 && FindEqual(key, context.Rules) is { } equal)
         {
             _held.Remove(equal);
             added = 0;
@@ -103,11 +103,11 @@ public sealed class DeletionGuardTable
     internal void Restore(ChangeEvent held) => _held.Set(HeldKey.Of(held), held);
 
     /// <summary>Deletions that survive a drop share its time. From log format 9 on, their revisions tell them apart.</summary>
-    private HeldKey? FindEqual(HeldKey key, int format)
+    private HeldKey? FindEqual(HeldKey key, LogRules rules)
     {
-        var from = format >= FormatTable.KeepsUnseenWrites ? key : key with { Rev = "" };
+        var from = rules.KeepsUnseenWrites ? key : key with { Rev = "" };
         var next = _held.From(from).Select(pair => pair.Key).FirstOrDefault();
-        var isEqual = format >= FormatTable.KeepsUnseenWrites ? next == key : next with { Rev = "" } == from;
+        var isEqual = rules.KeepsUnseenWrites ? next == key : next with { Rev = "" } == from;
         return isEqual ? next : null;
     }
 }

@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Documents.Versions;
-using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Core.StateMachine.Regions;
 
@@ -37,7 +36,7 @@ internal static class RegionFormat
                 156,
                 (ref reader) => new ConflictUndoAt(reader.String(), reader.String()),
                 (writer, undo) => writer.String(undo.Id).String(undo.Expected),
-                since: FormatTable.BindsConfirmations)
+                since: 12)
             .Add(153, (ref reader) => new DeletionGuardRelease(reader.String(), (int)reader.VarInt()), (writer, release) => writer.String(release.Collection).VarInt(release.Max))
             .Add(154, (ref reader) => new DeletionGuardRefuse(reader.String(), (int)reader.VarInt()), (writer, refuse) => writer.String(refuse.Collection).VarInt(refuse.Max));
         results

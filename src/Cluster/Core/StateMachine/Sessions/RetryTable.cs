@@ -143,7 +143,7 @@ public sealed class RetryTable : StateTable
     {
         while (_replies.Count > Capacity || Bytes > bytes)
         {
-            if (format < FormatTable.KeepsUsedIds)
+            if (!LogRules.Of(format).KeepsUsedIds)
             {
                 Drop(Oldest());
                 continue;

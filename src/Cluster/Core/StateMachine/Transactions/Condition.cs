@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Queues;
 
 namespace Quorate.Core.StateMachine.Transactions;
@@ -60,7 +59,7 @@ public sealed record KvCondition(string Key, KvField Field, Relation Relation, l
 /// <param name="Equal">Whether it must be this value or must be another.</param>
 public sealed record KvValueCondition(string Key, bool Equal, ReadOnlyMemory<byte> Value) : Condition
 {
-    internal override bool Holds(ClusterState state) => state.Kv.Get(Key) is { } item && Equal == (state.Formats.Version < FormatTable.ComparesJsonByValue
+    internal override bool Holds(ClusterState state) => state.Kv.Get(Key) is { } item && Equal == (!state.Formats.Rules.ComparesJsonByValue
         ? JsonTokens.Equal(item.Value.Span, Value.Span)
         : JsonValues.Equal(item.Value.Span, Value.Span));
 }

@@ -58,7 +58,7 @@ internal static class TransactionFormat
                 (ref reader) => ReadTransaction(ref reader, takesConditions: true),
                 Write,
                 when: transaction => transaction.ExpectsRevision,
-                since: Formats.FormatTable.KeepsConcurrentEdits);
+                since: 12);
         results
             .Add(BatchedTag, (ref reader) => new CommandResult.Batched(reader.List(ReadResult)), (writer, batched) => writer.List(batched.Results, results.Write))
             .Add(

@@ -48,7 +48,7 @@ public partial class ResolveDialog
             return;
         }
 
-        // Before log format 9, a deleted document has no revision. The gateway then asks to finalize the upgrade.
+        // A conflict of a dropped collection has no revision.
         await Client.UndoConflictAtAsync(Conflict.Id, Chosen.Rev ?? "0", reason);
         _status = ConflictStatuses.Undone;
     }

@@ -1,5 +1,4 @@
 using Quorate.Core.Raft;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Backups;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Hosting;
@@ -117,8 +116,8 @@ internal sealed class ClusterRules(ClusterClient cluster, ITopologySource source
         // In Byzantine mode, another member may take the backups, so the alert begins with this member's first one.
         var firstTerm = topology.Consortium is null ? cluster.Peek(state => state.Terms.All().FirstOrDefault()) : null;
 
-        // The servers of a log backend announce no shutdown. Neither do the nodes of releases before log format 9.
-        var areAnnounced = topology.Engine is null && cluster.Peek(state => state.Formats.Version) >= FormatTable.KeepsUnseenWrites;
+        // The servers of a log backend announce no shutdown.
+        var areAnnounced = topology.Engine is null;
         return new ClusterFacts(topology)
         {
             Restarting = _restarts.OfNodes(topology, areAnnounced, now),

@@ -13,9 +13,6 @@ internal static class ClusterProblems
         ErrorCodes.UnsafeChange, Status409Conflict, "The change would lose the quorum", ("change", typeof(MemberChange)));
     public static readonly ProblemKind TransferFailed = new(ErrorCodes.TransferFailed, Status409Conflict, "The leadership transfer failed");
 
-    /// <summary>A node restarts in about this time.</summary>
-    private const int UpgradingRetryMs = 5000;
-
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
         CommandResult.NodeAddressTaken taken => new(NodeAddressTaken, $"'{taken.Holder}' already has this address.") { Field = "address" },
@@ -25,13 +22,7 @@ internal static class ClusterProblems
                     + $"Delete data, or give every node more memory.")
             .With("quotaBytes", exceeded.Quota),
         RevisionDiffers differs => DefinitionWrites.Mismatch(differs.Current),
-        CommandResult.FormatTooNew tooNew => new(
-            ApiProblems.ClusterUpgrading,
-            $"This request requires log format {tooNew.Since}, but the cluster uses {tooNew.Version}. Nothing was changed. Finalize the upgrade: "
-                + $"run the new version on all nodes, with --format {tooNew.Since}.")
-        {
-            RetryAfterMs = UpgradingRetryMs,
-        },
+        CommandResult.FormatTooNew tooNew => ApiProblems.Upgrading(tooNew),
         _ => null,
     };
 

@@ -63,8 +63,7 @@ internal static class DefinitionWrites
             return await cluster.ExecuteAsync(conditional, headers, context);
         }
 
-        // Until an upgrade is finalized, the log cannot compare. Refusing the write would disable the console's
-        // dialogs.
+        // Log format 11 lacks this condition. Refusing the write would disable the console's dialogs.
         return differs ?? await cluster.ExecuteAsync(command, headers, context);
     }
 
@@ -113,7 +112,7 @@ internal static class DefinitionWrites
 
     private static long RevisionOf(ClusterState state, Command command) => ConditionalChange.RevisionOf(state, command);
 
-    private static bool ComparesMerges(ClusterState state) => state.Formats.Version >= FormatTable.KeepsConcurrentEdits;
+    private static bool ComparesMerges(ClusterState state) => state.Formats.Rules.KeepsConcurrentEdits;
 
     /// <summary>A gateway record can be compared in every log format.</summary>
     private static async Task<CommandResult> PutAsync(

@@ -45,7 +45,7 @@ public sealed record ClusterOptions(
     /// <summary>The replicated state that each embedded node can hold, <c>Cluster:QuotaBytes</c>; null: as its share of the memory allows.</summary>
     public long? QuotaBytes { get; init; }
 
-    /// <summary>The newest format that the log is raised to, <c>Cluster:Format</c>; null: the default of embedded nodes, or of engines.</summary>
+    /// <summary>The version at which the log format is held, <c>Cluster:Format</c>; null: it is not held.</summary>
     public int? Format { get; init; }
 
     /// <summary>A cluster was asked for in so many words: a directory that a single node began gets the nodes that it lacks.</summary>

@@ -99,9 +99,9 @@ internal static class GatewayProcess
             await Task.Delay(TimeSpan.FromMilliseconds(20));
         }
 
-        // A new cluster has log format 1, and rejects newer commands, until its first leader has received a report from every member.
+        // A new or upgraded cluster takes writes once its leader has heard from every member, and has raised the format.
         bool IsStarting() => token is { Value: null }
-            || regions.Any(region => region.Cluster.Leader is null || region.Cluster.Peek(state => state.Formats.Version == 1));
+            || regions.Any(region => region.Cluster.Leader is null || region.Cluster.IsBelowFloor);
     }
 
     /// <summary>The first request builds the router while the nodes elect a leader. A plain socket avoids loading the HTTP client.</summary>

@@ -39,7 +39,7 @@ internal static class RemoteLinks
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lifetime.ApplicationStarted.Register(started.SetResult);
         var settings = new LogLinkOptions(id.Value) { Start = started.Task };
-        var link = LogLink.Open(options.Log!, settings with { QuotaBytes = options.QuotaBytes ?? settings.QuotaBytes, Format = options.Format ?? settings.Format });
+        var link = LogLink.Open(options.Log!, settings with { QuotaBytes = options.QuotaBytes ?? settings.QuotaBytes, HeldFormat = options.Format });
         if (link.Prepared.GetAwaiter().GetResult() is [_, ..] problems)
         {
             link.Cluster.DisposeAsync().AsTask().GetAwaiter().GetResult();

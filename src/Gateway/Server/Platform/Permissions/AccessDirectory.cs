@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Gateway.Permissions;
 
@@ -36,9 +35,6 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Read and written with the mirror locked.</summary>
     private Recalled? _recalled;
 
-    /// <summary>See <see cref="AcceptLocally"/>.</summary>
-    private volatile AccessTable? _local;
-
     public AccessDirectory(
         ClusterClient cluster, TimeProvider time, EndedSessions? ended = null, GroupRoles? groups = null)
     {
@@ -65,14 +61,6 @@ internal sealed class AccessDirectory : IDisposable
     /// Goes by what was known before the start, for as long as <see cref="IsEmpty"/>. Anything in it may have been revoked since, so it lets callers see how the cluster is and no more.
     /// </summary>
     public void Recall(AccessTable table, DateTimeOffset asOf) => _cluster.Peek(_ => _recalled = IsEmpty ? new(table, asOf) : null);
-
-    /// <summary>Accepts these entries at this gateway, in addition to the cluster's, and in place of those of the previous call.</summary>
-    public void AcceptLocally(params AccessPut[] entries)
-    {
-        _local = entries.Length == 0 ? null : AccessTable.Of(entries.Select(put => new AccessEntry(put.Kind, put.Name, put.Values, default, null)));
-        Volatile.Write(ref _known, new());
-        Volatile.Write(ref _verified, new());
-    }
 
     /// <summary>The command that makes a token from <see cref="Issue(string, string, long?)"/> valid, without expiry; null if it is not a token.</summary>
     public static AccessPut? CommandFor(string token, string account, string purpose) =>
@@ -165,7 +153,7 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>The one invitation of an account that can be used. An older log format can store others too.</summary>
     public static AccessEntry? PendingInvitation(ClusterState state, string account) => state.Access
         .OwnedBy(account, AccessKind.Invitation)
-        .Where(invitation => state.Formats.Version >= FormatTable.EndsStaleAccess
+        .Where(invitation => state.Formats.Rules.EndsStaleAccess
             || !state.Access.IsSuperseded(invitation, state.Time))
         .MinBy(invitation => invitation.CreatedAt);
 
@@ -278,7 +266,7 @@ internal sealed class AccessDirectory : IDisposable
         var all = Volatile.Read(ref _known);
 
         // Only what exists is remembered: strangers may try any number of ids.
-        return all.TryGetValue((kind, name), out var known) ? known : Peek(Read) ?? (_local is { } local ? Peek(_ => Read(local)) : null);
+        return all.TryGetValue((kind, name), out var known) ? known : Peek(Read);
 
         Known? Read(AccessTable table) =>
             table.Get(kind, name) is { Values: [var account, var secret, ..] values } && table.Get(AccessKind.Account, account) is { } entry

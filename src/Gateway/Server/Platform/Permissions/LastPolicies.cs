@@ -23,7 +23,7 @@ internal sealed class LastPolicies(ClusterClient cluster)
     /// <returns>Null if the payloads are open. They are hidden while this gateway lacks the state.</returns>
     public string? Of(string system, string? otherwise)
     {
-        if (cluster.Peek(state => state.Formats.Version) <= 1 || Records.ReadCurrent(cluster) is not { } records)
+        if (Records.ReadCurrent(cluster) is not { } records)
         {
             return PayloadPolicies.None;
         }

@@ -1,4 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Api.Input;
 using Quorate.Gateway.Transactions;
 
@@ -84,7 +83,7 @@ internal record struct ExpiryMembers(string Path)
         }
 
         var atMs = UnixMsOf(ExpiresAt) ?? throw Invalid(AtField, "must be a time with an offset, such as 2030-01-31T12:00:00Z.");
-        var (format, hasState) = cluster.Peek(state => (state.Formats.Version, state.AppliedIndex.Value > 0));
+        var hasState = cluster.AppliedIndex.Value > 0;
         var ownMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var nowMs = hasState ? cluster.Calendar.At(cluster.Lease).UnixMs : ownMs;
         var latestMs = Math.Max(nowMs, ownMs) + SlackMs;
@@ -99,10 +98,8 @@ internal record struct ExpiryMembers(string Path)
             throw Contradiction();
         }
 
-        WarnIf(atMs <= nowMs && (format >= FormatTable.KeepsExpiry || ExpiresInMs is null or 0), response);
-
-        // Earlier formats have only TTLs. 'expiresInMs' is preferred there, because a retry must produce the same command.
-        return format >= FormatTable.KeepsExpiry ? (null, atMs) : (leftMs ?? Math.Max(1, atMs - nowMs), null);
+        WarnIf(atMs <= nowMs, response);
+        return (null, atMs);
     }
 
     /// <summary>Warns once for a request, however many of its puts expire.</summary>

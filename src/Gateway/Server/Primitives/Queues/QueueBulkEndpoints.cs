@@ -1,4 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Permissions;
 
@@ -63,7 +62,7 @@ internal static class QueueBulkEndpoints
             (TResult done, LeaseCalendar _) => view(done));
 
     /// <summary>
-    /// Until an upgrade is finalized, the log cannot carry a bound. The command then takes as many messages as precede
+    /// Log format 11 cannot carry a bound. The command then takes as many messages as precede
     /// the first one that was not counted. If there is none, the cluster rejects the bound.
     /// </summary>
     private static async Task<QueueBulkCommand> SupportedFormAsync(
@@ -79,7 +78,7 @@ internal static class QueueBulkEndpoints
             state =>
             {
                 var queue = state.Queues.Get(command.Name);
-                if (queue is null || state.Formats.Version >= FormatTable.BindsConfirmations)
+                if (queue is null || state.Formats.Rules.BindsConfirmations)
                 {
                     return command;
                 }

@@ -1,6 +1,5 @@
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Replication;
@@ -35,7 +34,7 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
             await owner.RequireUploadAsync(id, _cluster, cancel);
         }
 
-        if (options.Fence is { } fence && await KeepsFencesAsync(cancel))
+        if (options.Fence is { } fence)
         {
             request = request with { Terms = request.Terms.With(fence) };
         }
@@ -73,9 +72,6 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         }
     }
 
-    private Task<bool> KeepsFencesAsync(CancellationToken cancel) =>
-        _cluster.ReadAsync(state => state.Formats.Version >= FormatTable.FencesUploads, cancel);
-
     private async Task<CommandResult?> CheckAsync(string id, BlobTerms terms, Fence? own, CancellationToken cancel)
     {
         var fences = terms.Fences.ToList();
@@ -100,11 +96,6 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         if (terms.Conditions.Count == 0)
         {
             return null;
-        }
-
-        if (state.Formats.Version < FormatTable.KeepsUnseenWrites)
-        {
-            return new CommandResult.FormatTooNew(FormatTable.KeepsUnseenWrites, state.Formats.Version);
         }
 
         return state.Blobs.Check(id, terms.Conditions);

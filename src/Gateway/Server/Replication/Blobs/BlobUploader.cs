@@ -339,13 +339,6 @@ internal sealed class BlobUploader(
         {
             var start = new BlobUploadStart(id, request.Total, request.ContentType);
             var result = await cluster.ExecuteAsync(request.Owner is { } owner ? new BlobUploadStartOwned(start, owner) : start, request.Start, CancellationToken.None);
-            if (result is CommandResult.FormatTooNew)
-            {
-                // In an upgrade, until the last node has it, uploads are nobody's.
-                result = await cluster.ExecuteAsync(
-                    start, new WriteOptions(Fence: request.Start.Fence), CancellationToken.None);
-            }
-
             Number = result is BlobResult.UploadStarted started ? started.Number : throw new UploadRefusedException(result);
             await StoreTermsAsync();
         }
@@ -361,9 +354,7 @@ internal sealed class BlobUploader(
 
         var require = new BlobUploadRequire(id, Number!.Value, request.Terms.Lines);
         var result = await cluster.ExecuteAsync(require, WriteOptions.None, CancellationToken.None);
-
-        // Until the upgrade is finalized, uploads continue with the checksums of their last request.
-        if (result is not (BlobResult.UploadAt or CommandResult.FormatTooNew))
+        if (result is not BlobResult.UploadAt)
         {
             throw new UploadRefusedException(result);
         }

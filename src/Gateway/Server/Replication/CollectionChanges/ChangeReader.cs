@@ -88,9 +88,9 @@ internal sealed class ChangeReader(ClusterClient cluster, CollectionWatchers wat
 
     internal static Reading Read(ClusterState state, string name, ChangeCursor? since, int limit)
     {
-        if (state.Formats.Version < FormatTable.KeepsUnseenWrites)
+        // The raise builds the index of changes. Before it, a listing would be empty.
+        if (WriteFloor.Refusal(state) is { } tooNew)
         {
-            var tooNew = new CommandResult.FormatTooNew(FormatTable.KeepsUnseenWrites, state.Formats.Version);
             return new Reading(null, ClusterProblems.Of(tooNew, state.Calendar));
         }
 

@@ -83,7 +83,7 @@ internal static class CollectionEndpoints
             return command;
         }
 
-        var isSupported = await cluster.ReadAsync(state => state.Formats.Version >= FormatTable.KeepsLosers, cancel);
+        var isSupported = await cluster.ReadAsync(state => state.Formats.Rules.KeepsLosers, cancel);
         return isSupported ? command : command with { Losers = LoserPolicy.Default };
     }
 

@@ -15,7 +15,7 @@ internal static class DocumentViews
         collection.Name, ConflictStrategyNames.Of(collection.Strategy), collection.Count, collection.Bytes,
         Times.Of(collection.CreatedAt))
     {
-        DiscardsLosers = follower is null && state.Formats.Version >= FormatTable.KeepsLosers
+        DiscardsLosers = follower is null && state.Formats.Rules.KeepsLosers
             ? state.Documents.DiscardsLosers(collection)
             : null,
         Revision = DefinitionRevision.Of(collection),

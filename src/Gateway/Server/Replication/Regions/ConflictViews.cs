@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Documents;
 using Quorate.Node.Replication;
@@ -76,10 +75,10 @@ internal static class ConflictViews
         return [.. wanted.Select(conflict => (conflict, DetectedAt(state, conflict)))];
     }
 
-    /// <summary>Null if the collection is dropped, or if the log format does not let a resolution name a deletion.</summary>
+    /// <summary>Null if the collection is dropped.</summary>
     public static string? RevOf(ClusterState state, Conflict conflict)
     {
-        if (state.Formats.Version < FormatTable.KeepsUnseenWrites || state.Documents.Get(conflict.Collection) is not { } collection)
+        if (state.Documents.Get(conflict.Collection) is not { } collection)
         {
             return null;
         }

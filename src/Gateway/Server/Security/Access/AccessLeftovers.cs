@@ -1,11 +1,10 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Definitions;
-using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Gateway.Access;
 
 /// <summary>
-/// Until an upgrade is finalized, the state machine keeps deleted roles in accounts, and superseded invitations. They
+/// In log format 11, the state machine keeps deleted roles in accounts, and superseded invitations. They
 /// grant nothing, but creating that role or deleting the later invitation would revive them. The gateway therefore
 /// deletes them around each change of access. See <see cref="AccessTable.Leftovers"/>.
 /// </summary>
@@ -37,7 +36,7 @@ internal static class AccessLeftovers
     /// <returns>Null if none remain.</returns>
     private static async Task<CommandResult?> RemoveAsync(ClusterClient cluster, CancellationToken cancel)
     {
-        if (cluster.Peek(state => state.Formats.Version) >= FormatTable.EndsStaleAccess)
+        if (cluster.Peek(state => state.Formats.Rules.EndsStaleAccess))
         {
             return null;
         }
@@ -65,7 +64,7 @@ internal static class AccessLeftovers
     }
 
     private static List<Command> CommandsFor(ClusterState state) => state.Access.Leftovers(state.Time).ConvertAll(
-        command => DefinitionRevision.Covers(command) && state.Formats.Version >= ConditionalChange.FirstFormat
+        command => DefinitionRevision.Covers(command)
             ? new ConditionalChange(DefinitionRevision.Of(state, command), command)
             : command);
 }

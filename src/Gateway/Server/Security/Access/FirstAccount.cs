@@ -1,7 +1,6 @@
 using System.Text;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
@@ -14,8 +13,8 @@ namespace Quorate.Gateway.Access;
 /// It is made whenever the gateway finds none that is valid.
 /// </summary>
 /// <remarks>
-/// An upgraded cluster cannot store accounts before log format 3. Until the upgrade is finalized the token is <em>pending</em>: this gateway accepts it
-/// locally and keeps a copy in <c>admin-token.pending</c>, which distinguishes it from a revoked token after a restart. Then the cluster stores it.
+/// A data directory can have a <em>pending</em> token, from a cluster whose log format had no accounts. Its copy in
+/// <c>admin-token.pending</c> distinguishes it from a revoked token. The cluster stores it once the format is raised.
 /// </remarks>
 internal sealed partial class FirstAccount(AccessDirectory directory, ClusterClient cluster, IConfiguration configuration, OwnToken own, ILogger<FirstAccount> logger) : BackgroundService
 {
@@ -56,7 +55,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
             try
             {
                 own.Written = await ReadAsync(_file, stoppingToken);
-                var pending = await AwaitFormatAsync(stoppingToken);
+                var pending = await ReadPendingAsync(stoppingToken);
                 if (await FindAsync(own.Written, pending, stoppingToken) is { } token)
                 {
                     own.Value = token;
@@ -80,55 +79,21 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
     private static async Task<string?> ReadAsync(string file, CancellationToken cancel) =>
         File.Exists(file) ? (await File.ReadAllTextAsync(file, cancel)).Trim() : null;
 
-    /// <summary>Accepts a pending token for as long as the log format stays too old for accounts.</summary>
     /// <returns>The command that stores the pending token; null if there is none.</returns>
-    private async Task<AccessPut?> AwaitFormatAsync(CancellationToken cancel)
+    private async Task<AccessPut?> ReadPendingAsync(CancellationToken cancel)
     {
-        var pending = own.Written is { } written && written == await ReadAsync(PendingFile, cancel) ? AccessDirectory.CommandFor(written, Name, Purpose) : null;
-        if (pending is not null)
+        if (own.Written is not { } written || written != await ReadAsync(PendingFile, cancel))
         {
-            // Before any read of the cluster, so that the token also works without a quorum.
-            directory.AcceptLocally(Account, pending);
+            return null;
         }
 
-        if (cluster.Peek(state => state.Formats.Refuse(Account)) is null || !await cluster.ReadAsync(AwaitsOperator, cancel))
-        {
-            return pending;
-        }
-
-        if (pending is null)
-        {
-            (var token, pending) = directory.Issue(Name, Purpose, null);
-            Write(token, isPending: true);
-            directory.AcceptLocally(Account, pending);
-        }
-
-        own.Value = own.Written;
-        LocalOnly(logger, cluster.Peek(state => state.Formats.Version), _file, FormatTable.Newest);
-        while (cluster.Peek(state => state.Formats.Refuse(Account)) is not null)
-        {
-            await Task.Delay(Pause, cancel);
-        }
-
-        return pending;
+        return AccessDirectory.CommandFor(written, Name, Purpose);
     }
 
-    /// <summary>
-    /// Whether accounts need a format that only the operator can allow. A new cluster is in format 1 too, but only at the start of its first term.
-    /// </summary>
-    private bool AwaitsOperator(ClusterState state) =>
-        state.Formats.Refuse(Account) is { } refusal && (refusal.Version > 1 || state.Terms.Count > 1)
-        && GatewaySettings.Format.Find(configuration).GetValueOrDefault() < refusal.Since;
-
-    private void Write(string token, bool isPending)
+    private void Write(string token)
     {
         var (folder, line) = (Path.GetDirectoryName(_file)!, Encoding.ASCII.GetBytes(token + "\n"));
         DurableFile.CreateDirectory(folder);
-        if (isPending)
-        {
-            DurableFile.Replace(PendingFile, line);
-        }
-
         DurableFile.Replace(_file, line);
         DurableFile.Replace(Path.Combine(folder, "curlrc"), Encoding.ASCII.GetBytes($"header = \"Authorization: Bearer {token}\"\n"));
         own.Written = token;
@@ -167,9 +132,8 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
             return null;
         }
 
-        Write(token, isPending: false);
+        Write(token);
         Disk.Delete(PendingFile);
-        directory.AcceptLocally();
         foreach (var id in former.Where(id => id != command.Name))
         {
             await cluster.ExecuteAsync(new AccessDelete(AccessKind.Token, id), Recorded("revokeToken"), cancel);
@@ -182,10 +146,6 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
 
     private WriteOptions Recorded(string operation) => new(
         Reason: Purpose, Audit: new AuditContext(Name, "gateway", "", "", AccessLevels.Write, operation, AuditContexts.ResourceOf(Routes.Account(Name))));
-
-    [LoggerMessage(3291, LogLevel.Warning, "The log has format {Format}, which cannot store accounts or the audit log. "
-        + "The token in {File} works at this gateway only, until you finalize the upgrade with --format {Newest}.")]
-    private static partial void LocalOnly(ILogger logger, int format, string file, int newest);
 
     [LoggerMessage(3243, LogLevel.Error, "The administrator's token cannot be written to {File}: {Problem} Fix the cause and restart the gateway.")]
     private static partial void NotWritten(ILogger logger, string file, string problem);

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Node.Storage;
@@ -138,7 +137,7 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
         try
         {
             // With a key: one whose answer was lost is not told twice.
-            if (_report is { } report && cluster.Peek(state => state.Formats.Version) >= FormatTable.SaysWhoActs && await cluster.ExecuteAsync(new AuditReport(report.Notes), new WriteOptions(IdempotencyKey: report.Key), _stopping)
+            if (_report is { } report && await cluster.ExecuteAsync(new AuditReport(report.Notes), new WriteOptions(IdempotencyKey: report.Key), _stopping)
                 is CommandResult.Done or CommandResult.ResultUnavailable)
             {
                 _report = null;

@@ -1,4 +1,3 @@
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Queues;
 
 namespace Quorate.Core.StateMachine.Consortium.ClusterLinks;
@@ -8,7 +7,7 @@ internal static class ClusterLinkFormat
 {
     public const byte SnapshotTag = 150;
 
-    private const int Since = FormatTable.HasMembers;
+    private const int Since = 7;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {

@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Documents.Versions;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Replication;
 
@@ -83,7 +82,7 @@ public sealed class ChangeIndex
     /// </summary>
     internal void Created(string collection, in ApplyContext context)
     {
-        if (context.Format >= FormatTable.KeepsUnseenWrites)
+        if (context.Rules.KeepsUnseenWrites)
         {
             _horizons.Set(collection, new Horizon(collection, new ChangePosition(_sync.Last, 0)));
         }
@@ -111,7 +110,7 @@ public sealed class ChangeIndex
     /// <summary>Call it after the deletion is in the change log.</summary>
     internal void Deleted(string collection, string key, string rev, in ApplyContext context)
     {
-        if (context.Format >= FormatTable.KeepsUnseenWrites)
+        if (context.Rules.KeepsUnseenWrites)
         {
             var position = new ChangePosition(_sync.Last, 0);
             Add(new ChangeMark(collection, key, position, context.Time, rev, Conflict: null, IsCurrent: false));
@@ -120,7 +119,7 @@ public sealed class ChangeIndex
 
     internal void Changed(Conflict conflict, bool isLogged, in ApplyContext context)
     {
-        if (context.Format < FormatTable.KeepsUnseenWrites || conflict.Collection == SyncEntry.BlobCollection)
+        if (!context.Rules.KeepsUnseenWrites || conflict.Collection == SyncEntry.BlobCollection)
         {
             return;
         }

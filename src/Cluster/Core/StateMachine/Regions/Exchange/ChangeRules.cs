@@ -10,7 +10,7 @@ internal static class ChangeRules
     public static Refusal? Refuse(ChangeEvent change, RegionSettings settings, in ApplyContext context)
     {
         var now = context.Time;
-        Func<string, string> regionOf = context.Format >= FormatTable.RenamesRestoredWriters ? WriterId.RegionOf : name => name;
+        Func<string, string> regionOf = context.Rules.RenamesRestoredWriters ? WriterId.RegionOf : name => name;
         var isStrange = change.Version is { } own && NamesStranger(own, settings, regionOf);
         if (isStrange || change.Settlement?.Versions.Any(version => NamesStranger(version, settings, regionOf)) == true)
         {

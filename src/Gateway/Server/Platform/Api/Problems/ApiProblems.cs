@@ -54,6 +54,9 @@ internal static class ApiProblems
 
     private const int OverloadedRetryMs = 250;
 
+    /// <summary>A node restarts in about this time.</summary>
+    private const int UpgradingRetryMs = 5000;
+
     /// <summary>So much waits or is under way that no more is taken.</summary>
     public static ProblemResult Overload(string detail) => new(Overloaded, detail) { RetryAfterMs = OverloadedRetryMs };
 
@@ -65,9 +68,18 @@ internal static class ApiProblems
         Field = Headers.IdempotencyKey,
     };
 
+    public static ProblemResult Upgrading(CommandResult.FormatTooNew refusal) => new(
+        ClusterUpgrading,
+        $"This request requires log format {refusal.Since}, but the cluster uses {refusal.Version}. Nothing was changed. "
+            + $"The problem '{ProblemKinds.FormatOld}' in GET {Routes.Problems} names what blocks the upgrade.")
+    {
+        RetryAfterMs = UpgradingRetryMs,
+    };
+
     /// <summary>An exception on its way out; null when it is unexpected, which is answered as <see cref="Unexpected"/> and logged.</summary>
     public static ProblemResult? Of(Exception error) => error switch
     {
+        NoQuorumException { Upgrade: { } upgrade } => Upgrading(upgrade),
         NoQuorumException lost => new(NoQuorum, lost.Detail ?? lost.Message) { RetryAfterMs = NoQuorumRetryMs },
         OverloadedException => Overload(error.Message),
         DiskFullException => new(DiskFull, error.Message),

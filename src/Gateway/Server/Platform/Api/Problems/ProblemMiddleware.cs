@@ -56,7 +56,8 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
     private ProblemResult ProblemOf(Exception error, HttpContext context)
     {
         // A cluster on a log backend has no members to wait for.
-        if (error is NoQuorumException blocked && context.RequestServices?.GetService<ClusterClient>() is { } cluster
+        if (error is NoQuorumException { Upgrade: null } blocked
+            && context.RequestServices?.GetService<ClusterClient>() is { } cluster
             && LogLink.Of(cluster) is { HasMembers: false } log)
         {
             var outcome = blocked.MayHaveHappened ? "The write may still be applied, so retry it with the same Idempotency-Key." : "Nothing was changed.";

@@ -85,9 +85,9 @@ internal static class GatewaySettings
         "Cluster:LeaseReads", false, "Embedded nodes serve reads from the leader's lease, as with [`--lease-reads`](node-options.md).");
 
     public static readonly NumberSetting Format = new(
-        "Cluster:Format", Count, null, 1, int.MaxValue,
-        "Finalizes an [upgrade](../operations/upgrade.md): the newest log format that the cluster may use. Raising the format cannot be undone.")
-    { Option = "--format", DefaultNote = "The format of the stored data; the newest on a log backend" };
+        "Cluster:Format", Count, null, Core.StateMachine.Formats.FormatTable.Floor, int.MaxValue,
+        "Holds the log format at this version, so that a [downgrade](../operations/upgrade.md#hold-the-format) stays possible.")
+    { Option = "--format", DefaultNote = "None: the format is raised automatically" };
 
     public static readonly NumberSetting QuotaBytes = new(
         "Cluster:QuotaBytes", Bytes, null, MiB, long.MaxValue, "[State quota](../operations/sizing.md#the-state-quota) of each embedded node.")

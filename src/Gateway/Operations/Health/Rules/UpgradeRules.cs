@@ -1,0 +1,37 @@
+using Quorate.Core.StateMachine.Formats;
+using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Health;
+
+/// <param name="Format">The log format of the cluster.</param>
+/// <param name="Obstacles">See <see cref="UpgradeObstacles"/>.</param>
+internal sealed record UpgradeFacts(int Format, IReadOnlyList<string> Obstacles) : AreaFacts;
+
+/// <summary>An upgrade that cannot finish by itself.</summary>
+internal sealed class UpgradeRules(Region region) : IRuleArea
+{
+    public AreaFacts? Read(DateTimeOffset now)
+    {
+        if (UpgradeObstacles.Of(region.Cluster, region.Options.Format) is not { } obstacles)
+        {
+            return null;
+        }
+
+        return new UpgradeFacts(region.Cluster.Peek(state => state.Formats.Version), obstacles);
+    }
+
+    [Finds(ProblemKinds.FormatOld)]
+    public static IEnumerable<Finding> OldFormat(UpgradeFacts facts)
+    {
+        if (facts.Obstacles.Count == 0)
+        {
+            return [];
+        }
+
+        var obstacles = string.Join(' ', facts.Obstacles);
+        var effect = facts.Format < FormatTable.Floor ? ", so writes are rejected" : "";
+        var message = $"The log format is {facts.Format} and cannot be raised to {FormatTable.Newest}{effect}. {obstacles}";
+        return [new Finding(ProblemTarget.WholeCluster, message, facts.Format, Detail: obstacles)];
+    }
+}
