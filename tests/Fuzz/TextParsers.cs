@@ -38,7 +38,7 @@ internal static class TextParsers
 
     private static void ReadAlert(string text)
     {
-        RuleBook.Of("rule", new PutAlertRuleRequest("warning", "advice", Expression: text));
+        RuleBook.Of("rule", new WrittenRule("warning", "advice", Expression: text));
         if (Threshold.Parse(text)?.Series is { } series && SeriesSelector.Parse(series.Text)?.Text != series.Text)
         {
             throw new InvalidOperationException("A selector does not parse back from its own text.");

@@ -28,7 +28,7 @@ public sealed class RuleTests(ClusterFixture shared)
     [Fact]
     public async Task StoredRule_WithAnUnknownLabel_LoadsAsInvalid_AndCanBeDisabled()
     {
-        var stored = new PutAlertRuleRequest("warning", "None.", Expression: """quorate_queue_messages{name="x"} > 0""");
+        var stored = new WrittenRule("warning", "None.", Expression: """quorate_queue_messages{name="x"} > 0""");
         await RuleBook.Written.TryPutAsync(shared.Cluster, "released", stored, expected: -1, default);
 
         Assert.Contains("\"status\":\"invalid\"", (await AwaitAsync(shared, Routes.AlertRules, "released")).Text);

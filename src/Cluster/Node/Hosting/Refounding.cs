@@ -31,10 +31,12 @@ internal static class Refounding
         state.PassOver((Math.Max(nowMs - state.Time.UnixMs, 0) * EntriesPerMs) + LeastSkipped);
 
         // A region needs its new writer id before its first write, which can precede the leader's raise of the format.
-        const int Needed = FormatTable.RenamesRestoredWriters;
-        if (state.Regions.Settings is not null && state.Formats.Version < Needed && (heldFormat ?? Needed) >= Needed)
+        var allowed = Math.Min(heldFormat ?? FormatTable.Newest, FormatTable.Newest);
+        if (state.Regions.Settings is not null
+            && !state.Formats.Rules.RenamesRestoredWriters
+            && LogRules.Of(allowed).RenamesRestoredWriters)
         {
-            Apply(state, new FormatRaise(Needed));
+            Apply(state, new FormatRaise(allowed));
         }
 
         Apply(state, new ClusterRefound(cluster, [.. former.All().Select(member => member.Name.Value).Distinct()]));

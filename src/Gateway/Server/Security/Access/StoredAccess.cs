@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Definitions;
+using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Access;
 
