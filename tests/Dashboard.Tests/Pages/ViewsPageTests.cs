@@ -48,6 +48,23 @@ public class ViewsPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Channel_ThatIsReplaced_KeepsItsKind()
+    {
+        var stored = new AlertChannelView("team", AlertChannelKinds.Webhook, "example.org", "info") { IsStored = true };
+        Gateway.List(Routes.AlertChannels, () => (AlertChannelView[])[stored]);
+        Gateway.List(Routes.SavedViews, Array.Empty<SavedView>);
+        var page = Open<AddChannelDialog>("/alerts?view=channels");
+
+        Press(page, "channel-add");
+        Type(page, "channel-name", "team");
+        Type(page, "channel-address", "https://pager.example.org/hooks/new");
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains(
+            Gateway.Requests, request => request.Body?.Contains("\"kind\":\"webhook\"") == true));
+    }
+
+    [Fact]
     public void PagerDutyChannel_IsSavedWithItsRoutingKey_WhichTheCommandOmits()
     {
         const string Key = "0123456789abcdef0123456789abcdef";
