@@ -150,6 +150,18 @@ public sealed class TrailTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task StaleEdit_OfAGatewayRecord_IsRecordedAsAMismatch()
+    {
+        await gateways.Admin.PutSavedViewAsync("edited", new(Prefixes: ["a/"]));
+
+        await Api.PutAsync(Routes.SavedView("edited"), """{"prefixes":["b/"]}""", ("If-Match", "1"));
+
+        await Eventually.HoldsAsync(async () =>
+            (await gateways.Admin.ListAuditAsync(operation: "putSavedView", result: ErrorCodes.RevisionMismatch))
+            .Items.Count == 1);
+    }
+
+    [Fact]
     public async Task Requests_ThatWaitedOrChangedNothing_AreNotRecordedAsDone()
     {
         await gateways.Admin.AcquireLockAsync("contended", new AcquireLockRequest("first", TtlMs: 300_000));

@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Documents;
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
 
@@ -14,6 +15,7 @@ internal static class AuditResults
         {
             CommandResult.TransactionDone { Succeeded: false } => "compare_failed",
             CommandResult.Batched batched when results.HasRefusal(batched.Results, calendar) => "batch_with_refusals",
+            GatewayRecordRefused { IsFull: false } => ErrorCodes.RevisionMismatch,
 
             // A primitive can have its own word for a wait.
             IQueuedResult when results.WordOf(result, calendar) == AuditReporter.Done => OperationWords.Waited,
