@@ -119,6 +119,28 @@ public class SystemKeyPagesTests : ConsoleContext
     }
 
     [Fact]
+    public async Task PickedRow_ThatIsGone_IsNoLongerPicked()
+    {
+        var route = Routes.OfSystem("shop", "streams", "mails");
+        List<SystemPendingEntry> pending = [new("1-0", "a", Now, 1), new("2-0", "a", Now, 3)];
+        Gateway.Answer("GET", route, new SystemStreamView("mails", 4, "1-0", "4-0", 1, [new("g", 1, 2, "2-0", null)]));
+        Gateway.List($"{route}/groups/g/consumers", Array.Empty<SystemConsumer>);
+        Gateway.List($"{route}/groups/g/pending", () => pending);
+        Gateway.Rows<SystemQueue>(() => []);
+        Gateway.Rows<SystemLag>(() => []);
+        Attach("redis");
+        var page = Open<StreamPage>("/systems/stream?system=shop&stream=mails");
+        Act(page, "pick", box => box.Change(true), box => box.GetAttribute("data-key") == "1-0");
+        Act(page, "pick", box => box.Change(true), box => box.GetAttribute("data-key") == "2-0");
+
+        pending.RemoveAt(0);
+        var table = page.FindComponent<DataTable<SystemPendingEntry>>();
+        await table.InvokeAsync(table.Instance.ReloadAsync);
+
+        Eventually(page, () => Assert.Contains("1 row selected", Find(page, "picked").TextContent));
+    }
+
+    [Fact]
     public void Stream_ShowsItsStoppedGroup_ItsAlert_ItsChartsAndAges()
     {
         var id = $"{Now.AddMinutes(-3).ToUnixTimeMilliseconds()}-0";

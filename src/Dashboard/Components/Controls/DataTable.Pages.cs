@@ -24,6 +24,7 @@ public partial class DataTable<TRow>
 
     private async Task ReadPageAsync(string? cursor, bool isBackground = false)
     {
+        var isReread = cursor is null && _pagesOf.Equals((Of, true));
         var of = _pagesOf = (Of, true);
         (_version, _readAt) = (Version, ticker.Now);
         if (cursor is not null && _pages == 1)
@@ -54,6 +55,11 @@ public partial class DataTable<TRow>
                 else if (_pagesOf.Equals(of))
                 {
                     _withheld = null;
+                    if (isReread && page.NextCursor is null && missing is null && !_editors.Any)
+                    {
+                        UnpickRemoved(page.Items);
+                    }
+
                     Hold(cursor is null ? page.Items : [.. _held.Select(row => row.Value), .. page.Items]);
                     (_next, _loaded, _pages) = (page.NextCursor, true, cursor is null ? 1 : _pages + 1);
                 }
@@ -63,6 +69,15 @@ public partial class DataTable<TRow>
         {
             _failure = failure ?? missing;
             StateHasChanged();
+        }
+    }
+
+    /// <summary>A row that was picked in another search stays picked.</summary>
+    private void UnpickRemoved(IReadOnlyList<TRow> allRows)
+    {
+        foreach (var key in _byKey.Keys.Except(allRows.Select(KeyOf)))
+        {
+            _picked.Remove(key);
         }
     }
 
