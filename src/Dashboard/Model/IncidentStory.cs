@@ -60,7 +60,8 @@ internal static class IncidentStory
         var item = entry.Event;
         var alert = details.EndedBy(entry) ?? details.Alerts.FirstOrDefault(
             each => each.Problem.Since == item.At && each.Problem.Kind == item.Who && each.Problem.Subject == item.Subject);
-        if (item.Code is not ("alert.fired" or "alert.resolved") || alert?.Peak is not { } peak)
+        var isEnd = item.Code is "alert.resolved" or "alert.ended";
+        if (!(isEnd || item.Code == "alert.fired") || alert?.Peak is not { } peak)
         {
             return [entry];
         }
@@ -69,7 +70,7 @@ internal static class IncidentStory
         var name = text.ShortTitle(alert.Problem with { Region = null }, isResolved: true)
             ?? $"{rule.Replace('_', ' ')} {alert.Problem.Target.Name ?? alert.Problem.Subject}".Trim();
         var measured = text.Of(AlertOutcome.AtPeak(alert));
-        if (item.Code == "alert.resolved")
+        if (isEnd)
         {
             return [Worded("ended", item.At, text["Story.Ended", name])];
         }

@@ -50,6 +50,19 @@ public sealed class AlertTimeTests : RoundTestBase
     }
 
     [Fact]
+    public async Task Alert_WhoseRuleIsDisabled_IsNotCalledResolved()
+    {
+        await PutRuleAsync(QueueUnattended, """{"forMs":0}""");
+        Begin(QueueUnattended, "mail");
+        await Round.RunAsync(20);
+
+        await PutRuleAsync(QueueUnattended, """{"enabled":false}""");
+        await Round.RunAsync(10);
+
+        Assert.StartsWith("Ended: Queue 'mail' had", EntriesOf(QueueUnattended)[^1].Message);
+    }
+
+    [Fact]
     public async Task Entries_WithFiguresFromAnotherMoment_SayWhenThoseWereMeasured()
     {
         await PutRuleAsync(QueueUnattended, """{"forMs":30000}""");

@@ -31,7 +31,8 @@ internal static class AlertEntries
     public static EventView OfEnd(AlertView alert, DateTimeOffset end)
     {
         var problem = AlertOutcome.Of(alert).Problem;
-        return CodedMessage.Of("alert.resolved", problem).Measured(alert.Peak?.At ?? end, end)
+        var code = alert.Ending.LeavesCondition() ? "alert.ended" : "alert.resolved";
+        return CodedMessage.Of(code, problem).Measured(alert.Peak?.At ?? end, end)
             .ToEvent(end, Resolved, ProblemSeverities.Info, problem.Subject, problem.Kind);
     }
 

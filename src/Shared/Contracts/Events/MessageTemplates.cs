@@ -9,6 +9,7 @@ internal static class MessageTemplates
         ["reason"] = "Reason: {reason}",
         ["measuredAt"] = "Measured at {measuredAt}.",
         ["measuredWhen"] = "Measured when {measuredWhen:w}.",
+        ["alert.ended"] = "Ended: {problem}",
         ["alert.fired"] = "{problem}",
         ["alert.renewed"] = "A further fault began in '{subject}'.",
         ["alert.resolved"] = "Resolved: {problem}",
