@@ -162,6 +162,8 @@ class CollectionView(TypedDict):
     createdAt: str | None
     #: Whether this is a read-only system collection.
     readOnly: bool
+    #: Whether conflicts end without a resolution, so that losing versions are evicted. Null for system collections, on a read replica, and before log format 12.
+    discardsLosers: NotRequired[bool | None]
     #: The value for `If-Match` in a change or a deletion. It does not cover the documents.
     revision: NotRequired[int | None]
     #: The value for `If-Match` in a deletion that must fail if a document has changed since.
@@ -259,9 +261,9 @@ class ConflictView(TypedDict):
     current: DocumentView | None
     #: Whether there is a resolution to undo and the document has not been written since.
     canUndo: bool
-    #: The `rev` for a resolution. It changes with the document, and when a version joins. Null before log format 9.
+    #: The `rev` for a resolution. It changes with the document, and when a version joins. Null if the collection is dropped.
     rev: str | None
-    #: Whether the document was written or deleted after the conflict ended. A resolution replaces that write.
+    #: Whether the document was written or deleted after these versions. A resolution replaces that write, unless it resolves an open conflict with a `strategy`.
     writtenSince: bool
     #: What an undo would write now. Null in lists, and if there is nothing to undo.
     undoWrites: list[ConflictWrite] | None
@@ -533,7 +535,7 @@ class KvWatchChange(TypedDict):
 
 
 class KvWatchPayload(TypedDict):
-    #: The first 1,000 existing keys (snapshot only).
+    #: The existing keys (snapshot only). The gateway sends the first 1,000, and the client libraries add the others.
     items: list[KeyView]
     #: The number of keys with the prefix (snapshot only). If it exceeds the length of `items`, list the remaining keys separately.
     total: int
@@ -667,7 +669,7 @@ class PageOfBlobView(TypedDict):
     total: int | None
     #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
     missing: NotRequired[list[MissingRegion] | None]
-    #: In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
+    #: In the audit log and in lists from the archive: periods with corrupt or evicted records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
     gaps: NotRequired[list[TimeGap] | None]
 
 
@@ -680,7 +682,7 @@ class PageOfCollectionView(TypedDict):
     total: int | None
     #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
     missing: NotRequired[list[MissingRegion] | None]
-    #: In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
+    #: In the audit log and in lists from the archive: periods with corrupt or evicted records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
     gaps: NotRequired[list[TimeGap] | None]
 
 
@@ -693,7 +695,7 @@ class PageOfConflictView(TypedDict):
     total: int | None
     #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
     missing: NotRequired[list[MissingRegion] | None]
-    #: In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
+    #: In the audit log and in lists from the archive: periods with corrupt or evicted records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
     gaps: NotRequired[list[TimeGap] | None]
 
 
@@ -706,7 +708,7 @@ class PageOfDocumentView(TypedDict):
     total: int | None
     #: In a list across all regions: the regions that did not respond, whose items are missing. Absent if all responded.
     missing: NotRequired[list[MissingRegion] | None]
-    #: In the audit log and in lists from the archive: periods with corrupt records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
+    #: In the audit log and in lists from the archive: periods with corrupt or evicted records, which are missing whatever the other filters. They can reach beyond this page. Absent if none was found.
     gaps: NotRequired[list[TimeGap] | None]
 
 
@@ -722,7 +724,7 @@ class Problem(TypedDict):
     status: int
     #: The cause, the affected object, and how to fix the error.
     detail: str
-    code: Literal["no_quorum", "cluster_upgrading", "overloaded", "disk_full", "quota_exceeded", "invalid_argument", "malformed_body", "unauthorized", "forbidden", "account_not_found", "approval_not_found", "foreign_host", "foreign_origin", "body_timeout", "payload_too_large", "not_found", "key_not_found", "cache_miss", "lock_not_found", "queue_not_found", "election_not_found", "candidate_not_found", "limit_not_found", "rate_limited", "session_not_found", "node_not_found", "collection_not_found", "document_not_found", "blob_not_found", "blob_not_here_yet", "upload_not_found", "upload_mismatch", "upload_replaced", "blob_changed", "position_expired", "wrong_checksum", "range_not_satisfiable", "follower_not_found", "region_not_found", "region_unavailable", "conflict_not_found", "brake_not_found", "conflict_open", "nothing_to_undo", "outbox_full", "collection_exists", "rev_conflict", "limit_reached", "snapshot_required", "read_only", "revision_mismatch", "value_mismatch", "out_of_bounds", "lock_held", "deadlock", "stale_token", "queue_full", "stale_receipt", "permits_mismatch", "already_waiting", "barrier_not_found", "barrier_incomplete", "barrier_broken", "parties_mismatch", "sequence_too_old", "idempotency_key_reused", "node_exists", "gateway_running", "node_address_taken", "unsafe_change", "transfer_failed", "method_not_allowed", "unsupported_media_type", "internal", "archive_unavailable", "not_archived", "incident_not_found", "alert_not_found", "view_not_found", "view_in_use", "needs_nodes", "system_not_found", "system_unavailable", "action_not_allowed", "action_refused", "ledger_account_not_found", "ledger_account_in_use", "insufficient_funds", "amount_overflow", "transfer_conflict", "transfer_exists", "transfer_not_found", "transfer_not_pending", "meter_not_found", "procedure_not_found", "procedure_invalid", "procedure_failed", "procedure_limit_exceeded", "procedure_conflict", "procedure_unconfirmed", "workflow_not_found", "run_conflict", "lease_lost", "proposal_conflict", "needs_consortium", "needs_stake", "evidence_rejected", "member_denied", "agreement_required", "cluster_link_not_found", "cluster_link_unavailable", "proof_untrusted", "motion_not_found", "motion_conflict", "anchor_proof_not_found", "receipt_not_found"]
+    code: Literal["no_quorum", "cluster_upgrading", "overloaded", "disk_full", "quota_exceeded", "invalid_argument", "malformed_body", "unauthorized", "forbidden", "account_not_found", "approval_not_found", "foreign_host", "foreign_origin", "body_timeout", "payload_too_large", "not_found", "key_not_found", "cache_miss", "lock_not_found", "queue_not_found", "election_not_found", "candidate_not_found", "limit_not_found", "rate_limited", "session_not_found", "node_not_found", "collection_not_found", "document_not_found", "blob_not_found", "blob_not_here_yet", "blob_content_missing", "backup_partial", "upload_not_found", "upload_mismatch", "upload_replaced", "blob_changed", "position_expired", "wrong_checksum", "range_not_satisfiable", "follower_not_found", "region_not_found", "region_unavailable", "conflict_not_found", "brake_not_found", "conflict_open", "nothing_to_undo", "outbox_full", "collection_exists", "rev_conflict", "limit_reached", "snapshot_required", "read_only", "revision_mismatch", "value_mismatch", "out_of_bounds", "lock_held", "deadlock", "stale_token", "queue_full", "stale_receipt", "permits_mismatch", "already_waiting", "barrier_not_found", "barrier_incomplete", "barrier_broken", "parties_mismatch", "sequence_too_old", "idempotency_key_reused", "result_unavailable", "node_exists", "gateway_running", "node_address_taken", "unsafe_change", "transfer_failed", "method_not_allowed", "unsupported_media_type", "internal", "archive_unavailable", "not_archived", "records_missing", "incident_not_found", "alert_not_found", "view_not_found", "view_in_use", "needs_nodes", "system_not_found", "system_unavailable", "action_not_allowed", "action_refused", "ledger_account_not_found", "ledger_account_in_use", "insufficient_funds", "amount_overflow", "transfer_conflict", "transfer_exists", "transfer_not_found", "transfer_not_pending", "meter_not_found", "procedure_not_found", "procedure_invalid", "procedure_failed", "procedure_limit_exceeded", "procedure_conflict", "procedure_unconfirmed", "workflow_not_found", "run_conflict", "lease_lost", "proposal_conflict", "needs_consortium", "needs_stake", "evidence_rejected", "member_denied", "agreement_required", "cluster_link_not_found", "cluster_link_unavailable", "proof_untrusted", "motion_not_found", "motion_conflict", "anchor_proof_not_found", "receipt_not_found"]
     #: The invalid request field, header or parameter, if any.
     field: NotRequired[str | None]
     #: Identifies the request in the gateway's log.
@@ -764,7 +766,7 @@ class NewRecord(TypedDict):
 class ProduceRequest(TypedDict):
     #: 1 to 1,000 records. Records for one partition are written in this order.
     records: list[NewRecord]
-    #: If true, nothing is sent unless every record passes the check against the topic's subjects in the Schema Registry. By default, the records are sent, and the response has a warning.
+    #: By default, nothing is sent unless every record passes the check against the topic's subjects in the Schema Registry. False asks for a raw write: the records are sent, and `warning` has the findings.
     strict: NotRequired[bool | None]
 
 
@@ -922,7 +924,7 @@ class ResignRequest(TypedDict):
 
 class ResolveConflictRequest(TypedDict):
     strategy: NotRequired[Literal["LastWriterWins", "Fork"] | None]
-    #: Chooses the version that this region wrote.
+    #: Chooses the version that this region wrote, as the conflict's `versions` name it.
     region: NotRequired[str | None]
     #: A new JSON value, such as a merge of the versions.
     value: NotRequired[Any]

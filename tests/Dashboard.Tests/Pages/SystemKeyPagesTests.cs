@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Components;
+using Quorate.Dashboard.Components.Controls;
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Tests.Fakes;
 

@@ -14,9 +14,8 @@ public static partial class CommandLine
           --nodes VALUE                   Nodes in this process. It is 0 with Cluster:Members or Cluster:Log. In Byzantine mode:
                                           the members of a new cluster, by default 4. 0 to 9. Default: 3
           --members VALUE                 External nodes, each as id=host:port. List (,).
-          --format VALUE                  Finalizes an upgrade: the newest log format that the cluster may use. Raising the
-                                          format cannot be undone. 1 or more. Default: The format of the stored data; the newest
-                                          on a log backend
+          --format VALUE                  Holds the log format at this version, so that a downgrade stays possible. 11 or more.
+                                          Default: None: the format is raised automatically
           --genesis VALUE                 The cluster's genesis file. With it, this process runs one member. Default: None: all
                                           members run in this process
           --bootstrap VALUE               Addresses of other members. One is enough to discover the rest. List (,).
