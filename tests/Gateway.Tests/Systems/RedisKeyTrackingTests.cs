@@ -109,6 +109,18 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task Conversation_CountsTheCommandsThatItSends()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        var budget = GatewayTime.CreateBudget();
+        using var servers = new RedisServers(ConnectionString.Parse($"redis://{redis.Address}"), budget);
+
+        await servers.ConverseAsync(redis.Address, "SCAN", send => Task.WhenAll(send(["SCAN", 0]), send(["SCAN", 0])));
+
+        Assert.Equal(2, budget.Commands);
+    }
+
+    [RedisFact]
     [Trait("Category", "Slow")]
     public async Task KeysOfAJobLibrary_AreNeitherQueuesNorLocks_AndDoNotUseUpTheLimit()
     {

@@ -93,6 +93,9 @@ internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
         }
     }
 
+    /// <summary>For a request whose number of commands depends on the replies.</summary>
+    public void CountCommand() => Interlocked.Increment(ref _commands);
+
     public void RenewAllowance() => _allowance = new();
 
     public static SystemGap GapOf(string what, string why) => new(what, why.Length > 300 ? why[..300] + "…" : why, Denial().IsMatch(why));

@@ -115,7 +115,7 @@ internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList
     {
         var open = new Dictionary<KeySearch, string>(_cursors);
         var rounds = count / KeysPerCommand;
-        _cursors = await redis.ConverseAsync(server, "SCAN", send => AdvanceAsync(send, open, rounds), rounds * open.Count);
+        _cursors = await redis.ConverseAsync(server, "SCAN", send => AdvanceAsync(send, open, rounds));
         _keys += count;
         if (_cursors.Count == 0)
         {

@@ -112,9 +112,12 @@ internal sealed partial class RedisServers(ConnectionString address, Budget budg
 
     /// <summary>Like <see cref="PipelineAsync"/>, for commands that depend on earlier replies.</summary>
     public Task<T> ConverseAsync<T>(
-        string server, string what, Func<Func<object[], Task<RedisResult>>, Task<T>> converse, int commands = 1, bool omitsDenied = false) =>
-        UseAsync(server, what, commands, connected =>
-            converse(each => SendAsync(server, connected, (string)each[0], each[1..], omitsDenied)));
+        string server, string what, Func<Func<object[], Task<RedisResult>>, Task<T>> converse) =>
+        UseAsync(server, what, commands: 0, connected => converse(each =>
+        {
+            budget.CountCommand();
+            return SendAsync(server, connected, (string)each[0], each[1..], omitsDenied: false);
+        }));
 
     /// <summary>Runs a script. The script selects the database itself, so that it cannot write to another one even after a reconnect.</summary>
     public Task<RedisResult> EvaluateAsync(string server, string script, object[] keys, IEnumerable<object> arguments) =>

@@ -21,7 +21,7 @@ internal sealed class CeleryResults(RedisServers redis, JobStore store, CeleryNa
 
     /// <param name="scans">The number of SCAN commands.</param>
     public Task<ResultPage> ScanAsync(string cursor, int scans) => redis.ConverseAsync(
-        store.Primary.Address, Request, send => ScanAsync(send, cursor, scans), scans * (NamesPerScan + 1));
+        store.Primary.Address, Request, send => ScanAsync(send, cursor, scans));
 
     /// <summary>Returns the status of each result that exists.</summary>
     public async Task<Dictionary<string, string?>> StatusesAsync(IReadOnlyList<string> ids)
