@@ -113,6 +113,21 @@ public class ConfirmButtonTests : ConsoleContext
         Assert.Empty(All(dialog, "confirm-result"));
     }
 
+    [Fact]
+    public void Dialog_ClosedWhileItWorks_OffersNoCancel_AndReportsTheFailure()
+    {
+        var response = new TaskCompletionSource();
+        var dialog = Show(null, _ => response.Task);
+        Submit(dialog, "confirm-dialog");
+        Eventually(dialog, () => Assert.Contains("Continue in background", Find(dialog, "confirm-cancel").TextContent));
+
+        Press(dialog, "confirm-cancel");
+        Eventually(dialog, () => Assert.Empty(All(dialog, "confirm-dialog")));
+        response.SetException(new ExplainedException("No quorum."));
+
+        Eventually(dialog, () => Assert.Equal("Stop: No quorum.", Find(dialog, "confirm-result").TextContent));
+    }
+
     private IRenderedComponent<ConfirmButton> Show(string? typed, Func<string?, Task>? confirm = null)
     {
         var button = Framed<ConfirmButton>(builder =>

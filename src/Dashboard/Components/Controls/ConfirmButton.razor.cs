@@ -281,12 +281,12 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar, TimeProv
         }
         catch (QuorateException rejected)
         {
-            if (!_errors.TryShow(rejected.Problem))
+            if (!_open || !_errors.TryShow(rejected.Problem))
             {
                 throw;
             }
         }
-        catch (ExplainedException explained) when (explained.Field is not null)
+        catch (ExplainedException explained) when (_open && explained.Field is not null)
         {
             if (!_errors.TryShow(new Problem("", "", 400, explained.Message, ErrorCodes.InvalidArgument, explained.Field, "")))
             {
@@ -317,13 +317,28 @@ public partial class ConfirmButton(Browser browser, ISnackbar snackbar, TimeProv
 
         // The action can change the parameters before it returns.
         var result = Result;
+        var heading = Heading;
         _failure = await Failures.OfAsync(ConfirmAsync, Text);
         _working = false;
+
+        // A request that was sent cannot be recalled, so a closed dialog must still report its outcome.
+        var isClosed = !_open;
+        if (isClosed && _failure is not null)
+        {
+            Report($"{heading}: {_failure}");
+        }
+
         if (_failure is null && _errors.Current is null)
         {
             _isDone = true;
             browser.DropDrafts(drafts);
-            Report(result?.Invoke());
+            var outcome = result?.Invoke();
+            if (isClosed)
+            {
+                outcome ??= Text["Confirm.Completed", heading];
+            }
+
+            Report(outcome);
             await CloseAsync();
             await RenderOwnerAsync((Delegate?)OnSave ?? OnConfirm);
             await OnDone.InvokeAsync();
