@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorate.Core.StateMachine.Definitions;
 using static System.FormattableString;
 using static Quorate.Cli.Syntax;
 
@@ -80,10 +81,17 @@ internal static class LedgerCommands
 
         // An issuer has no threshold.
         var lowBalance = call.Get(LowBalance) ?? (isIssuer || dropsLowBalance ? null : existing?.LowBalance);
+
+        // The kept settings are those that were read, so a concurrent change must fail the write.
+        var client = call.Client.Replacing();
+        if (existing is not null)
+        {
+            client = client.IfMatch(ContentRevision.OfLedgerSettings(existing.Issuer, existing.LowBalance));
+        }
+
         PrintAccount(call, existing is { Issuer: true } && isIssuer && lowBalance is null
             ? existing
-            : await call.Client.Replacing()
-                .PutLedgerAccountAsync(call.Get(Account), isIssuer, lowBalance, call.Reason, call.Stop));
+            : await client.PutLedgerAccountAsync(call.Get(Account), isIssuer, lowBalance, call.Reason, call.Stop));
         call.ReportKept((LowBalance, lowBalance));
         if (isIssuer && !call.Has(Issuer))
         {

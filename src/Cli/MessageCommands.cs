@@ -19,6 +19,10 @@ internal static class MessageCommands
     private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after this many messages. Default: run until interrupted.");
     private static readonly Option<TimeSpan?> Ttl = Duration(
         "--ttl", "Visibility timeout: how long a message stays hidden after this process dies. Default: 15s.");
+    private static readonly Option<bool> DryRun = Flag<bool>(
+        "--dry-run", "Print the number of dead letters and a value for --as-of, without moving any.");
+    private static readonly Option<string> AsOf = Flag<string>(
+        "--as-of", "Move only the dead letters that a dry run has counted.");
     private static readonly Argument<string> Pattern = Word("pattern", "A topic pattern, such as 'order.*'. Default: all topics.", isOptional: true);
 
     public static Command Queue() => new("queue", "Creates queues, and sends and receives messages.")
@@ -26,7 +30,8 @@ internal static class MessageCommands
         new Command("create", "Creates a queue. If it exists, changes only the settings that are given.") { Name, MaxDeliveries }.Runs(CreateAsync),
         new Command("send", "Sends messages, and prints their ids.") { Name, Body, AsString, Priority, Delay }.Runs(SendAsync),
         new Command("consume", "Consumes messages, one at a time.") { Name, Exec, Count, Ttl }.Runs(ConsumeAsync),
-        new Command("redrive", "Returns dead letters to the queue, and prints their number.") { Name }.Runs(RedriveAsync),
+        new Command("redrive", "Returns dead letters to the queue, and prints their number.") { Name, DryRun, AsOf }
+            .Runs(RedriveAsync),
     };
 
     public static Command Events() =>
@@ -142,12 +147,20 @@ internal static class MessageCommands
 
     private static async Task RedriveAsync(Call call)
     {
+        var request = new RedriveRequest { AsOf = call.Get(AsOf) };
+        if (call.Get(DryRun))
+        {
+            var preview = await call.Client.PreviewRedriveAsync(call.Get(Name), request, call.Stop);
+            call.Print(preview, $"{preview.Moved}\t{preview.AsOf}");
+            return;
+        }
+
         // No more than were dead at first: a consumer may bury them as fast as they come back.
-        var last = await call.Client.RedriveQueueAsync(call.Get(Name), new(), call.Reason, call.Stop);
+        var last = await call.Client.RedriveQueueAsync(call.Get(Name), request, call.Reason, call.Stop);
         var (moved, all) = (last.Moved, last.Moved + last.Remaining);
         for (; moved < all && last.Moved > 0; moved += last.Moved)
         {
-            last = await call.Client.RedriveQueueAsync(call.Get(Name), new(), call.Reason, call.Stop);
+            last = await call.Client.RedriveQueueAsync(call.Get(Name), request, call.Reason, call.Stop);
         }
 
         call.Print(last with { Moved = moved }, $"{moved}");

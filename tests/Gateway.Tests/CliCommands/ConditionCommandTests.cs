@@ -11,6 +11,21 @@ public sealed class ConditionCommandTests(CommandGateway fixture) : CommandTestB
     private string Source => Path.Combine(Shell.Home, "source");
 
     [Fact]
+    public async Task Redrive_AsOfADryRun_LeavesLaterDeadLetters()
+    {
+        await OutputOfAsync("queue create if/dead --max-deliveries 1");
+        await BuryAsync();
+        var preview = (await OutputOfAsync("queue redrive if/dead --dry-run")).Trim().Split('\t');
+        await BuryAsync();
+
+        Assert.Equal("1", preview[0]);
+        Assert.Equal("1", (await OutputOfAsync($"queue redrive if/dead --as-of {preview[1]}")).Trim());
+        Assert.StartsWith("1\t", await OutputOfAsync("queue redrive if/dead --dry-run"));
+
+        Task BuryAsync() => OutputOfAsync("queue send if/dead 1\nqueue consume if/dead --count 1 --exec 'exit 1'");
+    }
+
+    [Fact]
     public async Task LedgerAccount_IsDeletedOnlyAtItsRevision()
     {
         await OutputOfAsync("ledger put if/account");

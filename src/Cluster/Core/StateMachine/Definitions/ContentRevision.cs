@@ -38,8 +38,10 @@ public static class ContentRevision
         Digest(new ByteWriter().VarInt(DefinitionRevision.Of(queue)).VarInt(queue.Counters.Enqueued));
 
     /// <summary>Only the settings change it. The account's revision changes with each transfer.</summary>
-    public static long Of(LedgerAccount account) =>
-        Digest(new ByteWriter().Bool(account.IsIssuer).OptionalInt64(account.LowBalance));
+    public static long Of(LedgerAccount account) => OfLedgerSettings(account.IsIssuer, account.LowBalance);
+
+    public static long OfLedgerSettings(bool isIssuer, long? lowBalance) =>
+        Digest(new ByteWriter().Bool(isIssuer).OptionalInt64(lowBalance));
 
     public static long Of(DocumentCollection collection) => Digest(new ByteWriter()
         .VarInt(DefinitionRevision.Of(collection))

@@ -71,7 +71,8 @@ internal static class LedgerAccountEndpoints
         if (lowBalance < 0 || (isIssuer && lowBalance is not null))
         {
             throw new InvalidArgumentException(
-                "lowBalance", isIssuer ? "'lowBalance' does not apply to an issuer, which cannot run out." : "'lowBalance' must not be negative.");
+                "lowBalance",
+                isIssuer ? "'lowBalance' does not apply to an issuer, which cannot run out. Send it as null." : "'lowBalance' must not be negative.");
         }
 
         var manages = rights.Allows(AccessAreas.Ledger, AccessLevels.Manage, name.Value);
