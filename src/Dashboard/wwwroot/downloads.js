@@ -16,9 +16,22 @@ function report(reason) {
   notice.togglePopover(true);
 }
 
-async function reasonOf(response) {
+// An export that would lack records is refused. The user can then ask for the remaining ones.
+function offerRemainder(address) {
+  const notice = document.getElementById('download-notice');
+  const partial = new URL(address);
+  partial.searchParams.set('partial', 'true');
+  const link = document.createElement('a');
+  link.href = partial;
+  link.download = '';
+  link.textContent = notice.dataset.remainder;
+  notice.append(' ', link);
+}
+
+async function reportRefusal(response) {
   const problem = await response.json().catch(() => null);
-  return problem?.detail ? `${problem.detail} (${problem.code})` : `HTTP ${response.status}`;
+  report(problem?.detail ? `${problem.detail} (${problem.code})` : `HTTP ${response.status}`);
+  if (problem?.code === 'records_missing') offerRemainder(response.url);
 }
 
 function nameOf(response, link) {
@@ -47,7 +60,7 @@ async function download(link) {
   const address = link.href;
   const response = await fetch(address, { cache: 'no-store' });
   if (response.status !== 200) {
-    report(await reasonOf(response));
+    await reportRefusal(response);
     return;
   }
   const content = await read(response);

@@ -96,6 +96,22 @@ public sealed class ExportTests(ClusterFixture cluster) : IClassFixture<ClusterF
         }
     }
 
+    [Fact]
+    public async Task RangeWithAnOverflowOfTheBuffer_FailsTheExport()
+    {
+        await using var own = await ClusterFixture.StartAsync();
+        var overflow = CodedMessage.Of("archive.buffer_overflow", ("count", 3));
+        own.Service<ArchiveIntake>().Add(ArchiveIntake.Gap(Region, Start.AddSeconds(10), overflow));
+        using var http = new HttpClient { BaseAddress = own.Address };
+        var range = $"{Routes.ArchiveExport}?{Range(0, 20)}";
+        await Eventually.HoldsAsync(async () => (await http.GetStringAsync($"{range}&partial=true")).Length > 0);
+
+        (await own.Api.GetAsync(range)).Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
+        (await own.Api.GetAsync($"{Routes.SeriesExport}?query=depth&{Range(0, 20)}"))
+            .Problem(HttpStatusCode.Gone, ErrorCodes.RecordsMissing);
+        Assert.Empty(await http.GetStringAsync($"{Routes.ArchiveExport}?{Range(11, 20)}"));
+    }
+
     private static string At(int second) => $"{Start.AddSeconds(second).UtcDateTime:O}";
 
     private static string Range(int from, int to) => $"from={At(from)}&to={At(to)}";

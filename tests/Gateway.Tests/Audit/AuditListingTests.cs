@@ -197,7 +197,9 @@ public sealed class AuditListingTests(Databases databases)
         }
 
         Assert.True((await ReadPagesAsync([gapped, whole], limit: 100, from: stopped))[^1].End!.CompleteFrom > missed.At);
-        using var export = await secondHttp.GetAsync($"{Routes.AuditExport}?resource={Roles}");
+        using var refused = await secondHttp.GetAsync($"{Routes.AuditExport}?resource={Roles}");
+        Assert.Equal(HttpStatusCode.Gone, refused.StatusCode);
+        using var export = await secondHttp.GetAsync($"{Routes.AuditExport}?resource={Roles}&partial=true");
         Assert.Contains("can be missing", Assert.Single(export.Headers.Warning).Text, StringComparison.Ordinal);
     }
 

@@ -80,28 +80,14 @@ internal static class HistoryEndpoints
     private static async Task<Ok<SeriesView>> GetSeries(SeriesQuery query, HttpContext context) => TypedResults.Ok(await query.ReadAsync(context));
 
     /// <summary>Exports all matching time series of a metric as a file with one data point per row.</summary>
-    private static IResult ExportSeries(SeriesQuery query, ArchiveWriter writer, HttpContext context)
+    private static async Task<IResult> ExportSeries(SeriesQuery query, HttpContext context)
     {
-        RequireWritten(query.To, writer, context);
+        await ArchivedRange.RequireWholeAsync(query.From, query.To, context);
         var export = new SeriesExport();
         var rows = export.ReadAsync(query, context).SelectMany(line =>
             from point in line.Points
             select new { Series = line.Name, point.At, point.Min, point.Max, point.Mean, point.Last });
         return Export.Of(context, "series", rows, () => ListGaps.Within(export.Lost, query.From, query.To));
-    }
-
-    /// <summary>The archive can be readable while the gateway cannot write to it.</summary>
-    /// <param name="to">The end of the exported range; null for the present.</param>
-    private static void RequireWritten(DateTimeOffset? to, ArchiveWriter writer, HttpContext context)
-    {
-        if (writer is not { DelayedSince: { } since, Status.MissingSince: not null } || to <= since
-            || MissingRecords.AreAccepted(context))
-        {
-            return;
-        }
-
-        var detail = $"What this gateway recorded since {since:u} is not in the archive yet. {MissingRecords.Advice}";
-        throw new RefusedRequestException(new ProblemResult(RecordReader.Unavailable, detail));
     }
 
     /// <summary>
@@ -167,8 +153,8 @@ internal static class HistoryEndpoints
     /// <summary>
     /// Exports one list from the archive (the history database) for a time range as a file, oldest first. Includes only entries that the caller may read.
     /// </summary>
-    private static IResult ExportArchive(
-        RangeQuery range, ArchiveStore archive, ArchiveWriter writer, Region region, HttpContext context)
+    private static async Task<IResult> ExportArchive(
+        RangeQuery range, ArchiveStore archive, Region region, HttpContext context)
     {
         var (kind, rights) = (QueryFilters.Word(context, "list", Exported) ?? RecordKinds.Change, context.Rights());
         if (kind == RecordKinds.Audit)
@@ -176,7 +162,7 @@ internal static class HistoryEndpoints
             rights.Require(AccessAreas.Audit, AccessLevels.Read, null);
         }
 
-        RequireWritten(range.To, writer, context);
+        await ArchivedRange.RequireWholeAsync(range.From, range.To, context);
         var gaps = new ListGaps();
         var eventIds = new EventIdGaps(region.Cluster);
         var records = new RecordRange(kind, region.Id, range.From, range.To, OldestFirst: true) { Gaps = gaps };

@@ -83,13 +83,19 @@ internal static class AuditFeature
 
     /// <summary>
     /// Exports the matching audit log entries, newest first, as JSON Lines or, with <c>format=csv</c>, as CSV. Includes older entries from the archive.
-    /// Fails if the archive is unavailable or an entry is corrupt, unless <c>partial</c> is true.
+    /// Fails if the archive is unavailable, or if an entry is corrupt or was not received, unless <c>partial</c> is true.
     /// </summary>
     private static async Task<IResult> ExportAudit(AuditQuery query, HttpContext context)
     {
         var listing = ListingOf(context.RequestServices, query);
         if (listing.GapEnd() is { } gap)
         {
+            if (!MissingRecords.AreAccepted(context))
+            {
+                var advice = $"Choose a later time range, or use a gateway that was running. {MissingRecords.Advice}";
+                return new ProblemResult(MissingRecords.Kind, $"{AuditListing.DescribeGap(gap)} {advice}");
+            }
+
             context.Response.Headers.Append(HeaderNames.Warning, $"299 - \"{AuditListing.DescribeGap(gap)}\"");
         }
 
