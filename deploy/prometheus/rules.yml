@@ -474,6 +474,16 @@ groups:
           description: "Put a renewed certificate in the same directory. It is loaded without a restart."
           runbook: "docs/operations/runbook.md#certificate_ending"
           runbook_url: "{{ $labels.runbook_url }}"
+      - alert: quorate_format_old
+        expr: >-
+          max without (instance, pod) (quorate_problem_objects{kind="format_old"} or ignoring (system, object, source, overflow, runbook_url)
+          quorate_problems{kind="format_old"} > 0)
+        annotations:
+          summary: "format_old{{ with $labels.system }} in {{ . }}{{ end }}{{ with $labels.object }}: {{ . }}{{ end }}{{ with $labels.source }} on {{ . }}{{ end }}{{ if $labels.overflow }}: {{ $value }} more objects{{ end }}"
+          condition: "cluster.format_is_blocked"
+          description: "Remove the obstacle that the problem names. Remove --format when you no longer need to downgrade."
+          runbook: "docs/operations/runbook.md#format_old"
+          runbook_url: "{{ $labels.runbook_url }}"
       - alert: quorate_backup_old
         expr: >-
           max without (instance, pod) (quorate_problem_objects{kind="backup_old"} or ignoring (system, object, source, overflow, runbook_url)

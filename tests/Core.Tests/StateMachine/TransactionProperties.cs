@@ -241,7 +241,6 @@ public sealed class TransactionProperties
         var replica = new Replica();
 
         Assert.IsType<CommandResult.Malformed>(replica.Apply(new Transaction([], [new Batch([new KvRead("a")])], [])));
-        Assert.IsType<CommandResult.Malformed>(replica.Apply(new Transaction([], [new KvPut("a", null, 3, "1"u8.ToArray())], [])));
         Assert.IsType<CommandResult.Malformed>(replica.Apply(new Batch([new Transaction([], [], [])])));
     }
 

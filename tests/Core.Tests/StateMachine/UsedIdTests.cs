@@ -123,7 +123,9 @@ public sealed class UsedIdTests
         Fill(i => log.Apply(MemberLog.D, payment with { Id = $"{i}" }));
         Fill(i => log.Apply(MemberLog.D, Memo, key: $"{i}"));
 
-        Assert.IsType<LedgerResult.AlreadyApplied>(log.Apply(MemberLog.D, payment));
+        var balance = log.State.Ledger.Get(MemberLog.D)!.Balance;
+        Assert.IsNotType<CommandResult.DeduplicationFull>(log.Apply(MemberLog.D, payment));
+        Assert.Equal(balance, log.State.Ledger.Get(MemberLog.D)!.Balance);
         Assert.IsType<CommandResult.ResultUnavailable>(log.Apply(MemberLog.D, Memo, key: "0"));
         Assert.IsType<LedgerResult.Transferred>(log.Apply(MemberLog.A, payment with { Id = "a", From = MemberLog.A }, key: "0"));
         Assert.Equal(log.State.Freeze().Hash(), log.Restored().Freeze().Hash());

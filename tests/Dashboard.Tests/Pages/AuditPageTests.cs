@@ -71,7 +71,7 @@ public class AuditPageTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(0, false, "has no records before")]
+    [InlineData(0, false, "The audit log begins at")]
     [InlineData(1, false, "Archive:AuditWrites")]
     [InlineData(0, true, "The archive is unavailable")]
     public void Page_WithoutEntries_SaysWhereTheLogEnds(int incompleteDays, bool isUnavailable, string words)

@@ -123,7 +123,7 @@ public class QueuesPageTests : ConsoleContext
         Type(page, "queue-form-MaxLength", "500");
         Type(page, "queue-form-Visibility", "2 min");
         Assert.Contains(
-            """{"visibilityMs":120000,"maxLength":500,"overflow":"reject"}""",
+            """{"maxDeliveries":null,"visibilityMs":120000,"maxLength":500,"maxBytes":null,"overflow":"reject",""",
             Find(page, "confirm-dialog").TextContent);
 
         Submit(page, "confirm-dialog");

@@ -39,7 +39,7 @@ public sealed class RuleTests(ClusterFixture shared)
     }
 
     [Fact]
-    public async Task Put_ChangesOnlyTheMembersThatItNames_UnlessItIsAWholeRule()
+    public async Task Put_ChangesOnlyTheMembersThatItNames()
     {
         var (path, preset) = (Routes.AlertRule(ProblemKinds.FollowerBehind), HealthRules.All.Single(rule => rule.Name == ProblemKinds.FollowerBehind));
         (await shared.Api.PutAsync(path, """{"expression":"follower.lag_seconds > 60","enabled":false}""")).Ok();
@@ -52,8 +52,8 @@ public sealed class RuleTests(ClusterFixture shared)
         Assert.Equal($"{shared.Address}runbook#follower_behind", rule.Runbook);
         Assert.Equal(0, Read<AlertRuleView>(await shared.Api.PutAsync(path, """{"forMs":0}""")).ForMs);
 
-        var replaced = Read<AlertRuleView>(await shared.Api.PutAsync(path, """{"severity":"info","advice":"Wait."}"""));
-        Assert.Equal((preset.Expression, (long)preset.After.TotalMilliseconds, true), (replaced.Expression, replaced.ForMs, replaced.Enabled));
+        var advised = Read<AlertRuleView>(await shared.Api.PutAsync(path, """{"severity":"info","advice":"Wait."}"""));
+        Assert.Equal(("follower.lag_seconds > 60", 0, false), (advised.Expression, advised.ForMs, advised.Enabled));
         await shared.Api.DeleteAsync(path);
     }
 

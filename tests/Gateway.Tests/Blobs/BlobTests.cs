@@ -234,10 +234,11 @@ public sealed class BlobTests(ClusterFixture cluster)
         var (former, content) = (Content(10), Content(3 * Chunk));
         (await PutAsync(former)).Ok(HttpStatusCode.Created);
         (await PartAsync(content, 0, Chunk)).Ok(HttpStatusCode.Accepted);
+        var upload = await cluster.Api.UploadIdAsync(_id);
 
         (await cluster.Api.DeleteAsync(Routes.BlobUpload(_id))).Ok(HttpStatusCode.NoContent);
 
-        (await PartAsync(content, Chunk, 2 * Chunk)).Problem(HttpStatusCode.NotFound, "upload_not_found");
+        (await PartAsync(content, Chunk, 2 * Chunk, upload)).Problem(HttpStatusCode.NotFound, "upload_not_found");
         Assert.Equal(former, await ReadAsync());
     }
 

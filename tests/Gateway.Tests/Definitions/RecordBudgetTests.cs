@@ -12,7 +12,10 @@ public sealed class RecordBudgetTests
 
     [Fact]
     public void EveryStoreButThoseOfAlerting_LeavesAQuarterFree() => Assert.Equal(
-        ["alert/", "backup", "channel/", "gateway/", "resolved", "silence/", "system-payloads/", "system/"],
+        [
+            "alert/", "backup", "channel/", "downloaded-backup/", "gateway/", "resolved", "silence/",
+            "system-payloads/", "system/",
+        ],
         RecordBudget.All.Where(limit => limit.Leaves < GatewayRecordTable.MaxBytes / 4)
             .Select(limit => limit.Prefix).Order(StringComparer.Ordinal));
 

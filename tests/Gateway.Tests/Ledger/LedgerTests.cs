@@ -180,7 +180,8 @@ public sealed class LedgerTests(ClusterFixture cluster) : IAsyncLifetime
     public async Task Account_WithABalance_CannotBeDeletedOrStopBeingAnIssuer()
     {
         (await cluster.Api.DeleteAsync(Routes.LedgerAccount(Payer))).Problem(HttpStatusCode.Conflict, ErrorCodes.LedgerAccountInUse);
-        (await cluster.Api.PutAsync(Routes.LedgerAccount(Bank), "{}")).Problem(HttpStatusCode.Conflict, ErrorCodes.LedgerAccountInUse);
+        (await cluster.Api.PutAsync(Routes.LedgerAccount(Bank), """{"issuer":false}"""))
+            .Problem(HttpStatusCode.Conflict, ErrorCodes.LedgerAccountInUse);
         Assert.True((await _client.DeleteLedgerAccountAsync(Payee)).Existed);
 
         (await cluster.Api.GetAsync(Routes.LedgerAccount(Payee))).Problem(HttpStatusCode.NotFound, ErrorCodes.LedgerAccountNotFound);

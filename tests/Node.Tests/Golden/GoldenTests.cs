@@ -105,10 +105,16 @@ public sealed class GoldenTests : IDisposable
     private static void AssertSurvivesTheRaise(ClusterState state, IReadOnlyList<Entry> log)
     {
         var before = JsonNode.Parse(StateListing.Of(state, log))!.AsObject();
-        if (!state.Formats.Rules.KeepsUnseenWrites)
+
+        // The raise opens the conflicts that no user has decided, and adds them to this index.
+        before.Remove("changes of collections");
+        foreach (var (_, conflict) in before["conflicts"]?.AsObject() ?? [])
         {
-            // The raise adds the conflicts to this index.
-            before.Remove("changes of collections");
+            var isUndecided = (string?)conflict!["Status"] is "Automatic" or "Overwritten" or "Undone";
+            if (isUndecided && (string?)conflict["Strategy"] == "LastWriterWins")
+            {
+                conflict["Status"] = "Open";
+            }
         }
 
         var raise = CommandCodec.Encode(new CommandEnvelope(default, new FormatRaise(FormatTable.Newest)));

@@ -30,6 +30,14 @@ public sealed class FormatKeeperTests
     }
 
     [Fact]
+    public void Wanted_InANewCluster_DoesNotWaitForAnAbsentFounder()
+    {
+        Report(Second, format: 12);
+
+        Assert.Equal(12, FormatKeeper.Wanted(_node, new StateFill(0, 0, 1, _node.Term), accepted: 12, isFounding: true));
+    }
+
+    [Fact]
     public void Accepted_WaitsForClients_AfterTheStartAndAfterADisconnection()
     {
         var clock = new ManualClock();

@@ -10,7 +10,8 @@ public static class FormatKeeper
 {
     /// <summary>The version to raise the format to; null when there is nothing to do, and on a node that does not lead.</summary>
     /// <param name="accepted">The newest format that this node accepts.</param>
-    public static int? Wanted(RaftNode node, StateFill state, int accepted)
+    /// <param name="isFounding">Whether the cluster is new. It then needs only a quorum to take its first write.</param>
+    public static int? Wanted(RaftNode node, StateFill state, int accepted, bool isFounding = false)
     {
         // A state from before the leader's own term may be part of a replay.
         if (node.Role != RaftRole.Leader || accepted <= state.Format || state.Term != node.Term)
@@ -20,13 +21,16 @@ public static class FormatKeeper
 
         foreach (var member in node.Members)
         {
-            // An absent member may be the one that was not upgraded. A learner applies the log like a voter.
-            if (!member.RecentlyActive || member.Report.WallMs == 0)
+            // A learner applies the log like a voter.
+            if (member.RecentlyActive && member.Report.WallMs != 0)
             {
+                accepted = Math.Min(accepted, member.Report.Format);
+            }
+            else if (!isFounding)
+            {
+                // An absent member may be the one that was not upgraded.
                 return null;
             }
-
-            accepted = Math.Min(accepted, member.Report.Format);
         }
 
         // A lower format would still reject writes, and the limit of a client that old is only an upper bound.

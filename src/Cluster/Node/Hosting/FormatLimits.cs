@@ -34,11 +34,13 @@ internal sealed class FormatLimits(int? hold, TimeSpan clientGrace, bool isFound
 
     private ClientFormat? RecentlyLeft => time.GetElapsedTime(_leftAt) < clientGrace ? _left : null;
 
+    public bool IsFounding(int current) => isFounding && current == 1;
+
     /// <param name="current">The format of the node's state. The result is never lower.</param>
     public int Accepted(int current)
     {
         // A new cluster has no earlier version to go back to.
-        if (current >= FormatTable.Newest || (isFounding && current == 1))
+        if (current >= FormatTable.Newest || IsFounding(current))
         {
             return FormatTable.Newest;
         }

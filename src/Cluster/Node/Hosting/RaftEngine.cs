@@ -49,6 +49,9 @@ public interface IEngineWorld
     /// <summary>The newest log format that this node accepts; see <see cref="FormatLimits"/>.</summary>
     int Format => FormatTable.Newest;
 
+    /// <summary>Whether this process has founded the cluster, whose log has no format yet.</summary>
+    bool IsFounding => false;
+
     /// <summary>What the replicated state counts for, and the quota that it is held to.</summary>
     StateFill Fill => new(Bytes: 0, Quota: 0, Format: 1);
 }
@@ -167,7 +170,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
 
     private void KeepFormat()
     {
-        if (FormatKeeper.Wanted(node, world.Fill, node.Report.Format) is { } format
+        if (FormatKeeper.Wanted(node, world.Fill, node.Report.Format, world.IsFounding) is { } format
             && _formatProposed != (format, node.Term)
             && node.Propose(CommandCodec.Encode(new CommandEnvelope(default, new FormatRaise(format))), node.Term).Status == ProposeStatus.Accepted)
         {

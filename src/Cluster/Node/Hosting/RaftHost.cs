@@ -129,6 +129,8 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
 
     public int Format => FormatLimits.Accepted(Fill.Format);
 
+    public bool IsFounding => FormatLimits.IsFounding(Fill.Format);
+
     internal FormatLimits FormatLimits { get; }
 
     public StateFill Fill => _applier.Fill;

@@ -52,7 +52,7 @@ public sealed class StaleObjectTests(ClusterFixture cluster)
         var transaction = await cluster.Api.PostAsync("/api/v1/txn", $$"""{"then":[{{other}},{{operation}}]}""");
         var batch = (await cluster.Api.PostAsync("/api/v1/batch", $$"""{"operations":[{{operation}}]}""")).Ok();
 
-        transaction.Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.RevisionMismatch);
+        transaction.Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.RevisionMismatch, "then[1]");
         Assert.Equal(ErrorCodes.RevisionMismatch, batch["results"][0].GetProperty("code").GetString());
         Assert.Equal(2, (int)(await GetAsync(path))["value"]!);
         (await cluster.Api.GetAsync(Route("kv/*-other"))).Ok(HttpStatusCode.NotFound);

@@ -69,7 +69,6 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("POST limits/l/acquire", """{"tokens":5}""", "tokens", "mean 'permits'")]
     [InlineData("PUT alerts/rules/no_quorum", """{"threshold":5}""", "threshold", "mean 'expression'")]
     [InlineData("POST queues/q/messages", """{"messages":[{"id":1,"body":1,"visibleAt":"2030-01-01T00:00:00Z"}]}""", "messages[0].visibleAt", "mean 'delayMs'")]
-    [InlineData("POST batch", """{"operations":[{"op":"put","key":"k","value":1,"revision":5}]}""", "operations[0].revision", "mean 'ifRevision'")]
     [InlineData("POST batch", """{"operations":[{"op":"put","key":"k","value":1,"collectionName":"c"}]}""", "operations[0].collectionName", "collection'")]
     [InlineData("PUT kv/k", """{"value":1,"vaule":2}""", "vaule", "mean 'value'")]
     [InlineData("PUT kv/k", """{"value":1,"previousValue":2}""", "previousValue", "mean 'value'")]

@@ -63,7 +63,7 @@ public sealed class WriteBackTests(ClusterFixture cluster)
         var read = (await OkAsync("GET events:routing")).GetRawText();
 
         AssertSame(read, await OkAsync("PUT events:routing", read));
-        await OkAsync("PUT events:routing", before.GetRawText());
+        await OkAsync("PUT events:routing", $$"""{"rules":{{before.GetProperty("rules")}}}""");
     }
 
     [Fact]

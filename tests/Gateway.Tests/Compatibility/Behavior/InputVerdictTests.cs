@@ -67,6 +67,9 @@ public sealed class InputVerdictTests(ClusterFixture cluster)
         var broken =
             from release in Releases.Select(VerdictsOf)
             from place in release.Places
+
+            // A workflow of an early release has a version but no revision, so its condition cannot be checked.
+            where place.Operation != "putWorkflow"
             let rejected = place.Returned.Where(schema => !Probe.Accepts(place, release.Objects[schema])).ToList()
             where rejected.Count > 0
             select $"{place.Operation} {place.RequestWith("*")}: {string.Join(' ', rejected)}";
@@ -98,6 +101,16 @@ public sealed class InputVerdictTests(ClusterFixture cluster)
     {
         // Ignoring a preview or its bound would affect messages that the caller did not mean.
         { Operation: "purgeQueue" or "redriveQueue" or "requeueMessages" } => ["asOf", "check", "checks", "validate"],
+
+        // Ignoring a condition would overwrite a newer value.
+        { Operation: "putKey" or "putWorkflow" } => ["version"],
+        { Operation: "putProcedure" or "runBatch" } => ["revision"],
+        { Operation: "putLedgerAccount" } =>
+            ["cas", "createOnly", "etag", "expectedRev", "nx", "prevExist", "prevIndex", "rev", "version"],
+
+        // These resemble 'discardsLosers' and 'partial'.
+        { Operation: "createCollection" } => ["discard"],
+        { Operation: "exportArchive" or "exportAudit" or "exportSeries" or "listEvents" } => ["parties"],
         { Operation: not ("actOnSystem" or "previewSystemAction") } => [],
         { Template: InputPlace.Query } => [.. ActionFilters, .. MisplacedActionMembers],
         _ => ActionFilters,

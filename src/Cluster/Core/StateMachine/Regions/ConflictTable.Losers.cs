@@ -19,8 +19,8 @@ public sealed partial class ConflictTable
     private readonly SortedSet<(string Collection, string Key, string Id)> _kept =
         new(Comparer<(string Collection, string Key, string Id)>.Create(ByKey));
 
-    // The collections that discard losing versions, or are dropped. Never enumerated.
-    private readonly HashSet<string> _discarding = new(StringComparer.Ordinal);
+    // The collections that discard losing versions, or are dropped.
+    private readonly SortedSet<string> _discarding = new(StringComparer.Ordinal);
 
     /// <summary>The part of <see cref="Found"/> that was kept open when it was detected.</summary>
     public long FoundKept { get; private set; }

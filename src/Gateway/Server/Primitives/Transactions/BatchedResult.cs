@@ -55,6 +55,12 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
         writer.WriteString("detail"u8, problem.Detail);
         foreach (var (name, value) in problem.Extensions)
         {
+            // In a batch, 'current' is a whole object. The mismatch of a cached value knows only its revision.
+            if (name == "current" && value.ValueKind == JsonValueKind.Object && !value.TryGetProperty("value", out _))
+            {
+                continue;
+            }
+
             writer.WritePropertyName(name);
             JsonSerializer.Serialize(writer, value, ApiJson.Options);
         }

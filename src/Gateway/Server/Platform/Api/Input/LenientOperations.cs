@@ -53,7 +53,7 @@ internal static class LenientOperations
         putSavedView setSyncRetention
         breakBarrier cancelRun closeSession decideBrake deleteBarrier deleteLedgerAccount deleteLedgerMeter
         deletePassword deleteProcedure deleteRun deleteWorkflow forceReleaseLock putLedgerMeter putWorkflow
-        putLedgerAccount removeFollower resumeRun
+        removeFollower resumeRun
         """.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries).ToHashSet();
 
     /// <summary>As <see cref="WithLaterPrecondition"/>, for those that accept <c>Idempotency-Key</c> since 0.10.0.</summary>
