@@ -238,7 +238,7 @@ public sealed class BlobTests(ClusterFixture cluster)
 
         (await cluster.Api.DeleteAsync(Routes.BlobUpload(_id))).Ok(HttpStatusCode.NoContent);
 
-        (await PartAsync(content, Chunk, 2 * Chunk, upload)).Problem(HttpStatusCode.NotFound, "upload_not_found");
+        (await PartAsync(content, Chunk, 2 * Chunk, upload)).Problem(HttpStatusCode.Conflict, "upload_replaced");
         Assert.Equal(former, await ReadAsync());
     }
 

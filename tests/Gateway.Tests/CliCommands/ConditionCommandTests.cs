@@ -22,7 +22,11 @@ public sealed class ConditionCommandTests(CommandGateway fixture) : CommandTestB
         Assert.Equal("1", (await OutputOfAsync($"queue redrive if/dead --as-of {preview[1]}")).Trim());
         Assert.StartsWith("1\t", await OutputOfAsync("queue redrive if/dead --dry-run"));
 
-        Task BuryAsync() => OutputOfAsync("queue send if/dead 1\nqueue consume if/dead --count 1 --exec 'exit 1'");
+        async Task BuryAsync()
+        {
+            await OutputOfAsync("queue send if/dead 1");
+            (await RunAsync("queue consume if/dead --count 1 --exec false")).Failed(1, "was returned to the queue");
+        }
     }
 
     [Fact]
