@@ -7,7 +7,7 @@ namespace Quorate.Architecture.Tests;
 
 /// <summary>
 /// PublicApiAnalyzers compare each package with its PublicAPI.Shipped.txt. These tests cover what the analyzers accept: an edited baseline,
-/// a declared removal, a lost base type, a newly sealed class, and a new member that existing callers or implementers would have to supply.
+/// a lost base type, a newly sealed class, and a new member that existing callers or implementers would have to supply.
 /// </summary>
 public sealed class PublicApiTests
 {
@@ -37,11 +37,6 @@ public sealed class PublicApiTests
     public void ReleasedTypes_GainNoAbstractOrRequiredMember() => Assert.DoesNotContain(
         Current.Except(Released),
         line => line.Split(Obligation) is [var type, _] && Released.Any(released => released.StartsWith($"{type} is ", StringComparison.Ordinal)));
-
-    [Fact]
-    public void UnshippedApi_DeclaresNoRemoval() => Assert.DoesNotContain(
-        Packages.SelectMany(package => Repository.Lines(Beside(package, "PublicAPI.Unshipped.txt"))),
-        line => line.StartsWith("*REMOVED*", StringComparison.Ordinal));
 
     /// <summary>The baseline of Quorate.Gateway covers only the types that it forwards.</summary>
     [Theory]

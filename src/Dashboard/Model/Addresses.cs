@@ -64,7 +64,16 @@ public static class Addresses
 
     public static string CollectionOf(string name) => With(Documents, ("collection", name));
 
-    public static string Document(string collection, string key) => With(Documents, ("collection", collection), ("key", key));
+    /// <summary>A conflict between blobs names them as documents of a collection that has no page.</summary>
+    public static string Document(string collection, string key)
+    {
+        if (collection == Resolution.BlobCollection)
+        {
+            return With(Blobs, ("filter", key));
+        }
+
+        return With(Documents, ("collection", collection), ("key", key));
+    }
 
     public static string Conflict(string id) => With(Conflicts + "/detail", ("conflict", id));
 

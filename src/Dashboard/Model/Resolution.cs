@@ -9,6 +9,9 @@ namespace Quorate.Dashboard.Model;
 public sealed record Resolution(
     ConflictView Seen, string Kind, string? Region, ResolveConflictRequest? Request, IReadOnlyList<ConflictWrite> Writes)
 {
+    /// <summary>The collection under which the API lists conflicts between blobs.</summary>
+    public const string BlobCollection = "_system/_blobs";
+
     public string? Rev => RevOf(Seen);
 
     /// <summary>Whether it replaces a write that was made after the conflict's versions.</summary>

@@ -138,6 +138,19 @@ public class ConflictPageTests : ConsoleContext
     }
 
     [Fact]
+    public void ConflictOfBlobs_PromisesNoUndo_AndOffersNoMerge()
+    {
+        var page = Show(RegionExamples.Conflict() with { Collection = "_system/_blobs" });
+
+        Press(page, "conflict-take-us");
+
+        Assert.Contains("This cannot be undone.", Find(page, "confirm-consequences").TextContent);
+        Assert.DoesNotContain("you can undo it", Find(page, "confirm-consequences").TextContent);
+        Assert.Empty(All(page, "conflict-merge"));
+        Assert.StartsWith("/blobs?", Find(page, "conflict-document").GetAttribute("href"));
+    }
+
+    [Fact]
     public void Undo_NothingToTakeBack_IsDisabled() => Assert.True(Find(Show(RegionExamples.Conflict()), "conflict-undo").HasAttribute("disabled"));
 
     [Fact]

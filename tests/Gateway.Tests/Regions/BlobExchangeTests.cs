@@ -92,6 +92,10 @@ public sealed class BlobExchangeTests(RegionsFixture regions) : IDisposable
         Assert.Equal((ConflictStatuses.Open, 2), (conflict.Status, conflict.Versions.Count));
         var backup = await _http.GetByteArrayAsync("/api/v1/cluster/backup?region=eu&blobs=true&record=false");
         Assert.True(backup.AsSpan().IndexOf(lost.AsSpan(0, Chunk)) > 0, "A backup must contain the blob that can still be selected.");
+        var manifest = $$"""{"value":{{conflict.Versions[0].Value}}}""";
+        (await regions.Api.PostAsync($"{Routes.Conflict(conflict.Id)}/resolve", manifest))
+            .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "value");
+        (await regions.Api.GetAsync($"{Routes.Collections}/_system%2F_blobs/docs")).Ok(HttpStatusCode.NotFound);
         await Client.In("ap").ResolveConflictAsync(conflict.Id, new ResolveConflictRequest(Region: "eu"));
         foreach (var region in All)
         {

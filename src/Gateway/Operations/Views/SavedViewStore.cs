@@ -52,7 +52,6 @@ internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedVie
         }
     }
 
-    /// <param name="view">Null deletes it.</param>
     public static StoredDefinition Stored(ClusterClient cluster, Func<string, string> segment)
     {
         if (Records.Find(cluster, segment("name")) is not { Value: var view } stored)
@@ -63,6 +62,7 @@ internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedVie
         return new(stored.Revision, new PutSavedViewRequest(view.Regions, view.Systems, view.Prefixes));
     }
 
+    /// <param name="view">Null deletes it.</param>
     public static GatewayRecordPut Put(string name, SavedView? view) => Records.Put(name, view);
 
     public ViewScope? Find(string name) => All.GetValueOrDefault(name);

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Documents;
+using Quorate.Core.StateMachine.Replication;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Http;
@@ -40,7 +41,7 @@ internal static class DocumentEndpoints
         var name = collection.Value;
         var read = await documents.ReadAsync(
             state => SystemDocuments.Exists(name) ? query.Read((prefix, after) => new SystemDocuments(state, documents.Follower).Range(name, prefix, after))
-                : state.Documents.Get(name) is { } found ? query.Read((prefix, after) => found.Range(prefix, after).Select(document => new ListedDocument(document)))
+                : Find(state, name) is { } found ? query.Read((prefix, after) => found.Range(prefix, after).Select(document => new ListedDocument(document)))
                 : null,
             cancel);
         if (read is null)
@@ -63,7 +64,7 @@ internal static class DocumentEndpoints
         var (exists, view) = await documents.ReadAsync(
             state => SystemDocuments.Exists(name)
                 ? (true, new SystemDocuments(state, documents.Follower).Get(name, key.Value))
-                : state.Documents.Get(name) is { } found
+                : Find(state, name) is { } found
                     ? (true, found.Get(key.Value) is { } document ? DocumentViews.Of(state.Documents, found, document) : null)
                     : (false, null),
             cancel);
@@ -75,6 +76,10 @@ internal static class DocumentEndpoints
 
         return view is not null ? new Answer<DocumentView>(view, ETag(view.Rev)) : exists ? DocumentProblems.NoDocument : DocumentProblems.NoCollection;
     }
+
+    /// <summary>The manifests of blobs are stored as a collection, but they are read only as blobs.</summary>
+    private static DocumentCollection? Find(ClusterState state, string name) =>
+        name == SyncEntry.BlobCollection ? null : state.Documents.Get(name);
 
     /// <summary>Writes a document, optionally only if it has an expected revision (compare-and-swap).</summary>
     private static Execute<PutDocumentResponse> PutDocument(

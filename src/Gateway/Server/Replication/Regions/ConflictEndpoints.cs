@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Regions;
+using Quorate.Core.StateMachine.Replication;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Permissions;
@@ -119,23 +120,29 @@ internal static class ConflictEndpoints
         {
             null => new RegionResult.ConflictNotFound(),
             var conflict when May(context, AccessLevels.Write)(conflict) =>
-                Explained(await cluster.ExecuteAsync(command, headers, context), command, conflict),
+                Explained(await cluster.ExecuteAsync(Checked(command, conflict), headers, context), conflict),
             _ => throw new RefusedRequestException(AccessProblems.Forbidden(AccessAreas.Documents, AccessLevels.Write, null)),
         },
         (RegionResult.ConflictSettled settled, LeaseCalendar _) => new ResolveConflictResponse(settled.Id, ConflictViews.Of(settled.Status), settled.Rev));
 
-    /// <summary>The state machine has no results of their own for these two cases.</summary>
-    private static CommandResult Explained(CommandResult result, Command command, Conflict conflict)
+    /// <summary>A manifest that a caller has written would name content that no region has.</summary>
+    private static Command Checked(Command command, Conflict conflict)
+    {
+        if (conflict.Collection == SyncEntry.BlobCollection && command is ConflictResolve { Choice: ConflictChoice.Value })
+        {
+            throw new InvalidArgumentException(
+                "value", "'value' cannot resolve a conflict between blobs. Specify 'region' or 'strategy'.");
+        }
+
+        return command;
+    }
+
+    /// <summary>The state machine has no result of its own for this case.</summary>
+    private static CommandResult Explained(CommandResult result, Conflict conflict)
     {
         if (result is RegionResult.ConflictNotFound && DocumentTable.HasLostItsBlobs(conflict))
         {
             throw new RefusedRequestException(new ProblemResult(DocumentProblems.RevConflict, RegionProblems.LostBlobs));
-        }
-
-        if (result is RegionResult.NoSuchVersion && command is ConflictResolve { Choice: ConflictChoice.Value })
-        {
-            throw new InvalidArgumentException(
-                "value", "'value' cannot resolve a conflict between blobs. Specify 'region' or 'strategy'.");
         }
 
         return result;
